@@ -58,6 +58,17 @@ function meaningOf({ description, $ref }: Schema): string {
   return definition(nameIn($ref)).description ?? "";
 }
 
+/** Fields that differ only in their names share a row. */
+function joinAlike(rows: readonly (readonly string[])[]): string[][] {
+  const joined = new Map<string, string[]>();
+  for (const [field = "", ...others] of rows) {
+    const key = JSON.stringify([field.endsWith("required") && field, others]);
+    const before = joined.get(key)?.[0];
+    joined.set(key, [before ? `${before}, ${field}` : field, ...others]);
+  }
+  return [...joined.values()];
+}
+
 function section(title: string, name: string): string {
   const { description = "", properties = {}, required = [] } = definition(name);
   const rows = Object.entries(properties).map(([field, schema]) => [
@@ -65,7 +76,9 @@ function section(title: string, name: string): string {
     [...new Set(valuesOf(schema))].join(" or "),
     meaningOf(schema),
   ]);
-  return [`## ${title}`, description, table(["field", "value", "meaning"], rows)].join("\n\n");
+  return [`## ${title}`, description, table(["field", "value", "meaning"], joinAlike(rows))].join(
+    "\n\n",
+  );
 }
 
 function calls(): string {
@@ -114,7 +127,7 @@ function messageFields(): string {
     const [field, meaning] = JSON.parse(key);
     return [field, types.length === MESSAGE_TYPES.length ? "all" : codeList(types), meaning];
   });
-  return table(["field", "in", "meaning"], rows);
+  return table(["field", "in", "meaning"], joinAlike(rows));
 }
 
 /** docs/trace-fields.md */
