@@ -10,9 +10,10 @@ for (const { name, status, assertionResults } of files) {
   for (const state of states) counts[state]++;
   // An import or a hook can fail without a failed test.
   if (status === "failed" && !states.includes("failed")) counts.failed++;
-  // Some long tests need tlapm, which no package registry has.
-  else if (states.includes("skipped") && !name.endsWith(".long.test.ts")) lacksTool = true;
+  // These long tests need tlapm, which no package registry has.
+  else if (states.includes("skipped") && !name.endsWith("tlaps/proofs.long.test.ts"))
+    lacksTool = true;
 }
-if (lacksTool) console.log("FAILED: only long tests may be skipped here.");
+if (lacksTool) console.log("FAILED: only the tests of tlapm may be skipped here.");
 console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
 process.exitCode = counts.passed > 0 && counts.failed === 0 && !lacksTool ? 0 : 1;

@@ -8,7 +8,10 @@ export function sample<Case>(
   cases: readonly Case[],
   isChosen: (each: Case, position: number) => boolean,
 ): readonly Case[] {
-  return isLong ? cases : cases.filter(isChosen);
+  if (isLong) return cases;
+  const chosen = cases.filter(isChosen);
+  if (chosen.length === 0) throw new Error("The sample is empty. Was its case renamed?");
+  return chosen;
 }
 
 /** What `test.each` passes to a test: the items of a case that is an array, or else the case. */

@@ -2,7 +2,8 @@ import type { Reporter, TestModule } from "vitest/node";
 
 const ADVICE = `TLC needs Java, and the page needs Chromium. Loggers and other Rafts need Go, Rust, Python and a
 JDK. Certificates need OpenSSL 3, and some tests need Linux. Get Go from go.dev, Rust from rustup.rs,
-and on Debian: apt-get install chromium python3 default-jdk openssl procps zip`;
+and on Debian: apt-get install chromium python3 default-jdk openssl procps zip
+Long tests also need tlapm, and the packages that .ci/run installs for them.`;
 
 /** Vitest only counts skipped tests. This names their files, and the tools that they need. */
 export default class SkippedReporter implements Reporter {

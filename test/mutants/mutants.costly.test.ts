@@ -2,13 +2,21 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { isLong, sampled } from "../sample.ts";
 import type { Observer } from "./defect.ts";
 import { CHAPTERS, DEFECTS, TESTED_CHAPTERS, TESTED_DEFECTS } from "./defects/index.ts";
-import { CHECKED_EVENTS, PATIENCE_MS, SEEN_EVENTS, workshop } from "./mutants.setup.ts";
+import {
+  CHECKED_EVENTS,
+  defineMeasurement,
+  PATIENCE_MS,
+  SEEN_EVENTS,
+  workshop,
+} from "./mutants.setup.ts";
 import { observeInTurn, UNPLANTED } from "./observe.ts";
 import { reportOf, writeReport, writtenReport } from "./page.ts";
 import { PlantingError, plant } from "./plant.ts";
 import { type Observed, readResults } from "./results.ts";
 import type { TrialResult } from "./trial.ts";
 import { readSource } from "./workshop.ts";
+
+defineMeasurement();
 
 /** Of the defects that are seen within so many events, `npm test` plants a sample again. */
 const EARLY = 1000;

@@ -47,8 +47,9 @@ async function observeAll(
   };
 }
 
-// A tool, not a test: it runs only on request.
-if (MEASURE !== "")
+/** A tool, not a test: it runs only on request. */
+export function defineMeasurement(): void {
+  if (MEASURE === "") return;
   test("measures what is to be measured", { timeout: 3_600_000 }, async () => {
     const known = readResults();
     const isWanted = (name: string) => MEASURE === "1" || MEASURE.split(",").includes(name);
@@ -78,6 +79,7 @@ if (MEASURE !== "")
     writeResults(results);
     writeReport(reportOf(CHAPTERS, TESTED_CHAPTERS, results));
   });
+}
 
 export async function inClone<Result>(act: (clone: Clone) => Promise<Result>): Promise<Result> {
   const clone = new Clone();

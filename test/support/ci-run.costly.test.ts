@@ -58,7 +58,8 @@ describe(".ci/run ends with the true counts,", () => {
   });
 
   test.each([
-    ["proofs.long.test.ts", 0],
+    ["tlaps/proofs.long.test.ts", 0],
+    ["wine.long.test.ts", 1],
     ["page.test.ts", 1],
   ])("and counts a skipped test of %s", async (name, exitCode) => {
     const result = await runWith({ exitCode: 0, states: ["passed", "pending"], name });

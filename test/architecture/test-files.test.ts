@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { expect, test } from "vitest";
+import { filesUnder } from "./import-graph.ts";
+
+// A project loads a module once. So the hooks of a set-up reach only the first file that imports it.
+test("only the tests of the same name import a set-up", () => {
+  const imports = filesUnder("test").flatMap((file) => {
+    const found = readFileSync(file, "utf8").matchAll(/from "(\S+)\.setup\.ts"/g);
+    return [...found].map(([, name]) => ({ file, name }));
+  });
+  expect(imports).not.toEqual([]);
+  expect(
+    imports.filter(({ file, name }) => !`./${posix.basename(file)}`.startsWith(`${name}.`)),
+  ).toEqual([]);
+});
