@@ -13,8 +13,22 @@ const WRITERS =
   "docs/api docs/claims docs/command-reference docs/readme docs/reference docs/sizes docs/book/summary core/scripts spec/rules.test divergence-picture";
 
 /** Nearly every folder depends on these files, so their change needs all quick tests. */
-const PROTOCOL =
-  /^src\/core\/.*\.ts$|^spec\/(Raft|rules\.json|models\/|traces\/|counterexamples\/)/;
+const CENTRAL =
+  /^src\/(core\/.*|[^/]+)\.ts$|^[^/]+\.(json|ts)$|^spec\/(Raft|rules\.json|models\/|traces\/|counterexamples\/)/;
+
+/** The tests of the files that `test/` does not mirror, by the start of their paths. */
+export const TESTS_ELSEWHERE = {
+  "lab/": "teach/lab/",
+  "adapters/": "fuzz/adapter/",
+  "action.yml": "cli/ci/ docs/workflow",
+  ".ci/": "support/ci-run",
+  ".github/": "docs/workflow",
+  "docs/book/specs/": "docs/book/ teach/exercises/",
+  "spec/TRACE.md": "trace/document",
+  "spec/examples/": "trace-check/examples",
+  "spec/proofs/": "prove/prover/",
+  "spec/tlaps/": "prove/tlaps/",
+};
 
 /** @typedef {{ does: string, command: string[], env?: Record<string, string>, countsModels?: true }} Step */
 
@@ -43,7 +57,7 @@ const STEPS = [
   },
   {
     does: "prove the core",
-    after: /^src\/core\/.*\.ts$|^spec\/Raft\w*\.tla$/,
+    after: /^src\/core\/.*\.ts$|^spec\/(Raft|proofs\/Code)\w*\.tla$/,
     run: `${LOCKSTEP} prove Code --record`,
   },
   {
@@ -57,6 +71,11 @@ const STEPS = [
     does: "copy the loggers into their packages",
     after: /^loggers\//,
     run: `${VITEST} loggers/packages/manifests -u`,
+  },
+  {
+    does: "write the checksums of the exercises",
+    after: /^docs\/book\/specs\//,
+    run: `${VITEST} teach/exercises/check.test -u`,
   },
   {
     does: "write the book's outputs",
@@ -84,7 +103,7 @@ export function planRenewal(changed) {
     (file) => /^test\/(.*(?<!\.long)\.test\.ts)$/.exec(file)?.[1] ?? [],
   );
   const near = changed.flatMap((file) => findTests(file, all));
-  const isWide = changed.some((file) => PROTOCOL.test(file));
+  const isWide = changed.some((file) => CENTRAL.test(file));
   const costly = all.filter((test) => test.includes(".costly.")).map((test) => `test/${test}`);
   const tests = isWide
     ? costly.filter((test) => near.some((start) => test.startsWith(start)))
@@ -106,8 +125,10 @@ export function planRenewal(changed) {
 function findTests(file, all) {
   const path = file.replace(/^(src|test)\//, "");
   if (all.includes(path)) return [file];
+  const [, tests] = Object.entries(TESTS_ELSEWHERE).find(([start]) => file.startsWith(start)) ?? [];
+  if (tests !== undefined) return tests.split(" ").map((test) => `test/${test}`);
   if (file.endsWith(".md")) return ["test/docs/readme", "test/docs/words"];
-  if (PROTOCOL.test(file) || /\/generated|^docs\/scripts\/|^spec\/accepted/.test(file)) return [];
+  if (CENTRAL.test(file) || /\/generated|^docs\/scripts\/|^spec\/accepted/.test(file)) return [];
   for (let folder = posix.dirname(path); folder !== "."; folder = posix.dirname(folder))
     if (all.some((test) => test.startsWith(`${folder}/`))) return [`test/${folder}/`];
   return ["test/architecture/"];

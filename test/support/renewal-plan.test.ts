@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { planRenewal } from "../renewal-plan.mjs";
+import { listFiles } from "../../src/support/derived.mjs";
+import { planRenewal, TESTS_ELSEWHERE } from "../renewal-plan.mjs";
 
 const plan = (...changed: string[]) =>
   planRenewal(changed)
@@ -27,4 +28,15 @@ test("the files that a first run has written add no step to a second", () => {
     "src/tla/engine/generated/trace-raft.ts src/trace/protocol/generated.ts docs/api-reference.md " +
     "docs/scripts/01.txt test/docs/book/summary.test.ts";
   expect(plan(...edited, ...written.split(" "))).toBe(plan(...edited));
+});
+
+test("files that test/ does not mirror get their tests, and those exist", () => {
+  expect(plan("lab/python/raft.py")).toMatch(/run test\/teach\/lab\/$/);
+  expect(plan("src/check.ts")).toMatch(/--project=quick\*$/);
+  expect(plan("docs/book/specs/Votes.tla")).toMatch(/exercises\/check.test -u.*book\/commands/s);
+  const files = listFiles("test").filter((file) => /(?<!long)\.test\.ts$/.test(file));
+  const starts = Object.values(TESTS_ELSEWHERE).flatMap((tests) => tests.split(" "));
+  expect(starts.filter((start) => !files.some((file) => file.startsWith(`test/${start}`)))).toEqual(
+    [],
+  );
 });

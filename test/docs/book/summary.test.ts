@@ -1,6 +1,8 @@
 /** Holds "Raft on one page" against spec/Raft.tla and spec/RaftSnapshots.tla. */
+import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checksumOf } from "../../../src/teach/exercises/unchanged.ts";
+import { readRules } from "../../spec/rule-names.ts";
 import { readDocument } from "../documents.ts";
 import { blocksIn, FILES } from "./book.ts";
 
@@ -23,9 +25,7 @@ const BODIES: ReadonlyMap<string, string> = new Map(
     }),
 );
 
-const RULES: readonly string[] = JSON.parse(readDocument("spec/rules.json")).rules.map(
-  ({ name }: { name: string }) => name,
-);
+const RULES = new Map(readRules().map(({ name, sentence }) => [name, sentence]));
 
 /** These definitions, and all that they use. */
 function reachedFrom(names: readonly string[]): readonly string[] {
@@ -79,9 +79,25 @@ test("it has each action of Next, and those of snapshots", () => {
 test.each(STEPS)("$actions names exactly the rules that the spec uses there", (step) => {
   const ofEveryMessage = quotedIn(/^\*\*Before anything else.*/m.exec(PAGE)?.[0]);
   const rulesAmong = (names: readonly string[]) =>
-    sorted(names.filter((name) => RULES.includes(name) && !ofEveryMessage.includes(name)));
-  expect(rulesAmong(quotedIn(step.text))).toEqual(rulesAmong(reachedFrom(step.actions)));
+    sorted(names.filter((name) => RULES.has(name) && !ofEveryMessage.includes(name)));
+  const used = rulesAmong(reachedFrom(step.actions));
+  const text = process.env.UPDATE_README === "1" ? addRules(step.text, used) : step.text;
+  expect(rulesAmong(quotedIn(text))).toEqual(used);
 });
+
+/** Writes the sentence of each rule that a section lacks at its end. @returns the new section */
+function addRules(section: string, rules: readonly string[]): string {
+  const missing = rules.filter((name) => !quotedIn(section).includes(name));
+  const sentences = missing.map((name) => `${RULES.get(name)?.replace(/\.$/, "")} (\`${name}\`).`);
+  const text = [section.trimEnd(), ...sentences].join("\n\n");
+  const file = "docs/book/summary.md";
+  if (missing.length > 0)
+    writeFileSync(
+      file,
+      readDocument(file).replace(section.trimEnd(), () => text),
+    );
+  return text;
+}
 
 test("it was read against these texts of the specs: after a change, read it again and renew the number", () => {
   expect(checksumOf("Raft.tla", RAFT)).toMatchInlineSnapshot(`1235883988`);
