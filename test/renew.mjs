@@ -30,6 +30,14 @@ for (const [position, step] of steps.entries()) {
   if (position === 0) build("program");
 }
 say("All is renewed, and these tests pass. Read `git diff`: changed outputs were taken as right.");
+// `model --accept` has said this too, but only once and long ago.
+for (const module of ["spec/Raft", "spec/RaftMembership"]) {
+  if (!changed.includes(`${module}.tla`) || changed.includes(`${module}Reduced.tla`)) continue;
+  say(
+    `NOT CHECKED: ${module}Reduced.tla is unchanged. Its models, also those of liveness, may ignore ` +
+      "your edit. See docs/change-the-spec.md#actions-with-a-copy.",
+  );
+}
 
 function listChanges() {
   return [
@@ -75,12 +83,14 @@ function countModels(step) {
 }
 
 /** @param {import("./renewal-plan.mjs").Step} step */
-function runStep({ does, command, env }) {
-  const { status } = spawnSync(process.execPath, command, {
-    stdio: "inherit",
+function runStep({ does, command, env, stdio = "inherit" }) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, {
+    stdio,
     env: { ...process.env, ...env },
   });
-  if (status !== 0) stop(status ?? 3, `FAILED: ${does}. Correct that, and run this command again.`);
+  if (status === 0) return;
+  process.stderr.write(`${stdout ?? ""}${stderr ?? ""}`);
+  stop(status ?? 3, `FAILED: ${does}. Correct that, and run this command again.`);
 }
 
 /**

@@ -30,7 +30,14 @@ export const TESTS_ELSEWHERE = {
   "spec/tlaps/": "prove/tlaps/",
 };
 
-/** @typedef {{ does: string, command: string[], env?: Record<string, string>, countsModels?: true }} Step */
+/**
+ * @typedef {object} Step
+ * @property {string} does
+ * @property {string[]} command
+ * @property {Record<string, string>} [env]
+ * @property {import("node:child_process").StdioOptions} [stdio] a pipe is shown only after a failure
+ * @property {true} [countsModels]
+ */
 
 /** @type {readonly (Omit<Step, "command"> & { after: RegExp, run: string })[]} */
 const STEPS = [
@@ -48,6 +55,7 @@ const STEPS = [
     does: "compile the specification",
     after: /^spec\/.*\.(tla|cfg)$|^src\/(tla\/compiler|trace\/protocol)\//,
     run: `${LOCKSTEP} compile`,
+    stdio: "pipe",
   },
   { does: "check the types", after: /\.(ts|mjs|tla)$/, run: `${TSC} test/tsconfig.json` },
   {
@@ -59,6 +67,7 @@ const STEPS = [
     does: "prove the core",
     after: /^src\/core\/.*\.ts$|^spec\/(Raft|proofs\/Code)\w*\.tla$/,
     run: `${LOCKSTEP} prove Code --record`,
+    stdio: ["ignore", "pipe", "inherit"],
   },
   {
     does: "check the small models, and write their counts and counterexamples",

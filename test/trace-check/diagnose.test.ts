@@ -8,6 +8,7 @@ import { expect, test } from "vitest";
 import { ActionNotEnabled, type Rules } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
 import { packageFolder } from "../../src/support/environment.ts";
+import { explain } from "../../trace-check/browser.ts";
 import {
   createCompiledEngine,
   type Divergence,
@@ -71,6 +72,15 @@ test("a step that Raft allows gets no diagnosis, and the guard's location is rep
   const { looksLike, conjunct } = diagnose(wrong.trace, wrong.divergence, rules);
   expect(looksLike).toEqual(["EntryIsOfThisTerm"]);
   expect(conjunct?.place).toBe(locationInSpec("EntryIsOfThisTerm(s, index)\n"));
+});
+
+test("a report explains a rule that Guards in TraceRaft.tla lacks, as it lacks a new one", async () => {
+  const [wrong] = await divergencesWithout("EntryIsOfThisTerm");
+  if (wrong === undefined) throw new Error("nothing diverged");
+  const findings = [{ name: "enabled", expected: null, actual: null }];
+  const located = { trace: wrong.trace, locationOf: (line: number) => ({ file: "a", line }) };
+  const { because } = explain(located, { ...wrong.divergence, findings }, words);
+  expect(because).toMatchObject([{ name: "EntryIsOfThisTerm", meaning: { section: "5.4.2" } }]);
 });
 
 /** The location of a guard in an action of spec/Raft.tla. */
