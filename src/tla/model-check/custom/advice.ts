@@ -1,5 +1,6 @@
 /** What to do about a model that an engine could not check. */
 import { basename } from "node:path";
+import { readModules } from "../../setup/read-modules.ts";
 import { readDefinitions } from "./definitions.ts";
 import type { CustomModel } from "./types.ts";
 
@@ -12,8 +13,13 @@ const ADVICE: readonly Advice[] = [
   {
     pattern:
       /(\w+)(?: specified in the configuration file\s+is not defined|, which module \w+ does not define)/,
-    text: ({ model }, name) =>
-      `Correct ${name} in ${model.config}, or define it in ${model.module}.tla.`,
+    text: ({ model, folder, libraries }, name) => {
+      const fact = new RegExp(`\\b(THEOREM|LEMMA|PROPOSITION|COROLLARY|ASSUME)\\s+${name}\\s*==`);
+      const modules = [...readModules(model.module, [folder, ...libraries]).values()];
+      return modules.some(({ text }) => fact.test(text))
+        ? `A .cfg cannot name a theorem or an ASSUME. Write My${name} == ${name} in ${model.module}.tla, and name My${name}.`
+        : `Correct ${name} in ${model.config}, or define it in ${model.module}.tla.`;
+    },
   },
   {
     pattern: /constant parameter (\w+) is not assigned a value/,
