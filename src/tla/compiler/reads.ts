@@ -22,6 +22,7 @@ export class StateReads {
   readonly #definitions: Definitions;
   readonly #primes: Primes;
   readonly #reads = new Map<string, Reads>();
+  #recursiveCalls = 0;
 
   constructor(definitions: Definitions, primes: Primes) {
     this.#definitions = definitions;
@@ -39,7 +40,11 @@ export class StateReads {
     const known = this.#reads.get(key);
     if (known !== undefined) return known;
     // A recursive call adds nothing to what the outer visit finds.
-    if (open.has(key)) return NOTHING;
+    if (open.has(key)) {
+      this.#recursiveCalls++;
+      return NOTHING;
+    }
+    const before = this.#recursiveCalls;
     open.add(key);
     const alternative = this.#definitions.alternativeOf(definition);
     const reads = both(
@@ -47,8 +52,8 @@ export class StateReads {
       alternative === undefined ? NOTHING : this.of(alternative.id, instance, open),
     );
     open.delete(key);
-    // An inner result may lack the reads of a definition that is still open, so it is not kept.
-    if (open.size === 0) this.#reads.set(key, reads);
+    // After a recursive call, an inner result may lack the reads of a definition that is still open.
+    if (open.size === 0 || this.#recursiveCalls === before) this.#reads.set(key, reads);
     return reads;
   }
 

@@ -24,7 +24,7 @@ interface Work {
 const COST_OF_LOOKUP = 12;
 
 const SIMPLE_CALL =
-  /^R\.(apply|field|item|equal|less|greater|add|subtract|multiply|Len|Card|isInInterval|integer|truth|part|EMPTY|Nat|Int)/;
+  /^R\.(apply|field|item|tuple|equal|less|greater|add|subtract|multiply|Len|Card|isInInterval|integer|truth|part|EMPTY|Nat|Int)/;
 
 export class Sites {
   readonly #output: Output;

@@ -43,6 +43,10 @@ abstract class ListedDomain extends Domain {
     if (key === undefined) throw new RangeError(`no key at ${position}`);
     return key;
   }
+
+  override keys(): readonly Value[] {
+    return this.list;
+  }
 }
 
 /** Up to this many keys, a linear search is faster than a map. */

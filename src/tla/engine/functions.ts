@@ -1,5 +1,5 @@
 /** Functions, records and sequences: making, applying and changing them. */
-import { kindOf } from "./compare.ts";
+import { find, kindOf } from "./compare.ts";
 import { domainOf, recordDomain, tupleDomain } from "./domains.ts";
 import { EvaluationError, rethrowAsUncertain, uncertain } from "./errors.ts";
 import { interval } from "./intervals.ts";
@@ -250,6 +250,15 @@ export function singleton(key: Value, value: Value): FunctionValue {
 export function combine(f: Value, g: Value): Value {
   const left = asFunction(f);
   const right = asFunction(g);
+  // Many specs add each message to a bag in this way.
+  if (right.domain.size === 1) {
+    const key = right.domain.key(0);
+    const keys = left.domain.keys();
+    const at = -1 - find(keys, key);
+    if (at < 0) return left;
+    const values = left.list().toSpliced(at, 0, right.values[0] as Value);
+    return new FunctionValue(domainOf(keys.toSpliced(at, 0, key)), values);
+  }
   const keys = setOf([...left.domain.keys(), ...right.domain.keys()]).elements;
   return new FunctionValue(
     domainOf(keys),

@@ -73,7 +73,7 @@ export abstract class Domain implements Numbered {
    */
   readonly fieldPositions: number[] = [];
 
-  keys(): Value[] {
+  keys(): readonly Value[] {
     return Array.from({ length: this.size }, (_, position) => this.key(position));
   }
 }

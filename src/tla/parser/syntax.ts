@@ -47,7 +47,8 @@ export async function loadParser({ runtime, grammar }: ParserFiles): Promise<Mod
 
 function parse(parser: Parser, tokens: readonly Token[]): Syntax {
   const text = plainText(tokens);
-  const tree = parser.parse(text);
+  // The grammar often goes back to the start of a line, and tree-sitter then copies all that it gets.
+  const tree = parser.parse((index) => text.slice(index, index + 128));
   if (tree === null) throw new Error("Tree-sitter has no grammar.");
   const cursor = tree.walk();
   try {

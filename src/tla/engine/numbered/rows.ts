@@ -21,12 +21,13 @@ export interface RowList {
 }
 
 export class Rows implements RowList {
-  words = new Int32Array(1 << 10);
-  starts = new Int32Array(1 << 9);
+  // They start small. V8 drops the optimised code that uses a field when that field first changes.
+  words = new Int32Array(16);
+  starts = new Int32Array(16);
   /** The number that the next row gets. */
   count = 1;
   /** Pairs of a hash and the number of a row, or 0. At most half are taken. */
-  #slots = new Int32Array(1 << 10);
+  #slots = new Int32Array(16);
 
   /** How many words the rows have together. */
   get size(): number {

@@ -17,13 +17,13 @@ const NO_LANES = -1;
 
 export class ValueHashes {
   /** For each hashed value: the first lanes for all permutations, and then the second lanes. */
-  lanes = new Int32Array(1 << 10);
+  lanes = new Int32Array(16);
   /** How much of `lanes` is used. */
   size = 1;
   /** How many permutations there are. */
   readonly count: number;
   /** By the number of a value, where its lanes begin. It is 0 until they are computed. */
-  #places = new Int32Array(1 << 9);
+  #places = new Int32Array(16);
   readonly #numbering: Numbering;
   readonly #permutations: readonly Permutation[];
 

@@ -106,7 +106,9 @@ export function exploreCompiled(
   };
   try {
     const ownChoices = new Set<string>();
-    const found = explore(spec, { onProgress: checkTime, helpers, ownChoices });
+    // The cached code takes over early, before V8 spends time on optimising the plain code.
+    const tuning = { plainStates: 500 };
+    const found = explore(spec, { onProgress: checkTime, helpers, ownChoices, tuning });
     const { violation, distinctStates, generatedStates, depth, countsAsTlc } = found;
     return {
       ...resultOf(violation),
