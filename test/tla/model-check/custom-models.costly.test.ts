@@ -72,6 +72,13 @@ test("a missing part of a configuration is named with advice, also by the compil
   );
 });
 
+test("both engines reject the name of a theorem in a configuration, with advice", async () => {
+  const files = ["Jugs.tla", "Theorem.cfg"];
+  const advice = "cannot name a theorem or an ASSUME. Write MyFits == Fits in Jugs.tla";
+  expect(await model(...files)).toMatchObject({ code: 2, stdout: expect.stringContaining(advice) });
+  await expect(model(...files, "--engine", "compiled")).rejects.toThrow(advice);
+});
+
 test("files that are missing are named, with what to do", async () => {
   await expect(model("Nowhere.cfg")).rejects.toThrow(/Nowhere\.cfg: there is no such file/);
   await expect(model("Holds.cfg")).rejects.toThrow(

@@ -25,6 +25,7 @@ FairSpec == Spec /\\ WF_<<big, small>>(Next)
 NotFour ==
   big # 4
 Rests == <>[](big = 0)
+THEOREM Fits == big <= Size
 ====
 `;
 
@@ -60,6 +61,7 @@ CHECK_DEADLOCK FALSE
 const FILES: Readonly<Record<string, string>> = {
   "Jugs.tla": JUGS,
   "Jugs.cfg": `${SPEC}INVARIANT NotFour\n`,
+  "Theorem.cfg": `${SPEC}INVARIANT Fits\n`,
   "Holds.cfg": SPEC,
   "NoSize.cfg": "SPECIFICATION Spec\n",
   "Assumes.cfg": SPEC.replace("5", "2"),
