@@ -30,6 +30,8 @@ for (const [position, step] of steps.entries()) {
   if (position === 0) build("program");
 }
 say("All is renewed, and these tests pass. Read `git diff`: changed outputs were taken as right.");
+if (changed.some((file) => /^spec\/Raft(Snapshots)?\.tla$/.test(file)))
+  say("Also read docs/book/summary.md. It says in words what you have changed in the spec.");
 // `model --accept` has said this too, but only once and long ago.
 for (const module of ["spec/Raft", "spec/RaftMembership"]) {
   if (!changed.includes(`${module}.tla`) || changed.includes(`${module}Reduced.tla`)) continue;

@@ -17,6 +17,7 @@ import { readTree } from "../../src/tla/parser/in-node.ts";
 import { readModules } from "../../src/tla/setup/read-modules.ts";
 import { runHere } from "../tla/model-check/run-here.ts";
 import { edit, folders, home, originals, read, scratch } from "./edits.setup.ts";
+import { readRules } from "./rule-names.ts";
 
 const accept = () => edit("accepted.json", /.*/s, acceptEdits(home).text);
 
@@ -104,7 +105,11 @@ describe("a new action is reported, also after the edit is accepted", () => {
       (name) =>
         describeCheck(name).modules.has(module) && !/^Seize .* leaves it out/m.test(report(name)),
     );
-    expect(silent).toEqual(others);
+    // A model that is made from another has the same actions.
+    const origins = silent.map(
+      (name) => readRules().find(({ model }) => model === name)?.modelLike ?? name,
+    );
+    expect([...new Set(origins)]).toEqual(others);
   });
 
   test.each([

@@ -18,6 +18,8 @@ export interface RuleDescription {
   readonly lost: string | null;
   /** The model that shows it. */
   readonly model: string;
+  /** The model from which `npm run renew` makes that one. */
+  readonly modelLike?: string;
   /** Whether our core takes the same steps without it. */
   readonly isRedundant?: true;
   /** The module that has it, where that is not Raft.tla. */
