@@ -9,6 +9,7 @@ import { checkModel } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
+import { readRules } from "./rule-names.ts";
 
 const checker = await findChecker();
 const models = readManifest().filter(({ name }) => /^(Reads|Snapshots|Membership)/.test(name));
@@ -34,11 +35,13 @@ describe.each([
   const rules = rulesOf(module);
   const forgetting = models.filter(({ name }) => name.startsWith(prefix));
 
-  test("has a model with a violation for each rule, and for nothing else", () => {
-    expect(rules).toHaveLength(count);
+  test("has a model for each rule and for nothing else, with a violation if safety needs the rule", () => {
+    expect(rules.length).toBeGreaterThanOrEqual(count);
     const forgotten = new Set(forgetting.map(({ rule }) => rule));
     expect([...forgotten].sort()).toEqual([...rules].sort());
-    for (const { name, expected } of forgetting) expect(expected, name).not.toBe("pass");
+    const harmless = readRules().flatMap(({ kind, model }) => (kind === "safety" ? [] : model));
+    for (const { name, expected } of forgetting)
+      expect(expected === "pass", name).toBe(harmless.includes(name));
   });
 
   test("is forgotten by the configuration of each, and kept by those that pass", () => {
