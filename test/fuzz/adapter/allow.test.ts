@@ -59,7 +59,7 @@ test("the printed command keeps the option, and the report says what is not prov
     env: process.env,
     color: false,
   };
-  const command = `node ${join(import.meta.dirname, "misbehaving.mjs")}`;
+  const command = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
   const args = ["--exec", command, "--allow", "IsMajority", "--servers", "3", "--out", folder];
   expect(await fuzzCommand.run(args, io)).toBe(1);
   expect(stdout).toMatch(/replay .* --allow IsMajority --replay /);

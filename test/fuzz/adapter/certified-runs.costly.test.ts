@@ -43,7 +43,7 @@ test.each([
   expect(Math.abs(tried - expected)).toBeLessThanOrEqual(1);
 });
 
-const ALONE = `node ${join(import.meta.dirname, "misbehaving.mjs")}`;
+const ALONE = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
 
 test("a search certifies at least one run, and counts those that it has tried", async () => {
   const json = join(folder, "report.json");
