@@ -57,7 +57,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep fuzz --labrpc/, "test/fuzz/labrpc/command.test.ts"],
   [/^npx lockstep fuzz --maelstrom/, "test/cli/fuzz-maelstrom.costly.test.ts"],
   [/^go mod |^cargo add /, "test/loggers/packages/wrappers.test.ts"],
-  [/^go build -C test\/peers|^cargo install/, "test/peers/findings.test.ts"],
+  [/^go build -C test\/peers|^cargo install/, "test/peers/findings.long.test.ts"],
   [/^go build|^lockstep check traces$/, "test/peers/etcd-raft.costly.test.ts"],
 ];
 
