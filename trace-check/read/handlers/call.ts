@@ -117,6 +117,8 @@ export interface Asked {
   readonly id: string;
   /** The command as canonical JSON; null for a read. */
   readonly command: string | null;
+  /** Whether a read was logged with a command too. It is checked as a read. */
+  readonly hasIgnoredCommand?: boolean | undefined;
   /** The client and the serial number that the command names. An equal command is then a retry. */
   readonly serial?: string | undefined;
   /** If the command is an object: the `flatNameOf` an entry that has its fields. */

@@ -12,6 +12,7 @@ import { decodeAt } from "../../kernel/forms.ts";
 import { toList } from "../../kernel/json.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { Asked, Call, LoggedMessage, LoggedState, OtherMessage } from "./call.ts";
+import { isEmptyCommand } from "./empty-entries.ts";
 import { flatNameOf } from "./entries.ts";
 import type { Indexing } from "./indexing.ts";
 import { readApplied, readEntry } from "./read-entry.ts";
@@ -105,7 +106,11 @@ function readState(fields: DecodedState): LoggedState {
 }
 
 function readAsked({ id, command, read }: NonNullable<DecodedCall["asked"]>[number]): Asked {
-  if (read) return { id, command: null };
   const { json, entry } = readApplied(command);
-  return { id, command: json, serial: findSerial(command), flatName: entry && flatNameOf(entry) };
+  if (!read)
+    return { id, command: json, serial: findSerial(command), flatName: entry && flatNameOf(entry) };
+  // A struct logs an empty command together with "read":true.
+  return isEmptyCommand(json)
+    ? { id, command: null }
+    : { id, command: null, hasIgnoredCommand: true };
 }
