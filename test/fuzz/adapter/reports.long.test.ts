@@ -1,4 +1,4 @@
-/** The long cases of reports.test.ts. */
+/** The long cases of reports.costly.test.ts. */
 import { expect, test } from "vitest";
 import { withNoise } from "./noise.ts";
 import { failureOf, play } from "./reports.setup.ts";

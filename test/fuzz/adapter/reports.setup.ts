@@ -1,4 +1,4 @@
-/** What reports.test.ts and its long cases share. */
+/** What reports.costly.test.ts and its long cases share. */
 import { expect } from "vitest";
 import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import type { Counterexample } from "../../../src/fuzz/adapter/counterexample.ts";

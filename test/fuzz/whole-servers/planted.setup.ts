@@ -1,4 +1,4 @@
-/** What planted.test.ts and its long cases share. */
+/** What planted.costly.test.ts and its long cases share. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

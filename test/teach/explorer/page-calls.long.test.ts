@@ -1,4 +1,4 @@
-/** The long cases of page-calls.test.ts. */
+/** The long cases of page-calls.costly.test.ts. */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// Writes the run that wire.test.ts describes.
+// Writes the run that wire.costly.test.ts describes.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Writes the run that wire.test.ts describes. Promises stand for the threads, and n3 is in a worker.
+// Writes the run that wire.costly.test.ts describes. Promises stand for the threads, and n3 is in a worker.
 import { once } from "node:events";
 import { appendFileSync, readFileSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";

@@ -1,4 +1,4 @@
-//! Writes the run that wire.test.ts describes, and one with a pre-vote and a change of the voters.
+//! Writes the run that wire.costly.test.ts describes, and one with a pre-vote and a change of the voters.
 #[allow(dead_code)]
 mod raft_trace;
 use raft_trace::{Content, Entry, Message, WireTrace};
