@@ -1,4 +1,5 @@
 /** The reports of `lockstep fuzz --exec`. All are made from one result, so they agree. */
+import { resolve } from "node:path";
 import {
   type AllowedRule,
   allowedLines,
@@ -15,7 +16,7 @@ import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
 import { counterexamplePage } from "../../fuzz/adapter/counterexample-page.ts";
 import { reachLines } from "../../fuzz/adapter/reach.ts";
 import { escapeXml } from "../../support/xml.ts";
-import { type CommandIo, exitCodeOf, messageOf } from "../command.ts";
+import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { counted } from "../progress.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
@@ -61,11 +62,13 @@ export const OUTLINE_REPORTS = {
 
 /** Runs, and writes the reports of `--format` and `--report`. An error is reported too, and thrown. */
 export async function withReports<Result>(
-  { format, fileReports, isJson }: FuzzOptions,
+  { format, fileReports, isJson, replay }: FuzzOptions,
   io: CommandIo,
   run: () => Promise<Result>,
   reportOf: (format: ExecFormat, result: Result, io: CommandIo) => string,
 ) {
+  if (replay !== null && fileReports.some(({ file }) => resolve(file) === resolve(replay)))
+    throw badInput(`--replay and --report both name ${replay}: name another file for the report.`);
   const files = new ReportFiles("fuzz", io);
   const writers: (readonly [ExecFormat, Write])[] = [];
   const report = (

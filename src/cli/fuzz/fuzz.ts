@@ -32,7 +32,6 @@ import {
   type CommandIo,
   EXIT,
   type ExitCode,
-  exitCodeOfVerdict,
   type RunVerdict,
   runVerdict,
 } from "../command.ts";
@@ -58,6 +57,7 @@ import {
   parseOptions,
   replayBySeed,
 } from "./options.ts";
+import { type OwnRuns, reportOwnRuns } from "./own-reports.ts";
 import { campaignJson, campaignLines, coreFailureText, failureJson, reportText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
@@ -85,8 +85,8 @@ ${optionsHelp(COMMON_OPTIONS)}
 For your own Raft, in any language (docs/fuzzing.md):
 ${optionsHelp(EXEC_OPTIONS)}
 
-For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certificate, --timeout,
---format and --report work here too:
+For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certificate and --timeout
+work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
 For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work too:
@@ -124,11 +124,12 @@ export const fuzzCommand: Command = {
     if (options.runsWholeServers) {
       if (SINGLE_FILE !== null) throw needsPackage("fuzz --whole-servers");
       const { fuzzWholeServers } = await import("./whole-servers.ts");
-      return await fuzzWholeServers(options, io);
+      return await reportOwnRuns(options, io, () => fuzzWholeServers(options, io));
     }
     if (options.listsRules) return listRules(options, io);
-    if (options.replay !== null) return await replay(options, options.replay, io);
-    return await fuzz(options, io);
+    const file = options.replay;
+    if (file === null) return await reportOwnRuns(options, io, () => fuzz(options, io));
+    return await reportOwnRuns(options, io, () => replay(options, file, io));
   },
 };
 
@@ -141,7 +142,7 @@ function listRules(options: FuzzOptions, io: CommandIo): ExitCode {
 const replayCommand = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
 
 /** Runs a schedule from its file. */
-async function replay(options: FuzzOptions, file: string, io: CommandIo): Promise<ExitCode> {
+async function replay(options: FuzzOptions, file: string, io: CommandIo): Promise<OwnRuns> {
   const schedule = await readSchedule(file);
   if (schedule.adapter !== undefined) {
     throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
@@ -155,14 +156,29 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
   // A run fails if it violates a property, or if the engine rejects one of its steps.
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
-  if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));
-  else if (fails) io.stdout(`${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`);
-  else {
-    const made = madeText(failure.moves.length, schedule.moves.length);
-    const seen = "no property is violated, and every step is one of the spec";
-    io.stdout(`${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`);
-  }
-  return exitCodeOfVerdict(verdict);
+  return {
+    verdict,
+    runs: 1,
+    violation: fails ? violationOf(failure) : null,
+    document: { verdict, fails, ...failureJson(failure) },
+    textOf: (io) => {
+      if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`;
+      const made = madeText(failure.moves.length, schedule.moves.length);
+      const seen = "no property is violated, and every step is one of the spec";
+      return `${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`;
+    },
+  };
+}
+
+/** It points to the first wrong step of the saved trace, or else to its last line. */
+function violationOf({
+  property,
+  traceFile,
+  check,
+  events,
+}: ReplayedFailure): OwnRuns["violation"] {
+  const line = check?.divergences[0]?.line ?? events + 1;
+  return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
 }
 
 function undecidedKeys({ undecided }: ReplayedFailure): string {
@@ -212,7 +228,7 @@ async function readScheduleText(file: string): Promise<string> {
   return text;
 }
 
-async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
+async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   tuneV8();
   const engine = await findEngine(options, io);
   let checkingMilliseconds = 0;
@@ -234,14 +250,18 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
     movesBefore: saved.counterexample.movesBefore,
     ...(await described(saved.counterexample, saved.files, engine)),
   };
-  if (options.isJson) io.stdout(jsonText(campaignJson(options, total, failure, eventsPerSecond)));
-  else {
-    const notes = campaignLines(total, eventsPerSecond);
-    const text = failure && coreFailureText(failure, io);
-    io.stdout(reportText(io, notes, text, noPassLine(options.forgotten, total.runs, verdict, io)));
-  }
-  // A search that passes still fails the command if its traces could not be written.
-  return verdict === "holds" ? traces.exitCode() : exitCodeOfVerdict(verdict);
+  return {
+    verdict,
+    runs: total.runs,
+    violation: failure && violationOf(failure),
+    document: campaignJson(options, total, failure, eventsPerSecond),
+    textOf: (io) => {
+      const notes = campaignLines(total, eventsPerSecond);
+      const text = failure && coreFailureText(failure, io);
+      return reportText(io, notes, text, noPassLine(options.forgotten, total.runs, verdict, io));
+    },
+    passExitCode: traces.exitCode(),
+  };
 }
 
 function watch(name: string, header: TraceHeader): Watch {

@@ -62,6 +62,9 @@ export const COMMON_OPTIONS = {
     ${FAILURE_FOLDER} unless this option names another folder)`,
   "check-every N": `compare every Nth run with the spec (every one; with TLC every one up to 1000
     runs, then a sample of 1000)`,
+  "format FORMAT": `the report on standard output: text (the default), json, junit, github
+    (annotations for GitHub Actions), markdown, html`,
+  "report FORMAT=FILE...": "write another report to a file",
   ...JSON_OPTION,
 };
 
@@ -75,9 +78,6 @@ export const EXEC_OPTIONS = {
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
   "timeout SECONDS": "seconds that an answer may take (5; six times as many for the first)",
   open: "play a failure in the browser",
-  "format FORMAT": `the report on standard output: text (the default), json, junit, github
-    (annotations for GitHub Actions), markdown, html`,
-  "report FORMAT=FILE...": "write another report to a file",
 };
 
 export const FUZZ_OPTIONS = {
@@ -214,10 +214,11 @@ function checkExec(values: Readonly<Record<string, unknown>>, engine: string): v
       "require-certificate",
       "harm-moves",
       "open",
-      ...(values.format === "json" ? [] : ["format"]),
-      "report",
     ]);
     if (option !== undefined) throw badInput(`--${option} needs --exec.`);
+    const [report] = given(values, values.format === "json" ? ["report"] : ["format", "report"]);
+    if (values["list-rules"] && report !== undefined)
+      throw badInput(`--list-rules makes no report: leave --${report} out.`);
     return;
   }
   if (values.exec === "")

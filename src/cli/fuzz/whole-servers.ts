@@ -11,13 +11,14 @@ import {
 import type { RunResult } from "../../fuzz/whole-servers/run.ts";
 import { Simulator } from "../../fuzz/whole-servers/simulator.ts";
 import type { Violation } from "../../fuzz/whole-servers/world.ts";
-import { type CommandIo, type ExitCode, exitCodeOfVerdict, runVerdict } from "../command.ts";
-import { jsonText, verdictWord } from "../io.ts";
+import { type CommandIo, runVerdict } from "../command.ts";
+import { verdictWord } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, table } from "../progress.ts";
 import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
+import type { OwnRuns } from "./own-reports.ts";
 
-type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out" | "isJson">;
+type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out">;
 
 interface Failure extends Violation {
   readonly seed: number;
@@ -50,7 +51,7 @@ const PROGRESS_RUNS = 50;
 const MAX_TIMELINE_LINES = 60;
 
 /** Runs seed after seed, up to the first failure. */
-export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<ExitCode> {
+export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<OwnRuns> {
   if (options.out !== null) outFolder(options.out);
   const counts = { runs: 0, answered: 0, tracedRuns: 0, checkedEvents: 0 };
   const summary: Summary = {
@@ -76,13 +77,15 @@ export async function fuzzWholeServers(options: Options, io: CommandIo): Promise
     await simulator.close();
     await rm(scratch, { recursive: true, force: true });
   }
-  const verdict = runVerdict(summary.failure === null, summary.undecided);
-  io.stdout(
-    options.isJson
-      ? jsonText({ verdict, ...summary })
-      : `${verdictWord(io, verdict)}  ${textOf(summary)}\n`,
-  );
-  return exitCodeOfVerdict(verdict);
+  const { runs, failure, undecided } = summary;
+  const verdict = runVerdict(failure === null, undecided);
+  return {
+    verdict,
+    runs,
+    violation: failure && { kind: failure.property, file: failure.log, line: 1 },
+    document: { verdict, ...summary },
+    textOf: (io) => `${verdictWord(io, verdict)}  ${textOf(summary)}\n`,
+  };
 }
 
 async function runNext(simulator: Simulator, options: Options, traces: string, summary: Summary) {

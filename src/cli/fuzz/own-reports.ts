@@ -1,0 +1,54 @@
+/** The reports on our own Raft: of a campaign, of a replay, and of whole servers. */
+import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
+import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
+import { jsonText, verdictWord } from "../io.ts";
+import { counted } from "../progress.ts";
+import { fuzzOutline, OUTLINE_REPORTS, textPage, withReports } from "./exec-reports.ts";
+import type { ExecFormat, FuzzOptions } from "./options.ts";
+
+/** What all formats are made from. */
+export interface OwnRuns {
+  readonly verdict: RunVerdict;
+  readonly runs: number;
+  /** What was violated, and where a saved file shows it. */
+  readonly violation: Pick<ReportedFailure, "kind" | "file" | "line"> | null;
+  readonly document: object;
+  readonly textOf: (io: CommandIo) => string;
+  /** The exit code of a pass. It is not 0 if a trace could not be written. */
+  readonly passExitCode?: ExitCode;
+}
+
+/** Runs, and writes the reports of `--format` and `--report`. */
+export async function reportOwnRuns(
+  options: FuzzOptions,
+  io: CommandIo,
+  run: () => Promise<OwnRuns>,
+): Promise<ExitCode> {
+  const { result, writeError } = await withReports(options, io, run, ownReport);
+  const exitCode = exitCodeOfVerdict(result.verdict);
+  if (result.verdict !== "holds") return exitCode;
+  return writeError?.exitCode ?? result.passExitCode ?? exitCode;
+}
+
+/** The report in one format. */
+export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): string {
+  if (format === "json") return jsonText(result.document);
+  if (format === "text") return result.textOf(io);
+  const plain = { ...io, color: false };
+  const text = result.textOf(plain);
+  const outline = outlineOf(result, verdictWord(plain, result.verdict), text);
+  return format === "html" ? textPage(outline.verdict, text) : OUTLINE_REPORTS[format](outline);
+}
+
+function outlineOf({ verdict, runs, violation }: OwnRuns, word: string, text: string): Outline {
+  const made = counted(runs, "run");
+  if (verdict === "holds") {
+    const notes = text.trimEnd().split("\n");
+    return fuzzOutline({ verdict: `${word}: ${made}`, failures: [] }, made, notes, []);
+  }
+  // An undecided run is a failure here, so that no CI server shows it as a pass.
+  const place = violation ?? { kind: "undecided", file: "", line: 0 };
+  const title = violation?.kind ?? "a history is too large to check";
+  const failures = [{ ...place, title, text }];
+  return fuzzOutline({ verdict: `${word}: ${title}, in ${made}`, failures }, null, [], []);
+}
