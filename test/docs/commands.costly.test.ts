@@ -76,7 +76,7 @@ function commandsOf(block: string): readonly string[] {
     .filter((line) => line !== "");
 }
 
-/** `npm test` makes fewer behaviors and runs than the page does. */
+/** `.ci/run` makes fewer behaviors and runs than the page does. */
 function shortened(words: readonly string[]): readonly string[] {
   if (isLong) return words;
   if (words.join(" ") === "fuzz") return ["fuzz", "--runs", "10"];

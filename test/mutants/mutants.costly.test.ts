@@ -18,7 +18,7 @@ import { readSource } from "./workshop.ts";
 
 defineMeasurement();
 
-/** Of the defects that are seen within so many events, `npm test` plants a sample again. */
+/** Of the defects that are seen within so many events, `.ci/run` plants a sample again. */
 const EARLY = 1000;
 const ONE_IN = 5;
 

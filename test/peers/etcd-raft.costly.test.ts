@@ -26,7 +26,7 @@ import {
 
 /**
  * Executions of 500 events; the long run checks all of them with both
- * engines. `npm test` sees their agreement on a trace in test/docs/commands.costly.test.ts.
+ * engines. `.ci/run` sees their agreement on a trace in test/docs/commands.costly.test.ts.
  */
 const EXECUTIONS = Number(process.env.LOCKSTEP_ETCD_EXECUTIONS ?? (isLong ? 100 : 8));
 const EXECUTIONS_OF_A_VARIANT = Math.ceil(EXECUTIONS / 5);

@@ -25,7 +25,7 @@ import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
  * `LOCKSTEP_MUTATIONS=20000 npx vitest run test/trace-check/mutations.costly.test.ts` checks more.
  */
 const MOST_MUTATIONS = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 250));
-/** TLC takes ten times as long, so it checks fewer in `npm test`. */
+/** TLC takes ten times as long, so it checks fewer in `.ci/run`. */
 const MOST_FOR_TLC = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 25));
 
 const tlc = tlcForTests();

@@ -29,7 +29,7 @@ interface Language {
   readonly probe?: string;
   readonly build?: string;
   readonly run: string;
-  /** Whether its build takes many seconds. The other languages show the same in `npm test`. */
+  /** Whether its build takes many seconds. The other languages show the same in `.ci/run`. */
   readonly isSlow?: boolean;
 }
 

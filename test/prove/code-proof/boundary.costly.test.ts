@@ -28,7 +28,7 @@ test("each wrong change still fits the core", () => {
   expect(CHANGES.map(coreWith)).toHaveLength(CHANGES.length);
 });
 
-// `npm test` has a few that are rejected before z3 starts. subset.test.ts has each rule of the
+// `.ci/run` has a few that are rejected before z3 starts. subset.test.ts has each rule of the
 // subset.
 sampled(CHANGES, ({ name }) => /^(FieldOfEntry|Declared|Foreign)/.test(name))(
   "$name is not proved",

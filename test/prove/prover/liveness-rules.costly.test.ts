@@ -7,7 +7,7 @@ test("the spec is proved live", async () => {
   if (isLong) expect(await isLive(FIRST)).toBe(true);
 });
 
-// `npm test` takes two of them, and does not ask TLC, whose verdict does not depend on our code.
+// `.ci/run` takes two of them, and does not ask TLC, whose verdict does not depend on our code.
 sampled(variants("notLive"), ({ text }) => /Lazy|bit' > bit>>/.test(text))(
   "not live, and not proved with $part == $text",
   async (each) => {

@@ -1,4 +1,4 @@
-/** `prove --recheck`. `npm test` has a stand-in for cvc5, and the long run has the program. */
+/** `prove --recheck`. `.ci/run` has a stand-in for cvc5, and the long run has the program. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

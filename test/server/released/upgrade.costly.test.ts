@@ -19,7 +19,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-// `npm test` also upgrades the first release: grown.costly.test.ts.
+// `.ci/run` also upgrades the first release: grown.costly.test.ts.
 sampled(RELEASES, (commit) => commit === RELEASES.at(-1))(
   "a cluster of %s is upgraded and rolled back under load, and loses nothing",
   async (commit) => {

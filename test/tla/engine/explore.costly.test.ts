@@ -9,7 +9,7 @@ const MINUTES = 600_000;
 
 /**
  * TLC takes a second for each model, so its results are kept in results.json. The long run runs
- * TLC on all of them and rewrites the file. Otherwise TLC runs only these.
+ * TLC on all of them, and UPDATE_README=1 then rewrites the file. Otherwise TLC runs only these.
  */
 const RERUN = ["HanoiUnguarded"];
 
@@ -43,7 +43,8 @@ describe("the engine explores as TLC does with one worker", () => {
     for (const [name, model] of models) {
       if (isLong || RERUN.includes(name)) results[name] = await exploredByTlc(model);
     }
-    if (isLong) await writeFile(RECORDED, `${JSON.stringify(results, null, 2)}\n`);
+    if (isLong && process.env.UPDATE_README === "1")
+      await writeFile(RECORDED, `${JSON.stringify(results, null, 2)}\n`);
     expect(await recorded()).toMatchObject(results);
   });
 
@@ -53,7 +54,7 @@ describe("the engine explores as TLC does with one worker", () => {
     async (name, model) => {
       const expected = (await recorded())[name];
       if (expected === undefined)
-        throw new Error(`${name} is not on record: run with LOCKSTEP_LONG=1`);
+        throw new Error(`${name} is not on record: run with LOCKSTEP_LONG=1 UPDATE_README=1`);
       expect(comparable(await exploredByEngine(model))).toEqual(comparable(expected));
     },
   );

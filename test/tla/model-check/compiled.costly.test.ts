@@ -14,7 +14,7 @@ import { compare, sanyOf, warmSanyOf } from "../parser/against-sany.ts";
 
 const models = readManifest();
 
-/** `npm test` compares these modules with SANY. The long run compares every module. */
+/** `.ci/run` compares these modules with SANY. The long run compares every module. */
 const COMPARED = ["MCReplicatedLogForgetMayApply"];
 
 function modelNamed(name: string): Model {

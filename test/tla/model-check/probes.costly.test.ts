@@ -27,7 +27,7 @@ test.each([
   expect(await model(probe(`${name}.cfg`), "--engine", "compiled")).toMatch(expected);
 });
 
-/** Each starts a JVM, so `npm test` takes only the first. */
+/** Each starts a JVM, so `.ci/run` takes only the first. */
 const BY_TLC = [
   ["SymmetryLiveness", /\? SymmetryLiveness: no violation was found, but.*Warning: .*symmetry/s],
   ["Prints", /^0 .*\n"hello"\n.*Checked: Inv/s],
