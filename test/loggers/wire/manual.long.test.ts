@@ -12,15 +12,12 @@ import { applyDiff, diffOf } from "./manual.ts";
 
 const HASHICORP = diffOf("hashicorp/raft");
 const LAB = diffOf("A Raft on blocking calls");
-const STATED = 'rafttrace.Header{"read": []string{"matchIndex=matchIndex"}}';
 
 // They compile Go, and run clusters in real time.
 describe("the page's test", { timeout: 900_000 }, () => {
   test("passes a Raft on blocking calls, and fails it with a bug", async () => {
     const folder = withLoggers("lab", "module 6.5840\n\ngo 1.15\n");
-    // The stand-in's replies have the number TryNext, so the page asks for this header.
-    expect(readDocument("loggers/go.md")).toContain(STATED);
-    applyDiff(LAB.replace("Numbered(n))", `Numbered(n), ${STATED})`), folder);
+    applyDiff(LAB, folder);
     const traces = () => readdirSync(join(folder, "raft", "traces"));
     // As the workflow of docs/ci.md does it.
     const env = { LOCKSTEP_TRACES: join(folder, "traces") };
