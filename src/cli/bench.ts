@@ -128,7 +128,7 @@ export const benchCommand: Command = {
     const settings: BenchSettings = {
       runs: integerOption("--runs", values.runs, 1, 999) ?? DEFAULT_RUNS,
       commands: integerOption("--commands", values.commands, 1, 1e9),
-      seconds: integerOption("--seconds", values.seconds, 1, 1e6),
+      seconds: integerOption("--seconds", values.seconds, 1, 1e6, "seconds"),
       megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
       isSmall: values.small,
       samplesFile: values.samples,

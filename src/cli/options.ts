@@ -11,11 +11,13 @@ export function integerOption(
   text: string | undefined,
   min: number,
   max: number,
+  unit?: string,
 ): number | undefined {
   if (text === undefined) return undefined;
   const value = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
-  throw badInput(`${option} ${text}: expected a whole number from ${min} to ${max}.`);
+  const what = unit === undefined ? "a whole number" : `a whole number of ${unit}`;
+  throw badInput(`${option} ${text}: expected ${what} from ${min} to ${max}.`);
 }
 
 /** Which of these options the command line has. */

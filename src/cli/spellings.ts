@@ -30,6 +30,8 @@ export function respell(args: readonly string[], table: OptionTable): string[] {
   const options = new Map(optionsIn(table).map(({ name, value }) => [name, value]));
   const rest = [...args];
   const words: string[] = [];
+  // Of several reports for standard output, only the last would be printed.
+  const isCrowded = args.filter((word) => /^--format\b|=-$/.test(word)).length > 1;
   while (rest.length > 0 && rest[0] !== "--") {
     const word = rest.shift() as string;
     const [, given, joined] = /^--([a-z-]+)(?:=(.*))?$/s.exec(word) ?? [];
@@ -39,7 +41,11 @@ export function respell(args: readonly string[], table: OptionTable): string[] {
     }
     const names = [given, ...(SYNONYMS.find((row) => row.includes(given)) ?? [])];
     const name = names.find((each) => options.has(each)) ?? given;
-    const replaced = respellValue(name, joined ?? rest[0] ?? "", options);
+    const value = joined ?? rest[0] ?? "";
+    const replaced =
+      isCrowded && name === "report" && value.endsWith("=-")
+        ? undefined
+        : respellValue(name, value, options);
     if (replaced !== undefined && joined === undefined) rest.shift();
     words.push(replaced ?? word.replace(given, name));
   }

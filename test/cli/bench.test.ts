@@ -20,7 +20,7 @@ test("lockstep bench --list has every benchmark, also those that run only if the
 
 test.each([
   [["nothing"], "there is no benchmark nothing"],
-  [["hour", "--seconds", "0"], "--seconds 0: expected a whole number from 1 to 1000000"],
+  [["hour", "--seconds", "0"], "--seconds 0: expected a whole number of seconds from 1 to 1000000"],
   [["restart", "--commands", "many"], "--commands many: expected a whole number from 1"],
   [["--runs", "1000"], "--runs 1000: expected a whole number from 1 to 999"],
 ])("lockstep bench %j is bad usage", async (args, words) => {

@@ -34,7 +34,7 @@ export function parseClusterArguments(args: readonly string[], platform = proces
   requireEmpty(folder);
   return {
     servers: integerOption("--servers", values.servers, 1, 9) ?? 3,
-    seconds: integerOption("--seconds", values.seconds, 1, 7 * 24 * 3600) ?? 10,
+    seconds: integerOption("--seconds", values.seconds, 1, 7 * 24 * 3600, "seconds") ?? 10,
     clients: integerOption("--clients", values.clients, 1, 1000) ?? 8,
     pauseMilliseconds: integerOption("--pause", values.pause, 0, 60_000) ?? 20,
     /** How many commands come at once now and then. */

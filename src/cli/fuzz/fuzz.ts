@@ -135,7 +135,7 @@ export const fuzzCommand: Command = {
 
 function listRules(options: FuzzOptions, io: CommandIo): ExitCode {
   const rules = readRules();
-  io.stdout(options.isJson ? jsonText({ rules }) : rulesText(rules));
+  io.stdout(options.format === "json" ? jsonText({ rules }) : rulesText(rules));
   return EXIT.holds;
 }
 
@@ -252,6 +252,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   };
   return {
     verdict,
+    isMissed: verdict === "holds" && options.forgotten !== null,
     runs: total.runs,
     violation: failure && violationOf(failure),
     document: campaignJson(options, total, failure, eventsPerSecond),

@@ -144,7 +144,13 @@ export function maelstromOptions(values: Values, shared: Shared) {
     mapping,
     faults,
     electionTimeout:
-      integerOption("--election-timeout", values["election-timeout"], 10, 600_000) ?? null,
+      integerOption(
+        "--election-timeout",
+        values["election-timeout"],
+        10,
+        600_000,
+        "milliseconds",
+      ) ?? null,
     // Either limit may be given alone. With neither, the search ends after the default time.
     runs: shared.runs ?? (isDefaultLab ? LABRPC_RUNS : Number.POSITIVE_INFINITY),
     leastRuns: isDefaultLab ? LEAST_LABRPC_RUNS : 0,

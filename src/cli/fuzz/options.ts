@@ -186,15 +186,13 @@ export function parseOptions(args: readonly string[]) {
       integerOption("--check-every", values["check-every"], 1, MAX_SEED) ?? defaultCheckEvery,
     listsRules: values["list-rules"],
     runsWholeServers: values["whole-servers"],
-    isJson:
-      values.json ||
-      (values.format === "json" && given(values, ["exec", "maelstrom", "labrpc"]).length === 0),
+    isJson: values.json,
   };
 }
 
 /** How long an adapter may take for an answer. */
 export function answerSeconds(text: string | undefined): number {
-  return integerOption("--timeout", text, 1, 86_400) ?? 5;
+  return integerOption("--timeout", text, 1, 86_400, "seconds") ?? 5;
 }
 
 function parseDuration(text: string | undefined): number | null {

@@ -9,6 +9,8 @@ import type { ExecFormat, FuzzOptions } from "./options.ts";
 /** What all formats are made from. */
 export interface OwnRuns {
   readonly verdict: RunVerdict;
+  /** Whether a rule was forgotten, and no run showed it. No report calls that PASSED. */
+  readonly isMissed?: boolean;
   readonly runs: number;
   /** What was violated, and where a saved file shows it. */
   readonly violation: Pick<ReportedFailure, "kind" | "file" | "line"> | null;
@@ -36,7 +38,8 @@ export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): s
   if (format === "text") return result.textOf(io);
   const plain = { ...io, color: false };
   const text = result.textOf(plain);
-  const outline = outlineOf(result, verdictWord(plain, result.verdict), text);
+  const word = result.isMissed ? "NOT CAUGHT" : verdictWord(plain, result.verdict);
+  const outline = outlineOf(result, word, text);
   return format === "html" ? textPage(outline.verdict, text) : OUTLINE_REPORTS[format](outline);
 }
 

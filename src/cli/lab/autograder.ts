@@ -30,7 +30,8 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
   const { out = "" } = values;
   if (!/.\.zip$/i.test(out))
     throw badInput("Name a zip archive: lockstep lab autograder --out autograder.zip");
-  const minutes = integerOption("--minutes", values.minutes, 1, MAX_MINUTES) ?? DEFAULT_MINUTES;
+  const minutes =
+    integerOption("--minutes", values.minutes, 1, MAX_MINUTES, "minutes") ?? DEFAULT_MINUTES;
   const seconds = 60 * minutes - SPARE_SECONDS;
   // One slow stage must leave time for the others.
   const { settings, grading, runs, seed } = parseGrading(values, Math.floor(seconds / 3), io);

@@ -49,7 +49,8 @@ export function parseGrading(
     strict: values.strict === true,
     seconds: answerSeconds(values.timeout),
     stageSeconds:
-      integerOption("--stage-timeout", values["stage-timeout"], 1, 86_400) ?? stageSeconds,
+      integerOption("--stage-timeout", values["stage-timeout"], 1, 86_400, "seconds") ??
+      stageSeconds,
   };
   return { settings, grading, runs, seed };
 }
