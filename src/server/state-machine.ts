@@ -72,6 +72,7 @@ export interface ReplicatedStateMachine {
  * other method is called until it settles, so commands stay in order. Reads wait too; heartbeats do not.
  *
  * A call and a waiting entry have a time limit: four election timeouts, and at least two seconds.
+ * A call makes the server not ready after four election timeouts, even if that is sooner.
  *
  * - After half of it, the server does not take over the leadership, and lets others campaign first.
  * - After all of it, the server is not ready. A leader hands over if a server is healthy. Waiting
