@@ -29,6 +29,9 @@ const UNCOVERED: ReadonlyMap<string, string> = new Map([
   ["DecimalNode", "a decimal number"],
 ]);
 
+/** What a LET may define. An instance brings its named formulas, and `#named` replaces their uses. */
+const IN_LET = ["UserDefinedOpKindRef", "ModuleInstanceKindRef", "AssumeDefRef", "TheoremDefRef"];
+
 function unsupported(name: string, place: SourceLocation): Expression {
   return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
 }
@@ -216,8 +219,8 @@ class SpecReader {
 
   #let(node: XmlElement, place: SourceLocation): Expression {
     const definitions = requireChild(node, "opDefs").children;
-    const other = definitions.find((each) => each.name !== "UserDefinedOpKindRef");
-    if (other !== undefined && other.name !== "ModuleInstanceKindRef") {
+    const other = definitions.find((each) => !IN_LET.includes(each.name));
+    if (other !== undefined) {
       return { kind: "unsupported", place, what: `LET ${other.name}` };
     }
     return {

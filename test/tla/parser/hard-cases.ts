@@ -163,6 +163,7 @@ const excepts = filled(
 const USED = list`G == 1 ¦ LOCAL G == 1¶H == G ¦ CONSTANT c¶G == c ¦ VARIABLE x¶G == x' ¦ CONSTANT k¶G == k'
   CONSTANT k¶ASSUME k > 0¶G == 1 ¦ CONSTANT k(_)¶G == k(1) ¦ LOCAL INSTANCE Naturals¶G == 1 + 1
   EXTENDS Naturals¶VARIABLE k¶G == k + 1 ¦ INSTANCE Naturals¶CONSTANT k¶G == k + 1 ¦ ASSUME G == TRUE
+  CONSTANT k¶ASSUME G == k = 1 ¦ CONSTANT k¶THEOREM G == k = 1
   CONSTANT k¶RECURSIVE G¶G == k ¦ CONSTANT k¶G[i \in k] == G[i] ¦ G == INSTANCE Naturals`;
 
 const instances = list`INSTANCE N¶F == G ¦ LOCAL INSTANCE N¶G == 2 ¦ I == INSTANCE N¶F == I!G
