@@ -42,10 +42,11 @@ export function installUnderWine(folder: string) {
     cache: join(drive, "cache"),
     /** Runs a line of cmd.exe in the clone. */
     run(line: string, variables: Record<string, string> = {}) {
-      // Node for Windows cannot use a pipe of Linux.
+      // Node for Windows cannot use a pipe of Linux. Wine's `call` would turn each exit code above
+      // 0 into 1, so a crash would look like FAILED.
       writeFileSync(
         join(drive, "line.cmd"),
-        `@call ${line} ${line.includes("<") ? "" : "<NUL"} >C:\\output.txt 2>&1\r\n@exit %errorlevel%\r\n`,
+        `@${line} ${line.includes("<") ? "" : "<NUL"} >C:\\output.txt 2>&1\r\n@exit %errorlevel%\r\n`,
       );
       const { status } = spawnSync("wine", ["cmd", "/c", "C:\\line.cmd"], {
         cwd: clone,
