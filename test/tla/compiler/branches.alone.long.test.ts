@@ -59,12 +59,7 @@ test("the generated tests reach the branches of the compiler", { timeout: 600_00
     const { scriptSource } = await session.post("Debugger.getScriptSource", { scriptId });
     for (const { functionName, ranges } of functions) {
       for (const { startOffset, endOffset, count } of ranges) {
-        const text = scriptSource
-          .slice(startOffset, endOffset)
-          .replace(/\(0,\s*__vi\w+\.(\w+)\)/g, "$1")
-          .replace(/__vi\w+\./g, "")
-          .replace(/\s+/g, " ")
-          .trim();
+        const text = scriptSource.slice(startOffset, endOffset).replace(/\s+/g, " ").trim();
         if (count > 0 || NEEDS_NO_TEST.test(text)) continue;
         unreached.push(
           `${url.split("/").at(-1)?.slice(0, -3)} ${functionName}: ${text.slice(0, 110)}`,
