@@ -13,11 +13,30 @@ import { applyDiff, diffOf } from "./manual.ts";
 const HASHICORP = diffOf("hashicorp/raft");
 const LAB = diffOf("A Raft on blocking calls");
 
+/** The stand-in for the lab, changed as the page says. `servers` ends the call of CheckedNetwork. */
+function makeLab(servers = "Numbered(n))"): string {
+  const folder = withLoggers("lab", "module 6.5840\n\ngo 1.15\n");
+  applyDiff(LAB.replace("Numbered(n))", servers), folder);
+  return folder;
+}
+
+/** The stand-in's replies have the unknown number TryNext, so a first run proposes a `--read`. */
+async function findProposal(): Promise<string> {
+  const folder = makeLab();
+  const { output } = run("go test -v -count=1 -run Restarts ./raft", folder);
+  const [, proposal = ""] = /UNCERTIFIED.* --read (\S+)/s.exec(output) ?? [];
+  expect(proposal, output).toBe("AppendEntriesResponse:ignore=TryNext");
+  // Release 0.6.0 asked for this entry instead, so users' tests have it.
+  const read = ["matchIndex=matchIndex"];
+  expect((await checkTraces(join(folder, "raft", "traces"), { read })).certified).toBe(true);
+  return proposal;
+}
+
 // They compile Go, and run clusters in real time.
 describe("the page's test", { timeout: 900_000 }, () => {
   test("passes a Raft on blocking calls, and fails it with a bug", async () => {
-    const folder = withLoggers("lab", "module 6.5840\n\ngo 1.15\n");
-    applyDiff(LAB, folder);
+    const proposal = await findProposal();
+    const folder = makeLab(`Numbered(n), rafttrace.Header{"read": []string{"${proposal}"}})`);
     const traces = () => readdirSync(join(folder, "raft", "traces"));
     // As the workflow of docs/ci.md does it.
     const env = { LOCKSTEP_TRACES: join(folder, "traces") };
