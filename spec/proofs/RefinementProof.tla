@@ -231,9 +231,20 @@ ConflictsAreShownBy == <<ConflictsAreLate, EntriesCanFollow>>
 ConflictsEnd(s) == ~HasConflict(s)
 ConflictsEndBy  == <<"IsIdle", "BallotIsSame", "ConflictsAreShown", ConflictsAreLate>>
 
+\* A shorter log could take an entry, or its leader could propose one.
+NextIsShown(s) ==
+  role[s] = Follower /\ Len(sLog[s]) < LastIndex(s) =>
+    \E m \in sMessages : Brings(s, m) /\ Safe!PreviousTermMatches(s, m)
+NextIsShownBy == <<"ConflictsEnd", EntriesCanFollow>>
+
+FollowerLacksNothing(s) == role[s] = Follower => Len(sLog[s]) >= LastIndex(s)
+FollowerLacksNothingBy  == <<"IsIdle", "BallotIsSame", "ConflictsEnd", "NextIsShown">>
+
+LeaderLacksNothing(s) == role[s] # Follower => Len(sLog[s]) >= LastIndex(s)
+LeaderLacksNothingBy  == <<"IsIdle", "BallotIsSame", AppendCanFollow>>
+
 LogIsSame(s) == SameLog(s)
-LogIsSameBy  ==
-  <<"IsIdle", "BallotIsSame", "ConflictsEnd", CommandsAgree, ConflictsAreLate, AppendCanFollow, EntriesCanFollow>>
+LogIsSameBy  == <<"FollowerLacksNothing", "LeaderLacksNothing", "ConflictsEnd", ConflictsAreLate, CommandsAgree>>
 
 AllAreCounted(s, p) == HasCounted(s, p) /\ (role[s] = Leader => commitIndex[s] <= sMatch[s][s])
 AllAreCountedBy     ==
@@ -253,6 +264,6 @@ InStepBy == <<"BallotIsSame", "LogIsSame", "AllAreCounted", "MarksAreSame", "All
 
 StageServers == Server
 Stages ==
-  <<Rest, "IsIdle", "BallotIsSame", "ConflictsAreShown", "ConflictsEnd", "LogIsSame", "AllAreCounted", "AllIsAgreed",
-    "MarksAreSame", "AllIsSaid", InStep>>
+  <<Rest, "IsIdle", "BallotIsSame", "ConflictsAreShown", "ConflictsEnd", "NextIsShown", "FollowerLacksNothing",
+    "LeaderLacksNothing", "LogIsSame", "AllAreCounted", "AllIsAgreed", "MarksAreSame", "AllIsSaid", InStep>>
 =============================================================================
