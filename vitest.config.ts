@@ -17,7 +17,8 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
   };
   const ofBuilt = {
     ...common,
-    server: { deps: { external: [/\/dist\/(src|trace-check)\//] } },
+    // Node loads the build itself, and also the copies of it that have a planted defect.
+    server: { deps: { external: [/\/dist\/(src|trace-check)\//, /\/lockstep-planted-/] } },
     execArgv: ["--enable-source-maps"],
   };
   const alone = `test/**/*.alone${suffix}`;
