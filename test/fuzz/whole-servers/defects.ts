@@ -93,7 +93,9 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   "a leader with a hung state machine keeps leading": [
     at("host/host", "this.#parts.hungMachine.check();", ""),
   ],
+  // Over TCP, each of the two guards is enough. hung-machine.long.test.ts needs the second one alone.
   "a server with a hung state machine takes over": [
+    at("host/handover", " && this.#whyUnfit(voter) === null", ""),
     at("host/host", " && !this.#checkFitness()", " && false"),
   ],
   "a server with a hung state machine campaigns like the others": [
