@@ -10,7 +10,7 @@ import { built } from "./test/built.ts";
 function defineTier(name: string, suffix: string, others: string[]): TestProjectConfiguration[] {
   // The projects do not extend the root: its `maxWorkers` would then win over `--maxWorkers`.
   const common = {
-    setupFiles: "test/optimize-later.ts",
+    setupFiles: ["test/optimize-later.ts", "test/run/time-file.ts"],
     // Many tests start Java or other processes: a loaded machine must not make them fail.
     testTimeout: 300_000,
     hookTimeout: 300_000,
@@ -50,7 +50,7 @@ export default defineConfig(({ mode }) => {
       globalSetup: "test/built.ts",
       // Tests of clusters and of the page mostly wait, but long searches do not.
       maxWorkers: availableParallelism() + (isLong ? 0 : 2),
-      reporters: ["default", "./test/skipped-reporter.ts"],
+      reporters: ["default", "./test/skipped-reporter.ts", "./test/run/times-reporter.ts"],
       projects: [
         ...defineTier("quick", ".test.ts", ["**/*.{costly,long}.test.ts"]),
         ...defineTier("costly", ".costly.test.ts", []),

@@ -1,7 +1,33 @@
 import { type TestOptions, test } from "vitest";
 
-/** Whether this is the long run. There, each test takes all of its seeds and cases. */
+/** Whether this is the long run, or a soak. There, each test takes all of its cases. */
 export const isLong = process.env.LOCKSTEP_LONG === "1";
+
+/** Whether `npm run test:soak` runs this file. It runs each test file that uses one of the next four. */
+export const isSoak = process.env.LOCKSTEP_SOAK !== undefined;
+
+/** A test adds this to its seeds. It is 0, except in a soak, where each round has a new one. */
+export const SEED_OFFSET = Number(process.env.LOCKSTEP_SOAK ?? 0);
+
+/** How many random inputs a test takes in each kind of run. */
+interface Counts {
+  /** In `npm test` and `.ci/run`. A long test has none. */
+  readonly daily?: number;
+  readonly long: number;
+  /** In one round of a soak. */
+  readonly soak: number;
+}
+
+/** The count for this run. */
+export function chooseCount({ long, soak, daily = long }: Counts): number {
+  if (isSoak) return soak;
+  return isLong ? long : daily;
+}
+
+/** Consecutive seeds for this run. They begin with 1, except in a soak. */
+export function listSeeds(counts: Counts): number[] {
+  return Array.from({ length: chooseCount(counts) }, (_, position) => SEED_OFFSET + position + 1);
+}
 
 /** All cases in the long run, and otherwise the chosen ones. */
 export function sample<Case>(

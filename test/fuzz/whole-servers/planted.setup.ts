@@ -9,6 +9,7 @@ import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
 import { ROOT } from "../../../src/support/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
+import { StoredSeeds } from "../../stored-seeds.ts";
 import { BROKEN_HOSTS } from "./broken-hosts.ts";
 import { DEFECTS } from "./defects.ts";
 
@@ -50,9 +51,9 @@ export async function expectFound(name: string): Promise<void> {
   };
   const cpuBefore = process.cpuUsage();
   try {
-    for (let seed = 1; seed <= RUNS; seed++) {
+    await SEEDS.find(name, RUNS, async (seed) => {
       const result = await run(seed);
-      if (result.violation === null) continue;
+      if (result.violation === null) return null;
       const { user, system } = process.cpuUsage(cpuBefore);
       // A defect that is planted badly would fail for the wrong reason.
       expect(result.violation.what).not.toContain("throws");
@@ -64,9 +65,8 @@ export async function expectFound(name: string): Promise<void> {
         const seconds = ((user + system) / 1e6).toFixed(1);
         console.log(`${name}: seed ${seed}, ${seconds} s of CPU, ${result.violation.what}`);
       }
-      return;
-    }
-    expect.unreachable(`${RUNS} runs hold`);
+      return result;
+    });
   } finally {
     await simulator.close();
     rmSync(folder, { recursive: true });
@@ -74,6 +74,8 @@ export async function expectFound(name: string): Promise<void> {
 }
 
 export const NAMES = Object.keys({ ...DEFECTS, ...BROKEN_HOSTS });
+
+const SEEDS = new StoredSeeds(join(import.meta.dirname, "planted.seeds.json"), NAMES);
 
 /** Any seed finds these, so a change of the simulator does not make them slow. */
 export const QUICK = ["the log is not flushed", "a restart forgets the vote"];
