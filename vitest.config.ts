@@ -1,6 +1,10 @@
 import { availableParallelism } from "node:os";
 import { defaultExclude, defineConfig, type TestProjectConfiguration } from "vitest/config";
 import { built } from "./test/built.ts";
+import { LongestFirst } from "./test/run/longest-first.ts";
+
+/** It needs tlapm, which no package registry has, and half an hour. */
+const OF_TLAPS = "test/prove/tlaps/proofs.long.test.ts";
 
 /**
  * The projects for the files whose names end with `suffix`. A word before the suffix asks for a
@@ -8,12 +12,13 @@ import { built } from "./test/built.ts";
  * modules, which Vitest can do only with sources.
  */
 function defineTier(name: string, suffix: string, others: string[]): TestProjectConfiguration[] {
+  const timeout = process.env.LOCKSTEP_LONG === "1" ? 1_200_000 : 300_000;
   // The projects do not extend the root: its `maxWorkers` would then win over `--maxWorkers`.
   const common = {
     setupFiles: ["test/optimize-later.ts", "test/run/time-file.ts"],
     // Many tests start Java or other processes: a loaded machine must not make them fail.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    testTimeout: timeout,
+    hookTimeout: timeout,
   };
   const ofBuilt = {
     ...common,
@@ -43,19 +48,20 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
 }
 
 export default defineConfig(({ mode }) => {
-  if (mode === "long") process.env.LOCKSTEP_LONG = "1";
+  if (mode === "long" || mode === "tlaps") process.env.LOCKSTEP_LONG = "1";
   const isLong = process.env.LOCKSTEP_LONG === "1";
   return {
     test: {
       globalSetup: "test/built.ts",
-      // Tests of clusters and of the page mostly wait, but long searches do not.
-      maxWorkers: availableParallelism() + (isLong ? 0 : 2),
+      // Tests of clusters and of the page mostly wait. The long run has more tests that compute.
+      maxWorkers: availableParallelism() + (isLong ? 1 : 2),
+      ...(isLong && { sequence: { sequencer: LongestFirst } }),
       reporters: ["default", "./test/skipped-reporter.ts", "./test/run/times-reporter.ts"],
       projects: [
         ...defineTier("quick", ".test.ts", ["**/*.{costly,long}.test.ts"]),
         ...defineTier("costly", ".costly.test.ts", []),
-        // They take hours, so a plain `vitest` does not start them.
-        ...(isLong ? defineTier("long", ".long.test.ts", []) : []),
+        // They take an hour, so a plain `vitest` does not start them.
+        ...(isLong ? defineTier("long", ".long.test.ts", mode === "tlaps" ? [] : [OF_TLAPS]) : []),
       ],
     },
   };

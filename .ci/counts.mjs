@@ -5,15 +5,13 @@ const [report] = process.argv.slice(2);
 const files = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")).testResults : [];
 const counts = { passed: 0, failed: 0, skipped: 0 };
 let lacksTool = false;
-for (const { name, status, assertionResults } of files) {
+for (const { status, assertionResults } of files) {
   const states = assertionResults.map((test) => (test.status in counts ? test.status : "skipped"));
   for (const state of states) counts[state]++;
   // An import or a hook can fail without a failed test.
   if (status === "failed" && !states.includes("failed")) counts.failed++;
-  // These long tests need tlapm, which no package registry has.
-  else if (states.includes("skipped") && !name.endsWith("tlaps/proofs.long.test.ts"))
-    lacksTool = true;
+  else if (states.includes("skipped")) lacksTool = true;
 }
-if (lacksTool) console.log("FAILED: only the tests of tlapm may be skipped here.");
+if (lacksTool) console.log("FAILED: no test may be skipped here.");
 console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
 process.exitCode = counts.passed > 0 && counts.failed === 0 && !lacksTool ? 0 : 1;

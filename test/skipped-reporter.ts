@@ -1,9 +1,12 @@
 import type { Reporter, TestModule } from "vitest/node";
 
+/** The soak looks for this line. */
+export const SKIPPED = "Skipped, since this machine lacks a tool:";
+
 const ADVICE = `TLC needs Java, and the page needs Chromium. Loggers and other Rafts need Go, Rust, Python and a
 JDK. Certificates need OpenSSL 3, and some tests need Linux. Get Go from go.dev, Rust from rustup.rs,
 and on Debian: apt-get install chromium python3 default-jdk openssl procps zip
-Long tests also need tlapm, and the packages that .ci/run installs for them.`;
+Long tests also need the packages that .ci/run installs for them.`;
 
 /** Vitest only counts skipped tests. This names their files, and the tools that they need. */
 export default class SkippedReporter implements Reporter {
@@ -15,6 +18,6 @@ export default class SkippedReporter implements Reporter {
       return count === 0 ? [] : [`  ${count} in ${module.relativeModuleId}\n`];
     });
     if (lines.length === 0) return;
-    process.stdout.write(`Skipped, since this machine lacks a tool:\n${lines.join("")}${ADVICE}\n`);
+    process.stdout.write(`${SKIPPED}\n${lines.join("")}${ADVICE}\n`);
   }
 }

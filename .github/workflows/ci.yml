@@ -83,16 +83,11 @@ jobs:
       - run: npx lockstep fuzz --whole-servers --runs 2
       - run: npx vitest run test/core
 
-  # The full searches, of which `npm test` runs samples.
+  # The run that a release needs: all cases, with few seeds.
   long:
-    name: long ${{ matrix.shard }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 350
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -109,7 +104,30 @@ jobs:
         with:
           path: ~/.cache/lockstep
           key: lockstep-${{ runner.os }}-z3-5.3.0-tlatools-1.1.0
-      - run: bash .ci/run test:long --shard=${{ matrix.shard }}/12
+      - run: bash .ci/run test:long
+
+  # New seeds each night: the log ends with the command that replays each failure.
+  soak:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+          cache: npm
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: "17"
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/lockstep
+          key: lockstep-${{ runner.os }}-z3-5.3.0-tlatools-1.1.0
+      - run: bash .ci/run test:soak 5h
 
   # Other changes of the source each night: the log lists those that nothing finds.
   mutations:

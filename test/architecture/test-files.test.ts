@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { expect, test } from "vitest";
+import { LONGEST } from "../run/longest-first.ts";
 import { filesUnder } from "./import-graph.ts";
 
 // A project loads a module once. So the hooks of a set-up reach only the first file that imports it.
@@ -13,4 +14,8 @@ test("only the tests of the same name import a set-up", () => {
   expect(
     imports.filter(({ file, name }) => !`./${posix.basename(file)}`.startsWith(`${name}.`)),
   ).toEqual([]);
+});
+
+test("the files that the long run starts first exist", () => {
+  expect(LONGEST.filter((file) => !existsSync(file))).toEqual([]);
 });

@@ -96,7 +96,8 @@ describe(".github/workflows/ci.yml", () => {
   });
 
   test.each([
-    ["long", /^bash \.ci\/run (test:long) \S+ matrix\.shard \S+$/],
+    ["long", /^bash \.ci\/run (test:long)$/],
+    ["soak", /^bash \.ci\/run (test:soak) \d+h$/],
     ["mutations", /^npm run (test:mutations) /],
   ])("runs the job %s every night, with what the others have", (name, command) => {
     const { on, jobs } = parse(text);
@@ -110,9 +111,9 @@ describe(".github/workflows/ci.yml", () => {
     expect(own.find(({ uses }) => uses?.includes("/cache@"))?.with).toEqual(stepOf("cache")?.with);
   });
 
-  test("has a job for each shard of the long run", () => {
-    const { strategy, steps } = parse(text).jobs.long;
-    const length = Number(/--shard=.*\/(\d+)$/.exec(steps.at(-1).run)?.[1]);
-    expect(strategy.matrix.shard).toEqual(Array.from({ length }, (_, position) => position + 1));
+  test("gives the soak the time to print its verdict", () => {
+    const { soak } = parse(text).jobs;
+    const hours = Number(/(\d+)h$/.exec(soak.steps.at(-1).run)?.[1]);
+    expect(soak["timeout-minutes"]).toBeGreaterThan(60 * hours + 15);
   });
 });

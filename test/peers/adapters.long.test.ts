@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { lockstep } from "../cli/program.ts";
+import { chooseCount, isSoak, SEED_OFFSET } from "../sample.ts";
 import {
   buildDriver,
   buildPatchedDriver,
@@ -22,7 +23,12 @@ import {
 } from "./plants.ts";
 import { buildRaftRs } from "./rust-driver.ts";
 
-const RUNS = 1000;
+const RUNS = chooseCount({ long: 100, soak: 1000 });
+/**
+ * The search for a planted bug. Each run builds on the earlier ones, so no single seed can be stored.
+ * Only the broken rule is asserted, so it need not go on to harm.
+ */
+const SEARCH = ["--runs", "1000", ...(isSoak ? [] : ["--harm-moves", "0"])];
 const LONG = { timeout: 3_600_000 };
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-adapters-"));
@@ -38,7 +44,12 @@ async function fuzz(program: string, more: readonly string[], planted = "", flag
 }
 
 async function expectToSurvive(program: string) {
-  const { failures, faults, snapshots } = await fuzz(program, ["--runs", `${RUNS}`]);
+  const { failures, faults, snapshots } = await fuzz(program, [
+    "--runs",
+    `${RUNS}`,
+    "--seed",
+    `${SEED_OFFSET + 1}`,
+  ]);
   expect(failures).toEqual([]);
   expect(snapshots).toBeGreaterThan(RUNS / 2);
   for (const kind of ["restart", "partition", "messageReordered", "memberChange"])
@@ -47,7 +58,7 @@ async function expectToSurvive(program: string) {
 
 async function expectFound(program: string, plants: readonly Plant[]) {
   for (const { name, rule } of plants) {
-    const { failures } = await fuzz(program, ["--runs", `${RUNS}`], name);
+    const { failures } = await fuzz(program, SEARCH, name);
     expect.soft(failures[0]?.property ?? "", name).toMatch(rule);
   }
 }
@@ -109,7 +120,7 @@ describe("etcd's raft", LONG, () => {
 
   test("confirms a repeated read by old replies in v3.6.0, and not in v3.7.0", async () => {
     const old = await buildDriver(newFolder(), ETCD_3_6_ADAPTER);
-    const [failure] = (await fuzz(old, ["--runs", `${RUNS}`])).failures;
+    const [failure] = (await fuzz(old, SEARCH)).failures;
     expect(failure).toMatchObject({ property: "LeaderIsConfirmed" });
     const fixed = await buildDriver(newFolder(), ETCD_ADAPTER);
     expect(await fuzz(fixed, ["--replay", failure.scheduleFile])).toMatchObject({ failures: [] });

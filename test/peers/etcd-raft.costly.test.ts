@@ -12,7 +12,7 @@ import {
   type Explanation,
   readWords,
 } from "../../trace-check/index.ts";
-import { isLong } from "../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../sample.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 import {
   buildDriver,
@@ -28,9 +28,11 @@ import {
  * Executions of 500 events; the long run checks all of them with both
  * engines. `.ci/run` sees their agreement on a trace in test/docs/commands.costly.test.ts.
  */
-const EXECUTIONS = Number(process.env.LOCKSTEP_ETCD_EXECUTIONS ?? (isLong ? 100 : 8));
+const EXECUTIONS = Number(
+  process.env.LOCKSTEP_ETCD_EXECUTIONS ?? chooseCount({ daily: 8, long: 15, soak: 100 }),
+);
 const EXECUTIONS_OF_A_VARIANT = Math.ceil(EXECUTIONS / 5);
-const EXECUTIONS_OF_A_PLANT = isLong ? 20 : 8;
+const EXECUTIONS_OF_A_PLANT = chooseCount({ daily: 8, long: 8, soak: 20 });
 const MILLISECONDS = 2 * TLC_MILLISECONDS;
 
 /** The faults that the driver plants in its log (fault.go), and what the check must report. */
@@ -139,7 +141,7 @@ describe.skipIf(leftOut !== null)("etcd's raft", { timeout: MILLISECONDS }, () =
   const runs = (count: number): readonly string[] => ["-runs", String(count)];
 
   test("is a Raft: every step of its executions under faults is a step of the spec", async () => {
-    const driven = await make("plain", ...runs(EXECUTIONS));
+    const driven = await make("plain", ...runs(EXECUTIONS), "-seed", `${SEED_OFFSET + 1}`);
     expect(driven.failures).toEqual([]);
     const result = await check(join(folder, "plain"));
     expect(result.divergences).toEqual([]);
@@ -211,7 +213,17 @@ describe.skipIf(leftOut !== null)("etcd's raft", { timeout: MILLISECONDS }, () =
     let result: CheckResult;
     beforeAll(async () => {
       for (const { fault } of LOGGING_FAULTS) {
-        planted.set(fault, (await make(fault, ...runs(isLong ? 10 : 4), "-fault", fault)).planted);
+        planted.set(
+          fault,
+          (
+            await make(
+              fault,
+              ...runs(chooseCount({ daily: 4, long: 4, soak: 10 })),
+              "-fault",
+              fault,
+            )
+          ).planted,
+        );
       }
       result = await check(...LOGGING_FAULTS.map(({ fault }) => join(folder, fault)));
     }, MILLISECONDS);

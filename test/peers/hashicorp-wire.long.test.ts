@@ -4,11 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../trace-check/index.ts";
+import { chooseCount, SEED_OFFSET } from "../sample.ts";
 import { buildPatchedDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "./plants.ts";
 import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";
 
-const RUNS = 200;
+const RUNS = chooseCount({ long: 20, soak: 200 });
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-hashicorp-wire-"));
 const newFolder = () => mkdtempSync(join(home, "part-"));
@@ -20,7 +21,7 @@ async function checkRuns(runs: number, planted = "") {
   const patches = [...HASHICORP_WIRE_CORRECTIONS, ...HASHICORP_WIRE_PLANTS];
   program ??= buildPatchedDriver(newFolder(), patches, hashicorpWithLoggers(newFolder()));
   const out = newFolder();
-  const flags = ["-wire", "-runs", `${runs}`];
+  const flags = ["-wire", "-runs", `${runs}`, "-seed", `${SEED_OFFSET + 1}`];
   const counts = await drive<Record<string, number>>(await program, out, flags, planted);
   const report = await checkTraces(out);
   rmSync(out, { recursive: true });

@@ -5,10 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../trace-check/index.ts";
+import { chooseCount, SEED_OFFSET } from "../sample.ts";
 import { RATIS_CORRECTIONS } from "./ratis-corrections.ts";
 import { buildRatis, countEvents, driveRatis, runJava } from "./ratis-driver.ts";
 
-const RUNS = 200;
+const RUNS = chooseCount({ long: 16, soak: 200 });
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-ratis-"));
 const newFolder = () => mkdtempSync(join(home, "part-"));
@@ -33,7 +34,14 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
 
   test("passes once its faults are corrected", async () => {
     const out = newFolder();
-    await driveRatis(await buildCorrected(), out, "-runs", `${RUNS}`);
+    await driveRatis(
+      await buildCorrected(),
+      out,
+      "-runs",
+      `${RUNS}`,
+      "-seed",
+      `${SEED_OFFSET + 1}`,
+    );
     expect(await checkTraces(out)).toMatchObject({ divergences: [], malformed: [], valid: RUNS });
     const counts = await Promise.all(readdirSync(out).map((name) => countEvents(join(out, name))));
     for (const what of ["leaders", "restarts", "snapshots", "jointEntries", "applied"] as const) {

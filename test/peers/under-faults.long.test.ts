@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type CheckTracesOptions, checkTraces } from "../../trace-check/index.ts";
+import { chooseCount, SEED_OFFSET } from "../sample.ts";
 import { linesOf } from "../trace-check/handlers/lines.ts";
 import {
   buildDriver,
@@ -16,7 +17,7 @@ import {
 import { isKnownFault } from "./hashicorp-faults.ts";
 import { ETCD_PLANTS, HASHICORP_CORRECTIONS, HASHICORP_PLANTS, type Plant } from "./plants.ts";
 
-const RUNS = 200;
+const RUNS = chooseCount({ long: 30, soak: 200 });
 const LONG = { timeout: 3_600_000 };
 const FROM_ETCD = { from: "etcd-raft" } as const;
 const ALL_PASS = { divergences: [], malformed: [], valid: RUNS, panics: 0 };
@@ -27,7 +28,13 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 async function checkRuns(program: string, options: CheckTracesOptions = {}, ...flags: string[]) {
   const out = newFolder();
-  const counts = await drive<Record<string, number>>(program, out, ["-runs", `${RUNS}`, ...flags]);
+  const counts = await drive<Record<string, number>>(program, out, [
+    "-runs",
+    `${RUNS}`,
+    "-seed",
+    `${SEED_OFFSET + 1}`,
+    ...flags,
+  ]);
   for (const what of ["restart", "partition", "snapshot", "change", "command"]) {
     expect(counts[what], what).toBeGreaterThan(RUNS / 2);
   }

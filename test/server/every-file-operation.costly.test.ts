@@ -9,7 +9,7 @@ import { MemoryFiles } from "../../src/fuzz/whole-servers/memory-files.ts";
 import type { NodeServer } from "../../src/server/node-server.ts";
 import { NoLeader } from "../../src/server/wait-for-leader.ts";
 import { Random } from "../../src/support/random.ts";
-import { isLong } from "../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../sample.ts";
 import { LocalCluster, propose } from "./cluster.ts";
 
 /** A few of these are enough to trigger a snapshot. */
@@ -128,7 +128,10 @@ test("a crash at any file operation of a whole server loses nothing that it ackn
   expect([...whole.files.contents().keys()].filter((path) => /snap/.test(path))).not.toEqual([]);
   await whole.remove();
   expect(calls).toBeGreaterThan(30);
-  const seeds = Array.from({ length: isLong ? 20 : 1 }, (_, seed) => 1000 * seed);
+  const seeds = Array.from(
+    { length: chooseCount({ daily: 1, long: 2, soak: 20 }) },
+    (_, seed) => SEED_OFFSET + 1000 * seed,
+  );
   const ends = Array.from({ length: calls }, (_, call) => {
     const kills = [() => endAfter(call, null)];
     const powerLosses = seeds.map((seed) => () => endAfter(call, seed + call));
@@ -148,7 +151,12 @@ test("repeated crashes lose nothing either", async () => {
     }
     await server.remove();
   };
-  await endEach(Array.from({ length: isLong ? 200 : 4 }, (_, seed) => () => one(seed)));
+  await endEach(
+    Array.from(
+      { length: chooseCount({ daily: 4, long: 12, soak: 200 }) },
+      (_, seed) => () => one(SEED_OFFSET + seed),
+    ),
+  );
 });
 
 test("a power loss is detected if the disk makes nothing durable: the test can fail", async () => {

@@ -63,7 +63,9 @@ sampled(readManifest(), ({ name }) => name === "Smoke")(
   async ({ name, module }) => {
     const folder = makeFolder();
     await lockstepAgain(["model", name, "--export", folder]);
-    const printed = await runJava(`java -cp tla2tools.jar tla2sany.SANY ${module}.tla`, folder);
+    // The long run starts this JVM for each model, so it must start quickly.
+    const sany = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp tla2tools.jar tla2sany.SANY";
+    const printed = await runJava(`${sany} ${module}.tla`, folder);
     expect(printed.trimEnd()).toMatch(new RegExp(`Semantic processing of module ${module}$`));
   },
 );

@@ -19,13 +19,12 @@ afterEach(() => {
 interface Run {
   readonly exitCode: number;
   readonly states: readonly string[] | null;
-  readonly name?: string;
   readonly status?: string;
 }
 
-function writeReport({ states, name = "a.test.ts", status = "passed" }: Run): string {
+function writeReport({ states, status = "passed" }: Run): string {
   const assertionResults = states?.map((state) => ({ status: state }));
-  return JSON.stringify({ testResults: [{ name, status, assertionResults }] });
+  return JSON.stringify({ testResults: [{ status, assertionResults }] });
 }
 
 /** Runs .ci/run where `npm test` ends so, if it is asked for the costly tests too. */
@@ -57,13 +56,9 @@ describe(".ci/run ends with the true counts,", () => {
     expect(result).toEqual({ exitCode: 0, last: "2 passed, 0 failed, 0 skipped" });
   });
 
-  test.each([
-    ["tlaps/proofs.long.test.ts", 0],
-    ["wine.long.test.ts", 1],
-    ["page.test.ts", 1],
-  ])("and counts a skipped test of %s", async (name, exitCode) => {
-    const result = await runWith({ exitCode: 0, states: ["passed", "pending"], name });
-    expect(result).toEqual({ exitCode, last: "1 passed, 0 failed, 1 skipped" });
+  test("and fails where a test was skipped", async () => {
+    const result = await runWith({ exitCode: 0, states: ["passed", "pending"] });
+    expect(result).toEqual({ exitCode: 1, last: "1 passed, 0 failed, 1 skipped" });
   });
 
   test("and counts a file that failed before its tests ran", async () => {

@@ -12,7 +12,7 @@ import {
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { isLong } from "../sample.ts";
+import { listSeeds } from "../sample.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 
@@ -94,7 +94,7 @@ async function sectionsByServer({ header, events }: TraceToCheck) {
 
 test("both ways agree on changed traces, in one file and in a file for each server", async () => {
   const base = record({ seed: 32, events: 200, timeouts: 40, compactions: 40 });
-  const changed = Array.from({ length: isLong ? 2000 : 40 }, (_, seed) => mutate(base, seed + 1));
+  const changed = listSeeds({ daily: 40, long: 200, soak: 2000 }).map((seed) => mutate(base, seed));
   const verdicts = new Set<boolean>();
   for (const trace of [base, ...changed]) {
     const whole = traceText(trace.header, trace.events);

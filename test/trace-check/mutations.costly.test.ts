@@ -8,7 +8,7 @@ import {
   VARIABLES,
 } from "../../src/trace/index.ts";
 import { createCompiledEngine, type TraceToCheck } from "../../trace-check/index.ts";
-import { isLong } from "../sample.ts";
+import { chooseCount } from "../sample.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";
 import { workedExamples } from "../trace/worked-examples.ts";
 import { REASONS, reasonFor } from "./mutations/allowed.ts";
@@ -24,9 +24,13 @@ import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
  *
  * `LOCKSTEP_MUTATIONS=20000 npx vitest run test/trace-check/mutations.costly.test.ts` checks more.
  */
-const MOST_MUTATIONS = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 250));
+const MOST_MUTATIONS = Number(
+  process.env.LOCKSTEP_MUTATIONS ?? chooseCount({ daily: 250, long: 500, soak: 3000 }),
+);
 /** TLC takes ten times as long, so it checks fewer in `.ci/run`. */
-const MOST_FOR_TLC = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 25));
+const MOST_FOR_TLC = Number(
+  process.env.LOCKSTEP_MUTATIONS ?? chooseCount({ daily: 25, long: 150, soak: 3000 }),
+);
 
 const tlc = tlcForTests();
 

@@ -17,12 +17,12 @@ import { LineScanner } from "../../trace-check/read/scanner/line-scanner.ts";
 import { type DecodedEvent, decodeEvent } from "../../trace-check/read/steps/event-records.ts";
 import { Names } from "../../trace-check/read/steps/names.ts";
 import { Receipts } from "../../trace-check/read/steps/receipts.ts";
-import { isLong } from "../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../sample.ts";
 import { randomFrom } from "../tla/engine/mutations.ts";
 import { type Recording, record } from "./record.ts";
 
-const SEED = 77;
-const DAMAGES_PER_TRACE = isLong ? 30_000 : 700;
+const SEED = SEED_OFFSET + 77;
+const DAMAGES_PER_TRACE = chooseCount({ daily: 700, long: 2000, soak: 30_000 });
 
 function recorded(recording: Recording): string {
   const { header, events } = record(recording);

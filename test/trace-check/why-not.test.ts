@@ -21,14 +21,16 @@ import {
 import { renameAction } from "../../trace-check/report/explain/as-action.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
-import { isLong } from "../sample.ts";
+import { chooseCount } from "../sample.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";
 import { workedExamples } from "../trace/worked-examples.ts";
 import { mutationsOf } from "./mutations/mutate.ts";
 import { sample } from "./mutations/sample.ts";
 
 /** `LOCKSTEP_MUTATIONS=20000 npx vitest run test/trace-check/why-not.test.ts` checks more. */
-const MOST_MUTATIONS = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 250));
+const MOST_MUTATIONS = Number(
+  process.env.LOCKSTEP_MUTATIONS ?? chooseCount({ daily: 250, long: 500, soak: 3000 }),
+);
 
 const words = readWords();
 

@@ -4,10 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
+import { isSoak } from "../../sample.ts";
 import { CHECKS, named } from "./designs.setup.ts";
 import { boundsOf, designsIn, largerModel, termsNeeded } from "./designs.ts";
 
 const AN_HOUR = 3_600_000;
+const FEW_RUNS = 200;
 
 async function search(files: Readonly<Record<string, string>>, runs?: number) {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-book-"));
@@ -38,11 +40,20 @@ describe("a book that calls the design OwnTerm safe", () => {
   });
 });
 
+/** A search of all logs takes up to minutes. Outside a soak, such a model gets random behaviors. */
+function chooseRuns({ runs, servers, entries }: (typeof CHECKS)[number]): number | undefined {
+  const hasManyLogs = servers !== undefined && entries !== undefined;
+  const isQuick = runs === undefined && !hasManyLogs;
+  return isSoak || isQuick ? runs : FEW_RUNS;
+}
+
 test.each(CHECKS.map((check) => [JSON.stringify(check), check] as const))(
   "the design holds: %s",
   async (_, check) => {
     const design = named(check.name);
-    expect(await search(largerModel(design, check, design.holding), check.runs)).toMatchObject({
+    expect(
+      await search(largerModel(design, check, design.holding), chooseRuns(check)),
+    ).toMatchObject({
       result: "pass",
       neverTaken: [],
     });

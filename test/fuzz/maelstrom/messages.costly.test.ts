@@ -8,7 +8,7 @@ import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
 import type { RunOptions } from "../../../src/fuzz/maelstrom/run.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
-import { isLong } from "../../sample.ts";
+import { listSeeds } from "../../sample.ts";
 import { checked, failureWithout, folder } from "./messages.setup.ts";
 import { type Json, type MockOptions, virtualRun } from "./virtual.ts";
 
@@ -20,7 +20,7 @@ test.each<[string, MockOptions]>([
 ])(
   "the messages of a correct node pass, %s",
   async (_name, mock) => {
-    for (let seed = 1; seed <= (isLong ? 100 : 1); seed++)
+    for (const seed of listSeeds({ daily: 1, long: 6, soak: 100 }))
       expect(await checked(seed, mock), `seed ${seed}`).toMatchObject({ verdict: "holds" });
   },
   600_000,

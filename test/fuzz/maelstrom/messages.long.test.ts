@@ -1,5 +1,8 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { failureWithout } from "./messages.setup.ts";
+import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { StoredSeeds } from "../../stored-seeds.ts";
+import { checked } from "./messages.setup.ts";
 
 /** Messages also show IsAcknowledgement, but a run without it has hundreds of megabytes. */
 const SHOWN = `
@@ -10,10 +13,16 @@ const SHOWN = `
   .trim()
   .split(/\s+/);
 
+const SEEDS = new StoredSeeds(join(import.meta.dirname, "messages.seeds.json"), SHOWN);
+
 test.each(SHOWN)(
   "the messages show that a node lacks %s",
   async (rule) => {
-    expect(await failureWithout(rule, 40)).not.toBeNull();
+    const rules = forgetRule(rule) ?? expect.fail(`${rule} is not a rule`);
+    await SEEDS.find(rule, 40, async (seed) => {
+      const { verdict, rule: broken } = await checked(seed, { rules });
+      return verdict === "violated" ? broken : null;
+    });
   },
   600_000,
 );

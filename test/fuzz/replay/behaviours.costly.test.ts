@@ -8,13 +8,16 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { CommandIo } from "../../../src/cli/command.ts";
 import { replayCommand } from "../../../src/cli/replay.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET, sampled } from "../../sample.ts";
 import { findChecker, TLC_MILLISECONDS } from "../../spec/checker.ts";
 import { generateBehaviours } from "./tlc-behaviours.ts";
 
-const WANTED = Number(process.env.LOCKSTEP_BEHAVIOURS ?? (isLong ? 10_000 : 60));
+const WANTED = Number(
+  process.env.LOCKSTEP_BEHAVIOURS ?? chooseCount({ daily: 60, long: 500, soak: 10_000 }),
+);
 /** The behaviors are made in batches of this size, to limit the disk space. */
 const BATCH = 1000;
+const FIRST_SEED = SEED_OFFSET + 1;
 
 const checker = await findChecker();
 let scratch = "";
@@ -64,7 +67,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
       if (typeof checker === "string") return;
       const taken = new Map<string, number>();
       let [behaviours, steps] = [0, 0];
-      for (let seed = 1; behaviours < WANTED; seed++) {
+      for (let seed = FIRST_SEED; behaviours < WANTED; seed++) {
         const next = Math.min(BATCH, WANTED - behaviours);
         const folder = await generateBehaviours(checker, scratch, { behaviours: next, seed });
         const { exitCode, reported } = await replay(folder);
@@ -78,7 +81,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
         for (const [action, count] of Object.entries(reported.coverage)) {
           taken.set(action, (taken.get(action) ?? 0) + count);
         }
-        if (seed > 1) rmSync(folder, { recursive: true });
+        if (seed > FIRST_SEED) rmSync(folder, { recursive: true });
       }
       console.info(`${behaviours} behaviours, ${steps} steps, ${JSON.stringify([...taken])}`);
       expect([...taken].filter(([, count]) => count === 0)).toEqual([]);
@@ -90,7 +93,11 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
   sampled(forgotten, (_, position) => position === 0)(
     "distinguishes a core without %s from the spec",
     async (rule) => {
-      const { exitCode, reported } = await replay("--forget", rule, join(scratch, "seed-1"));
+      const { exitCode, reported } = await replay(
+        "--forget",
+        rule,
+        join(scratch, `seed-${FIRST_SEED}`),
+      );
       const isCaught = rule !== "MayApply";
       // A core that may apply more than the spec agrees with a behavior that applies less.
       expect({ exitCode, isCaught: reported.invalid > 0 }).toEqual({
@@ -101,7 +108,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
   );
 
   test("is found at the line that was altered", async () => {
-    const folder = join(scratch, "seed-1");
+    const folder = join(scratch, `seed-${FIRST_SEED}`);
     const { line, text } = firstOf(folder, /^\/\\ role = .*"Candidate"/);
     const altered = text.split("\n");
     altered[line - 1] = (altered[line - 1] ?? "").replace('"Candidate"', '"Leader"');
@@ -122,7 +129,7 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
   });
 
   test("is invalid if it is cut off", async () => {
-    const { text } = firstOf(join(scratch, "seed-1"), /^STATE_3/);
+    const { text } = firstOf(join(scratch, `seed-${FIRST_SEED}`), /^STATE_3/);
     const file = join(scratch, "cut");
     writeFileSync(file, text.slice(0, text.lastIndexOf("STATE_")));
     const { exitCode, reported } = await replay(file);

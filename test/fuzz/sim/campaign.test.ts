@@ -4,9 +4,11 @@ import { FAULT_KINDS } from "../../../src/fuzz/sim/faults.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 
-const RUNS = Number(process.env.LOCKSTEP_FUZZ_RUNS ?? (isLong ? 250 : 120));
+const RUNS = Number(
+  process.env.LOCKSTEP_FUZZ_RUNS ?? chooseCount({ daily: 120, long: 250, soak: 2000 }),
+);
 
 describe("a campaign", () => {
   // @claim SafeWhateverTheNetwork SafeWhateverTheClocks
@@ -14,7 +16,13 @@ describe("a campaign", () => {
     timeout: 600_000,
   }, async () => {
     const sizes = [1, 2, 3, 4, 5, 6, 7];
-    const options = { seed: 100_000, runs: RUNS, sizes, forgotten: null, checkEvery: 1 };
+    const options = {
+      seed: SEED_OFFSET + 100_000,
+      runs: RUNS,
+      sizes,
+      forgotten: null,
+      checkEvery: 1,
+    };
     const result = await runCampaign({ ...options, checker: null });
     expect(result.failure).toBe(null);
     expect(result.runs).toBe(RUNS);

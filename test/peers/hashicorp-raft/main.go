@@ -17,6 +17,7 @@ import (
 var (
 	out    = flag.String("out", "traces", "the folder for the traces")
 	runs   = flag.Int("runs", 200, "how many runs; the members change in every second one")
+	first  = flag.Int("seed", 1, "the number of the first run, which is its seed")
 	only   = flag.Int("only", 0, "make only the run with this number")
 	lines  = flag.Int("lines", 1000, "how many lines a trace has")
 	verify = flag.Bool("verify", false, "serve reads with VerifyLeader, and not each with a barrier")
@@ -59,7 +60,7 @@ func main() {
 	}
 	// Each run has its own process, because the library may panic.
 	total := map[string]int{}
-	for run := 1; run <= *runs; run++ {
+	for run := *first; run < *first+*runs; run++ {
 		child := exec.Command(os.Args[0], append(os.Args[1:], "-only", fmt.Sprint(run))...)
 		child.Env = append(os.Environ(), "GOMAXPROCS=1")
 		counts := map[string]int{}

@@ -13,7 +13,7 @@ import { Translator } from "../../../src/prove/prover/translator.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { readClaims } from "../../docs/claims/claims.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { isLong, isSoak, sampled } from "../../sample.ts";
 import { treeOf, Z3 } from "./tools.ts";
 
 const AN_HOUR = { timeout: 3_600_000 };
@@ -73,7 +73,7 @@ sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
 );
 
 for (const name of proofNames()) {
-  sampled([0, 1, 2], (seed) => seed === 0)(
+  test.each(isSoak ? [0, 1, 2] : [0])(
     `${name} is proved with the seed %i`,
     AN_HOUR,
     async (seed) => {

@@ -3,6 +3,7 @@ import { outlineOf } from "../../../src/prove/prover/outline.ts";
 import { proofNames, prove } from "../../../src/prove/prover/prove.ts";
 import { locateZ3 } from "../../../src/prove/prover/solver.ts";
 import { Syntax } from "../../../src/prove/prover/syntax.ts";
+import { isSoak } from "../../sample.ts";
 import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
 
 const AN_HOUR = { timeout: 3_600_000 };
@@ -15,8 +16,11 @@ test("two majorities of Raft.tla meet, so a term has one leader", async () => {
   expect(result.axioms).toEqual(["LargeSetsMeet", "LargerSetHasMore"]);
 });
 
+/** proofs.costly.test.ts gives each proof to the native z3. Each other solver takes longer than that. */
+const RECHECKED = isSoak ? proofNames() : ["Raft"];
+
 // The fallback is another version of z3, and searches differently. z3.test.ts has a small proof.
-test.each(proofNames())("z3 in WebAssembly proves %s", AN_HOUR, async (name) => {
+test.each(RECHECKED)("z3 in WebAssembly proves %s", AN_HOUR, async (name) => {
   const options = { ...Z3, z3: locateZ3(), stopsEarly: true };
   expect((await prove(await treeOf(name), options)).notProved).toEqual([]);
 });
@@ -24,7 +28,7 @@ test.each(proofNames())("z3 in WebAssembly proves %s", AN_HOUR, async (name) => 
 /** cvc5 gets no hints that are tuned for it. Version 1.0.3 leaves so many obligations unconfirmed. */
 const UNCONFIRMED: Readonly<Record<string, number>> = { RaftComplete: 1, SafeRaft: 4 };
 
-test.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (name) => {
+test.each(RECHECKED)("cvc5 confirms %s and its axioms", AN_HOUR, async (name) => {
   const { recheck, axioms, provedByZ3 } = await prove(await treeOf(name), { ...Z3, cvc5: CVC5 });
   expect(recheck?.axioms).toEqual(axioms);
   expect(recheck?.obligations).toBeGreaterThanOrEqual(provedByZ3 - (UNCONFIRMED[name] ?? 0));

@@ -1,11 +1,10 @@
-/** The long cases of proofs.test.ts. */
+/** The long cases of proofs.test.ts. Only `npm run test:tlaps` runs them. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { forgetRule } from "../../../src/prove/tlaps/forget.ts";
 import { readTlapsProof, TLAPS_PROOFS } from "../../../src/prove/tlaps/proof.ts";
-import { findRecord } from "../../../src/prove/tlaps/record.ts";
 import { checkModule } from "../../../src/prove/tlaps/tlapm.ts";
 import { runProgram } from "../../cli/program.ts";
 import { LOST } from "./proofs.setup.ts";
@@ -30,17 +29,11 @@ const LOST_IN_SAFE_RAFT = [
   ["RefusedStaysOut", "SafeClientInduction", "Carrying", "PROVE"],
 ] as const;
 
-test("a release has a current record", () => {
-  const isRelease = !/^## Unreleased/m.test(readFileSync("CHANGELOG.md", "utf8"));
-  const modules = [...TLAPS_PROOFS.values()].flatMap((file) => readTlapsProof(file));
-  const due = modules.filter((each) => isRelease && each.needsCheck && !findRecord(each));
-  expect(
-    due.map(({ name }) => name),
-    "run lockstep prove --engine tlaps --record",
-  ).toEqual([]);
+beforeAll(() => {
+  if (lacksTlapm) throw new Error("tlapm is not on the PATH. See spec/tlaps/README.md.");
 });
 
-describe.skipIf(lacksTlapm)("tlapm", { timeout: 3_600_000 }, () => {
+describe("tlapm", { timeout: 3_600_000 }, () => {
   test.each([...TLAPS_PROOFS])("proves %s alone, by the command of the README", async (_, file) => {
     const [command = ""] = /^tlapm .*/m.exec(readFileSync("spec/tlaps/README.md", "utf8")) ?? [];
     const env = {

@@ -10,17 +10,19 @@ import {
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import * as ourCodec from "../../../src/server/codec/index.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { type Codec, faultOfCase, sampleBodies } from "./fuzz.ts";
 
-const CASES = Number(process.env.LOCKSTEP_FUZZ_FRAMES ?? (isLong ? 100_000 : 5000));
+const CASES = Number(
+  process.env.LOCKSTEP_FUZZ_FRAMES ?? chooseCount({ daily: 5000, long: 10_000, soak: 100_000 }),
+);
 
 const ROOT = resolve(import.meta.dirname, "../../..");
 const BODIES = sampleBodies(500, 1);
 
 /** Describes the first case that fails; null if none does. */
 function firstFault(codec: Codec, cases: number): string | null {
-  for (let seed = 1; seed <= cases; seed++) {
+  for (let seed = SEED_OFFSET + 1; seed <= SEED_OFFSET + cases; seed++) {
     try {
       const fault = faultOfCase(codec, BODIES, seed);
       if (fault !== null) return `case ${seed}: ${fault}`;

@@ -1,14 +1,17 @@
 import { afterEach, expect, test } from "vitest";
 import { FRAME } from "../../../src/server/codec/frame.ts";
 import { ByteReader, type Hello, readMessage } from "../../../src/server/codec/index.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { FakeCluster, openListeners } from "../client/fake-cluster.ts";
 import { damage, framed, randomBelow, sampleBodies } from "../codec/fuzz.ts";
 import { closeNodes, startPair, until, vote } from "./pair.ts";
 import { closeRaw, dialRaw, hello } from "./raw.ts";
 
 /** A tenth of the frames of test/server/codec/fuzz.costly.test.ts, each stream on a connection of its own. */
-const CASES = Number(process.env.LOCKSTEP_FUZZ_FRAMES ?? (isLong ? 100_000 : 3000)) / 10;
+const CASES =
+  Number(
+    process.env.LOCKSTEP_FUZZ_FRAMES ?? chooseCount({ daily: 3000, long: 10_000, soak: 100_000 }),
+  ) / 10;
 
 const BODIES = sampleBodies(200, 2);
 
@@ -31,7 +34,7 @@ function damagedConnection(seed: number, fields: Partial<Hello>): Buffer {
 }
 
 async function sendAll(address: string, fields: Partial<Hello>): Promise<void> {
-  for (let seed = 1; seed <= CASES; seed++) {
+  for (let seed = SEED_OFFSET + 1; seed <= SEED_OFFSET + CASES; seed++) {
     const raw = dialRaw(address, damagedConnection(seed, fields));
     raw.socket.end();
     await raw.ended;

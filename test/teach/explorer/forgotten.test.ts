@@ -13,7 +13,7 @@ import {
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { moveWords } from "../../../src/teach/explorer/page/words.ts";
 import { MODULE, RULES, type RuleName } from "../../../src/trace/protocol/index.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { listSeeds, sampled } from "../../sample.ts";
 
 /**
  * In percent: how often these actions are kept. They are rare, because they undo a leader's work.
@@ -47,7 +47,7 @@ const ofMembers: readonly RuleName[] = [...MODULE.RaftMembership.rules, "IsMajor
 sampled(RULES, (rule) => ofMembers.includes(rule))(
   "without %s, spec and code take the same steps while members change",
   (rule) => {
-    for (let seed = 1; seed <= (isLong ? 20 : 1); seed++) {
+    for (const seed of listSeeds({ daily: 1, long: 2, soak: 20 })) {
       const random = new Random(seed);
       let session = play(newSession(5, 3), [...FIRST_ENTRY_COMMITTED, `forget ${rule}`]);
       for (let step = 0; step < 60; step++) {

@@ -6,6 +6,7 @@ import { medianOf } from "../../../src/cli/bench/measuring.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { RAFT_STAGES, STAGES } from "../../../src/teach/lab/stages.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { isSoak } from "../../sample.ts";
 import { BUGS } from "./bugs.ts";
 import { firstFailure, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
@@ -112,11 +113,14 @@ describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
     },
   );
 
+  // The bug is found before the search for its harm.
+  const HARM_OPTIONS = isSoak ? [] : ["--harm-moves", "0"];
+
   test("is found by random runs, and shown in few moves", async () => {
     const moves: number[] = [];
     for (const { name, note, files } of planted) {
       const { stdout } = await lockstepAgain(
-        ["fuzz", "--exec", LANGUAGES.python.command, "--json"],
+        ["fuzz", "--exec", LANGUAGES.python.command, "--json", ...HARM_OPTIONS],
         { cwd: join(cwd, await folderWith("python", files)) },
       );
       const { failures, notes } = JSON.parse(stdout);

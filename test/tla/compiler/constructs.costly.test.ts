@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { ACCEPTED } from "../../../src/tla/compiler/accepted.ts";
 import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { agrees, isFailure, nestedQuestions, singleQuestions } from "./questions.ts";
 import { Evaluators, holesOf, type Term, textOf } from "./terms.ts";
 
@@ -21,8 +21,9 @@ test("the compiler accepts exactly the constructs that agree with TLC, at their 
   const checker = await locateModelChecker(process.env);
   await withScratchFolder("lockstep-constructs-", async (folder) => {
     const evaluators = await Evaluators.in(folder, checker);
-    const single = singleQuestions(evaluators, isLong ? Infinity : 2);
-    const questions = [...single, ...nestedQuestions(evaluators, isLong ? 24_000 : 0, 1)];
+    const single = singleQuestions(evaluators, chooseCount({ daily: 2, long: 10, soak: Infinity }));
+    const nested = chooseCount({ daily: 0, long: 1200, soak: 24_000 });
+    const questions = [...single, ...nestedQuestions(evaluators, nested, SEED_OFFSET + 1)];
     const [ours, tlc] = [evaluators.engine(questions), await evaluators.tlc(questions)];
     expect(tlc).toHaveLength(questions.length);
     const disagreements = questions.flatMap((question, i) => {

@@ -12,10 +12,11 @@ import { loadSpec } from "../../../src/tla/engine/load.ts";
 import { show } from "../../../src/tla/engine/show.ts";
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { randomExpressions } from "./random-expressions.ts";
 
 /** TLC gets the failing expressions one at a time. */
-const COUNT = Number(process.env.LOCKSTEP_EXPRESSIONS ?? 10_000);
+const COUNT = Number(process.env.LOCKSTEP_EXPRESSIONS ?? chooseCount({ long: 1000, soak: 10_000 }));
 const ERRORS = Math.ceil(COUNT / 100);
 const BATCH = 500;
 
@@ -128,7 +129,7 @@ test("random expressions have TLC's values, print as TLC prints them, and fail w
   const counts = { value: 0, error: 0, unsupported: 0 };
   try {
     for (let start = 0; start < COUNT; start += BATCH) {
-      const random = randomExpressions(start + 1, Math.min(BATCH, COUNT - start));
+      const random = randomExpressions(SEED_OFFSET + start + 1, Math.min(BATCH, COUNT - start));
       const expressions = start === 0 ? [...ODD, ...random] : random;
       const outcomes = await evaluate(folder, expressions);
       for (const { kind } of outcomes) counts[kind]++;

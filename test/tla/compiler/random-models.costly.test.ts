@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
 import { compileModel } from "../../../src/tla/compiler/model.ts";
@@ -15,18 +15,16 @@ import { parseModule } from "../../../src/tla/model-check/compiled/with-sany.ts"
 import { runTlc } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { SHORT_SEARCH_FLAGS, TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { exploreEachWay } from "../engine/each-way.ts";
 import { randomModel } from "./random-models.ts";
 
+const COUNT = chooseCount({ daily: 25, long: 200, soak: 1000 });
 /** LOCKSTEP_RANDOM_MODELS=FIRST-LAST names the seeds. */
-const SEEDS = process.env.LOCKSTEP_RANDOM_MODELS ?? "1-10000";
-const areSeedsGiven = process.env.LOCKSTEP_RANDOM_MODELS !== undefined;
+const SEEDS = process.env.LOCKSTEP_RANDOM_MODELS ?? `${SEED_OFFSET + 1}-${SEED_OFFSET + COUNT}`;
 const [FIRST = 1, LAST = FIRST] = SEEDS.split("-").map(Number);
 /** TLC leaks threads and memory, so one JVM runs at most this many models. */
 const BATCH = 500;
-/** `.ci/run` takes the first models of the first batch. */
-const TAKEN = isLong || areSeedsGiven ? BATCH : 25;
 const STARTS = Array.from(
   { length: Math.ceil((LAST - FIRST + 1) / BATCH) },
   (_, i) => FIRST + i * BATCH,
@@ -40,7 +38,7 @@ function outcomeOf({ result, distinctStates, generatedStates, counterexample }: 
   return result === "fail" ? `violated after ${counterexample.length} states` : result;
 }
 
-sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
+test.each(STARTS)(
   "both engines agree on the models from seed %i",
   { timeout: 3_600_000 },
   async (start) => {
@@ -49,7 +47,7 @@ sampled(STARTS, (start) => start === FIRST || areSeedsGiven)(
       ...checker,
       flags: [...SHORT_SEARCH_FLAGS, "-Xmx128m", "-XX:+DisableExplicitGC"],
     });
-    const last = Math.min(LAST, start + TAKEN - 1);
+    const last = Math.min(LAST, start + BATCH - 1);
     const counts = { pass: 0, fail: 0, error: 0, unsupported: 0 };
     const disagreements: number[] = [];
     await withScratchFolder("lockstep-random-", async (folder) => {

@@ -6,7 +6,7 @@ import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
 import { UnreadError } from "../../../src/tla/parser/mistake.ts";
 import { resolveSpec } from "../../../src/tla/parser/modules.ts";
-import { isLong } from "../../sample.ts";
+import { listSeeds } from "../../sample.ts";
 import { randomModel } from "../compiler/random-models.ts";
 import { exploreEachWay, unanswered } from "./each-way.ts";
 import { smallModel } from "./small-models.ts";
@@ -184,7 +184,7 @@ describe("the cached code agrees with the plain code", () => {
   test("on random models", { timeout: 3_600_000 }, async () => {
     const parser = await parserInNode();
     const all = { plain: 0, explored: 0 };
-    for (let seed = 1; seed <= (isLong ? 5000 : 20); seed++) {
+    for (const seed of listSeeds({ daily: 20, long: 100, soak: 1000 })) {
       const files = randomModel(seed);
       try {
         const spec = resolveSpec(parser, "Root", (name) => files[`${name}.tla`]);

@@ -5,7 +5,7 @@ import {
   type Value,
   type Verdict,
 } from "../../../trace-check/index.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { record } from "../../trace-check/record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../../trace-check/tlc.ts";
 import { mutate } from "./mutations.ts";
@@ -17,11 +17,13 @@ const BASES: readonly TraceToCheck[] = [
   record({ seed: 12, events: 150, longestLog: 8, timeouts: 60, crashes: 10, servers: 5 }),
   record({ seed: 13, events: 150, variables: ["currentTerm", "votedFor", "log", "role"] }),
 ];
-const MUTATIONS_OF_EACH = Number(process.env.LOCKSTEP_MUTATIONS ?? (isLong ? 3000 : 16));
+const MUTATIONS_OF_EACH = Number(
+  process.env.LOCKSTEP_MUTATIONS ?? chooseCount({ daily: 16, long: 100, soak: 3000 }),
+);
 
 const TRACES: readonly TraceToCheck[] = BASES.flatMap((base) => [
   base,
-  ...Array.from({ length: MUTATIONS_OF_EACH }, (_, seed) => mutate(base, seed + 1)),
+  ...Array.from({ length: MUTATIONS_OF_EACH }, (_, seed) => mutate(base, SEED_OFFSET + seed + 1)),
 ]);
 
 /** Sets have no order of their own: arrays as sorted text. */

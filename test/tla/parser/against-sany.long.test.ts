@@ -8,6 +8,7 @@ import { locateModelChecker } from "../../../src/tla/model-check/check-model.ts"
 import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
 import { MistakeError } from "../../../src/tla/parser/mistake.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { type Comparison, compare, warmSanyOf } from "./against-sany.ts";
 import { type Case, formula, HARD_CASES, units } from "./hard-cases.ts";
 import { mutated, picker, randomFormula } from "./random-cases.ts";
@@ -58,16 +59,17 @@ test.each(Object.keys(HARD_CASES))("hard cases agree with SANY: %s", async (kind
 });
 
 test("random formulas in random layouts agree with SANY", async () => {
-  const pick = picker(2);
+  const pick = picker(SEED_OFFSET + 2);
   const compared: Compared[] = [];
-  for (let i = 0; i < 1500; i++) compared.push(await compareCase(formula(randomFormula(pick))));
+  for (let i = 0; i < chooseCount({ long: 150, soak: 1500 }); i++)
+    compared.push(await compareCase(formula(randomFormula(pick))));
   expectAgreement(compared);
 });
 
 test("modules with one changed token agree with SANY", async () => {
-  const pick = picker(1);
+  const pick = picker(SEED_OFFSET + 1);
   const compared: Compared[] = [];
-  for (let i = 0; i < 1000; i++) {
+  for (let i = 0; i < chooseCount({ long: 100, soak: 1000 }); i++) {
     const file = join(packageFolder(), pick(all));
     const modules = { [basename(file, ".tla")]: mutated(readFileSync(file, "utf8"), pick) };
     compared.push(await compareCase(modules, [dirname(file), ...specFolders()]));

@@ -1,4 +1,4 @@
-/** Damaged traces against an oracle of the test's own. The long run has 100,000 traces. */
+/** Damaged traces against an oracle of the test's own. */
 import { expect, test } from "vitest";
 import { committed, HEADER, LOG, reportOn, verdictOf } from "../handlers/lines.ts";
 import { CLAIM, expectRightVerdicts } from "./damage.setup.ts";

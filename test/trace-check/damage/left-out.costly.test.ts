@@ -2,12 +2,15 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { listSeeds, sampled } from "../../sample.ts";
 import { filesOf, linesOf, verdictOf } from "../handlers/lines.ts";
 import { fullRun, type Line, randomFrom } from "./correct-runs.ts";
 import { extentsOf, leftOut, OMISSIONS } from "./left-out.ts";
 
-const RUNS = Array.from({ length: isLong ? 100 : 2 }, (_, position) => fullRun(position + 1));
+const RUNS = listSeeds({ daily: 2, long: 6, soak: 100 }).map((seed) => ({
+  seed,
+  run: fullRun(seed),
+}));
 
 /**
  * Whether a server asks for votes with a last entry that no request has had. The manual says that
@@ -54,13 +57,13 @@ test.each([...OMISSIONS.keys()])(
   "correct runs pass without %s",
   { timeout: 3_600_000 },
   async (field) => {
-    for (const [position, run] of RUNS.entries()) {
+    for (const { seed, run } of RUNS) {
       for (const extent of extentsOf(field)) {
-        const random = randomFrom(position + 1);
+        const random = randomFrom(seed);
         const lines = leftOut(run, field, extent, random);
-        const report = await checkTraces(position % 2 === 0 ? { lines } : filesOf(lines));
+        const report = await checkTraces(seed % 2 === 1 ? { lines } : filesOf(lines));
         const right = rightVerdict(run, field);
-        expect.soft(verdictOf(report), `seed ${position + 1}, ${extent}`).toMatch(right);
+        expect.soft(verdictOf(report), `seed ${seed}, ${extent}`).toMatch(right);
       }
     }
   },

@@ -11,12 +11,12 @@ import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import { locateTlcInstallation } from "../../../trace-check/index.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
 import { runProgram } from "../../cli/program.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
 import { invariantChecker } from "./invariants-alone.ts";
 import { type ModuleLine, randomTrace, WITNESS } from "./random-traces.ts";
 
-const TRACES = isLong ? 3000 : 200;
+const TRACES = chooseCount({ daily: 200, long: 400, soak: 3000 });
 
 function tla(value: unknown, isSet = false): string {
   if (typeof value === "boolean") return value ? "TRUE" : "FALSE";
@@ -104,16 +104,19 @@ function byChecker(trace: readonly ModuleLine[]): { first: number; property: str
 test("the invariant check gives the verdicts of spec/Outcome.tla", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
-  const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(seed + 1));
+  const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(SEED_OFFSET + seed + 1));
   const checked = traces.map(byChecker);
   const properties = Object.keys(OUTCOME_PROPERTIES);
   for (const [position, { line, names }] of (await byTlc(traces)).entries()) {
     const { first, property = null } = checked[position] ?? {};
     expect
-      .soft(first, `seed ${position + 1}: ${names} by TLC, ${property} by the checker`)
+      .soft(
+        first,
+        `seed ${SEED_OFFSET + position + 1}: ${names} by TLC, ${property} by the checker`,
+      )
       .toBe(line);
-    if (property === null) expect.soft(names, `seed ${position + 1}`).toEqual([]);
-    else expect.soft(names, `seed ${position + 1}`).toContain(property);
+    if (property === null) expect.soft(names, `seed ${SEED_OFFSET + position + 1}`).toEqual([]);
+    else expect.soft(names, `seed ${SEED_OFFSET + position + 1}`).toContain(property);
   }
   const found = new Set(checked.map(({ property }) => property));
   expect(found).toEqual(new Set([null, ...properties]));

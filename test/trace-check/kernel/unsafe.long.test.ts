@@ -1,5 +1,6 @@
 /** The long cases of unsafe.test.ts. */
 import { expect, test } from "vitest";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { correctRun } from "../damage/correct-runs.ts";
 import { GULLIBLE } from "./gullible.ts";
 import { COVERED_BY_THE_PROOF } from "./safe-but-failing.ts";
@@ -49,8 +50,10 @@ test("no failing trace is certified, unless the proof covers it", {
 
 test("no damaged run that shows harm is certified", { timeout: 1_200_000 }, async () => {
   // Only then is the damage the reason for a rejection.
-  const seeds = await certifiedSeeds(40, correctRun);
-  const harmful = seeds.flatMap((seed) => harmfulTraces(seed, 25));
+  const seeds = await certifiedSeeds(chooseCount({ long: 5, soak: 40 }), (seed) =>
+    correctRun(SEED_OFFSET + seed),
+  );
+  const harmful = seeds.flatMap((seed) => harmfulTraces(SEED_OFFSET + seed, 25));
   const { certified, reachKernel } = await tryAll(harmful);
   expect(certified).toEqual([]);
   expect(reachKernel).toBeGreaterThan(0.8 * harmful.length);

@@ -1,7 +1,7 @@
 /** No verdict changes in silence if a run is split, reordered or padded with idle lines. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { isLong } from "../../sample.ts";
+import { chooseCount, isLong, listSeeds } from "../../sample.ts";
 import { correctRun, type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { withoutMessageIds, withWrongClient } from "./layouts.ts";
@@ -25,7 +25,7 @@ async function tryCopies(trial: LayoutTrial, name: string, run: readonly Line[],
 
 test("runs of our core with clients, correct and damaged", LONG, async () => {
   const trial = new LayoutTrial();
-  for (let seed = 1; seed <= (isLong ? 60 : 2); seed++)
+  for (const seed of listSeeds({ daily: 2, long: 3, soak: 60 }))
     await tryCopies(trial, `seed ${seed}`, correctRun(seed), isLong ? 16 : 8);
   if (isLong) console.log(trial.counts);
   expect(trial.faults).toEqual([]);
@@ -35,7 +35,7 @@ test("runs of our core with clients, correct and damaged", LONG, async () => {
 test("a run of etcd's raft, correct and damaged", LONG, async () => {
   const trial = new LayoutTrial();
   const run = recorded("trace-check/clients/samples/etcd-raft").slice(0, isLong ? undefined : 400);
-  await tryCopies(trial, "etcd", run, isLong ? 32 : 4);
+  await tryCopies(trial, "etcd", run, chooseCount({ daily: 4, long: 8, soak: 32 }));
   if (isLong) console.log(trial.counts);
   expect(trial.faults).toEqual([]);
   expect(trial.counts["passes, passes"]).toBeGreaterThan(0);

@@ -4,7 +4,7 @@ import { groupSectionsOf } from "../../../trace-check/executions.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { verifyFiles } from "../../../trace-check/verify-files.ts";
 import { checkWire } from "../../../trace-check/wire.ts";
-import { isLong } from "../../sample.ts";
+import { listSeeds } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { acknowledge, append, committed, filesOf, HEADER, LOG } from "../handlers/lines.ts";
@@ -130,7 +130,7 @@ test("the kernel replays a wire trace again if it has forgotten a pre-vote", asy
 
 test("runs under faults are certified with any period, in one file and in several", async () => {
   const readings = new Set<number>();
-  for (let seed = 1; seed <= (isLong ? 40 : 1); seed++) {
+  for (const seed of listSeeds({ daily: 1, long: 4, soak: 40 })) {
     const faults = { crashes: 12, timeouts: 10, compactions: 60, changes: 40 };
     const trace = record({ seed, servers: 5, events: 400, longestLog: 200, ...faults });
     const calls = byHandler(trace, true)

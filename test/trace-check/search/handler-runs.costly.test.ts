@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { listSeeds, sampled } from "../../sample.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { record } from "../record.ts";
@@ -41,9 +41,9 @@ sampled(OF_ETCD, (file) => /crash|joint-one|cancelled|by-snapshot/.test(file))(
 test("runs of five servers with restarts, snapshots and changing members are certified", {
   timeout: 600_000,
 }, async () => {
-  const runs = isLong ? 300 : 2;
+  const seeds = listSeeds({ daily: 2, long: 16, soak: 300 });
   const withHardCase = { Restart: 0, HandleInstallSnapshotRequest: 0, ChangeConfiguration: 0 };
-  for (let seed = 1; seed <= runs; seed++) {
+  for (const seed of seeds) {
     const faults = { crashes: 12, timeouts: 10, compactions: 60, changes: 40 };
     const trace = record({ seed, servers: 5, events: 800, longestLog: 200, ...faults });
     for (const action of Object.keys(withHardCase) as (keyof typeof withHardCase)[])
@@ -55,5 +55,6 @@ test("runs of five servers with restarts, snapshots and changing members are cer
       expect({ seed, certified, uncertified }).toEqual({ seed, certified: true, uncertified: [] });
     }
   }
-  for (const count of Object.values(withHardCase)) expect(count).toBeGreaterThanOrEqual(runs / 2);
+  for (const count of Object.values(withHardCase))
+    expect(count).toBeGreaterThanOrEqual(seeds.length / 2);
 });

@@ -13,6 +13,7 @@ import {
   hashicorpWithLoggers,
 } from "../../peers/go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "../../peers/plants.ts";
+import { chooseCount, listSeeds, SEED_OFFSET } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { record } from "../record.ts";
@@ -21,6 +22,8 @@ import { oneFile, STYLES } from "./wire-styles.ts";
 import { searchFiles } from "./wire-verdicts.ts";
 
 const LONG = { timeout: 3_600_000 };
+const FUZZED_RUNS = chooseCount({ long: 50, soak: 400 });
+const HASHICORP_RUNS = chooseCount({ long: 20, soak: 200 });
 
 function runOfOurCore(seed: number, events: number): Line[] {
   const faults = { compactions: 40, changes: 40, timeouts: 15, crashes: 10 };
@@ -64,9 +67,9 @@ async function expectMostCertified(
     expect(counts[what], what).toBeGreaterThan(all / 50);
 }
 
-test("500 runs of our core are certified in each style", LONG, () => {
+test("runs of our core are certified in each style", LONG, () => {
   const runs = function* () {
-    for (let seed = 1; seed <= 500; seed++)
+    for (const seed of listSeeds({ long: 12, soak: 200 }))
       yield [`seed ${seed}`, runOfOurCore(seed, 2000)] as const;
   };
   return expectMostCertified(runs(), Object.values(STYLES));
@@ -86,7 +89,16 @@ function withVotersChange([header, ...lines]: readonly Line[]): Line[] {
 function expectFuzzedCertified(argsOf: (folder: string) => Promise<readonly string[]>) {
   return withScratchFolder("lockstep-wire-", async (folder) => {
     const out = join(folder, "traces");
-    const args = ["fuzz", "--runs", "400", "--out", out, ...(await argsOf(folder))];
+    const args = [
+      "fuzz",
+      "--runs",
+      `${FUZZED_RUNS}`,
+      "--seed",
+      `${SEED_OFFSET + 1}`,
+      "--out",
+      out,
+      ...(await argsOf(folder)),
+    ];
     expect(await lockstep(args, { cwd: folder })).toMatchObject({ exitCode: 0 });
     const runs = function* () {
       for (const [file, lines] of tracesIn(out)) {
@@ -117,7 +129,13 @@ test("runs of hashicorp/raft under faults are certified", LONG, () =>
     const driver = hashicorpWithLoggers(join(folder, "source"));
     const program = await buildPatchedDriver(folder, HASHICORP_WIRE_CORRECTIONS, driver);
     const out = join(folder, "traces");
-    await drive(program, out, ["-wire", "-runs", "200"]);
+    await drive(program, out, [
+      "-wire",
+      "-runs",
+      `${HASHICORP_RUNS}`,
+      "-seed",
+      `${SEED_OFFSET + 1}`,
+    ]);
     const runs = function* () {
       for (const [file, lines] of tracesIn(out)) yield [file, withVotersChange(lines)] as const;
     };

@@ -6,19 +6,29 @@ import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { lockstep } from "../../cli/program.ts";
 import { buildDriver, DRAGONBOAT_ADAPTER, ETCD_ADAPTER } from "../../peers/go-driver.ts";
 import { buildRaftRs } from "../../peers/rust-driver.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { callsOfSteps } from "./as-wire.ts";
 import { expectToPass } from "./correct-runs.setup.ts";
 
-const RUNS = Number(process.env.LOCKSTEP_WIRE_RUNS ?? 500);
+const RUNS = Number(process.env.LOCKSTEP_WIRE_RUNS ?? chooseCount({ long: 40, soak: 500 }));
 const LONG = { timeout: 3_600_000 };
 
 /** The traces of a fuzzer's runs, which have all passed. */
 async function expectFuzzedToPass(argsOf: (folder: string) => Promise<readonly string[]>) {
   await withScratchFolder("lockstep-wire-", async (folder) => {
     const out = join(folder, "traces");
-    const args = ["fuzz", "--runs", `${RUNS}`, "--out", out, ...(await argsOf(folder))];
+    const args = [
+      "fuzz",
+      "--runs",
+      `${RUNS}`,
+      "--seed",
+      `${SEED_OFFSET + 1}`,
+      "--out",
+      out,
+      ...(await argsOf(folder)),
+    ];
     expect(await lockstep(args, { cwd: folder })).toMatchObject({ exitCode: 0 });
     const runs = function* () {
       for (const file of readdirSync(out).filter((name) => name.endsWith(".ndjson"))) {

@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Rules } from "../../../src/core/index.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { isSoak } from "../../sample.ts";
+import { StoredSeeds } from "../../stored-seeds.ts";
 import { randomFrom } from "../damage/correct-runs.ts";
 import { record, workloadOf } from "../record.ts";
 import { asWire, callsOfSteps } from "./as-wire.ts";
@@ -50,10 +52,31 @@ async function rowOf({ name, forgotten }: (typeof SAFETY_RULES)[number]): Promis
   return `| \`${name}\` | ${forgotten} | ${seen} | ${failed} |\n`;
 }
 
-test("each row is what the runs give", { timeout: 3_600_000 }, async () => {
-  let rows = "";
-  for (const rule of SAFETY_RULES) rows += await rowOf(rule);
-  const page = readFileSync(PAGE, "utf8");
-  if (process.env.UPDATE_README === "1") writeFileSync(PAGE, page.replace(TABLE, rows));
-  else expect(TABLE.exec(page)?.[0], "to write it anew, set UPDATE_README=1").toBe(rows);
+/** The rules whose loss the table says that messages show, each with the rule that it names. */
+const SHOWN = [
+  ...readFileSync(PAGE, "utf8").matchAll(/^\| `(\w+)` \|.*\| `(\w+)` \| \d+ \|/gm),
+].map(([, rule = "", seenAs]) => ({ rule, seenAs }));
+const SEEDS = new StoredSeeds(
+  join(import.meta.dirname, "forgotten-rules.seeds.json"),
+  SHOWN.map(({ rule }) => rule),
+);
+
+test.each(SHOWN)("a run without $rule fails by $seenAs", async ({ rule, seenAs }) => {
+  await SEEDS.find(rule, RUNS, async (seed) => (await brokenRule(rule, seed)) === seenAs || null);
 });
+
+test("a run without any other rule passes, as the table says", async () => {
+  expect(SHOWN.length).toBeGreaterThan(SAFETY_RULES.length / 2);
+  const others = SAFETY_RULES.filter(({ name }) => !SHOWN.some(({ rule }) => rule === name));
+  for (const { name } of others) expect(await brokenRule(name, 1), name).toBeUndefined();
+});
+
+if (isSoak) {
+  test("each row is what the runs give", { timeout: 3_600_000 }, async () => {
+    let rows = "";
+    for (const rule of SAFETY_RULES) rows += await rowOf(rule);
+    const page = readFileSync(PAGE, "utf8");
+    if (process.env.UPDATE_README === "1") writeFileSync(PAGE, page.replace(TABLE, rows));
+    else expect(TABLE.exec(page)?.[0], "to write it anew, set UPDATE_README=1").toBe(rows);
+  });
+}

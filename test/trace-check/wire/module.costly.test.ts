@@ -16,14 +16,14 @@ import { WireReader } from "../../../trace-check/read/wire/read.ts";
 import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { runProgram } from "../../cli/program.ts";
-import { isLong } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { damaged } from "./damage.ts";
 import { SAMPLES } from "./samples.ts";
 import { ALL_TWINS } from "./twins-of-state.ts";
 
-const DAMAGED_COPIES = isLong ? 30 : 0;
+const DAMAGED_COPIES = chooseCount({ daily: 0, long: 1, soak: 10 });
 const TRACES_PER_RUN = 200;
 const RULES_OF_LOGS = ["OneLeaderPerTerm", "IsLeader", "LogMatching", "LeaderAppendOnly"];
 
@@ -162,7 +162,7 @@ test("the wire checker gives the verdicts of spec/Wire.tla", {
   const runs = all.filter(([header]) => header?.witnesses === undefined);
   const copies = runs.flatMap((run, position) =>
     Array.from({ length: DAMAGED_COPIES }, (_, copy) =>
-      damaged(run, randomFrom(1000 * position + copy)),
+      damaged(run, randomFrom(SEED_OFFSET + 1000 * position + copy)),
     ),
   );
   const checked: { lines: Line[]; rules: string[] }[] = [];

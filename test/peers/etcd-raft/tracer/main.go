@@ -210,6 +210,7 @@ func (c *cluster) run(moves int, membersChange bool) {
 func main() {
 	out := flag.String("out", "traces", "the folder for the traces")
 	runs := flag.Int("runs", 200, "how many runs; the members change in every second one")
+	first := flag.Int("seed", 1, "the number of the first run, which is its seed")
 	moves := flag.Int("moves", 800, "how many moves a run has")
 	flag.Parse()
 	must(os.MkdirAll(*out, 0o755))
@@ -218,7 +219,7 @@ func main() {
 	var mutex sync.Mutex
 	var all sync.WaitGroup
 	slots := make(chan struct{}, 20) // the tracer sleeps at every message
-	for run := 1; run <= *runs; run++ {
+	for run := *first; run < *first+*runs; run++ {
 		all.Add(1)
 		slots <- struct{}{}
 		go func() {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { spoilt } from "./states.ts";
 import { CORE, executeProgram, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
@@ -106,7 +106,7 @@ const sources = new Map(CORE).set("programs.ts", [TYPES, COUNTER, ...functions].
 const subject = await subjectOf(sources);
 const core = new RealCore(sources);
 
-const count = isLong ? 200 : 8;
+const count = chooseCount({ daily: 8, long: 24, soak: 200 });
 
 /** In how many runs the translation agrees. In all others, one of its obligations must be false. */
 function agreements(name: string): number {
@@ -114,7 +114,7 @@ function agreements(name: string): number {
   if (node === undefined) throw new Error(`${name} is missing.`);
   const execution = executeProgram(subject, node);
   const comparison = new Comparison(subject, node, [execution]);
-  const random = new Random(1);
+  const random = new Random(SEED_OFFSET + 1);
   let same = 0;
   for (let k = 0; k < count; k++) {
     const usual = randomScene(core, comparison.parameters, random, { size: 2 + (k % 4) });

@@ -3,16 +3,17 @@ import { expect, test } from "vitest";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { Generator } from "./generator.ts";
 import { CORE, executeProgram, PARAMETERS, subjectOf, TYPES } from "./tools.ts";
 
-const [PROGRAMS, RUNS] = isLong ? [300, 6] : [8, 3];
+const PROGRAMS = chooseCount({ daily: 8, long: 24, soak: 300 });
+const RUNS = isLong ? 6 : 3;
 
 test("generated programs do what their translations say", { timeout: 3_600_000 }, async () => {
   const texts = Array.from({ length: PROGRAMS }, (_, seed) => {
-    return `function program${seed}(${PARAMETERS}) {\n${new Generator(new Random(seed)).program()}\n}`;
+    return `function program${seed}(${PARAMETERS}) {\n${new Generator(new Random(SEED_OFFSET + seed)).program()}\n}`;
   });
   const sources = new Map(CORE).set("programs.ts", [TYPES, ...texts].join("\n"));
   const subject = await subjectOf(sources);
@@ -23,7 +24,7 @@ test("generated programs do what their translations say", { timeout: 3_600_000 }
     const node = subject.program.functions.get(name) ?? expect.unreachable();
     const execution = executeProgram(subject, node);
     const comparison = new Comparison(subject, node, [execution]);
-    const random = new Random(seed);
+    const random = new Random(SEED_OFFSET + seed);
     for (let run = 0; run < RUNS; run++) {
       const scene = randomScene(core, comparison.parameters, random, { size: 2 + (run % 4) });
       const call = core.run(name, scene.args) ?? expect.unreachable();

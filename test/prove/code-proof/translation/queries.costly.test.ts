@@ -9,7 +9,7 @@ import { HOST_QUERIES } from "../../../../src/prove/code-proof/host-queries.ts";
 import { RealCore } from "../../../../src/prove/code-replay/real-core.ts";
 import { randomScene } from "../../../../src/prove/code-replay/scenes.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { CORE, subjectOf } from "./tools.ts";
 
@@ -26,7 +26,7 @@ const functions = Object.values(HOST_QUERIES).map(
 const sources = new Map(CORE).set("queries.ts", [IMPORTS, ...functions].join("\n"));
 const subject = await subjectOf(sources);
 const core = new RealCore(sources);
-const count = isLong ? 200 : 6;
+const count = chooseCount({ daily: 6, long: 20, soak: 200 });
 
 test.each(Object.keys(HOST_QUERIES).map((name, position) => [name, `query${position}`]))(
   "%s does what its translation says",
@@ -34,7 +34,7 @@ test.each(Object.keys(HOST_QUERIES).map((name, position) => [name, `query${posit
     const node = subject.program.functions.get(name) ?? expect.unreachable();
     const execution = finish(runOnAnyArguments(beginPlain(subject, node), node).returns);
     const comparison = new Comparison(subject, node, [execution]);
-    const random = new Random(1);
+    const random = new Random(SEED_OFFSET + 1);
     const outcomes = Array.from({ length: count }, (_, run) => {
       const scene = randomScene(core, comparison.parameters, random, { size: 2 + (run % 4) });
       const call = core.run(name, scene.args) ?? expect.unreachable();

@@ -3,12 +3,14 @@ import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts"
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
 import { recoverLog } from "../../../../src/server/storage/wal/recover.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../sample.ts";
+import { chooseCount, SEED_OFFSET } from "../../../sample.ts";
 import { EMPTY, FOLDER, open, randomBatch, stateAfter, writeLog } from "./history.ts";
 import { type Contents, mutate, recordsOf, type Written } from "./mutate.ts";
 
 /** How many damaged logs. */
-const RUNS = Number(process.env.LOCKSTEP_WAL_FUZZ ?? (isLong ? 100_000 : 3000));
+const RUNS = Number(
+  process.env.LOCKSTEP_WAL_FUZZ ?? chooseCount({ daily: 3000, long: 6000, soak: 100_000 }),
+);
 
 /** How many damaged copies are made of each log. */
 const RUNS_PER_LOG = 50;
@@ -86,7 +88,7 @@ async function expectUsable(files: MemoryFiles, random: Random): Promise<void> {
 describe("a log whose files were damaged at random", () => {
   test("is recovered up to the damage, or rejected with its location", async () => {
     const counts = { whole: 0, prefix: 0, rejected: 0, forged: 0 };
-    for (let seed = 1; seed <= Math.ceil(RUNS / RUNS_PER_LOG); seed++) {
+    for (let seed = SEED_OFFSET + 1; seed <= SEED_OFFSET + Math.ceil(RUNS / RUNS_PER_LOG); seed++) {
       const random = new Random(seed);
       const written = await original(random);
       for (let run = 0; run < RUNS_PER_LOG; run++) {

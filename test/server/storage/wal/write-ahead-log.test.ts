@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { MemoryFiles } from "../../../../src/fuzz/whole-servers/memory-files.ts";
 import { LogDamage } from "../../../../src/server/storage/storage.ts";
 import { Random } from "../../../../src/support/random.ts";
-import { isLong } from "../../../sample.ts";
+import { listSeeds } from "../../../sample.ts";
 import {
   EMPTY,
   FOLDER,
@@ -125,7 +125,7 @@ describe("a loss of power", () => {
   test("erases nothing that was acknowledged, and leaves nothing that was not written", async () => {
     let inFull = 0;
     let torn = 0;
-    for (let seed = 1; seed <= RUNS * (isLong ? 20 : 2); seed++) {
+    for (const seed of listSeeds({ daily: 200, long: 400, soak: 2000 })) {
       const random = new Random(seed);
       const files = new MemoryFiles();
       const { acknowledged, inFlight } = await writeUntilPowerFails(files, random);
