@@ -7,6 +7,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "vitest/config";
 import type { TestProject } from "vitest/node";
+import { PRODUCTS, type Product } from "../src/support/derived.mjs";
 import { prepare, ROOT, say } from "../src/support/prepare.mjs";
 import { renew } from "../src/support/renew.mjs";
 
@@ -30,7 +31,7 @@ export default async function setUp(project: TestProject): Promise<void> {
   prepare();
   project.onTestsRerun(prepare);
   // The commands that the tests start inherit this, and do not look at the sources again.
-  for (const product of ["program", "page", "single file"] as const) renew(product);
+  for (const product of Object.keys(PRODUCTS) as Product[]) renew(product);
   const z3: typeof import("../src/tla/setup/z3.ts") = await import(
     pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "z3.js")).href
   );

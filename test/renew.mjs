@@ -26,7 +26,7 @@ for (const [position, step] of steps.entries()) {
   say(`step ${position + 1} of ${steps.length}: ${step.does}`);
   if (step.countsModels) countModels(step);
   else runStep(step);
-  // Not before the formatter has run. The page cannot be built until the spec is compiled.
+  // Not before the formatter has run.
   if (position === 0) build("program");
 }
 say("All is renewed, and these tests pass. Read `git diff`: changed outputs were taken as right.");

@@ -53,8 +53,8 @@ const STEPS = [
   },
   {
     does: "compile the specification",
-    after: /^spec\/.*\.(tla|cfg)$|^src\/(tla\/compiler|trace\/protocol)\//,
-    run: `${LOCKSTEP} compile`,
+    after: /^spec\/.*\.(tla|cfg)$|^src\/(tla\/(compiler|parser)|trace\/protocol)\//,
+    run: "src/support/build.mjs",
     stdio: "pipe",
   },
   { does: "check the types", after: /\.(ts|mjs|tla)$/, run: `${TSC} test/tsconfig.json` },
@@ -88,7 +88,7 @@ const STEPS = [
   },
   {
     does: "write the book's outputs",
-    after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\/(?!summary|engine\/generated)/,
+    after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\/(?!summary)/,
     run: `${VITEST} docs/book/commands`,
     env: { UPDATE_README: "1" },
   },

@@ -5,7 +5,7 @@
 
 import { EnvironmentError } from "../src/support/environment-error.ts";
 import { HeapFullError } from "../src/support/heap.ts";
-import { type CertifiedPart, NOT_SOUGHT } from "./certifying.ts";
+import { type CertifiedPart, NOT_SOUGHT, requireProvedSpec } from "./certifying.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { checkExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
@@ -43,8 +43,10 @@ type TraceResult = readonly [
   part?: CertifiedPart,
 ];
 
-interface CheckedCalls {
-  readonly name: string;
+/** The name of a trace, and its first file. */
+type Named = Pick<Section, "name" | "file">;
+
+interface CheckedCalls extends Named {
   readonly checker: CallChecker;
   readonly group: string | undefined;
   readonly part: CertifiedPart;
@@ -111,6 +113,11 @@ function enginesOf({ engine, traces, basis }: CheckResult): string {
   return engines.join(" and ");
 }
 
+function nameTrace([first]: readonly Section[]): Named {
+  if (first === undefined) throw new RangeError("a trace has no section");
+  return { name: first.name, file: first.file };
+}
+
 /** Sends traces to the engine in batches, and adds up the results. */
 class Check {
   readonly tally: Tally;
@@ -119,7 +126,7 @@ class Check {
   /** 0 if step traces must be loaded whole for the engine. */
   readonly #workers: number;
   /** The current batch: step traces to check, and checked calls for the engine to confirm. */
-  readonly #steps: (LoadedSteps & { readonly name: string })[] = [];
+  readonly #steps: (LoadedSteps & Named)[] = [];
   readonly #calls: CheckedCalls[] = [];
   #eventsWaiting = 0;
   #engineFaults = 0;
@@ -173,7 +180,8 @@ class Check {
         : inThreads(tasks, this.#workers);
     for (const [position, item] of items.entries()) {
       const counts = await answers[position];
-      if (counts) await this.#report(counts);
+      const [file = ""] = item.files;
+      if (counts) await this.#report({ name: file, file }, counts);
       else await read(item);
     }
   }
@@ -185,7 +193,7 @@ class Check {
     const counts = mayBeSteps ? await checkExactSteps([source], { rules: this.#rules }) : null;
     if (counts === null) return await groupSectionsOf(source, this.#options);
     this.#noteUnusedOptions("steps");
-    await this.#report(counts);
+    await this.#report({ name: source.file, file: source.file }, counts);
     return [];
   }
 
@@ -221,10 +229,10 @@ class Check {
    */
   async #addSteps(sections: readonly Section[]): Promise<void> {
     const counts = this.#workers > 0 ? await validSteps(sections, this.#rules) : null;
-    if (counts !== null) return await this.#report(counts);
+    if (counts !== null) return await this.#report(nameTrace(sections), counts);
     const loaded = await loadSteps(sections);
     this.tally.add({ notes: loaded.notes });
-    this.#steps.push({ ...loaded, name: loaded.trace.name });
+    this.#steps.push({ ...loaded, ...nameTrace(sections), name: loaded.trace.name });
     this.#eventsWaiting += loaded.trace.events.length;
   }
 
@@ -244,11 +252,17 @@ class Check {
     if ("wire" in attempt) {
       await this.endBatch();
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
-      return await this.#report({ ...attempt.wire.counts, notes }, attempt.wire.checked, part);
+      return await this.#report(
+        nameTrace(sections),
+        { ...attempt.wire.counts, notes },
+        attempt.wire.checked,
+        part,
+      );
     }
     const { checker } = attempt;
     this.tally.add({ notes });
-    const calls = { name: checker.name, checker, group: groupOf(sections[0]?.header.value), part };
+    const group = groupOf(sections[0]?.header.value);
+    const calls = { ...nameTrace(sections), name: checker.name, checker, group, part };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
@@ -279,7 +293,7 @@ class Check {
   /**
    * Asks the engine about traces. If it fails on one of them, the others still get their verdicts.
    */
-  async #ask<Trace extends { readonly name: string }, Answer>(
+  async #ask<Trace extends Named, Answer>(
     traces: readonly Trace[],
     ask: (some: readonly Trace[]) => Promise<readonly Answer[]>,
     resultOf: (trace: Trace, answer: Answer) => TraceResult,
@@ -298,7 +312,7 @@ class Check {
     for (const [position, trace] of traces.entries()) {
       const answer = answers[position] as Answer;
       const result = await this.guarded(trace.name, async () => resultOf(trace, answer));
-      if (result !== undefined) await this.#report(...result);
+      if (result !== undefined) await this.#report(trace, ...result);
     }
   }
 
@@ -332,7 +346,9 @@ class Check {
   }
 
   /** Adds one trace to the result, and reports it to the caller of `checkPaths`. */
-  async #report(...[counts, checked, part = NOT_SOUGHT]: TraceResult): Promise<void> {
+  async #report(trace: Named, ...[counts, checked, found]: TraceResult): Promise<void> {
+    // A thread and the quick readers of steps have the certificate among their counts.
+    const part = requireProvedSpec(trace, found ?? { counts });
     const { minimise, onVerdict, onCertificate, onProgress } = this.#options;
     const minimal = (checked?.explanation && (await minimise?.(checked))) ?? null;
     const explanation = checked?.explanation ? { ...checked.explanation, minimal } : null;

@@ -2,6 +2,7 @@
  * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
  */
 
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../src/trace/error.ts";
 import { executionKey } from "./executions.ts";
 import type { Certificate, Move } from "./kernel/certificate.ts";
@@ -208,6 +209,7 @@ async function bestVerdict(
       if (verdict.line >= best.line) best = verdict;
       continue;
     }
+    if (!IS_SPEC_PROVED) return rejectAtHeader(sections, SPEC_IS_UNPROVED);
     if (run === undefined) return verdict;
     const [isConfirmed] = (await tlc?.confirm?.([run.run(nameOf(execution))])) ?? [];
     return isConfirmed === true

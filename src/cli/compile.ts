@@ -1,18 +1,17 @@
 /** `lockstep compile`: compiles the specs to the modules that the engine runs without Java. */
 
 import { readFile } from "node:fs/promises";
-import { join, relative, sep } from "node:path";
+import { join } from "node:path";
 import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
-import { loadCloneBuild } from "../support/up-to-date.ts";
-import { ParseError } from "../tla/compiler/sany.ts";
-import { RefusedError } from "../tla/engine/errors.ts";
-import { locateModelChecker } from "../tla/model-check/check-model.ts";
+import { describeUnprovedSpec } from "../tla/engine/unproved.ts";
+import { isFaultOfSpec, readModule } from "../tla/parser/read-module.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "./option-table.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted } from "./progress.ts";
+import { tuneForSearch } from "./tune-v8.ts";
 
 const OPTIONS = {
   check: "write nothing; exit with 1 if a generated file is out of date",
@@ -21,12 +20,12 @@ const OPTIONS = {
 
 const HELP = `Writes the files that are generated from the spec:
 
-  spec/generated/                  the actions of a trace, and the digests of the compiled modules
+  spec/generated/                  the actions of a trace
   spec/trace.schema.json           the schema of a trace's lines
   src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
   src/tla/engine/generated/        the spec in TypeScript, for \`lockstep check\`
 
-It needs a clone and Java. After a change of the spec, the commands that check traces ask for it.
+It needs a clone. After a change of the spec, the commands that check traces do this by themselves.
 
 Usage: lockstep compile [OPTIONS]
 
@@ -38,7 +37,7 @@ Examples:
   lockstep compile --check
 
 Exit codes: 0 every file is up to date; 1 with --check, a file is out of date; 2 a spec is not valid
-TLA+, or uses something that the compiler does not cover; 3 there is no clone, no Java or no TLC.
+TLA+, or uses something that the compiler does not cover; 3 there is no clone.
 `;
 
 interface Compiled {
@@ -57,20 +56,15 @@ export const compileCommand: Command = {
     const compiled = await compileAll(values.check, io).catch(throwAsBadInput);
     io.stdout(values.json ? jsonText({ compiled }) : report(compiled, values.check));
     const wasStale = compiled.some(({ isCurrent }) => !isCurrent);
-    if (wasStale && !values.check) {
-      io.stderr(
-        "Traces are now checked against the changed spec. To see whether it is safe, run npx lockstep prove.\n",
-      );
-    }
     return wasStale && values.check ? EXIT.violated : EXIT.holds;
   },
 };
 
 async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Compiled[]> {
   requireClone("compile");
-  const { compileSpecs, listSpecSources } = await import("../tla/compiler/targets.ts");
+  const { compileSpecs, findSpecEdits } = await import("../tla/compiler/targets.ts");
   const folder = packageFolder();
-  const parser = await locateModelChecker(io.env);
+  tuneForSearch();
   const update = async (module: string, file: string, text: string): Promise<Compiled> => {
     const path = join(folder, file);
     const before = await readFile(path, "utf8").catch(() => "");
@@ -78,28 +72,14 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
     return { module, file, bytes: text.length, isCurrent: before === text };
   };
   const specFolder = join(folder, "spec");
-  const specs = await compileSpecs({ ...parser, specFolder });
-  const compiled = await Promise.all(
-    specs.map(({ module, file, text }) => update(module, file, text)),
-  );
-  // The digests come last: they say that all other files are written.
-  const build = loadCloneBuild();
-  if (build === null) throw new Error("This clone has no src/support/renew.mjs.");
-  const sources = listSpecSources(specFolder).map((file) =>
-    relative(folder, file).replaceAll(sep, "/"),
-  );
-  return [
-    ...compiled,
-    await update("spec/", build.SPEC_SOURCES, build.describeSpecSources(sources)),
-  ];
+  const specs = await compileSpecs({ specFolder, parse: readModule });
+  for (const line of describeUnprovedSpec(findSpecEdits(specFolder))) io.stderr(`${line}\n`);
+  return await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)));
 }
 
 /** Rethrows an error in a spec as bad input. */
 function throwAsBadInput(error: unknown): never {
-  if (error instanceof RefusedError || error instanceof ParseError) {
-    throw badInput(error.message);
-  }
-  throw error;
+  throw isFaultOfSpec(error) ? badInput(error.message) : error;
 }
 
 function report(compiled: readonly Compiled[], isCheck: boolean): string {

@@ -5,7 +5,7 @@ import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
-import { requireCurrentSpec } from "../support/up-to-date.ts";
+import { describeUnprovedSpec } from "../tla/engine/unproved.ts";
 import {
   badInput,
   type Command,
@@ -17,23 +17,8 @@ import {
   messageOf,
 } from "./command.ts";
 import { optionsHelp, optionsIn } from "./option-table.ts";
+import { usesCompiledSpec } from "./spec-users.ts";
 import { respell } from "./spellings.ts";
-
-/** These read `spec/` itself, or no spec. Any other command needs the compiled spec up to date. */
-const WITHOUT_COMPILED_SPEC = [
-  "model",
-  "prove",
-  "compile",
-  "exercise",
-  "trace-logger",
-  "adapter",
-  "serve",
-  "client",
-  "restore",
-  "recover",
-  "doctor",
-  "completions",
-];
 
 /**
  * Runs `lockstep ARGS`.
@@ -148,7 +133,8 @@ async function runCommand(
 ): Promise<ExitCode> {
   const joined = withNegativeNumbers(args);
   try {
-    if (!WITHOUT_COMPILED_SPEC.includes(command.name)) requireCurrentSpec();
+    if (usesCompiledSpec(command.name))
+      for (const line of describeUnprovedSpec()) io.stderr(`${line}\n`);
     rejectDashAsPath(command, joined);
     return await command.run(joined, io);
   } catch (error) {

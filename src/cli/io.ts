@@ -1,6 +1,7 @@
 /** What a command sees of the process that it runs in. */
 import { styleText } from "node:util";
 import type { Environment } from "../support/environment.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../tla/engine/unproved.ts";
 import { type CommandIo, EXIT, type RunVerdict } from "./command.ts";
 
 /**
@@ -66,8 +67,18 @@ export function mark(io: CommandIo, isGood: boolean): string {
   return isGood ? styled(io, "green", "✓") : styled(io, "red", "✗");
 }
 
+/** What follows the conclusion of a pass. It is empty if the spec is proved. */
+export const RESERVATION = IS_SPEC_PROVED ? "" : `, but ${SPEC_IS_UNPROVED}`;
+
+const PASSED = { style: "green", word: "PASSED", meaning: "everything holds" } as const;
+const UNCERTIFIED = {
+  style: "yellow",
+  word: "UNCERTIFIED",
+  meaning: `nothing failed${RESERVATION}`,
+} as const;
+
 const VERDICTS = {
-  holds: { style: "green", word: "PASSED", meaning: "everything holds" },
+  holds: IS_SPEC_PROVED ? PASSED : UNCERTIFIED,
   violated: { style: "red", word: "FAILED", meaning: "see above" },
   undecided: {
     style: "yellow",

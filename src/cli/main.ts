@@ -1,10 +1,25 @@
 #!/usr/bin/env node
-import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { usesCompiledSpec } from "./spec-users.ts";
+
+// An import of node:fs would also load its streams and promises, which a short check does not need.
+const require = createRequire(import.meta.url);
+const { existsSync }: typeof import("node:fs") = require("node:fs");
+const [command = "", ...options] = process.argv.slice(2);
 
 // Only a clone has this file. It may build the program again, so no part of that is loaded before.
-const build = new URL("../../../src/support/renew.mjs", import.meta.url);
-if (existsSync(build)) (await import(build.href)).renew("program");
+const buildFile = new URL("../../../src/support/renew.mjs", import.meta.url);
+const build = existsSync(buildFile) ? await import(buildFile.href) : null;
+if (usesCompiledSpec(command)) build?.renew("compiled spec");
+build?.renew("program");
 
-const { COMMANDS } = await import("./commands.ts");
-const { runProgram } = await import("./program.ts");
-await runProgram(COMMANDS);
+// The help needs the list of all commands, which the bundle lacks.
+const isCheck = command === "check" && !options.includes("--help") && !options.includes("-h");
+const BUNDLE = "../../check.cjs";
+if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
+  require(BUNDLE);
+} else {
+  const { COMMANDS } = await import("./commands.ts");
+  const { runProgram } = await import("./program.ts");
+  await runProgram(COMMANDS);
+}

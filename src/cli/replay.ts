@@ -24,7 +24,7 @@ import { forgetRule, RULE_NAMES } from "../fuzz/sim/forgotten-rules.ts";
 import { closestName } from "../support/suggest.ts";
 import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
-import { jsonText, styled } from "./io.ts";
+import { jsonText, styled, verdictWord } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
 import { requireNonEmptyPaths } from "./options.ts";
 import { counted, progressReporter, table, withCommas } from "./progress.ts";
@@ -196,7 +196,7 @@ function coverageText({ coverage }: ReplayResult): string {
 
 function summaryText(result: ReplayResult, io: CommandIo): string {
   const isGood = result.invalid === 0 && result.malformed.length === 0;
-  const verdict = isGood ? styled(io, "green", "PASSED") : styled(io, "red", "FAILED");
+  const verdict = verdictWord(io, isGood ? "holds" : "violated");
   const without = result.forgotten === null ? "" : ` (the core without ${result.forgotten})`;
   const counts = [
     counted(result.behaviours, "behavior"),

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from
 import { basename, join, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
-import { ROOT } from "./derived.mjs";
+import { ROOT, readStamp, reportReadFiles } from "./derived.mjs";
 import { GRAMMAR_PACKAGE } from "./parser-files.mjs";
 
 /** The bundled commands, and their modules in src/cli. */
@@ -99,7 +99,7 @@ const leaveOut = {
 const separateSpecs = {
   name: "separate-specs",
   setup({ onLoad }) {
-    onLoad({ filter: /engine[\\/]generated[\\/]/ }, async ({ path }) => {
+    onLoad({ filter: /engine[\\/]generated[\\/]\w+-\w+\.ts$/ }, async ({ path }) => {
       const name = basename(path, ".ts");
       // `runPart` runs the body of a function, which can have no import and no export.
       const body = readFileSync(path, "utf8").replace(/^import .*|^export /gm, "");
@@ -165,7 +165,7 @@ function readLicence(folder) {
   return `By ${author}, under the ${license} licence.\n`;
 }
 
-const check = await program("single-file-check");
+const check = await program("only-check");
 const { code, inputs } = await program("single-file");
 parts.all = packed(code);
 
@@ -177,6 +177,7 @@ const licences = [...new Set([...dependencies, GRAMMAR_PACKAGE])].map(
   (folder) => `It includes ${basename(folder)}:\n\n${readLicence(folder)}`,
 );
 
+const bundled = singleFile();
 const text = `#!/usr/bin/env node
 /*
 Lockstep ${version} in one file. Run: node lockstep.mjs --help
@@ -185,7 +186,7 @@ src/support/bundle.mjs of Lockstep makes this file. Its data and most commands a
 ${[readFileSync(join(ROOT, "LICENSE"), "utf8"), ...licences].join("\n")}*/
 import { createRequire } from "node:module";
 
-const BUNDLED = ${JSON.stringify(singleFile(), null, 2)};
+const BUNDLED = ${JSON.stringify(bundled, null, 2)};
 const PARTS = ${JSON.stringify(parts, Object.keys(parts).sort(), 2)};
 
 const require = createRequire(import.meta.url);
@@ -225,3 +226,6 @@ ${check.code}})(onDemand);
 const file = join(ROOT, "dist", "lockstep.mjs");
 writeFileSync(`${file}.${process.pid}`, text, { mode: 0o755 });
 renameSync(`${file}.${process.pid}`, file);
+
+const sourcesOfPage = Object.keys(readStamp("page") ?? {});
+reportReadFiles([...check.inputs, ...inputs, ...Object.keys(bundled.files), ...sourcesOfPage]);

@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The folder of the clone. */
@@ -20,29 +20,59 @@ export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 /** The folders that tsc compiles. */
 export const SOURCES = ["src", "trace-check"];
 
-const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json"];
+export const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json"];
 
 /** Editors and compilers leave these beside the sources. */
 const NO_SOURCE = /^\.|~$|^(node_modules|__pycache__|target|states)$/;
 
-/** What the build makes: its last file, and the folders and files that it is made from. */
+/**
+ * @typedef {object} Recipe
+ * @property {string} output the last file that is written
+ * @property {string[]} folders their files are sources, if they have one of the `names`
+ * @property {RegExp} [names]
+ * @property {string[]} files further sources
+ * @property {string[]} [mayRead] a file in these folders is a source if the last build has read it
+ * @property {RegExp} [writes] the sources that the build writes itself
+ */
+
+/** @typedef {"compiled spec" | "program" | "check command" | "declarations" | "page" | "single file"} Product */
+
+/** The folder of the compiled spec. It is not in git. */
+export const COMPILED_SPEC = "src/tla/engine/generated";
+
+const PAGE_FOLDERS = ["src/core", "src/support", "src/teach", "spec", "docs", "loggers"];
+
+/** What the build makes. @type {Record<Product, Recipe>} */
 export const PRODUCTS = {
+  "compiled spec": {
+    output: `${COMPILED_SPEC}/edits.ts`,
+    folders: [],
+    files: ["src/support/compile-spec.mjs", "spec/accepted.json", "spec/copies.json"],
+    mayRead: ["src", "spec"],
+    writes: /\/generated\/|^spec\/trace\.schema\.json$/,
+  },
   program: { output: "dist/src/cli/main.js", folders: SOURCES, names: /\.(ts|mjs)$/, files: [] },
+  "check command": {
+    output: "dist/check.cjs",
+    folders: [],
+    files: ["src/support/bundle-check.mjs"],
+    mayRead: SOURCES,
+  },
+  declarations: { output: "dist/src/index.d.ts", folders: SOURCES, names: /\.ts$/, files: [] },
   page: {
     output: "dist/src/teach/explorer/page.html",
-    folders: [...SOURCES, "spec", "docs", "loggers"],
-    names: /./,
+    folders: PAGE_FOLDERS,
     files: ["README.md"],
+    mayRead: SOURCES,
   },
   "single file": {
     output: "dist/lockstep.mjs",
-    folders: [...SOURCES, "spec", "docs", "loggers", "adapters", "lab"],
-    names: /./,
+    folders: [...PAGE_FOLDERS, "adapters", "lab", "src/fuzz/labrpc"],
     files: ["README.md", "LICENSE"],
+    mayRead: SOURCES,
   },
 };
 
-/** @typedef {keyof typeof PRODUCTS} Product */
 /** @typedef {Record<string, [size: number, time: number, digest: string]>} Stamp by path */
 
 /**
@@ -55,7 +85,7 @@ export function findWhyStale(product) {
   if (before === null || !existsSync(join(ROOT, PRODUCTS[product].output)))
     return "it is not built";
   const now = stampSources(product, before);
-  const changed = findChange(before, now);
+  const [changed] = listChanges(before, now);
   if (changed !== undefined) return `${changed} has changed`;
   try {
     // A checkout or a copy has changed only times. The next command need not read those files.
@@ -67,29 +97,30 @@ export function findWhyStale(product) {
 }
 
 /**
- * The first source that was changed, added or removed.
+ * The sources that were changed, added or removed.
  * @param {Stamp} before
  * @param {Stamp} now
  */
-export function findChange(before, now) {
-  return (
-    Object.keys(now).find((path) => now[path]?.[2] !== before[path]?.[2]) ??
+export function listChanges(before, now) {
+  return [
+    ...Object.keys(now).filter((path) => now[path]?.[2] !== before[path]?.[2]),
     // A deployed copy may leave out the settings, and its build is as true as before.
-    Object.keys(before).find((path) => !(path in now) && !SETTINGS.includes(path))
-  );
+    ...Object.keys(before).filter((path) => !(path in now) && !SETTINGS.includes(path)),
+  ];
 }
 
 /**
  * The sources of a product as they are now.
  * @param {Product} product
  * @param {Stamp} known its entries are reused for files of the same size and time
+ * @param {readonly string[]} read the files that its build has read
  */
-export function stampSources(product, known) {
-  const { folders, names, files } = PRODUCTS[product];
+export function stampSources(product, known, read = Object.keys(known)) {
+  const { folders, names = /./, files, mayRead } = PRODUCTS[product];
   const inFolders = folders.flatMap((folder) => listFiles(folder)).filter((it) => names.test(it));
   /** @type {Stamp} */
   const stamp = {};
-  for (const path of [...SETTINGS, ...files, ...inFolders]) {
+  for (const path of new Set([...SETTINGS, ...files, ...inFolders, ...(mayRead ? read : [])])) {
     const stats = statSync(`${ROOT}/${path}`, { throwIfNoEntry: false });
     if (!stats?.isFile()) continue;
     const entry = known[path];
@@ -168,30 +199,26 @@ function readJson(file) {
   }
 }
 
-/** The compiled spec is in git, so that a clone needs no Java. This file says what it was made from. */
-export const SPEC_SOURCES = "spec/generated/sources.json";
+/** A step of the build runs in another process, and leaves its list here. */
+const READ_FILES = join(ROOT, "dist", ".read.json");
 
 /**
- * The text of that file.
- * @param {readonly string[]} paths
+ * Reports the files that this step of the build has read. Another module can get into a bundle only
+ * through an edit of one of these.
+ * @param {Iterable<string>} paths absolute, or relative to the clone
  */
-export function describeSpecSources(paths) {
-  const digests = Object.fromEntries([...paths].sort().map((path) => [path, digestFile(path)]));
-  return `${JSON.stringify(digests, null, 2)}\n`;
+export function reportReadFiles(paths) {
+  const inClone = [...paths].map((it) => relative(ROOT, resolve(ROOT, it)).replaceAll(sep, "/"));
+  writeFileSync(READ_FILES, JSON.stringify(inClone));
 }
 
-/** The error for a compiled spec that is out of date, or null. */
-export function findStaleSpec() {
-  const digests = readJson(join(ROOT, SPEC_SOURCES));
-  const changed =
-    digests === null
-      ? SPEC_SOURCES
-      : Object.keys(digests).find(
-          (path) => !existsSync(join(ROOT, path)) || digestFile(path) !== digests[path],
-        );
-  if (changed === undefined) return null;
-  return (
-    `the compiled spec is out of date, because ${changed} has changed. ` +
-    `Run npx lockstep compile in ${ROOT}, and then this command again.`
-  );
+/**
+ * The sources among the files that the last step has reported.
+ * @param {readonly string[]} folders
+ */
+export function takeReadFiles(folders) {
+  /** @type {string[]} */
+  const paths = JSON.parse(readFileSync(READ_FILES, "utf8"));
+  rmSync(READ_FILES);
+  return paths.filter((path) => folders.some((folder) => path.startsWith(`${folder}/`)));
 }

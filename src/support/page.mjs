@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { ROOT } from "./derived.mjs";
+import { ROOT, reportReadFiles } from "./derived.mjs";
 import { GRAMMAR_PACKAGE, PARSER_FOLDER, PARSER_IN_BROWSER } from "./parser-files.mjs";
 
 /** The path of the built page. */
@@ -50,6 +50,9 @@ export const BOOK = join(ROOT, "docs", "book");
 /** The traces outside the book's folder that its commands check. */
 const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];
 
+/** The modules in the page's scripts. @type {string[]} */
+const bundledModules = [];
+
 /** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {
   const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
@@ -68,6 +71,7 @@ export async function buildPage() {
       .replace("/* style */", () => textOf(main, ".css"))
       .replace("/* script */", () => script),
   );
+  reportReadFiles([...bundledModules, ...MANUAL]);
 }
 
 /** The texts that the first screen does not need. src/teach/explorer/page/lazy/load.ts unpacks them. */
@@ -109,7 +113,8 @@ function licenceOf(...files) {
  */
 async function bundled(entry, options) {
   const { build } = await import("esbuild");
-  const { outputFiles = [] } = await build({
+  const { outputFiles = [], metafile } = await build({
+    absWorkingDir: ROOT,
     entryPoints: [join(SOURCE, entry)],
     bundle: true,
     write: false,
@@ -123,7 +128,9 @@ async function bundled(entry, options) {
     logLevel: "warning",
     plugins: [modulesOfPage()],
     ...options,
+    metafile: true,
   });
+  bundledModules.push(...Object.keys(metafile?.inputs ?? {}));
   return outputFiles;
 }
 

@@ -1,7 +1,7 @@
 // The WebAssembly of the TLA+ parser. The build copies it, so that an installed Lockstep does not
 // need the grammar's package, which is large and has an install script.
 // @ts-check
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { ROOT } from "./derived.mjs";
@@ -16,6 +16,11 @@ const SOURCES = {
 
 /** The folder that gets `runtime.wasm.gz` and `grammar.wasm.gz`. */
 export const PARSER_FOLDER = join(ROOT, "dist", "src", "tla", "parser");
+
+/** Whether `writeParserFiles` has written its last file. */
+export function hasParserFiles() {
+  return existsSync(join(PARSER_FOLDER, "grammar.LICENSE"));
+}
 
 /** Writes both files, and the licence of the grammar. */
 export function writeParserFiles() {

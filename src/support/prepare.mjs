@@ -2,35 +2,29 @@
 // anything is installed. `npm start`, `npm test` and `npm run build` begin here. An installed
 // package never needs it.
 // @ts-check
-import { spawnSync } from "node:child_process";
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { hasCode, withBuildLock } from "./build-lock.mjs";
+import { ENVIRONMENT, fail, run, runTool, say } from "./build-tools.mjs";
+import { compileDeclarations, compileProgram } from "./compile-program.mjs";
 import {
-  findChange,
-  findStaleSpec,
   findWhyStale,
+  listChanges,
   listFiles,
   PRODUCTS,
   ROOT,
   readStamp,
   removeStamp,
-  SOURCES,
+  SETTINGS,
   stampSources,
+  takeReadFiles,
   writeStamp,
 } from "./derived.mjs";
-import { writeParserFiles } from "./parser-files.mjs";
+import { hasParserFiles, writeParserFiles } from "./parser-files.mjs";
 
-export { ROOT };
+export { ROOT, say };
 
+/** @typedef {import("./derived.mjs").Stamp} Stamp */
 /** @typedef {import("./derived.mjs").Product} Product */
 
 /** The oldest minor versions of Node that the project runs on, by major: package.json's `engines`. */
@@ -39,19 +33,31 @@ const OLDEST_NODE = new Map([
   [22, 12],
 ]);
 
-const BUILD_RECORD = join(ROOT, "dist", ".tsbuildinfo");
-const DECLARATIONS = join(ROOT, "dist", "src", "index.d.ts");
-const MAIN = join(ROOT, PRODUCTS.program.output);
-
-/** Exit codes, as in src/cli/command.ts. */
-const BAD_INPUT = 2;
-const ENVIRONMENT = 3;
+/**
+ * How each product is made, from the list of its changed sources. That is null at first.
+ * @type {Record<Product, (changed: readonly string[] | null) => void>}
+ */
+const STEPS = {
+  "compiled spec": (changed) => {
+    renewParserFiles(changed);
+    runScript("compile-spec.mjs");
+  },
+  program: (changed) => {
+    renewParserFiles(changed);
+    compileProgram(changed);
+  },
+  "check command": () => runScript("bundle-check.mjs"),
+  declarations: compileDeclarations,
+  page: () => runScript("page.mjs"),
+  "single file": () => runScript("bundle.mjs"),
+};
 
 /** Installs and builds all that is missing or out of date. If that fails, it exits with a message. */
 export function prepare() {
   install();
-  if (!existsSync(DECLARATIONS)) removeStamp("program");
-  build("single file", { hasDeclarations: true });
+  build("single file");
+  buildIfStale("check command");
+  buildIfStale("declarations");
 }
 
 /** Installs the packages if they are missing or out of date. */
@@ -61,48 +67,27 @@ export function install() {
 }
 
 /**
- * Brings a product up to date, and those that it is made from. `npm start` does not wait for
- * declarations. Once a clone has them, they are kept up to date.
+ * Brings a product up to date, and those that it is made from.
  * @param {Product} product
  */
-export function build(product, { hasDeclarations = existsSync(DECLARATIONS) } = {}) {
-  buildIfStale("program", (wasWhole) => {
-    // tsc trusts its record, and would not write a deleted or unfinished file again.
-    if (!wasWhole) rmSync(BUILD_RECORD, { force: true });
-    compile({ hasDeclarations });
-  });
-  if (product === "program") return;
-  // The other products leave the clone, and nothing can check them there.
-  const staleSpec = findStaleSpec();
-  if (staleSpec !== null) fail(ENVIRONMENT, staleSpec);
-  // These run in other processes, because esbuild may not have been installed when this one started.
-  buildIfStale("page", () => runTool([join(ROOT, "src", "support", "page.mjs")]));
-  if (product === "page") return;
-  buildIfStale("single file", () => runTool([join(ROOT, "src", "support", "bundle.mjs")]));
+export function build(product) {
+  // `model` and `prove` read spec/ itself. They must also run on a spec that does not compile.
+  const hasCompiledSpec = existsSync(join(ROOT, PRODUCTS["compiled spec"].output));
+  if (product !== "program" || !hasCompiledSpec) {
+    buildIfStale("compiled spec");
+    // The compiler imports the names of the protocol, which it may just have changed.
+    buildIfStale("compiled spec");
+  }
+
+  buildIfStale("program");
+  if (product === "single file") buildIfStale("page");
+  if (product !== "program" && product !== "compiled spec") buildIfStale(product);
 }
 
-/**
- * @param {Product} product
- * @param {(wasWhole: boolean) => void} make is told whether the last build has finished
- */
-function buildIfStale(product, make) {
-  const makeAndStamp = () => {
-    // Another process may have built it while this one waited.
-    const why = findWhyStale(product);
-    if (why === null) return;
-    install();
-    const before = readStamp(product);
-    const wasWhole = before !== null && existsSync(join(ROOT, PRODUCTS[product].output));
-    say(wasWhole ? `rebuilding the ${product}, because ${why}` : `building the ${product}`);
-    const stamp = stampSources(product, before ?? {});
-    // After a failed or killed build, the old stamp would be taken as true once the edit is undone.
-    removeStamp(product);
-    make(wasWhole);
-    // If a source was saved during the build, nobody knows which of its texts was read.
-    if (findChange(stamp, stampSources(product, stamp)) === undefined) writeStamp(product, stamp);
-  };
+/** @param {Product} product */
+function buildIfStale(product) {
   try {
-    if (findWhyStale(product) !== null) withBuildLock(makeAndStamp, say);
+    if (findWhyStale(product) !== null) withBuildLock(() => makeAndStamp(product), say);
   } catch (error) {
     if (!hasCode(error, "EACCES", "EPERM", "EROFS")) throw error;
     fail(
@@ -113,46 +98,60 @@ function buildIfStale(product, make) {
   }
 }
 
+/** @param {Product} product */
+function makeAndStamp(product) {
+  // Another process may have built it while this one waited.
+  const why = findWhyStale(product);
+  if (why === null) return;
+
+  install();
+  const { output, mayRead, writes } = PRODUCTS[product];
+  const before = existsSync(join(ROOT, output)) ? readStamp(product) : null;
+  // This bundle only saves time, so it is no news to the user.
+  if (product !== "check command")
+    say(before ? `rebuilding the ${product}, because ${why}` : `building the ${product}`);
+
+  const candidates = (mayRead ?? []).flatMap((folder) => listFiles(folder));
+  const atStart = stampSources(product, { ...readStamp("program"), ...before }, candidates);
+  const changed = before && listChanges(before, mayRead ? stampSources(product, before) : atStart);
+
+  // After a failed or killed build, the old stamp would be taken as true once the edit is undone.
+  if (before && changed) writeStamp(product, markAsChanged(before, changed));
+  else removeStamp(product);
+  STEPS[product](changed);
+
+  // If a source was saved during the build, nobody knows which of its texts was read.
+  const read = mayRead ? takeReadFiles(mayRead) : [];
+  const atEnd = stampSources(product, atStart, read);
+  const isSource = (/** @type {string} */ path) => !mayRead || path in atEnd || read.includes(path);
+  const saved = listChanges(atStart, atEnd).filter((path) => isSource(path) && !writes?.test(path));
+  writeStamp(product, markAsChanged(atEnd, saved));
+}
+
 /**
- * Compiles the TypeScript, and makes `npx lockstep` find it.
- * @param {{ hasDeclarations: boolean }} options
+ * A stamp that no text of these sources matches.
+ * @param {Stamp} stamp
+ * @param {readonly string[]} paths
  */
-function compile({ hasDeclarations }) {
-  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-  const flags = hasDeclarations
-    ? ["--incremental", "--tsBuildInfoFile", BUILD_RECORD]
-    : ["--declaration", "false", "--sourceMap", "false"];
-  // `npm test` checks the types, so that no other command need wait for that.
-  runTool([tsc, "-p", "tsconfig.json", "--noCheck", ...flags]);
-  removeLeftovers();
-  writeParserFiles();
-  linkProgram();
-  if (hasDeclarations) ignoreUnreachedDeclarations();
+function markAsChanged(stamp, paths) {
+  const marked = { ...stamp };
+  for (const path of paths) marked[path] = [-1, 0, "unknown"];
+  return marked;
 }
 
-/** @param {readonly string[]} args for Node */
-function runTool(args) {
-  const { status } = run(process.execPath, args);
-  if (status !== 0) fail(BAD_INPUT, "The build failed. Correct the error above, and try again.");
+/** @param {readonly string[] | null} changed */
+function renewParserFiles(changed) {
+  const inputs = [...SETTINGS, "src/support/parser-files.mjs"];
+  const mayDiffer = changed === null || changed.some((path) => inputs.includes(path));
+  if (mayDiffer || !hasParserFiles()) writeParserFiles();
 }
 
-/** Keeps the declaration files that no export reaches out of the package. Tests need them in dist. */
-function ignoreUnreachedDeclarations() {
-  const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  const entries = Object.values(exports).flatMap(({ types }) => types ?? []);
-  const reached = new Set(entries.map((file) => join(ROOT, file)));
-  // The loop also visits the files that it adds.
-  for (const file of reached) {
-    const imports = readFileSync(file, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.ts"/g);
-    for (const [, module] of imports) reached.add(join(dirname(file), `${module}.d.ts`));
-  }
-  for (const name of SOURCES) {
-    const folder = join(ROOT, "dist", name);
-    const files = listFiles(`dist/${name}`).map((path) => join(ROOT, path));
-    const unreached = files.filter((it) => it.endsWith(".d.ts") && !reached.has(it));
-    const lines = unreached.map((file) => `/${relative(folder, file).replaceAll(sep, "/")}\n`);
-    writeFileSync(join(folder, ".npmignore"), lines.join(""));
-  }
+/**
+ * Runs a step in another process, because esbuild may not have been installed when this one started.
+ * @param {string} name
+ */
+function runScript(name) {
+  runTool([join(ROOT, "src", "support", name)]);
 }
 
 function requireNode() {
@@ -200,48 +199,4 @@ function installPackages() {
     "The packages could not be installed: npm says above why. Connect to the network (npm " +
       "config get registry shows where npm looks) and run the command again.",
   );
-}
-
-/** Removes the output of deleted sources, which would otherwise be packed too. */
-function removeLeftovers() {
-  for (const path of SOURCES.flatMap((folder) => listFiles(`dist/${folder}`))) {
-    const [, module] = /^dist\/(.*?)(\.d\.ts|\.js)(\.map)?$/.exec(path) ?? [];
-    if (module !== undefined && !existsSync(join(ROOT, `${module}.ts`))) rmSync(join(ROOT, path));
-  }
-}
-
-/** npm links the programs of packages it installs, but not the clone's own. */
-function linkProgram() {
-  chmodSync(MAIN, 0o755);
-  if (process.platform === "win32") return;
-  const folder = join(ROOT, "node_modules", ".bin");
-  const link = join(folder, "lockstep");
-  mkdirSync(folder, { recursive: true });
-  rmSync(link, { force: true });
-  symlinkSync(relative(folder, MAIN), link);
-}
-
-/**
- * Runs a program in the clone's folder, and waits for it. All that it prints goes to standard error,
- * because standard output may be a command's report.
- * @param {string} program
- * @param {readonly string[]} args
- */
-function run(program, args, shell = false) {
-  return spawnSync(program, args, { cwd: ROOT, stdio: ["ignore", 2, 2], shell });
-}
-
-/** @param {string} line */
-export function say(line) {
-  process.stderr.write(`lockstep: ${line}\n`);
-}
-
-/**
- * @param {number} code
- * @param {string} line
- * @returns {never}
- */
-function fail(code, line) {
-  say(line);
-  process.exit(code);
 }

@@ -1,16 +1,22 @@
 // Where the commands of a clone enter the build. They load the build itself only if it has work.
 // @ts-check
+import { accessSync, constants } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { findWhyStale, PRODUCTS, ROOT } from "./derived.mjs";
 
-export {
-  describeProgram,
-  describeSpecSources,
-  findStaleSpec,
-  findWhyStale,
-  SPEC_SOURCES,
-} from "./derived.mjs";
+export { describeProgram, findWhyStale } from "./derived.mjs";
+
+/** Whether `check` can run from its bundle. A clone that cannot be written may lack that. */
+export function renewCheckCommand() {
+  try {
+    accessSync(join(ROOT, "dist"), constants.W_OK);
+  } catch {
+    return findWhyStale("check command") === null;
+  }
+  renew("check command");
+  return true;
+}
 
 /**
  * Brings a product up to date. If that fails, it exits with a message.

@@ -3,7 +3,7 @@
 import { build, install } from "./prepare.mjs";
 
 install();
-build("program");
+build("compiled spec");
 // The command runs in this process, so a signal that ends this process ends the command.
 process.argv.splice(2, 0, "start");
 await import(new URL("../../dist/src/cli/main.js", import.meta.url).href);

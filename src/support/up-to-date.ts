@@ -4,16 +4,13 @@ import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { EnvironmentError } from "./environment-error.ts";
 
-type Product = "program" | "page" | "single file";
+type Product = "compiled spec" | "program" | "page" | "single file";
 
 /** The exports of renew.mjs, which is not compiled. */
 export interface CloneBuild {
-  readonly SPEC_SOURCES: string;
   renew(product: Product): boolean;
   findWhyStale(product: Product): string | null;
-  findStaleSpec(): string | null;
   describeProgram(): string;
-  describeSpecSources(paths: readonly string[]): string;
 }
 
 /** The build of the clone. Null in the npm package, in the single file, and in a user's bundle. */
@@ -26,23 +23,13 @@ export function loadCloneBuild(): CloneBuild | null {
 }
 
 /**
- * No command compiles the spec unasked, because that needs Java and writes files that are in git.
- *
- * @throws EnvironmentError if the spec of this clone has changed since it was compiled
- */
-export function requireCurrentSpec(): void {
-  const message = loadCloneBuild()?.findStaleSpec();
-  if (message) throw new EnvironmentError(message);
-}
-
-/**
  * For the library. Its modules are loaded already, so a new build would come too late.
  *
  * @throws EnvironmentError if a source of this clone has changed since it was built
  */
 export function requireCurrentBuild(): void {
-  requireCurrentSpec();
-  const why = loadCloneBuild()?.findWhyStale("program");
+  const build = loadCloneBuild();
+  const why = build?.findWhyStale("compiled spec") ?? build?.findWhyStale("program");
   if (!why) return;
   throw new EnvironmentError(
     `the build of Lockstep is out of date, because ${why}. Run npm run build in its clone.`,

@@ -51,7 +51,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "src/fuzz/sim",
     "src/fuzz/history",
   ],
-  "src/fuzz/adapter": ["src/fuzz/sim", "src/trace", "trace-check"],
+  "src/fuzz/adapter": ["src/fuzz/sim", "src/trace", "src/tla/engine", "trace-check"],
   "src/fuzz/maelstrom": ["src/fuzz/adapter", "src/fuzz/sim", "src/fuzz/history", "trace-check"],
   "src/fuzz/labrpc": ["src/fuzz/maelstrom", "src/fuzz/sim", "trace-check"],
   "src/fuzz/replay": ["src/core", "src/trace", "src/tla/engine"],
@@ -163,7 +163,7 @@ describe("data flows one way", () => {
 
   test("the program loads a command when it is asked for, and nothing of the others", () => {
     const light =
-      /^src\/(support\/|tla\/setup\/|cli\/(command|commands|dispatch|io|option-table|program|spellings)\.ts)/;
+      /^src\/(support\/|tla\/setup\/|tla\/engine\/unproved|cli\/(command|commands|dispatch|io|option-table|program|spec-users|spellings)\.ts)/;
     const faults = ["main", "program", "commands", "dispatch", "io"].flatMap((name) =>
       importedAtOnce(`src/cli/${name}.ts`).filter((target) => !light.test(target)),
     );

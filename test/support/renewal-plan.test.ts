@@ -9,7 +9,7 @@ const plan = (...changed: string[]) =>
 
 test("a new guard is proved before it is compiled, and compiled before it is tested", () => {
   expect(plan("spec/Raft.tla", "src/core/election.ts")).toMatch(
-    /--accept.* compile.*prove Code.*counterexamples.*docs\/readme.*--project=quick\*$/s,
+    /--accept.*build\.mjs.*prove Code.*counterexamples.*docs\/readme.*--project=quick\*$/s,
   );
 });
 
@@ -24,8 +24,8 @@ test("a change of the server needs no proof, and no change needs nothing", () =>
 test("the files that a first run has written add no step to a second", () => {
   const edited = ["spec/Raft.tla", "spec/rules.json", "src/core/rules.ts"];
   const written =
-    "spec/accepted.json spec/README.md spec/models/manifest.json spec/generated/sources.json " +
-    "src/tla/engine/generated/trace-raft.ts src/trace/protocol/generated.ts docs/api-reference.md " +
+    "spec/accepted.json spec/README.md spec/models/manifest.json " +
+    "src/trace/protocol/generated.ts docs/api-reference.md " +
     "docs/scripts/01.txt test/docs/book/summary.test.ts";
   expect(plan(...edited, ...written.split(" "))).toBe(plan(...edited));
 });

@@ -10,7 +10,7 @@ import {
   exitCodeOfVerdict,
   runVerdict,
 } from "../command.ts";
-import { jsonText, verdictWord } from "../io.ts";
+import { jsonText, styled, verdictWord } from "../io.ts";
 import { JSON_OPTION, parseFlags } from "../option-table.ts";
 import { requireNonEmpty } from "../options.ts";
 import { counted } from "../progress.ts";
@@ -45,7 +45,9 @@ export async function checkHistoryFile(args: readonly string[], io: CommandIo): 
       violated: `not linearizable: ${fault?.explanation}`,
       undecided: `${of}; too large to check: ${undecided.join(", ")}`,
     };
-    io.stdout(`${verdictWord(io, verdict)}  ${sentences[verdict]}\n`);
+    // A history is checked without the spec, so an edit of that does not matter here.
+    const word = verdict === "holds" ? styled(io, "green", "PASSED") : verdictWord(io, verdict);
+    io.stdout(`${word}  ${sentences[verdict]}\n`);
   }
   return exitCodeOfVerdict(verdict);
 }

@@ -9,6 +9,7 @@ import {
   uncertifiedText,
 } from "../../../trace-check/index.ts";
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../tla/engine/unproved.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
 import { byNumber, counted, withCommas } from "../progress.ts";
@@ -27,6 +28,7 @@ const MAX_NAMED = 3;
 /** Why the verdict is UNCERTIFIED. Null if it is PASSED. */
 function whyUncertified({ certificates, allowed }: PassedRuns): string | null {
   const { tried, certified } = certificates;
+  if (!IS_SPEC_PROVED) return SPEC_IS_UNPROVED;
   if (!isCoveredByProof(allowed)) return "an allowed rule was false";
   if (tried === 0) return "no run was certified";
   const left = tried - certified;

@@ -35,7 +35,7 @@ import {
   type RunVerdict,
   runVerdict,
 } from "../command.ts";
-import { jsonText, styled, verdictWord } from "../io.ts";
+import { jsonText, RESERVATION, styled, verdictWord } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
@@ -164,7 +164,7 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     textOf: (io) => {
       if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`;
       const made = madeText(failure.moves.length, schedule.moves.length);
-      const seen = "no property is violated, and every step is one of the spec";
+      const seen = `no property is violated, and every step is one of the spec${RESERVATION}`;
       return `${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`;
     },
   };

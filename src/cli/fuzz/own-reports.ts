@@ -1,7 +1,8 @@
 /** The reports on our own Raft: of a campaign, of a replay, and of whole servers. */
 import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
+import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
-import { jsonText, verdictWord } from "../io.ts";
+import { jsonText, RESERVATION, verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
 import { fuzzOutline, OUTLINE_REPORTS, textPage, withReports } from "./exec-reports.ts";
 import type { ExecFormat, FuzzOptions } from "./options.ts";
@@ -34,7 +35,7 @@ export async function reportOwnRuns(
 
 /** The report in one format. */
 export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): string {
-  if (format === "json") return jsonText(result.document);
+  if (format === "json") return jsonText({ ...result.document, ...UNPROVED_FIELDS });
   if (format === "text") return result.textOf(io);
   const plain = { ...io, color: false };
   const text = result.textOf(plain);
@@ -47,7 +48,12 @@ function outlineOf({ verdict, runs, violation }: OwnRuns, word: string, text: st
   const made = counted(runs, "run");
   if (verdict === "holds") {
     const notes = text.trimEnd().split("\n");
-    return fuzzOutline({ verdict: `${word}: ${made}`, failures: [] }, made, notes, []);
+    return fuzzOutline(
+      { verdict: `${word}: ${made}${RESERVATION}`, failures: [] },
+      made,
+      notes,
+      [],
+    );
   }
   // An undecided run is a failure here, so that no CI server shows it as a pass.
   const place = violation ?? { kind: "undecided", file: "", line: 0 };

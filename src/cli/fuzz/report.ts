@@ -4,7 +4,7 @@ import type { CampaignResult, UndecidedHistory } from "../../fuzz/sim/campaign.t
 import { failureText, moveLine } from "../../fuzz/sim/driver/report.ts";
 import { FAULT_KINDS } from "../../fuzz/sim/faults.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
-import { styled, verdictWord } from "../io.ts";
+import { RESERVATION, styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
 import { filesText } from "./failure-files.ts";
@@ -24,7 +24,7 @@ export function reportText(
   io: CommandIo,
   notes: readonly string[],
   failure: string | null,
-  ending = `${verdictWord(io, "holds")}  nothing went wrong`,
+  ending = `${verdictWord(io, "holds")}  nothing went wrong${RESERVATION}`,
 ): string {
   if (failure === null) return [...notes, ending, ""].join("\n");
   return [`${verdictWord(io, "violated")}  ${failure}`, ...notes, ""].join("\n");

@@ -9,10 +9,10 @@ import { claimOf } from "../../prove/prover/kinds.ts";
 import { readProof } from "../../prove/prover/modules.ts";
 import { prove } from "../../prove/prover/prove.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
-import { ACCEPTED_FILE, acceptEdits, findHome, readHome } from "../../tla/edits/accepted.ts";
+import { ACCEPTED_FILE, acceptEdits, findHome } from "../../tla/edits/accepted.ts";
+import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
 import type { Unit } from "../../tla/edits/outline.ts";
 import { listEvaluated } from "../../tla/edits/unchecked.ts";
-import { Uses } from "../../tla/edits/uses.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { locateModelChecker } from "../../tla/model-check/check-model.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
@@ -65,21 +65,10 @@ async function proveAndAccept(home: string, io: CommandIo): Promise<ExitCode> {
 
 /** A line for each copy that may lack an edit. Once that is accepted, no check names the copy. */
 export function describeUneditedCopies(home: string, edited: readonly Unit[]): string[] {
-  const read = (module: string) => readModules(module, specFolders(home));
-  const isEdited = (unit: Unit) =>
-    edited.some(({ module, name }) => module === unit.module && name === unit.name);
-  const { copies } = readHome(read("Raft"));
-  return Object.entries(copies).flatMap(([key, { restates = [], reduces = [] }]) => {
-    const [module = "", name = ""] = key.split(".");
-    if (restates.length + reduces.length === 0) return [];
-    const uses = new Uses(read(module));
-    const parts = uses.reach(uses.find(module, [name]));
-    if ([...parts].some((unit) => unit.module === module && isEdited(unit))) return [];
-    const copied = [...uses.find(module, restates), ...uses.reach(uses.find(module, reduces))];
-    const names = copied.filter(isEdited).map((unit) => unit.name);
-    if (names.length === 0) return [];
-    return `NOT CHECKED: ${name} of ${module}.tla is unchanged, but stands for ${names.join(", ")}. Repeat the edit there, or its checks may ignore it.`;
-  });
+  return findUneditedCopies(readModules("Raft", specFolders(home)), edited).map(
+    ({ module, name, originals }) =>
+      `NOT CHECKED: ${name} of ${module}.tla is unchanged, but stands for ${originals.join(", ")}. Repeat the edit there, or its checks may ignore it.`,
+  );
 }
 
 /** @returns whether the proof holds. If not, it prints the first obligation that fails. */

@@ -12,6 +12,7 @@ import { type ProveOptions, proofFile, prove } from "../../prove/prover/prove.ts
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { findUnchecked } from "../../tla/edits/unchecked.ts";
+import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
@@ -226,6 +227,7 @@ function documentOf(
     version: version(),
     holds: verdict === "holds",
     verdict,
+    ...UNPROVED_FIELDS,
     leftOut,
     seconds,
     model,

@@ -2,6 +2,7 @@
 
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
+import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
 import { replayBySeed } from "../fuzz/options.ts";
@@ -39,7 +40,7 @@ export function summaryText(summary: Summary, io: CommandIo): string {
 }
 
 function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
-  return result.verdict === "holds" && leftOut.length > 0
+  return result.verdict === "holds" && leftOut.length > 0 && IS_SPEC_PROVED
     ? styled(io, "yellow", "PASSED, but something was left out: see above.")
     : verdictSentence(io, result.verdict);
 }

@@ -1,5 +1,6 @@
 /** Many runs of another Raft, up to the first failure. */
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
+import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import { explain, firstFailure, type Target } from "../sim/driver/campaign.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
@@ -186,7 +187,7 @@ export async function replayReport(
 }
 
 function noTotals() {
-  const proof = { allowed: [] as readonly AllowedRule[], coveredByProof: true };
+  const proof = { allowed: [] as readonly AllowedRule[], coveredByProof: IS_SPEC_PROVED };
   return { runs: 0, events: 0, commands: 0, snapshots: 0, faults: noFaults(), ...proof };
 }
 
@@ -196,7 +197,7 @@ function addRun(totals: ReturnType<typeof noTotals>, run: RunCounts, seed: numbe
     first: each.first && { ...each.first, file: `seed-${seed}.ndjson` },
   });
   totals.allowed = joinAllowed(totals.allowed, run.allowed.map(inRun));
-  totals.coveredByProof = isCoveredByProof(totals.allowed);
+  totals.coveredByProof = IS_SPEC_PROVED && isCoveredByProof(totals.allowed);
   totals.runs++;
   totals.events += run.events;
   totals.commands += run.commands;

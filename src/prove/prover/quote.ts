@@ -1,5 +1,5 @@
 /** The text of a formula, from the modules that were parsed. */
-import { endOf } from "../../tla/compiler/read.ts";
+import { endOf } from "../../tla/compiler/spans.ts";
 import type { Argument } from "../../tla/compiler/tree.ts";
 import { invalid, type ProofTree } from "./syntax.ts";
 

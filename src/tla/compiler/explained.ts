@@ -8,7 +8,7 @@ import { Analysis } from "./analysis.ts";
 import type { Configuration } from "./configuration.ts";
 import { formOf } from "./operators.ts";
 import { armsOf, operandsOf, variableIn } from "./protocol/syntax.ts";
-import { endOf } from "./read.ts";
+import { endOf } from "./spans.ts";
 import {
   type Application,
   type Argument,

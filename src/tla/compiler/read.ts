@@ -1,5 +1,6 @@
 /** From SANY's XML (tla2sany.xml.XMLExporter) to the intermediate form. */
 import type { SourceLocation } from "../engine/errors.ts";
+import { spanning } from "./spans.ts";
 import type {
   Argument,
   Bound,
@@ -36,12 +37,6 @@ function unsupported(name: string, place: SourceLocation): Expression {
   return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
 }
 
-/**
- * Where each node ends. This is known only for a tree that `readSpec` has read in this process. The
- * key is the `place` object itself, so a copy of it has no end.
- */
-const ENDS = new WeakMap<SourceLocation, Pick<SourceLocation, "line" | "column">>();
-
 function locationOf(element: XmlElement): SourceLocation {
   const location = child(element, "location");
   if (location === undefined) return NOWHERE;
@@ -51,13 +46,7 @@ function locationOf(element: XmlElement): SourceLocation {
     line: numberOf(line, "begin"),
     column: numberOf(column, "begin"),
   };
-  ENDS.set(place, { line: numberOf(line, "end"), column: numberOf(column, "end") });
-  return place;
-}
-
-/** The last line and column of the node that starts at `place`, in a tree from `readSpec`. */
-export function endOf(place: SourceLocation): Pick<SourceLocation, "line" | "column"> {
-  return ENDS.get(place) ?? place;
+  return spanning(place, { line: numberOf(line, "end"), column: numberOf(column, "end") });
 }
 
 /** The children, without the location and the level. */

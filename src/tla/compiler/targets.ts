@@ -2,7 +2,8 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { makeScratchFolder } from "../../support/scratch.ts";
-import { requireChecked } from "../edits/unchecked.ts";
+import { findEdits, readCopies } from "../edits/find-edits.ts";
+import type { SpecEdits } from "../engine/spec.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
@@ -14,8 +15,6 @@ import { GENERATED, vocabularyText } from "./protocol/text.ts";
 import { traceActions } from "./protocol/trace-actions.ts";
 import { traceSchema } from "./protocol/trace-schema.ts";
 import { vocabularyOf } from "./protocol/vocabulary.ts";
-import { readSpec } from "./read.ts";
-import { exportXml } from "./sany.ts";
 import type { SpecTree } from "./tree.ts";
 
 /** The module that extends all others, in spec/. */
@@ -147,8 +146,8 @@ const FOREIGN = ["EventAt", "LoggedVariables"];
 const ALTERNATIVES = "Forgotten";
 
 export interface CompileOptions {
-  readonly java?: string;
-  readonly jar: string;
+  /** Parses a module in a folder. */
+  readonly parse: (module: string, folder: string) => Promise<SpecTree>;
   /** The folder with the specs. */
   readonly specFolder: string;
 }
@@ -163,7 +162,7 @@ export interface GeneratedFile {
 
 /**
  * Generates all files that come from the spec: the lists for traces, the engine's modules, the
- * protocol's vocabulary and the schema.
+ * protocol's vocabulary, the schema, and the list of the edits that are not proved.
  */
 export async function compileSpecs(options: CompileOptions): Promise<readonly GeneratedFile[]> {
   // Work in a copy, because the first generated file is itself a module of the spec.
@@ -175,8 +174,15 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
         await copyFile(file, join(folder, basename(file)));
     }
     const files = await compileIn(folder, options);
-    requireChecked(...describeTraceSpecs(folders));
-    return files;
+    const edits = findSpecEdits(options.specFolder);
+    return [
+      ...files,
+      {
+        module: "spec/accepted.json",
+        file: "src/tla/engine/generated/edits.ts",
+        text: editsText(edits),
+      },
+    ];
   } finally {
     await remove();
   }
@@ -185,11 +191,36 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
 /** The files of the spec that the generated files depend on. */
 export function listSpecSources(specFolder: string): readonly string[] {
   const folders = specFolders(specFolder);
-  const modules = ["TraceShapes", "SafeShapes", "SafeClients"].flatMap((root) =>
-    [...readModules(root, folders).values()].map(({ file }) => file),
-  );
+  const modules = readCompiledModules(folders);
+  const all = [
+    modules,
+    ...describeTraceSpecs(folders).map((each) => each.modules),
+    ...readCopies(modules).map((each) => each.modules),
+  ];
+  const files = all.flatMap((each) => [...each.values()].map(({ file }) => file));
   const configurations = ["TraceRaft.cfg", "SafeSteps.cfg"];
-  return [...new Set(modules), ...configurations.map((name) => join(specFolder, "traces", name))];
+  return [...new Set(files), ...configurations.map((name) => join(specFolder, "traces", name))];
+}
+
+/** How the spec in a folder differs from the one that was proved. */
+export function findSpecEdits(specFolder: string): SpecEdits {
+  const folders = specFolders(specFolder);
+  return findEdits(readCompiledModules(folders), describeTraceSpecs(folders));
+}
+
+function readCompiledModules(folders: readonly string[]) {
+  const roots = ["TraceShapes", "SafeShapes", "SafeClients"];
+  return new Map(roots.flatMap((root) => [...readModules(root, folders)]));
+}
+
+function editsText(edits: SpecEdits): string {
+  return [
+    GENERATED,
+    'import type { SpecEdits } from "../spec.ts";',
+    "",
+    `export const SPEC_EDITS: SpecEdits = ${JSON.stringify(edits, null, 2)};`,
+    "",
+  ].join("\n");
 }
 
 /**
@@ -200,10 +231,7 @@ async function compileIn(
   folder: string,
   options: CompileOptions,
 ): Promise<readonly GeneratedFile[]> {
-  const read = async (module: string) => {
-    const file = join(folder, `${module}.tla`);
-    return readSpec(await exportXml({ ...options, file, libraries: [] }));
-  };
+  const read = (module: string) => options.parse(module, folder);
   const diagnosis = await readFile(join(folder, `${MODULE}.tla`), "utf8");
   const [, extended = ""] = /^EXTENDS (.*)$/m.exec(diagnosis) ?? [];
   // The same modules, without those that depend on TraceActions.

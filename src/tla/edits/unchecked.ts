@@ -58,6 +58,11 @@ export function listEvaluated(check: Check): readonly Unit[] {
   return [...new Comparison(check).evaluated];
 }
 
+/** The edits in the modules of a check, and a sentence for each part of the spec that it ignores. */
+export function listEdits(check: Check): { edited: Unit[]; ignored: string[] } {
+  return new Comparison(check).listEdits();
+}
+
 class Comparison {
   readonly #check: Check;
   readonly #uses: Uses;
@@ -134,6 +139,25 @@ class Comparison {
         "lockstep model Plain and lockstep prove Raft take Next of spec/Raft.tla as it is written.",
       );
     return { problems, warnings };
+  }
+
+  listEdits(): { edited: Unit[]; ignored: string[] } {
+    const ofSpec = [...this.#check.modules.keys()].filter(
+      (name) => this.#classify(name) === "spec",
+    );
+    const edited = this.#uses.units.filter(
+      (it) => ofSpec.includes(it.module) && this.#isEdited(it),
+    );
+
+    // A copy that is edited too probably has the same edit. Only the proofs can confirm that.
+    const repeated = [...this.#copies]
+      .filter((copy) => edited.includes(copy))
+      .flatMap((copy) => this.#readField(copy, "restates"));
+    const missing = this.#findMissingActions();
+    const ignored = edited
+      .filter((unit) => !missing.has(unit) && !repeated.includes(unit))
+      .flatMap((unit) => this.#describeEdit(unit) ?? []);
+    return { edited, ignored: [...[...missing.values()].map(({ text }) => text), ...ignored] };
   }
 
   /** A module elsewhere is a variant of the spec's if it has most of that module's text. */
@@ -260,7 +284,8 @@ class Comparison {
   }
 }
 
-function showUnit({ name, module, line }: Unit): string {
+/** A unit with its place, for a message. */
+export function showUnit({ name, module, line }: Unit): string {
   return `${name} (${module}.tla, line ${line})`;
 }
 

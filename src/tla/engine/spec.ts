@@ -142,3 +142,11 @@ export function isReplaced(constants: Constants, name: string): boolean {
   const names = constants.get(ALTERNATIVE);
   return typeof names === "string" && names.split(" ").includes(name);
 }
+
+/** How a compiled spec differs from the one that was proved. Both lists are empty if it does not. */
+export interface SpecEdits {
+  /** Each new, changed or removed definition, with its place. */
+  readonly edited: readonly string[];
+  /** A sentence for each part of the spec that a copy or a check of traces ignores. */
+  readonly ignored: readonly string[];
+}

@@ -2,6 +2,8 @@
  * Groups a row of operators as SANY does. The grammar gives each operator one precedence, and
  * accepts `a /\ b \/ c`. In TLA+ each has a range, and overlapping ranges need parentheses.
  */
+
+import { endOf, spanning } from "../compiler/spans.ts";
 import type { SourceLocation } from "../engine/errors.ts";
 import { mistake, unread } from "./mistake.ts";
 import { INFIX, type OperatorSymbol, POSTFIX, PREFIX } from "./operator-table.ts";
@@ -73,7 +75,7 @@ class Row {
         const operator = written(POSTFIX, partAt(node, 1));
         this.#applyStronger(operator);
         const operand = this.#pop();
-        const { place } = operand;
+        const place = spanning(operand.place, endOf(node.place));
         this.#operands.push({ kind: "operation", ...operator, operands: [operand], place });
         break;
       }
@@ -82,7 +84,8 @@ class Row {
         this.read(partAt(node, 0));
         this.#requireClosed();
         const base = this.#pop();
-        this.#operands.push({ kind: "selection", base, node, place: base.place });
+        const place = spanning(base.place, endOf(node.place));
+        this.#operands.push({ kind: "selection", base, node, place });
         break;
       }
       default:
@@ -107,7 +110,8 @@ class Row {
     if (node.type === "bound_nonfix_op" && partAt(node, 0).type === "prefix_op_symbol") {
       this.#prefix(partAt(node, 0));
       const inner = { ...node, type: "parentheses", parts: [partAt(node, 1)] };
-      this.#operands.push({ kind: "operand", node: inner, place: node.second });
+      const place = spanning(node.second, endOf(node.place));
+      this.#operands.push({ kind: "operand", node: inner, place });
     } else {
       this.#operands.push({ kind: "operand", node, place: node.place });
     }
@@ -154,7 +158,7 @@ class Row {
     const isProduct = symbol.name === "\\times" && left?.kind === "operation";
     const before = isProduct && left.symbol === symbol ? left.operands : (left ?? []);
     const operands = [before, right].flat();
-    const place = left?.place ?? token.place;
+    const place = spanning(left?.place ?? token.place, endOf(right.place));
     this.#operands.push({ kind: "operation", symbol, token, operands, place });
   }
 

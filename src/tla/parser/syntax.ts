@@ -1,6 +1,7 @@
 /** Parses the tokens of a module with tree-sitter-tlaplus, into a tree of plain objects. */
 
 import { Language, Parser, type TreeCursor } from "web-tree-sitter";
+import { spanning } from "../compiler/spans.ts";
 import type { SourceLocation } from "../engine/errors.ts";
 import { mistake, unread } from "./mistake.ts";
 import { removeProofs } from "./proofs.ts";
@@ -169,7 +170,9 @@ class Converter {
     if (type === "conj_item" || type === "disj_item") this.#checkItem(token, first);
     if (type === "conj_list" || type === "disj_list") this.#checkList(token, parts);
     const second = (this.#tokens[first + 1] ?? token).place;
-    return { type, parts, token, place: token.place, second };
+    const last = this.#tokens[this.#next - 1] ?? token;
+    const end = { line: last.place.line, column: last.place.column + last.text.length - 1 };
+    return { type, parts, token, place: spanning(token.place, end), second };
   }
 
   /** All of an item must be to the right of its bullet. The grammar does not always demand it. */

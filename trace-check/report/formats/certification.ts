@@ -1,5 +1,6 @@
 /** What a result says about certificates, and the sentences about it that all reports share. */
 import { counted, withCommas } from "../../../src/support/counted.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unproved.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 
@@ -77,8 +78,7 @@ export function uncertifiedText(trace: UncertifiedTrace): string {
 }
 
 /** What the verdict UNCERTIFIED says, wherever it is reported. */
-export const UNCERTIFIED_MEANS =
-  "nothing failed, but no certificate was found, so the Raft is neither accused nor cleared";
+export const UNCERTIFIED_MEANS = `nothing failed, but ${IS_SPEC_PROVED ? "no certificate was found" : SPEC_IS_UNPROVED}, so the Raft is neither accused nor cleared`;
 
 /** The kinds of unread values get about this many characters in a short report. */
 const MAX_KINDS_LENGTH = 60;

@@ -1,5 +1,6 @@
 import { counted } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
+import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import type { Finding } from "../../search/steps/engine.ts";
 import { list } from "../../search/steps/plain-values.ts";
@@ -59,9 +60,14 @@ export interface CheckReport extends Omit<CheckResult, "rules"> {
   readonly certified: boolean;
   /**
    * False if an allowed rule was false. Also false if a trace was checked by its messages alone,
-   * unless `certified` is true.
+   * unless `certified` is true, and if the spec is not proved.
    */
   readonly coveredByProof: boolean;
+  /** Only after an edit of the spec that is not accepted: the edits, and what ignores them. */
+  readonly unprovedSpec?: {
+    readonly edited: readonly string[];
+    readonly ignored: readonly string[];
+  };
   readonly rules?: NonNullable<CheckResult["rules"]>;
   readonly coverageGaps: readonly string[];
   /** A warning, if the traces are valid but have no election or no commit. */
@@ -77,7 +83,10 @@ export function jsonReport(result: CheckResult): string {
     passed: hasPassed(result),
     certified,
     coveredByProof:
-      isCoveredByProof(result.allowed) && (certified || result.basis.byMessages === undefined),
+      IS_SPEC_PROVED &&
+      isCoveredByProof(result.allowed) &&
+      (certified || result.basis.byMessages === undefined),
+    ...UNPROVED_FIELDS,
     ...result,
     // `JSON.stringify` leaves out a field that is undefined. Here that removes a field of `result`.
     rules: result.rules ?? undefined,

@@ -8,6 +8,7 @@ import {
   type TraceToCheck,
 } from "../../../../trace-check/browser.ts";
 import { counted } from "../../../support/counted.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../tla/engine/unproved.ts";
 import { CallsPath } from "../model/calls-path.ts";
 import { type Embedded, embeddedSteps, traceOfEmbedded } from "../model/embedded.ts";
 import { RecordedPath } from "../model/recorded.ts";
@@ -154,7 +155,8 @@ function outcome(path: RecordedPath, firstViolation: number | undefined): string
   }
   if (firstViolation !== undefined)
     return `${steps}, all of the spec’s actions; a property is violated at step ${firstViolation}.`;
-  return `${steps}, every one a step of the spec, and every property holds. PASSED, certified.`;
+  const verdict = IS_SPEC_PROVED ? "PASSED, certified" : `UNCERTIFIED: ${SPEC_IS_UNPROVED}`;
+  return `${steps}, every one a step of the spec, and every property holds. ${verdict}.`;
 }
 
 /** Lets the user drop files and folders anywhere on the page. */

@@ -1,4 +1,4 @@
-/** Where `lockstep.mjs check` begins. Without the other commands, it starts much faster. */
+/** Where the bundles of `check` begin. Without the other commands, it starts much faster. */
 import { checkCommand } from "./check/check.ts";
 import { runProgram } from "./program.ts";
 

@@ -1,0 +1,71 @@
+/** Finds the edits of the spec that are not accepted, and the copies that lack them. */
+
+import type { SpecEdits } from "../engine/spec.ts";
+import { readModules } from "../setup/read-modules.ts";
+import { specFolders } from "../setup/spec-folders.ts";
+import { readHome } from "./accepted.ts";
+import type { Unit } from "./outline.ts";
+import { type Check, listEdits, showUnit } from "./unchecked.ts";
+import { type Modules, Uses } from "./uses.ts";
+
+/**
+ * @param modules all that are compiled
+ * @param checks the trace specs
+ * @throws RefusedError if accepted.json or copies.json is damaged
+ */
+export function findEdits(modules: Modules, checks: readonly Check[]): SpecEdits {
+  const ofChecks = checks.map(listEdits);
+  const edited = ofChecks.flatMap((each) => each.edited);
+  const names = [...new Set(edited.map(showUnit)), ...listRemoved(modules)];
+
+  const copies = edited.length === 0 ? [] : findUneditedCopies(modules, edited);
+  const ignored = [
+    ...copies.map(
+      ({ module, name, originals }) =>
+        `${name} of ${module}.tla is unchanged, but stands for ${originals.join(", ")}.`,
+    ),
+    ...ofChecks.flatMap((each) => each.ignored),
+  ];
+  return { edited: names, ignored: [...new Set(ignored)] };
+}
+
+/** No other definition changes if an assumption is removed, but the proofs may rest on it. */
+function listRemoved(modules: Modules): string[] {
+  const { accepted } = readHome(modules);
+  const present = new Set(new Uses(modules).units.map(({ module, name }) => `${module}.${name}`));
+  return [...modules.keys()].flatMap((module) =>
+    Object.keys(accepted[module] ?? {})
+      .filter((name) => !present.has(`${module}.${name}`))
+      .map((name) => `${name} (removed from ${module}.tla)`),
+  );
+}
+
+/** The definitions that say others again in their own words, in the home of these modules. */
+export function readCopies(ofHome: Modules) {
+  const { home, copies } = readHome(ofHome);
+  return Object.entries(copies).flatMap(([key, { restates = [], reduces = [] }]) => {
+    if (restates.length + reduces.length === 0) return [];
+    const [module = "", name = ""] = key.split(".");
+    return { module, name, restates, reduces, modules: readModules(module, specFolders(home)) };
+  });
+}
+
+/** The copies that are as they were accepted, although their originals are among the `edited`. */
+export function findUneditedCopies(ofHome: Modules, edited: readonly Unit[]) {
+  const { accepted } = readHome(ofHome);
+  const isListed = (unit: Unit) =>
+    edited.some(({ module, name }) => module === unit.module && name === unit.name);
+  const isEdited = (unit: Unit) =>
+    isListed(unit) ||
+    (unit.module in accepted && accepted[unit.module]?.[unit.name] !== unit.digest);
+
+  return readCopies(ofHome).flatMap(({ module, name, restates, reduces, modules }) => {
+    const uses = new Uses(modules);
+    const parts = uses.reach(uses.find(module, [name]));
+    if ([...parts].some((unit) => unit.module === module && isEdited(unit))) return [];
+
+    const copied = [...uses.find(module, restates), ...uses.reach(uses.find(module, reduces))];
+    const originals = copied.filter(isListed).map((unit) => unit.name);
+    return originals.length === 0 ? [] : { module, name, originals };
+  });
+}

@@ -1,0 +1,32 @@
+/**
+ * Whether the compiled spec is the one that was proved. The build writes the answer beside it, so
+ * the library, the page and the single file know it too.
+ */
+import { SPEC_EDITS } from "./generated/edits.ts";
+import type { SpecEdits } from "./spec.ts";
+
+/** If it is false, a trace can fail, but nothing is certified and no verdict is PASSED. */
+export const IS_SPEC_PROVED: boolean = isUnedited(SPEC_EDITS);
+
+/** The reason that such a verdict gives. */
+export const SPEC_IS_UNPROVED = "the edited spec is not proved";
+
+/** What a JSON report gets in addition. It is empty if the spec is proved. */
+export const UNPROVED_FIELDS: { readonly unprovedSpec?: SpecEdits } = IS_SPEC_PROVED
+  ? {}
+  : { unprovedSpec: SPEC_EDITS };
+
+function isUnedited({ edited, ignored }: SpecEdits): boolean {
+  return edited.length + ignored.length === 0;
+}
+
+/** The lines that a command prints before its work. There are none if the spec is proved. */
+export function describeUnprovedSpec(edits = SPEC_EDITS): string[] {
+  if (isUnedited(edits)) return [];
+  return [
+    "The spec is edited and not proved, so no verdict certifies anything.",
+    ...edits.edited.map((name) => `  edited: ${name}`),
+    ...edits.ignored.map((sentence) => `  ignored: ${sentence}`),
+    "  To prove it, run in the clone: npx lockstep model --accept spec",
+  ];
+}

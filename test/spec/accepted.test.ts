@@ -1,0 +1,50 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { makeScratchFolder } from "../../src/support/scratch.ts";
+import { findSpecEdits } from "../../src/tla/compiler/targets.ts";
+import { describeUnprovedSpec } from "../../src/tla/engine/unproved.ts";
+
+const { folder, remove } = makeScratchFolder("lockstep-edits-");
+const filter = (path: string) => !/\b(MC\w+|tlaps|proofs|counterexamples)\b/.test(path);
+beforeAll(() => cpSync("spec", folder, { recursive: true, filter }));
+afterAll(remove);
+
+function edit(module: string, find: string | RegExp, replacement: string): void {
+  const file = join(folder, `${module}.tla`);
+  const before = readFileSync(file, "utf8");
+  expect(before).toMatch(find);
+  writeFileSync(file, before.replace(find, replacement));
+  onTestFinished(() => writeFileSync(file, before));
+}
+
+test("the compiled spec is proved and accepted", () => {
+  expect(describeUnprovedSpec()).toEqual([]);
+});
+
+test.each([
+  ["Raft", "vote \\in {Nil, m.from}", "TRUE", /^VoteIsFree \(Raft.tla, line/],
+  ["Raft", /^ASSUME .*Nil.*/m, "", /^ASSUME .*removed from Raft.tla/],
+  ["SafeRaft", "== votedFor[s] = Nil", "== TRUE", /\(SafeRaft.tla, line/],
+  ["SafeClients", /^={4,}/m, "Added == 1\n$&", /^Added \(SafeClients.tla/],
+])("an edit of %s at %s is named", (module, find, replacement, name) => {
+  edit(module, find, replacement);
+  expect(findSpecEdits(folder).edited).toEqual([expect.stringMatching(name)]);
+});
+
+test("a comment is no edit", () => {
+  edit("Raft", /^={4,}/m, "\\* A comment\n$&");
+  expect(findSpecEdits(folder)).toEqual({ edited: [], ignored: [] });
+});
+
+test("a copy is named until it is edited too", () => {
+  edit("Raft", "IsMajority(HoldersOf(s, index))", "TRUE");
+  const ignored = findSpecEdits(folder).ignored.join("\n");
+  expect(ignored).toContain("AdvanceCommitIndexByVoters");
+  expect(ignored).toContain("RaftReduced.tla");
+
+  edit("RaftReduced", "IsMajority(HoldersOf(s, index))", "TRUE");
+  for (const module of ["RaftMembership", "RaftMembershipReduced"])
+    edit(module, "AreEnoughFor(s, HoldersOf(s, index))", "TRUE");
+  expect(findSpecEdits(folder).ignored).toEqual([]);
+});
