@@ -1,5 +1,5 @@
 /** With other threads, a search gives exactly what it gives alone. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { BatchVisitor, type Helpers, type VisitedBatch } from "../../../src/tla/engine/batch.ts";
 import { type LoadedModel, loadModel } from "../../../src/tla/engine/load.ts";
@@ -73,13 +73,35 @@ describe("a search with helpers", () => {
 
   test("works with real threads", { timeout: 120_000 }, async () => {
     const model = await counters("VIEW Seen\nINVARIANT Low");
-    const helpers = new HelperThreads(model.code, 3, { firstBatch: 0, patience: 1e9 });
+    const helpers = new HelperThreads(model.code, 3, { aloneSeconds: 0, patience: 1e9 });
     try {
       expect(outcomeOf(model, { helpers })).toEqual(outcomeOf(model, {}));
       expect(helpers.taken).toBeGreaterThan(0);
     } finally {
       helpers.close();
     }
+  });
+
+  test("starts its threads only when the search has become long", {
+    timeout: 120_000,
+  }, async () => {
+    const model = await counters("");
+    const alone = outcomeOf(model, {});
+    const countHelped = (secondsABatch: number) => {
+      let batches = 0;
+      const usage = vi.spyOn(process, "cpuUsage");
+      usage.mockImplementation(() => ({ user: batches++ * secondsABatch * 1e6, system: 0 }));
+      const helpers = new HelperThreads(model.code, 2, { patience: 1e9 });
+      try {
+        expect(outcomeOf(model, { helpers })).toEqual(alone);
+        return helpers.taken;
+      } finally {
+        helpers.close();
+        usage.mockRestore();
+      }
+    };
+    expect(countHelped(0.001)).toBe(0);
+    expect(countHelped(4)).toBeGreaterThan(0);
   });
 
   test("sends values that are deeper than the stack", async () => {
@@ -97,7 +119,7 @@ describe("a search with helpers", () => {
 
   test("goes on if the threads fail", async () => {
     const model = await counters("");
-    const helpers = new HelperThreads({ ...model.code, plain: "throw 1" }, 2, { firstBatch: 0 });
+    const helpers = new HelperThreads({ ...model.code, plain: "throw 1" }, 2, { aloneSeconds: 0 });
     try {
       expect(outcomeOf(model, { helpers })).toEqual(outcomeOf(model, {}));
     } finally {

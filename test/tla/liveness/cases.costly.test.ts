@@ -114,7 +114,7 @@ describe("a larger graph", () => {
     "gives the same result with helpers: %s",
     (property) => {
       const model = makeRing(property);
-      const helpers = new HelperThreads(model.code, 2, { firstBatch: 0, patience: Infinity });
+      const helpers = new HelperThreads(model.code, 2, { aloneSeconds: 0, patience: Infinity });
       try {
         expect(outcomeOf(model, { helpers })).toEqual(outcomeOf(model, {}));
         expect(helpers.taken).toBeGreaterThan(0);

@@ -36,11 +36,17 @@ export interface Answer {
 }
 
 export interface HelperOptions {
-  /** The threads start at this batch. A search that ends before it would not gain from them. */
-  readonly firstBatch?: number;
+  /** The threads start when the search has used this much CPU time alone. */
+  readonly aloneSeconds?: number;
   /** How long the search waits for an answer, relative to its own time for a batch. */
   readonly patience?: number;
 }
+
+/**
+ * Each thread optimises the code and fills its caches anew, which costs it seconds. A shorter search
+ * would only lose. This is CPU time, so that a busy machine does not get threads earlier.
+ */
+const ALONE_SECONDS = 10;
 
 /** A helper has one batch in work, and the next ones waiting. */
 const MAX_OPEN = 3;
@@ -69,19 +75,20 @@ export class HelperThreads implements Helpers {
   /** When the search began to visit a batch itself, and how long the last one took. */
   #ownBegin: number | null = null;
   #ownMilliseconds = 1;
+  readonly #cpuAtStart = process.cpuUsage();
 
   /** @param workers how many threads work, the search's own included */
   constructor(code: ModelCode, workers: number, options: HelperOptions = {}) {
     this.#code = code;
     this.#workers = workers;
-    this.#options = { firstBatch: 16, patience: 0.5, ...options };
+    this.#options = { aloneSeconds: ALONE_SECONDS, patience: 0.5, ...options };
     this.reach = MAX_OPEN * workers;
   }
 
   /** The threads take the batches in turn. */
   offer(batch: number, seen: Fingerprints, pack: () => PackedStates): void {
-    if (batch < this.#options.firstBatch) return;
     if (this.#helpers.length === 0) {
+      if (process.cpuUsage(this.#cpuAtStart).user < this.#options.aloneSeconds * 1e6) return;
       seen.share();
       this.#helpers = Array.from({ length: this.#workers - 1 }, () => this.#start());
     }
