@@ -545,7 +545,7 @@ InitWith(start) ==
 
 Init == InitWith(Start)
 
-\* A model may replace these two.
+\* A model may replace these two.  With more than two servers, write MiddleSets = {{}} or a few values.
 Terms      == Nat
 MiddleSets == SUBSET (SUBSET Server)
 
@@ -556,8 +556,9 @@ Next ==
     \/ \E i \in 0 .. LastIndex(s) : Drop(s, i) \/ Commit(s, i) \/ CommitOnAll(s, i) \/ Apply(s, i)
     \/ \E command \in Command :
          \/ Propose(s, command)
-         \/ \E voters, newVoters \in SUBSET Server, middleSets \in MiddleSets :
-              ChangeVoterSets(s, command, voters, newVoters, middleSets)
+         \/ \E voters, newVoters \in SUBSET Server :  \* two cases, because a model may replace either action
+              \/ \E middleSets \in MiddleSets \cap {{}} : ChangeConfiguration(s, command, voters, newVoters)
+              \/ \E middleSets \in MiddleSets \ {{}} : ChangeVoterSets(s, command, voters, newVoters, middleSets)
     \/ \E p \in Server :
          \/ RecordVote(s, p)
          \/ \E i \in 0 .. LastIndex(s), t \in Terms : AskForVoteWith(s, p, i, t)

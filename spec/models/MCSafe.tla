@@ -44,7 +44,7 @@ Act(s) ==
   \/ \E i \in 1 .. LastIndex(s) : Commit(s, i)
   \/ LastIndex(s) < MaxLog /\ \E command \in Command :
        \/ LastTerm(s) < currentTerm[s] /\ Propose(s, command)
-       \/ \E c \in Changes \ {<<Latest(s).voters, Latest(s).newVoters>>} : ChangeVoterSets(s, command, c[1], c[2], {})
+       \/ \E c \in Changes \ {<<Latest(s).voters, Latest(s).newVoters>>} : ChangeConfiguration(s, command, c[1], c[2])
   \/ \E p \in {p \in Server \ {s} : currentTerm[p] <= currentTerm[s]} :
        \/ ~MayElect(s) /\ p \notin votesGranted[s] /\ AskForVote(s, p)
        \/ matchIndex[s][p] < LastIndex(s) /\ SendEntries(s, p, 0, LastIndex(s), commitIndex[s])

@@ -41,7 +41,7 @@ ServerMove(move, s) ==
     [] move[1] = "ask"      -> AskForVote(s, move[3])
     [] move[1] = "lead"     -> Lead(s)
     [] move[1] = "append"   -> Propose(s, c1)
-    [] move[1] = "change"   -> ChangeVoterSets(s, c1, move[3], {}, {})
+    [] move[1] = "change"   -> ChangeConfiguration(s, c1, move[3], {})
     [] move[1] = "send"     -> SendEntries(s, move[3], 0, LastIndex(s), commitIndex[s])
     [] move[1] = "commit"   -> Commit(s, LastIndex(s))
 

@@ -20,7 +20,7 @@ Make(name, s, a) ==
     [] name = "Ask" -> AskForVote(s, a)
     [] name = "Lead" -> Lead(s)
     [] name = "Propose" -> Propose(s, a)
-    [] name = "Change" -> ChangeVoterSets(s, c1, a[1], a[2], {})
+    [] name = "Change" -> ChangeConfiguration(s, c1, a[1], a[2])
     [] name = "Replicate" -> SendEntries(s, a, 0, LastIndex(s), commitIndex[s])
     [] name = "CountItself" -> Acknowledge(s, s, LastIndex(s))
     [] name = "Commit" -> Commit(s, LastIndex(s))

@@ -107,7 +107,7 @@ THEOREM GhostsCanFollow == [Next]_vars => \E g : IsGhosts(g) /\ MayNote(g)
              \/ ActsWith(s, AfterCommit(s, i, FALSE)) \/ ActsWith(s, AfterCommit(s, i, TRUE))
         \/ \E command \in Command, v, w \in SUBSET Server, M \in MiddleSets :
              ChangeVoterSets(s, command, v, w, M) /\ ActsWith(s, AfterEntry(s, ChangeTo(s, NextVoterSets(s, v, w, M))))
-  BY DEF Next, ActsWith, Speaks, KeepsBooks, Follows
+  BY DEF Next, ChangeConfiguration, ActsWith, Speaks, KeepsBooks, Follows
 <1>4. Next => \E s \in Server : \E g : IsGhosts(g) /\ ActsWith(s, g)  BY <1>2, <1>3
 <1> QED BY <1>1, <1>4 DEF MayNote
 
