@@ -29,6 +29,8 @@ const PACKED = {
   "spec/generated": /\.(tla|cfg)$/,
   "spec/models": /\.(tla|cfg|json)$/,
   "spec/models/forgotten": /\.(tla|cfg)$/,
+  "spec/released/0.3.0": /\.tla$/,
+  "spec/released/0.6.0": /\.tla$/,
   "src/tla/compiler": /\.java$/,
   "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/fuzz/labrpc": /\.go$/,

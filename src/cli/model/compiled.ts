@@ -37,9 +37,10 @@ export async function* compiledVerdicts(
   for (const model of models) {
     try {
       const spec = await compiler.compile(model);
+      const tree = await compiler.treeOf(model.module);
       const onProgress = modelProgressReporter(model, workers, io);
       yield await endingAtSignal(() =>
-        exploreModel(model, spec, { onProgress, workers, megabytes }),
+        exploreModel(model, spec, { onProgress, workers, megabytes, tree }),
       );
     } catch (error) {
       if (error instanceof MistakeError) throw badInput(mistakeReport(error, specFolders()));

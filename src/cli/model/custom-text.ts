@@ -69,7 +69,7 @@ export function customVerdictText(
 }
 
 function customResultText({ configuration, model }: CustomModel, verdict: CustomVerdict): string {
-  if (verdict.result === "pass" && model.simulate !== undefined) {
+  if (verdict.result === "pass" && !verdict.ignoresSpec && model.simulate !== undefined) {
     return `nothing is violated in ${counted(model.simulate.behaviours, "random behavior")}`;
   }
   if (verdict.violated === "Deadlock") return "deadlock";

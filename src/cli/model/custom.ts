@@ -1,6 +1,7 @@
 /**
  * `lockstep model FILE.cfg`: checks a custom model, which is one that the manifest does not list.
  */
+
 import { availableParallelism } from "node:os";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
@@ -9,20 +10,61 @@ import { reasonOf } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
 import { verdictOnModel } from "../../tla/model-check/verdict.ts";
-import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import type { ModelArguments } from "./arguments.ts";
 import { COUNTS_MAY_DIFFER, type CustomVerdict, customVerdictText } from "./custom-text.ts";
+import {
+  adviseEarlierText,
+  checkWithEarlierTexts,
+  warnOfEarlierText,
+  warnOfSlowSearch,
+} from "./earlier-release.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
 import { type SearchResult, searchCustomModel, withNamedSteps } from "./search-custom.ts";
-import { modelProgressReporter } from "./text.ts";
+import { announceIgnored, modelProgressReporter } from "./text.ts";
 import { searchWithoutOverrides } from "./without-overrides.ts";
 
 /** @throws CommandError if the files are not a model, or the engine does not support it */
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
-  const custom = withSimulation(modelFromFiles(options.names, options.libraries), options);
+  const given = withSimulation(modelFromFiles(options.names, options.libraries), options);
   if (options.out !== null) outFolder(options.out);
+  const { custom, verdicts, printed } = await checkWithEarlierTexts(given, (each) =>
+    runEngines(each, options, io),
+  );
+  const disagreement = disagreementOf(verdicts, custom.configuration.properties);
+  const texts = verdicts.map((verdict, index) => {
+    const text = customVerdictText(custom, verdict, io);
+    // If the engines agree, the second would only repeat the details of the first.
+    return index > 0 && disagreement === null ? text.slice(0, text.indexOf("\n") + 1) : text;
+  });
+  const agreement = verdicts.every(({ result, countsAsTlc }) => countsAsTlc || result !== "pass")
+    ? "Both engines agree."
+    : `Both engines give the same verdict. ${COUNTS_MAY_DIFFER}`;
+  if (verdicts.length > 1) texts.push(`${disagreement ?? agreement}\n`);
+  // With --format itf, standard output has only the first engine's counterexample.
+  if (options.isItf) {
+    io.stderr(texts.join(""));
+    if (printed.length > 0) io.stdout(jsonText(itfOf(custom.files.join(" "), printed)));
+  } else if (options.json) {
+    io.stdout(jsonText({ models: verdicts, ...(verdicts.length > 1 ? { disagreement } : {}) }));
+  } else {
+    io.stdout(texts.join(""));
+  }
+  if (verdicts.some(({ result, ok }) => result === "fail" && !ok)) return EXIT.violated;
+  if (verdicts.some(({ result }) => result === "error")) return EXIT.badInput;
+  return disagreement === null && verdicts.every(({ ok }) => ok) ? EXIT.holds : EXIT.violated;
+}
+
+/** The verdict of each chosen engine, and the states of the first one's counterexample. */
+async function runEngines(custom: CustomModel, options: ModelArguments, io: CommandIo) {
+  if (options.expected === null || options.expected === "pass")
+    announceIgnored(custom.model, io, custom);
+  for (const line of warnOfSlowSearch(custom)) io.stderr(`note: ${line}\n`);
+  if (custom.earlier)
+    io.stderr(`${custom.model.name}: with SafeRaft of release ${custom.earlier.release}\n`);
+
   // TLC must come first: `disagreementOf` relies on that order.
   const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
   const verdicts: CustomVerdict[] = [];
@@ -47,32 +89,31 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
         isCompared: engines.length > 1,
       },
       io,
-    );
+    ).catch((error: unknown) => {
+      // The failure of the second engine must not hide a violation that the first has found.
+      if (verdicts[0]?.result === "fail") return describeFailure(engine, messageOf(error));
+      for (const line of adviseEarlierText(custom)) io.stderr(`note: ${line}\n`);
+      throw error;
+    });
     const isFirst = verdicts.length === 0;
     if (isFirst) printed = searched.report.counterexample;
     verdicts.push(await verdictOf(custom, options, searched, isFirst, io));
   }
-  const disagreement = disagreementOf(verdicts, custom.configuration.properties);
-  const texts = verdicts.map((verdict, index) => {
-    const text = customVerdictText(custom, verdict, io);
-    // If the engines agree, the second would only repeat the details of the first.
-    return index > 0 && disagreement === null ? text.slice(0, text.indexOf("\n") + 1) : text;
-  });
-  const agreement = verdicts.every(({ result, countsAsTlc }) => countsAsTlc || result !== "pass")
-    ? "Both engines agree."
-    : `Both engines give the same verdict. ${COUNTS_MAY_DIFFER}`;
-  if (verdicts.length > 1) texts.push(`${disagreement ?? agreement}\n`);
-  // With --format itf, standard output has only the first engine's counterexample.
-  if (options.isItf) {
-    io.stderr(texts.join(""));
-    if (printed.length > 0) io.stdout(jsonText(itfOf(custom.files.join(" "), printed)));
-  } else if (options.json) {
-    io.stdout(jsonText({ models: verdicts, ...(verdicts.length > 1 ? { disagreement } : {}) }));
-  } else {
-    io.stdout(texts.join(""));
-  }
-  if (verdicts.some(({ result }) => result === "error")) return EXIT.badInput;
-  return disagreement === null && verdicts.every(({ ok }) => ok) ? EXIT.holds : EXIT.violated;
+  return { custom, verdicts, printed };
+}
+
+function describeFailure(engine: SearchResult["engine"], problem: string): SearchResult {
+  const report = {
+    result: "error",
+    problem,
+    violated: null,
+    counterexample: [],
+    distinctStates: null,
+    generatedStates: null,
+    depth: null,
+    actions: new Map(),
+  } as const;
+  return { engine, report, seconds: 0, workers: 1 };
 }
 
 /**
@@ -134,16 +175,20 @@ async function verdictOf(
   const problems = [...verdict.problems, ...(advice === null ? [] : [advice])];
   // An unexpected violation ends the search early, so its count of states says nothing.
   const hasEndedEarly = report.result === "fail" && modelWithExpectation.expected === "pass";
-  if (expectedStates !== null && report.distinctStates !== expectedStates && !hasEndedEarly) {
+  const isOtherCount = expectedStates !== null && report.distinctStates !== expectedStates;
+  if (isOtherCount && !hasEndedEarly) {
     const found = report.distinctStates ?? "none: the search did not run";
     problems.push(`expected ${expectedStates} distinct states, found ${found}`);
   }
+  if (problems.length > 0) problems.push(...adviseEarlierText(custom));
   const isFirstFailure = report.result === "fail" && isFirst;
   const trace = isFirstFailure
     ? traceOfCounterexample(custom, verdict.violated, counterexample)
     : null;
   return {
     ...verdict,
+    ...(isOtherCount && verdict.ok && { countsDiffer: true }),
+    warnings: [...warnOfEarlierText(custom), ...verdict.warnings],
     problems,
     ok: problems.length === 0,
     engine,

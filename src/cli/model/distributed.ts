@@ -1,7 +1,7 @@
 /** `lockstep model --distributed`, `--listen` and `--join`: TLC's own distributed mode. */
 
 import { lookup } from "node:dns/promises";
-import type { ModelChecker } from "../../tla/model-check/check-model.ts";
+import { type ModelChecker, withActionNames } from "../../tla/model-check/check-model.ts";
 import {
   DISTRIBUTED_PORT,
   freePort,
@@ -42,7 +42,7 @@ export async function* distributedVerdicts(
   for (const model of models) {
     const folder = folderOf(model);
     const begin = performance.now();
-    const report = await runDistributed({
+    const found = await runDistributed({
       ...checker,
       folder,
       model,
@@ -59,6 +59,7 @@ export async function* distributedVerdicts(
       onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
     });
     const seconds = (performance.now() - begin) / 1000;
+    const report = await withActionNames(found, model, folder);
     // For one worker, `verdictOnModel` would assume a fixed order of the states. A distributed run
     // has none.
     const measured = { report, seconds, workers: Math.max(workers, 2), folder };

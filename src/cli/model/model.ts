@@ -37,7 +37,7 @@ import { distributedVerdicts, join } from "./distributed.ts";
 import { exportModel } from "./export.ts";
 import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
-import { listing, modelProgressReporter, verdictText } from "./text.ts";
+import { announceIgnored, listing, modelProgressReporter, verdictText } from "./text.ts";
 
 const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
@@ -102,6 +102,7 @@ export const modelCommand: Command = {
     if (options.checkpoints !== null && models.length !== 1) {
       throw badInput("--checkpoints and --resume take the name of one model.");
     }
+    if (options.join === null) for (const model of models) announceIgnored(model, io);
     if (options.engine === "compiled") {
       return await report(models, compiledVerdicts(models, options, io), options, io);
     }

@@ -24,6 +24,7 @@ import {
 } from "../../tla/model-check/custom/name-steps.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { parserErrorText } from "../../tla/model-check/error-text.ts";
+import { nameActions } from "../../tla/model-check/name-actions.ts";
 import { limitWorkers, ONE_WORKER, runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { mistakeReport, readTree, textsIn } from "../../tla/parser/in-node.ts";
@@ -218,8 +219,8 @@ async function withMistake(report: TlcReport, custom: CustomModel): Promise<TlcR
 }
 
 /**
- * Adds the name of each step to the counterexample, as models on MCRestricted.tla do. Returns it
- * unchanged if the spec is not Raft, or a step is not an action of Raft.
+ * Adds the name of each step to the counterexample. If all are actions of Raft, it also adds their
+ * parameters, as models on MCRestricted.tla do.
  */
 export async function withNamedSteps(
   custom: CustomModel,
@@ -228,14 +229,16 @@ export async function withNamedSteps(
 ): Promise<TlcReport["counterexample"]> {
   const [initial] = counterexample;
   const variables = parseState(initial?.text ?? "");
-  if (!hasRaftVariables(variables) || recordsStep(variables)) return counterexample;
+  if (counterexample.length < 2 || recordsStep(variables)) return counterexample;
+  let named = counterexample;
   try {
     const tree = await compilerOf(custom, io).treeOf(custom.model.module);
-    return nameSteps(counterexample, tree, custom.configuration) ?? counterexample;
-  } catch (error) {
+    named = nameActions(counterexample, tree, custom.configuration);
+    if (!hasRaftVariables(variables)) return named;
+    return nameSteps(named, tree, custom.configuration) ?? named;
+  } catch {
     // Our compiler does not support all specs that TLC does. Their counterexample is still valid
     // without names.
-    if (error instanceof RefusedError || error instanceof MistakeError) return counterexample;
-    throw error;
+    return named;
   }
 }

@@ -2,9 +2,9 @@
 
 import type { CompiledVerdict } from "../../tla/model-check/compiled/explore-model.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
-import type { Model } from "../../tla/model-check/manifest.ts";
+import { folderOf, type Model } from "../../tla/model-check/manifest.ts";
 import type { TlcProgress } from "../../tla/model-check/tlc-report.ts";
-import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
+import { findIgnored, type Measured, type ModelVerdict } from "../../tla/model-check/verdict.ts";
 import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
@@ -20,6 +20,18 @@ export function listing(models: readonly Model[]): string {
   ]);
   const header = ["MODEL", "SIZE", "EXPECTED", "STATES", "SHOWS"];
   return `${table([header, ...rows], [3])}\n`;
+}
+
+/** Says before a search that it cannot pass. The search still runs, because a violation would stand. */
+export function announceIgnored(
+  model: Model,
+  io: CommandIo,
+  where: Pick<Measured, "folder" | "libraries"> = { folder: folderOf(model) },
+): void {
+  const problems = model.expected === "pass" ? findIgnored(model, where).problems : [];
+  if (problems.length === 0) return;
+  const heading = `${model.name} cannot pass. Its search can only find a violation.`;
+  io.stderr(`${[heading, ...problems].join("\n  ")}\n`);
 }
 
 /** Returns a function that reports the progress of the search from time to time. */
@@ -68,12 +80,20 @@ export function verdictText(
     `${mark(io, verdict.ok)} ${model.name}: ${resultText(verdict)}${counts}${depth}, ${duration(verdict.seconds)}`,
   ];
   for (const problem of verdict.problems) lines.push(`  ${styled(io, "red", problem)}`);
+  if (verdict.countsDiffer && !verdict.ignoresSpec)
+    lines.push(
+      "  If your edit explains that, write the new counts into spec/models/manifest.json.",
+    );
   if (isOnly || verdict.warnings.length > 0) lines.push(...checkedLines(verdict));
   const showsSteps = isOnly || !verdict.ok;
   if (showsSteps && verdict.counterexample.length > 0) {
-    lines.push(`  ${model.shows} The steps:`, showSteps(verdict.counterexample));
+    // The manifest's sentence describes the expected result.
+    const shows = verdict.violated === model.expected ? `${model.shows} ` : "";
+    lines.push(`  ${shows}The steps:`, showSteps(verdict.counterexample));
   }
-  if (isOnly && Object.keys(verdict.actions).length > 0) lines.push(actionsText(verdict));
+  // A search that has stopped at a violation has counted only a part of the steps.
+  if (isOnly && verdict.result === "pass" && Object.keys(verdict.actions).length > 0)
+    lines.push(actionsText(verdict));
   if (isOnly && verdict.notCompared) lines.push(`  ${verdict.notCompared}`);
   return `${lines.join("\n")}\n`;
 }
@@ -89,18 +109,22 @@ export function countsText({ distinctStates, generatedStates }: ModelVerdict): s
 
 /** The result in a few words. `unnamed` stands for a violated property that TLC does not name. */
 export function resultText(
-  { result, violated, ok, checked, warnings, ignoresSpec }: ModelVerdict,
+  { result, violated, ok, checked, warnings, ignoresSpec, countsDiffer, expected }: ModelVerdict,
   unnamed = "a property",
 ): string {
   if (result === "error") return "not checked";
   if (ignoresSpec) return "a part of the spec was not checked";
   if (result === "pass") {
+    if (countsDiffer) return "the number of states has changed, and no property is violated";
+    if (expected !== "pass") return `the expected violation of ${expected} was not found`;
+    if (!ok) return "an action was never taken, and no property is violated";
     if (warnings.length > 0) return "no violation was found, but see the warning";
     // Deadlock is checked by default, so it does not count as a property that the user has named.
     return checked.some((name) => name !== "Deadlock")
       ? "every property holds"
       : "no error, but the configuration names no property";
   }
+  if (countsDiffer) return `the number of states has changed, and ${violated} is still violated`;
   return `${violated ?? unnamed} is violated${ok ? ", as expected" : ""}`;
 }
 

@@ -27,13 +27,17 @@ export interface WithoutOverrides {
 /** Returns null if the model has no override that can be removed. */
 export async function searchWithoutOverrides(
   custom: CustomModel,
-  { engine, workers }: SearchResult,
+  { engine, workers, report: found }: SearchResult,
   io: CommandIo,
 ): Promise<WithoutOverrides | null> {
   const dropped = overridesToDrop(custom);
   if (dropped.length === 0) return null;
   const overrides = dropped.map(({ name, target }) => `${name} <- ${target}`);
-  io.stderr(`${custom.model.name}: the same without ${overrides.join(", ")}\n`);
+  // The user may stop the second search, so the violation is named before it.
+  const violation = `${found.violated ?? "a property"} is violated`;
+  io.stderr(
+    `${custom.model.name}: ${violation}. Trying the same without ${overrides.join(", ")}\n`,
+  );
   return await withScratchFolder("lockstep-without-", async (scratch) => {
     const file = join(scratch, "Without.cfg");
     const text = configurationWithout(custom, dropped);
@@ -46,11 +50,14 @@ export async function searchWithoutOverrides(
     // An engine reports a timeout as an error, so only the time distinguishes the two.
     const isUnfinished = report.result === "error" && seconds >= MAX_SECONDS;
     const result = isUnfinished ? "unfinished" : report.result;
-    return { overrides, result, violated, distinctStates };
+    return { overrides, result, violated, distinctStates } as const;
+  }).catch(() => {
+    // An override may be a bound that the search needs. The violation stands anyway.
+    return { overrides, result: "error", violated: null, distinctStates: null } as const;
   });
 }
 
-/** The result as one line, or no line if the search failed. */
+/** The result as one line. */
 export function withoutOverridesText({
   overrides,
   result,
@@ -62,7 +69,7 @@ export function withoutOverridesText({
     pass: `every property holds${states}`,
     fail: `${violated ?? "a property"} is violated`,
     unfinished: `nothing was violated within ${MAX_SECONDS} s${states}`,
-    error: null,
+    error: "the model cannot be checked",
   }[result];
-  return outcome === null ? [] : [`  Without ${overrides.join(", ")}: ${outcome}.`];
+  return [`  Without ${overrides.join(", ")}: ${outcome}.`];
 }

@@ -1,6 +1,7 @@
 /**
  * Compiles a call of a definition that generates states. It becomes a function call, or is inlined.
  */
+
 import type { Assigned } from "./assigned.ts";
 import { type Code, code } from "./code.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
@@ -13,6 +14,7 @@ import {
   mustExpand,
   primesOperand,
 } from "./expansion.ts";
+import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
@@ -68,6 +70,9 @@ export class ActionCalls {
    * is then reported and waived by its name, and not by its parts.
    */
   hasWholeRules = false;
+  /** See `GenerateOptions`. */
+  namesInnerActions = false;
+  readonly #innerActions = new Set<Argument>();
   /** The definition whose body is being written. */
   #currentDefinition = "";
 
@@ -81,6 +86,22 @@ export class ActionCalls {
     this.#writer = writer;
     this.#conjuncts = conjuncts;
     this.#writeFormula = writeFormula;
+  }
+
+  /**
+   * For `namesInnerActions`: notes the parts of a formula that name its steps. In a relation such as
+   * `Next`, those are the arms of an IF, and the only conjunct that changes variables.
+   */
+  noteInnerActions(formula: Application, context: Context, extent: Extent): void {
+    if (!this.namesInnerActions || !this.#currentDefinition.endsWith("Next")) return;
+    if (extent !== "actions" && !this.#innerActions.has(formula)) return;
+    const changing = formula.operands.filter(
+      (each) =>
+        mayAssign(this.#writer.analysis, each, context) &&
+        !(each.kind === "apply" && formOf(each) === "unchanged"),
+    );
+    if (formOf(formula) === "and" && changing.length > 1) return;
+    for (const each of changing) this.#innerActions.add(each);
   }
 
   /** The statement that records which action starts. The enclosing definition gives the name. */
@@ -97,9 +118,10 @@ export class ActionCalls {
    * becomes a guard, an inlined body, or a call of a shared function that gets `then` as a
    * callback.
    */
-  write(id: Id, expression: Application, context: Context, extent: Extent, then: Then): string {
+  write(id: Id, expression: Application, context: Context, outer: Extent, then: Then): string {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
+    const extent = this.#innerActions.has(expression) ? "actions" : outer;
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
       this.#writeFormula(body, inner, extent, then);

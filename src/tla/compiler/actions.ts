@@ -124,6 +124,7 @@ export class Actions {
   #builtin(expression: Application, context: Context, extent: Extent, then: Then): string {
     const { operands } = expression;
     const form = formOf(expression);
+    this.calls.noteInnerActions(expression, context, extent);
     if (extent === "actions" && !context.isInitial && !BRANCHING.has(form)) {
       // A formula that does not branch any further is one action, as in TLC.
       const start = this.calls.actionStart();
@@ -305,9 +306,10 @@ export class Actions {
     // definition.
     const splitsActions =
       extent === "actions" &&
-      expression.bounds.every(
-        ({ domain }) => domain !== null && isRigid(this.#writer.analysis, domain, context),
-      );
+      (this.calls.namesInnerActions ||
+        expression.bounds.every(
+          ({ domain }) => domain !== null && isRigid(this.#writer.analysis, domain, context),
+        ));
     const startsAction = extent === "actions" && !splitsActions && !context.isInitial;
     const start = startsAction ? `${this.calls.actionStart()}\n` : "";
     // The loops are wrapped around the body from the innermost outwards. The body is written inside

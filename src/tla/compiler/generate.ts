@@ -70,6 +70,8 @@ export interface GenerateOptions {
    * Whether a named guard with disjuncts is one conjunct, which is reported and waived as a whole.
    */
   readonly hasWholeRules?: boolean | undefined;
+  /** Whether a step gets its action's name also where TLC calls it `Next`. */
+  readonly namesInnerActions?: boolean;
 }
 
 /**
@@ -169,6 +171,7 @@ class Generator {
       this.#expressions.writeAction = (action, context, then) =>
         this.#actions.write(action, context, "part", then);
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
+    this.#actions.calls.namesInnerActions = options.namesInnerActions === true;
     this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
       this.#definition(name),
     );

@@ -1,12 +1,16 @@
 /** Checks one model of the manifest with TLC. */
 
 import type { Environment } from "../../support/environment.ts";
+import { readTree } from "../parser/in-node.ts";
+import { specFolders } from "../setup/spec-folders.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
 import { readTlcBuild } from "../setup/tlc-build.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
 import { folderOf, type Model } from "./manifest.ts";
+import { isNamedNext, nameActions } from "./name-actions.ts";
 import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
-import { type ModelVerdict, verdictOnModel } from "./verdict.ts";
+import type { TlcReport } from "./tlc-report.ts";
+import { type ModelVerdict, readConfiguration, verdictOnModel } from "./verdict.ts";
 
 /** The paths of Java and of TLC's jar. */
 export interface ModelChecker {
@@ -44,11 +48,26 @@ export async function checkModel(
   const { folder = folderOf(model), checkpoints } = options;
   // A resumed run sees only the remaining states, so an action could seem never to be taken.
   const coverage = countsActions(model) && checkpoints === undefined;
-  const report = await runTlc({ ...checker, ...options, model, folder, coverage });
+  const found = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;
+  const report = await withActionNames(found, model, folder);
   const isResumed = checkpoints !== undefined && checkpoints.resume !== null;
   const expected = readTlcBuild(checker.jar).isPinned ? model : dropCountsOfOrder(model);
   return verdictOnModel(expected, { report, seconds, workers, folder, isResumed });
+}
+
+/** TLC's report on a model of the manifest, with the name of each step's action. */
+export async function withActionNames(
+  report: TlcReport,
+  model: Model,
+  folder: string,
+): Promise<TlcReport> {
+  if (!report.counterexample.some(isNamedNext)) return report;
+  // TLC reads more of TLA+ than our parser.
+  const tree = await readTree(model.module, [folder, ...specFolders()]).catch(() => null);
+  if (tree === null) return report;
+  const counterexample = nameActions(report.counterexample, tree, readConfiguration(model, folder));
+  return { ...report, counterexample };
 }
 
 /**

@@ -1,13 +1,15 @@
 /** Compares TLC's report on a model with the manifest. */
+
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { parseConfiguration } from "../compiler/configuration.ts";
-import { findUnchecked } from "../edits/unchecked.ts";
+import { type Configuration, parseConfiguration } from "../compiler/configuration.ts";
+import { findUnchecked, type Unchecked } from "../edits/unchecked.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { type CounterexampleStep, explain } from "./counterexample.ts";
 import { describeModel } from "./describe-model.ts";
 import type { Model } from "./manifest.ts";
 import type { TlcReport } from "./tlc-report.ts";
+import { findUnusedOverrides } from "./unused-overrides.ts";
 
 /** The verdict on one model. */
 export interface ModelVerdict {
@@ -32,6 +34,8 @@ export interface ModelVerdict {
   readonly warnings: readonly string[];
   /** Present if no violation was found, but a part of the spec was ignored. `problems` names it. */
   readonly ignoresSpec?: true;
+  /** Present if the result is as expected, but a number of states or the depth is not. */
+  readonly countsDiffer?: true;
   /** Whether the result matches the manifest. */
   readonly ok: boolean;
   /** Each difference from the manifest. */
@@ -56,24 +60,20 @@ export interface Measured {
 /** Each difference from the manifest is a problem. A model without problems is ok. */
 export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
   const { report, seconds, workers, engine = "TLC" } = measured;
-  const configuration = parseConfiguration(
-    readFileSync(resolve(measured.folder, model.config), "utf8"),
-  );
+  const configuration = readConfiguration(model, measured.folder);
   const { invariants, properties, checkDeadlock, specification, next } = configuration;
   // A configuration without steps has no search in which a deadlock could be found.
   const deadlock = checkDeadlock && (specification ?? next) !== null ? ["Deadlock"] : [];
   const violated = report.result === "fail" ? violatedProperty(report, properties) : null;
-  const folders = [measured.folder, ...(measured.libraries ?? specFolders())];
-  // Random behaviors do not compare states.
-  const view = model.simulate === undefined ? configuration.view : null;
   // A counterexample stands, whatever else the spec says.
   const unchecked =
-    report.result === "pass"
-      ? findUnchecked(describeModel(model.module, { ...configuration, view }, folders))
-      : { problems: [], warnings: [] };
+    report.result === "pass" ? findIgnored(model, measured) : { problems: [], warnings: [] };
+  const ofResult = resultProblems(model, report, violated, engine);
+  // With another result the search ends elsewhere, so its counts say nothing.
+  const ofCounts = ofResult.length > 0 ? [] : countProblems(model, measured, engine);
   const problems = [
-    ...resultProblems(model, report, violated, engine),
-    ...(report.result === "error" ? [] : countProblems(model, measured, engine)),
+    ...ofResult,
+    ...ofCounts,
     ...coverageProblems(model, report),
     ...unchecked.problems,
   ];
@@ -92,10 +92,31 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     checked: report.result === "error" ? [] : [...invariants, ...properties, ...deadlock],
     warnings: [...(report.warnings ?? []), ...unchecked.warnings],
     ...(unchecked.problems.length > 0 && { ignoresSpec: true }),
+    ...(ofCounts.length > 0 && { countsDiffer: true }),
     ok: problems.length === 0,
     problems,
     counterexample: explain(report.counterexample),
   };
+}
+
+/** The edits and the replacements that a model ignores. Its text shows them, without a search. */
+export function findIgnored(
+  model: Model,
+  { folder, libraries = specFolders() }: Pick<Measured, "folder" | "libraries">,
+): Unchecked {
+  const configuration = readConfiguration(model, folder);
+  // Random behaviors do not compare states.
+  const view = model.simulate === undefined ? configuration.view : null;
+  const check = describeModel(model.module, { ...configuration, view }, [folder, ...libraries]);
+  const edits = findUnchecked(check);
+  if (edits.problems.length > 0) return edits;
+  const { problems, warnings } = findUnusedOverrides(check, model.config);
+  return { problems, warnings: [...edits.warnings, ...warnings] };
+}
+
+/** The `.cfg` of a model whose module is in this folder. */
+export function readConfiguration({ config }: Model, folder: string): Configuration {
+  return parseConfiguration(readFileSync(resolve(folder, config), "utf8"));
 }
 
 /** The depth of the search, or the length of the counterexample if there is one. */

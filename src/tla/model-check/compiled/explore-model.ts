@@ -1,5 +1,6 @@
 /** Checks one model of the manifest with the compiled engine, and reports as TLC does. */
 
+import type { SpecTree } from "../../compiler/tree.ts";
 import type { LoadedModel } from "../../engine/load.ts";
 import { explore, type Progress, type Violation } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
@@ -7,9 +8,10 @@ import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
+import { nameActions } from "../name-actions.ts";
 import { listWarnings } from "../texts/warnings.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
-import { type ModelVerdict, verdictOnModel } from "../verdict.ts";
+import { type ModelVerdict, readConfiguration, verdictOnModel } from "../verdict.ts";
 import { HelperThreads } from "./helper-threads.ts";
 import { MemoryWatch } from "./memory.ts";
 
@@ -19,11 +21,13 @@ export interface CompiledVerdict extends ModelVerdict {
   readonly notCompared: string | null;
 }
 
-/** Explores a compiled model, and compares the result with the manifest. */
+/** Explores a compiled model, and compares the result with the manifest. `tree` names its steps. */
 export function exploreModel(
   model: Model,
   spec: LoadedModel,
-  options: Pick<SearchOptions, "onProgress" | "workers" | "megabytes"> = {},
+  options: Pick<SearchOptions, "onProgress" | "workers" | "megabytes"> & {
+    readonly tree?: SpecTree;
+  } = {},
 ): CompiledVerdict {
   const begin = performance.now();
   const { countsAsTlc, hasOwnChoices, ...report } = exploreCompiled(spec, {
@@ -33,8 +37,13 @@ export function exploreModel(
   const notCompared = whyNotCompared(model, report, countsAsTlc);
   const seconds = (performance.now() - begin) / 1000;
   const engine = "the compiled engine";
+  const folder = folderOf(model);
+  const counterexample =
+    options.tree === undefined
+      ? report.counterexample
+      : nameActions(report.counterexample, options.tree, readConfiguration(model, folder));
   // With any number of workers, the states are visited in the order of one.
-  const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
+  const measured = { report: { ...report, counterexample }, seconds, workers: 1, folder, engine };
   // `verdictOnModel` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
   const verdict = verdictOnModel(notCompared === null ? model : uncounted, measured);

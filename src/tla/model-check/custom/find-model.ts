@@ -4,9 +4,11 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
+import { RefusedError } from "../../engine/errors.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
+import { chooseRelease } from "./releases.ts";
 import type { CustomModel } from "./types.ts";
 
 /** The files are not a model. The message says what to do. */
@@ -79,7 +81,11 @@ export function findCustomModel(
   };
   const ignored = ignoredText(custom);
   if (ignored !== null) throw new NoModelError(`${config}: ${ignored}`);
-  return custom;
+  try {
+    return chooseRelease(custom);
+  } catch (error) {
+    throw error instanceof RefusedError ? new NoModelError(`${config}: ${error.message}`) : error;
+  }
 }
 
 /** The folders of a whole copy of `spec/`. Another project may also have a folder `models`. */

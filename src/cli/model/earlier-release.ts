@@ -1,0 +1,64 @@
+/** Gives a model that may have been written for an earlier SafeRaft its earlier result. */
+import { releaseLine, withRelease } from "../../tla/model-check/custom/releases.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
+import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
+import { counted } from "../progress.ts";
+
+interface Checked {
+  readonly custom: CustomModel;
+  readonly verdicts: readonly ModelVerdict[];
+}
+
+/**
+ * Checks the model. If it may be an old one, a pass is followed by a search of the earlier texts in
+ * two cases: `--expect` names another result, or the model uses an operator whose meaning has changed.
+ * An earlier text never hides a violation, because it is tried only after a pass.
+ */
+export async function checkWithEarlierTexts<Result extends Checked>(
+  custom: CustomModel,
+  check: (custom: CustomModel) => Promise<Result>,
+): Promise<Result> {
+  const current = await check(custom);
+  const hasPassed = current.verdicts.every((each) => each.result === "pass" && !each.ignoresSpec);
+  if (custom.undated === undefined || !hasPassed) return current;
+  const isExpected = current.verdicts.every(({ ok }) => ok);
+  if (isExpected && !custom.undated.usesRedefined) return current;
+
+  const states = counted(current.verdicts[0]?.distinctStates ?? 0, "distinct state");
+  const why = `its result differs from that with the current text, which is no violation in ${states}`;
+  for (const release of custom.undated.possible) {
+    // A model that cannot be evaluated with this text was not written for it.
+    const earlier = await check(withRelease(custom, release, why)).catch(() => null);
+    if (earlier === null) continue;
+    if (earlier.verdicts.some(({ result }) => result === "fail")) return earlier;
+    if (!isExpected && earlier.verdicts.every(({ ok }) => ok)) return earlier;
+  }
+  return current;
+}
+
+/** The warning for a model that has got an earlier text without asking for it. */
+export function warnOfEarlierText({ earlier, model }: CustomModel): readonly string[] {
+  if (!earlier?.why) return [];
+  return [
+    `This model is checked with SafeRaft of release ${earlier.release}, because ${earlier.why}.\n` +
+      `To choose, add one line to ${model.config}: "${releaseLine(earlier.release)}" or "${releaseLine("current")}".`,
+  ];
+}
+
+/** The one line to add, for a model that has failed and may be an old one. */
+export function adviseEarlierText({ undated, model }: CustomModel): readonly string[] {
+  const release = undated?.possible[0];
+  if (release === undefined) return [];
+  return [
+    `If the model was written for an earlier release, name it in a line of ${model.config}: ${releaseLine(release)}`,
+  ];
+}
+
+/** What to say before a search that all values of `MiddleSets` make slow. */
+export function warnOfSlowSearch(custom: CustomModel): readonly string[] {
+  if (!custom.undated?.isSlow) return [];
+  return [
+    `Next tries any number of voter sets, which is slow. For at most two, add this line to ${custom.model.config}: CONSTANT MiddleSets = {{}}`,
+    ...adviseEarlierText(custom),
+  ];
+}

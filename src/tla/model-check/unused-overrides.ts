@@ -1,0 +1,79 @@
+/** Finds the replacements in a `.cfg` that have no effect. A pass would say nothing about them. */
+import { findHome, readHome } from "../edits/accepted.ts";
+import type { Unit } from "../edits/outline.ts";
+import type { Check, Unchecked } from "../edits/unchecked.ts";
+import { Uses } from "../edits/uses.ts";
+
+/** An unused replacement of one of our actions or rules is a problem. Any other gets a warning. */
+export function findUnusedOverrides(check: Check, config: string): Unchecked {
+  const { root, modules, overrides = [], constants } = check;
+  const uses = new Uses(modules);
+  const used = listUsed(check, uses);
+  const problems: string[] = [];
+  const warnings: string[] = [];
+  const describe = (entry: string, { name, module, line }: Unit) =>
+    `${entry} has no effect: this model never uses ${name} (${module}.tla, line ${line}). ` +
+    `Remove that entry from ${config}, or replace a definition that the model uses.`;
+
+  for (const { name, module, target } of overrides) {
+    const [unit] = uses.find(module ?? root, [name]);
+    if (unit === undefined || used.has(unit)) continue;
+    const texts = isOurActionOrRule(unit, check, uses) ? problems : warnings;
+    texts.push(describe(`${name} <- ${target}`, unit));
+  }
+  // `Rule = TRUE` replaces a definition too. But an unused `Nil = Nil` is common, and harmless.
+  for (const unit of uses.find(root, [...(constants?.keys() ?? [])])) {
+    if (!used.has(unit) && isOurActionOrRule(unit, check, uses))
+      problems.push(describe(`The value of ${unit.name}`, unit));
+  }
+  return { problems, warnings };
+}
+
+/**
+ * The definitions that a model may call. A replaced one is among them, but not what only its own
+ * text uses. In doubt a definition counts as used, so no correct model is rejected.
+ */
+export function listUsed(check: Check, uses: Uses): ReadonlySet<Unit> {
+  const { root, behavior, claims, overrides = [], constants } = check;
+  const used = new Set([
+    ...uses.find(root, [...behavior, ...claims]),
+    ...uses.units.filter(({ kind }) => kind === "assumption" || kind === "instance"),
+  ]);
+  const replaced = new Map<Unit, readonly Unit[]>();
+  for (const unit of uses.find(root, [...(constants?.keys() ?? [])])) replaced.set(unit, []);
+  for (const { name, module, target } of overrides) {
+    const [unit] = uses.find(module ?? root, [name]);
+    const replacement = uses.find(root, [target]);
+    // A name without a definition is a constant, or a standard operator.
+    if (unit === undefined) for (const each of replacement) used.add(each);
+    else replaced.set(unit, replacement);
+  }
+
+  const byName = new Map<string, Unit[]>();
+  for (const unit of uses.units) byName.set(unit.name, [...(byName.get(unit.name) ?? []), unit]);
+  // An INSTANCE replaces a constant or a variable by the definition with the same name.
+  const resolve = (module: string, word: string) => {
+    const unit = uses.scope(module).get(word);
+    if (unit?.kind === "definition") return [unit];
+    return word.split("!").flatMap((name) => byName.get(name) ?? []);
+  };
+  for (const unit of used) {
+    const called = replaced.get(unit) ?? unit.words.flatMap((word) => resolve(unit.module, word));
+    for (const each of called) used.add(each);
+  }
+  return used;
+}
+
+/** Each rule has parameters. A set such as `Terms` has none, and a model may bound it in advance. */
+function isOurActionOrRule(unit: Unit, { modules }: Check, uses: Uses): boolean {
+  const { file = "", text = "" } = modules.get(unit.module) ?? {};
+  const hasParameters = text.split("\n")[unit.line - 1]?.includes(`${unit.name}(`);
+  if (!hasParameters && !uses.isAction(unit)) return false;
+
+  const digests = readHome(modules).accepted[unit.module];
+  if (digests === undefined) return false;
+  // `--export` copies our modules. Another project's Raft.tla has our name, but not our text.
+  const units = uses.units.filter(({ module }) => module === unit.module);
+  const same = units.filter(({ name, digest }) => digests[name] === digest);
+  return findHome(file) !== undefined || 2 * same.length > units.length;
+}
