@@ -29,8 +29,22 @@ func (node *Node) Transport(inner raft.Transport) raft.Transport {
 // FSM gives a state machine that logs each command before it applies it.
 func (node *Node) FSM(inner raft.FSM) raft.FSM {
 	wrapped := stateMachine{inner, node}
-	if batches, takesThem := inner.(raft.BatchingFSM); takesThem {
+	// The library acts on the optional interfaces, so the wrapper has exactly those of `inner`.
+	batches, takesBatches := inner.(raft.BatchingFSM)
+	store, storesMembers := inner.(memberStore)
+	switch {
+	case takesBatches && storesMembers:
+		return struct {
+			batchingStateMachine
+			memberStore
+		}{batchingStateMachine{wrapped, batches}, store}
+	case takesBatches:
 		return batchingStateMachine{wrapped, batches}
+	case storesMembers:
+		return struct {
+			stateMachine
+			memberStore
+		}{wrapped, store}
 	}
 	return wrapped
 }
@@ -238,10 +252,9 @@ func (m stateMachine) Apply(entry *raft.Log) interface{} {
 	return m.FSM.Apply(entry)
 }
 
-func (m stateMachine) StoreConfiguration(index uint64, members raft.Configuration) {
-	if inner, storesThem := m.FSM.(raft.ConfigurationStore); storesThem {
-		inner.StoreConfiguration(index, members)
-	}
+// memberStore is what raft.ConfigurationStore adds to a state machine.
+type memberStore interface {
+	StoreConfiguration(index uint64, members raft.Configuration)
 }
 
 type batchingStateMachine struct {

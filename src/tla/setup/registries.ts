@@ -43,11 +43,18 @@ export function httpClients(given: Environment): readonly HttpClient[] {
   const env = addProxyOfNpm(given);
   const byCurl: HttpClient = (wanted) => fetchByCurl(wanted, env);
   // Node's fetch ignores a proxy, and takes minutes to find that there is no direct way.
-  return hasProxy(env) ? [byCurl, download] : [download, byCurl];
+  return SCHEMES.some((scheme) => hasProxy(env, scheme)) ? [byCurl, download] : [download, byCurl];
 }
 
-function hasProxy(env: Environment): boolean {
-  return Object.keys(env).some((name) => /^(https?|all)_proxy$/i.test(name) && env[name]);
+/** The variables that curl reads for each scheme. It ignores `HTTP_PROXY` in capitals. */
+const PROXY_VARIABLES = {
+  http: ["http_proxy", "all_proxy", "ALL_PROXY"],
+  https: ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"],
+};
+const SCHEMES = ["http", "https"] as const;
+
+function hasProxy(env: Environment, scheme: (typeof SCHEMES)[number]): boolean {
+  return PROXY_VARIABLES[scheme].some((name) => env[name]);
 }
 
 /** npm and npx pass the proxy of `.npmrc` on under their own names. The usual variables come first. */
@@ -55,9 +62,11 @@ export function addProxyOfNpm(env: Environment): Environment {
   const proxy = [env.npm_config_https_proxy, env.npm_config_proxy].find((each) =>
     each?.includes(":"),
   );
-  if (proxy === undefined || hasProxy(env)) return env;
-  const exceptions = env.npm_config_noproxy?.replace(/\s+/g, ",") || env.no_proxy;
-  return { ...env, http_proxy: proxy, https_proxy: proxy, no_proxy: exceptions };
+  const lacking = SCHEMES.filter((scheme) => !hasProxy(env, scheme));
+  if (proxy === undefined || !lacking.includes("https")) return env;
+  const added = Object.fromEntries(lacking.map((scheme) => [`${scheme}_proxy`, proxy]));
+  const exceptions = [env.no_proxy || env.NO_PROXY, env.npm_config_noproxy?.replace(/\s+/g, ",")];
+  return { ...env, ...added, no_proxy: exceptions.filter(Boolean).join() || undefined };
 }
 
 function fetchByCurl(wanted: Download, env: Environment): Promise<Buffer> {

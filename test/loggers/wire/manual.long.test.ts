@@ -73,3 +73,10 @@ describe("the page's test", { timeout: 900_000 }, () => {
     expect(wrong).toEqual({ status: 1, output: expect.stringMatching(/IsCommitted|MayApply/) });
   });
 });
+
+test("the wrapper for hashicorp/raft adds no interface to a state machine", () => {
+  const folder = join(hashicorpWithLoggers(newFolder()).source, "rafttrace");
+  const file = "hashicorp-interfaces_test.go";
+  cpSync(join(import.meta.dirname, file), join(folder, file));
+  expect(run("go test .", folder)).toMatchObject({ status: 0 });
+});

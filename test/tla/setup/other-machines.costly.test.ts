@@ -21,6 +21,14 @@ test("npm's proxy is used, unless a variable names one", () => {
   const env = { npm_config_proxy: "http://a:1", npm_config_noproxy: "b\n\nc" };
   expect(addProxyOfNpm(env)).toMatchObject({ https_proxy: "http://a:1", no_proxy: "b,c" });
   expect(addProxyOfNpm({ ...env, HTTPS_PROXY: "http://d:1" }).https_proxy).toBeUndefined();
+  // Neither of these gives curl a proxy for HTTPS.
+  for (const name of ["HTTP_PROXY", "http_proxy"]) {
+    expect(addProxyOfNpm({ ...env, [name]: "http://d:1", NO_PROXY: "e" })).toMatchObject({
+      [name]: "http://d:1",
+      https_proxy: "http://a:1",
+      no_proxy: "e,b,c",
+    });
+  }
 });
 
 test("a z3 that needs a newer glibc is not fetched", async () => {
