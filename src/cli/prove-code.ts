@@ -99,6 +99,8 @@ export async function runCodeProof(
     ...run,
     cache: inputs && records.cacheOf(known, inputs),
     earlier: inputs && records.earlierOf(known, inputs),
+    onLost: (target, { name, place }) =>
+      io.stderr(`${CODE}: not proved: ${target}: ${name} (${place})\n`),
     onFunction: ({ name }) => report(() => `${CODE}: ${name}`),
   });
   if (result.holds) requireChecked(describeProof(tree.rootModule, tree.modules));

@@ -136,6 +136,7 @@ async function checkPart(
     env: io.env,
     lines,
     isOnlySmt: TLAPS_PROOFS.has(proof.name),
+    onFailure: ({ line, why }) => io.stderr(`${title}: not proved so far: line ${line}: ${why}\n`),
     onProgress: (proved, all) => {
       if (all > 0) report(() => `${title}: ${proved} of ${counted(all, "obligation")}`);
     },

@@ -96,7 +96,8 @@ Examples:
   lockstep prove Raft --forget VoteIsFree
 
 Exit codes: 0 every obligation is proved; 1 one is not, or cvc5 does not confirm one; 2 bad usage,
-or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3, cvc5 or tlapm.
+or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3, cvc5 or tlapm,
+or a solver does not answer.
 `;
 
 type Flags = OptionValues<typeof OPTIONS>;
@@ -295,6 +296,8 @@ function observer(name: string, module: string, flags: Flags, io: CommandIo) {
   return (outcome: ObligationOutcome, script: string, index: number) => {
     const { lemma, action, provedBy, steps, goal } = outcome;
     count += 1;
+    if (provedBy === null)
+      io.stderr(`${name}: not proved: ${claimOf(outcome)} (${lemma}:${action})\n`);
     // --verbose lists each obligation on which z3 has spent steps. One from the cache has 0.
     if (!flags.verbose)
       report(() => `${name}: ${counted(count, "obligation")}, the last: ${claimOf(outcome)}`);

@@ -79,6 +79,9 @@ async function resultOf(run: SharedRun): Promise<ProgramResult> {
   }
 }
 
+/** Whether these lines appear depends on the load of the machine. */
+const WAITING = /^waiting for \w+ \(\d+ s so far\)\n/gm;
+
 /** Runs a program to its end; it reads no input. */
 export function runProgram(
   program: string,
@@ -100,6 +103,8 @@ export function runProgram(
       stderr += text;
     });
     child.on("error", reject);
-    child.on("close", (exitCode) => resolveResult({ exitCode, stdout, stderr }));
+    child.on("close", (exitCode) =>
+      resolveResult({ exitCode, stdout, stderr: stderr.replace(WAITING, "") }),
+    );
   });
 }

@@ -56,6 +56,8 @@ export interface CodeOptions extends Pick<SolveOptions, "onAnswer" | "proved"> {
   /** What was proved of another core with the same tools. It counts where the code is the same. */
   readonly earlier?: Readonly<Record<string, ProvedFunction>> | undefined;
   readonly onFunction?: ((result: FunctionResult) => void) | undefined;
+  /** Gets the first obligation of a function that is not proved, while the proof goes on. */
+  readonly onLost?: (target: string, obligation: Obligation) => void;
 }
 
 export interface ProvedFunction {
@@ -241,7 +243,9 @@ async function proveTarget(
   const lost: Obligation[] = [];
   for (const group of isCached ? [] : groups) {
     if (isDecided(lost, stopsEarly)) break;
-    lost.push(...(await lostOf(spec, group, solver, { ...options, seed, attempts })));
+    const found = await lostOf(spec, group, solver, { ...options, seed, attempts });
+    if (lost.length === 0 && found[0] !== undefined) options.onLost?.(target.name, found[0]);
+    lost.push(...found);
   }
   if (!isCached && lost.length === 0) {
     // Hypotheses that contradict each other would prove everything. One execution of a `@step` may

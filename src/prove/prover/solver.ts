@@ -1,10 +1,12 @@
 /** z3, in a process of its own. */
+
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { killChild, startChild } from "../../support/processes/children.ts";
+import { waitForSolver } from "../../support/processes/patience.ts";
 
 export type Z3Command = readonly [program: string, ...args: string[]];
 
@@ -41,6 +43,9 @@ const SEARCHES = [
 
 /** In z3's steps, so the load of the machine cannot change a verdict. */
 const FIRST_LIMIT = 500_000;
+
+/** So many steps take seconds. They earn a question as much time again as a small one has. */
+const STEPS_PER_PATIENCE = 6_000_000;
 
 const ANSWER = /^\(:rlimit (\d+)\)\s+(unsat|sat|unknown)\s+\(:rlimit (\d+)\)\s+END\s+$/;
 
@@ -89,7 +94,8 @@ export class Solver {
         `(get-info :rlimit)(set-option :rlimit ${limit})(check-sat-using smt)` +
         '(set-option :rlimit 0)(get-info :rlimit)(echo "END")\n(reset)\n',
     );
-    await Promise.race([answered, this.#ended]);
+    const patience = { program: "z3", factor: 1 + limit / STEPS_PER_PATIENCE };
+    await waitForSolver(this.#child, Promise.race([answered, this.#ended]), patience);
     const [, before, verdict, after] = ANSWER.exec(this.#output) ?? [];
     if (verdict !== undefined) {
       return { isRefuted: verdict === "unsat", steps: Number(after) - Number(before) };

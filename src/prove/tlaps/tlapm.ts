@@ -1,10 +1,12 @@
 /** Runs tlapm, the program of TLAPS, on one module. */
+
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { killChild, runChild, startChild } from "../../support/processes/children.ts";
+import { waitForSolver } from "../../support/processes/patience.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import type { ProofModule } from "./proof.ts";
@@ -16,12 +18,20 @@ const INSTALL =
 /** Multiplies tlapm's limit of five seconds for a step, which a busy machine exceeds. */
 const STRETCH = "12";
 
+/** tlapm ends its back ends itself, after the time that the proof gives them. */
+const PATIENCE = { program: "tlapm", factor: 10, countsOnlySleep: true };
+
 /** The version of the tlapm on PATH. @throws EnvironmentError if there is none that will do */
 export async function askVersion(env: NodeJS.ProcessEnv): Promise<string> {
   try {
     // Without --strict, tlapm passes a theorem that has no proof.
-    return (await runChild("tlapm", ["--strict", "--version"], { env })).stdout.trim();
+    const { stdout } = await runChild("tlapm", ["--strict", "--version"], {
+      env,
+      watch: (child, output) => waitForSolver(child, output, { program: "tlapm", factor: 1 }),
+    });
+    return stdout.trim();
   } catch (error) {
+    if (error instanceof EnvironmentError) throw error;
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const what = isMissing ? "There is no tlapm on PATH." : "`tlapm --strict --version` fails.";
     throw new EnvironmentError(`${what} ${INSTALL}`);
@@ -36,6 +46,8 @@ export interface TlapmRun {
   readonly isOnlySmt: boolean;
   readonly flags?: readonly string[];
   readonly onProgress?: (proved: number, all: number) => void;
+  /** Called once for a line at which a back end has failed. A later one may still prove the step. */
+  readonly onFailure?: (step: FailedStep) => void;
 }
 
 /**
@@ -69,12 +81,17 @@ export function checkModule(
     child.stdin.end();
     child.stdout.resume();
     const output = new TlapmOutput();
+    const reported = new Set<number>();
     createInterface(child.stderr).on("line", (line) => {
       if (!output.read(line)) return;
       run.onProgress?.(output.proved, output.obligations ?? 0);
+      for (const step of output.failed) {
+        if (!reported.has(step.line)) run.onFailure?.(step);
+        reported.add(step.line);
+      }
       if (run.isOnlySmt && output.failed.length > 0) void killChild(child);
     });
-    const [code, signal] = await once(child, "close");
+    const [code, signal] = await waitForSolver(child, once(child, "close"), PATIENCE);
     const { obligations, failed, missingProgram, complaint } = output;
     if (missingProgram !== undefined)
       throw new EnvironmentError(`tlapm lacks its back end ${missingProgram}. ${INSTALL}`);

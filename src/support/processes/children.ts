@@ -50,6 +50,17 @@ export function startChild(
   return startFamily(options, (env) => spawn(program, args, { ...options, detached, env }));
 }
 
+interface Output {
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+interface RunOptions extends ExecFileOptions {
+  readonly input?: string | undefined;
+  /** Waits for the output in the caller's place, and may end the child. */
+  readonly watch?: (child: ChildProcess, output: Promise<Output>) => Promise<Output>;
+}
+
 /**
  * Runs a program to its end, and gives its output. After `timeout` milliseconds it is killed.
  *
@@ -58,9 +69,10 @@ export function startChild(
 export function runChild(
   program: string,
   args: readonly string[],
-  { input, timeout, ...options }: ExecFileOptions & { readonly input?: string | undefined } = {},
-): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  return new Promise((resolve, reject) => {
+  { input, timeout, watch, ...options }: RunOptions = {},
+): Promise<Output> {
+  let started: ChildProcess | undefined;
+  const output = new Promise<Output>((resolve, reject) => {
     const child = startFamily(options, (env) =>
       execFile(
         program,
@@ -81,7 +93,9 @@ export function runChild(
     const timer = timeout ? setTimeout(giveUp, timeout) : undefined;
     // A program need not read its input. Its exit code says whether it has failed.
     child.stdin?.on("error", () => {}).end(input);
+    started = child;
   });
+  return watch && started ? watch(started, output) : output;
 }
 
 /** Runs a program to its end, and blocks meanwhile, as Node's `spawnSync` does. */
@@ -144,6 +158,13 @@ export function signalChild(child: ChildProcess, signal: "SIGSTOP" | "SIGCONT" |
   if (IS_WINDOWS || family === undefined || !running.has(family)) return;
   signalFamily(family, signal, findNow);
   tellGuard(running.keys());
+}
+
+/** The pids of a running child and its descendants. Empty on Windows, where listing them is slow. */
+export function listFamily(child: ChildProcess): readonly number[] {
+  const family = children.get(child)?.family;
+  if (IS_WINDOWS || family === undefined || !running.has(family)) return [];
+  return findNow(family).map(({ pid }) => pid);
 }
 
 function startFamily(

@@ -1,7 +1,9 @@
 /** SANY, TLA+'s parser, run from TLC's jar: it resolves a spec and writes it as XML. */
+
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { runChild } from "../../support/processes/children.ts";
+import { waitFor } from "../../support/processes/waiting.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { JvmPool } from "../setup/jvm-pool.ts";
 
@@ -34,11 +36,12 @@ async function run(
   try {
     const { java = "java", jar } = options;
     const classPath = jar.split(delimiter).map((each) => resolve(each));
-    return await runChild(
+    const output = runChild(
       basename(java) === java ? java : resolve(java),
       [`-Djava.io.tmpdir=${resolve(folder)}`, "-cp", classPath.join(delimiter), ...args],
       { cwd: folder, maxBuffer: 512 * 1024 * 1024 },
     );
+    return await waitFor("SANY", output);
   } finally {
     await remove();
   }
@@ -86,7 +89,8 @@ export async function exportXml(options: SanyOptions): Promise<string> {
   const libraries = [dirname(file), ...options.libraries.map((each) => resolve(each))];
   const args = ["-o", ...libraries.flatMap((each) => ["-I", each]), file];
   try {
-    const written = (await exportInPool(options, args)) ?? (await exportInNewJvm(options, args));
+    const written =
+      (await waitFor("SANY", exportInPool(options, args))) ?? (await exportInNewJvm(options, args));
     const start = written.indexOf("<?xml");
     const messages = start < 0 ? written : written.slice(0, start);
     // The exporter also writes XML, and exits with 0, for a module with semantic errors.

@@ -2,12 +2,14 @@
  * TLC's distributed mode: one server holds the states, and workers on any machine explore them. It
  * checks only invariants, and ignores all other properties.
  */
+
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
+import { waitFor } from "../../support/processes/waiting.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { parseConfiguration } from "../compiler/configuration.ts";
 import { specFolders } from "../setup/spec-folders.ts";
@@ -133,7 +135,7 @@ export async function joinDistributed(
 ): Promise<number | null> {
   return await withScratchFolder("lockstep-worker-", async (scratch) => {
     const worker = startWorker({ ...checker, server }, threads, scratch, "shown");
-    await once(worker, "exit");
+    await waitFor("TLC", once(worker, "exit"));
     return worker.exitCode;
   });
 }

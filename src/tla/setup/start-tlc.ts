@@ -1,7 +1,9 @@
 /** Starts TLC, in a warm JVM if possible and otherwise in a new one. No other file starts it. */
+
 import { once } from "node:events";
 import { delimiter, join } from "node:path";
 import { killChild, startChild } from "../../support/processes/children.ts";
+import { waitFor } from "../../support/processes/waiting.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { makeJavaEnvironment } from "./java.ts";
 import type { Listener } from "./jvm-pool.ts";
@@ -48,7 +50,7 @@ export async function startTlc<Result>(
   // `TlcLoop.java` resets the static fields of the pinned TLC. Another one could keep old values.
   if (job.pool !== undefined && build.isPinned) {
     const reader = newReader();
-    const done = await job.pool.run(job, reader);
+    const done = await waitFor("TLC", job.pool.run(job, reader));
     // Null means that the pool cannot run at all.
     const result = done && reader.report(done.code);
     if (result !== null && !isFailure(result)) return result;
@@ -76,7 +78,7 @@ export async function startTlc<Result>(
     const timer = job.timeoutMilliseconds && setTimeout(kill, job.timeoutMilliseconds);
     child.stdout?.setEncoding("utf8").on("data", (text: string) => reader.onText(text));
     child.stderr?.setEncoding("utf8").on("data", (text: string) => reader.onError(text));
-    await once(child, "close").finally(() => clearTimeout(timer));
+    await waitFor("TLC", once(child, "close")).finally(() => clearTimeout(timer));
     return reader.report(child.exitCode);
   });
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { cacheFolder, type Environment, packageFolder } from "../../../src/support/environment.ts";
 import { makeCacheFolder } from "../../../src/support/folders.ts";
 import { runChild } from "../../../src/support/processes/children.ts";
+import { waitFor } from "../../../src/support/processes/waiting.ts";
 import { makeJavaEnvironment } from "../../../src/tla/setup/java.ts";
 import { locateJava, locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { EngineError } from "../steps/engine.ts";
@@ -48,11 +49,10 @@ export async function compileTraceData(installation: TlcInstallation): Promise<s
   try {
     const args = ["-nowarn", "-cp", jar, "-d", unfinished, source];
     // In `npm start`, it shares a slow machine with a model and two proofs.
-    await runChild(javac, args, { timeout: 600_000, env: makeJavaEnvironment() }).catch(
-      ({ stderr, message }) => {
-        throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
-      },
-    );
+    const compiled = runChild(javac, args, { timeout: 600_000, env: makeJavaEnvironment() });
+    await waitFor("javac", compiled).catch(({ stderr, message }) => {
+      throw new EngineError(`${source} does not compile: ${(stderr || message).slice(0, 300)}`);
+    });
     // The rename fails if another process has finished first. Its folder is as good.
     await rename(unfinished, folder).catch((error) => isThere() || Promise.reject(error));
     return folder;
