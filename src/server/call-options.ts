@@ -49,13 +49,41 @@ export function outcomeOf(
 export async function resultOf<Result>(
   begin: () => Promise<Result>,
   options: CallOptions,
-  settings: Settings = READ_SETTINGS,
 ): Promise<Result> {
-  checkSettings(settings, options);
+  checkSettings(READ_SETTINGS, options);
   const { signal } = options;
   const aborted = () => Object.assign(new Error(ABORTED), { name: "AbortError" });
   if (signal?.aborted === true) throw aborted();
   return await (signal === undefined ? begin() : unlessAborted(signal, begin(), aborted));
+}
+
+/** A loop of calls gives one warning. The limit is for texts that quote ever new values. */
+const warned = new Set<string>();
+const MAX_WARNINGS = 100;
+
+/**
+ * Warns of an unknown or invalid option. It is for the calls that a release has accepted with any
+ * options, where an error would break a working program.
+ *
+ * @returns the signal, if it is one
+ */
+export function warnOfOptions(
+  call: string,
+  options: unknown,
+  settings: Settings = READ_SETTINGS,
+): CallOptions {
+  // As the callback of `map`, a method gets a number here.
+  if (typeof options !== "object" || options === null) return {};
+
+  const fault = faultOf(settings, options);
+  const warning = `${call}: ${fault}. The call goes on. Correct or remove that option.`;
+  if (fault !== null && !warned.has(warning) && warned.size < MAX_WARNINGS) {
+    warned.add(warning);
+    process.emitWarning(warning, { code: "LOCKSTEP_OPTION" });
+  }
+
+  const { signal } = options as CallOptions;
+  return signal instanceof AbortSignal ? { signal } : {};
 }
 
 /** Throws a SettingError for options in the place of a server's name. */

@@ -1,6 +1,12 @@
 import type { Command, Index, ServerId } from "../core/index.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
-import { type CallOptions, checkServerName, outcomeOf, resultOf } from "./call-options.ts";
+import {
+  type CallOptions,
+  checkServerName,
+  outcomeOf,
+  resultOf,
+  warnOfOptions,
+} from "./call-options.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import type { Backup } from "./host/backup.ts";
@@ -164,13 +170,14 @@ export class NodeServer implements RunningServer {
    * leads. Otherwise it rejects with a NoSuccessor, which names the cause.
    *
    * It waits two election timeouts for a successor to become ready, and serves commands meanwhile.
-   * While one successor is being asked, a transfer to another is rejected.
+   * While one successor is being asked, a transfer to another waits. It begins if the first fails.
    *
    * @returns the new leader
    */
   async transferLeadership(to?: ServerId, options: CallOptions = {}): Promise<ServerId> {
     checkServerName(to);
-    const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), options);
+    const limits = warnOfOptions("transferLeadership", options);
+    const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), limits);
     if (answer.refusal === null) return answer.leader;
     throw new NoSuccessor(answer.refusal);
   }
@@ -181,15 +188,16 @@ export class NodeServer implements RunningServer {
    */
   async backup(options: CallOptions & { readonly latest?: boolean } = {}): Promise<Backup> {
     const { host } = this.#parts;
+    const limits = warnOfOptions("backup", options, { ...READ_SETTINGS, latest: BOOLEAN });
     const take = async (): Promise<Backup> => {
-      if (options.latest !== true) return await host.backup(options.signal);
+      if (options.latest !== true) return await host.backup(limits.signal);
       if ((await host.confirmLatest()).status !== "executed") {
         throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
       }
-      const { copyOf: _, ...whole } = await host.backup(options.signal);
+      const { copyOf: _, ...whole } = await host.backup(limits.signal);
       return whole;
     };
-    return await resultOf(take, options, { ...READ_SETTINGS, latest: BOOLEAN });
+    return await resultOf(take, limits);
   }
 
   /** The address that it listens on for servers and clients; null if it does not use TCP. */

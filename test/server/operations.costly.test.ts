@@ -139,3 +139,29 @@ test("the time of requests is measured", async () => {
   expect(text).toContain('lockstep_request_seconds_count{kind="command"} 1\n');
   expect(text).toContain('lockstep_request_seconds_bucket{kind="read",le="+Inf"} 1\n');
 });
+
+test("an unknown option of an operator's call gets one warning, and no error", async () => {
+  const running = await start();
+  const client = new StoreClient({ servers: { s1: running.address ?? "" } });
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const options: object = { label: "nightly" };
+  const change = { type: "move", id: "s1", address: running.address ?? "" } as const;
+  await client.put("x", "1");
+
+  expect(await running.backup({ ...options, latest: true })).not.toHaveProperty("copyOf");
+  for (const caller of [running, client]) {
+    expect(await caller.changeMembers(change, options)).toMatchObject({ leader: "s1" });
+    expect(await caller.transferLeadership("s1", options)).toBe("s1");
+  }
+  await expect(running.backup({ ...options, signal: AbortSignal.abort() })).rejects.toThrow(
+    "aborted",
+  );
+
+  expect(warn.mock.calls.map(([text]) => String(text).split(";")[0])).toEqual(
+    ["backup", "changeMembers", "transferLeadership"].map((call) =>
+      expect.stringContaining(`${call}: there is no setting label`),
+    ),
+  );
+  warn.mockRestore();
+  client.close();
+});

@@ -205,15 +205,32 @@ describe("a follower that replays its log, with no slow call", () => {
   });
 });
 
-test("of two transfers at once, the second is rejected", async () => {
+test("of two transfers at once, the second is rejected if the first succeeds", async () => {
   const here = new LocalCluster(3);
   cluster = here;
   await here.startAll();
   await here.execute("first");
   const leader = await here.leader();
   const others = here.names.filter((id) => id !== leader.status().id);
-  const [first = ""] = others;
+  const [first, second] = others;
   expect(await Promise.allSettled(others.map((id) => leader.transferLeadership(id)))).toMatchObject(
-    [{ value: first }, { reason: { message: `a transfer to ${first} is under way` } }],
+    [
+      { value: first },
+      { reason: { message: `${first} has become the leader instead of ${second}` } },
+    ],
+  );
+});
+
+test("of two transfers at once, the second succeeds if the first fails", async () => {
+  const here = new LocalCluster(3);
+  cluster = here;
+  await here.startAll();
+  await here.execute("first");
+  const leader = await here.leader();
+  const others = here.names.filter((id) => id !== leader.status().id);
+  const [loser, winner] = others;
+  here.passes = (from, to) => from !== loser && to !== loser;
+  expect(await Promise.allSettled(others.map((id) => leader.transferLeadership(id)))).toMatchObject(
+    [{ status: "rejected" }, { value: winner }],
   );
 });

@@ -23,7 +23,10 @@ export interface ClusterClientOptions {
   readonly clusterId?: string;
   /** Mutual TLS; required for addresses other than loopback. */
   readonly tls?: TlsOptions | null;
-  /** The time limit of a call, with all attempts and the wait for earlier commands: 10 s. */
+  /**
+   * The time limit of a call, with all attempts: 10 s. While a command waits behind others of this
+   * client, each of their answers starts its time again. So a queue fails only if it stands still.
+   */
   readonly timeoutMilliseconds?: number;
   /** The time limit of one attempt. After it, another server is tried. */
   readonly attemptMilliseconds?: number;

@@ -1,5 +1,5 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
-import { checkServerName } from "../call-options.ts";
+import { checkServerName, warnOfOptions } from "../call-options.ts";
 import { isFinal, LATEST, NO_BACKUP_BEGUN, type RequestKind } from "../codec/index.ts";
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
@@ -124,8 +124,8 @@ export class ClusterClient {
    * release that does not know changes of members.
    */
   async members(options: ReadOptions = {}): Promise<ClusterMembers> {
-    checkSettings(READ_SETTINGS, options);
-    const { answer } = await this.#send("members", NO_TEXT, { ...options, mayRepeat: true });
+    const limits = warnOfOptions("members", options);
+    const { answer } = await this.#send("members", NO_TEXT, { ...limits, mayRepeat: true });
     return JSON.parse(answer);
   }
 
@@ -162,11 +162,10 @@ export class ClusterClient {
    * @returns the new leader
    */
   async transferLeadership(to?: string, options: ReadOptions = {}): Promise<string> {
-    checkSettings(READ_SETTINGS, options);
     checkServerName(to);
     // Without a name, a repetition would make the new leader hand over too.
     const { answer } = await this.#send("handover", to ?? "", {
-      ...options,
+      ...warnOfOptions("transferLeadership", options),
       mayRepeat: to !== undefined,
     });
     const { refusal, leader } = JSON.parse(answer);
@@ -186,9 +185,8 @@ export class ClusterClient {
    * Rejects with a ClientError.
    */
   async backup(server?: string, options: ReadOptions = {}): Promise<ClusterBackup> {
-    checkSettings(READ_SETTINGS, options);
     checkServerName(server);
-    return await this.#call(options, async (progress) =>
+    return await this.#call(warnOfOptions("backup", options), async (progress) =>
       server === undefined
         ? await this.#beginLatestBackup(progress)
         : { ...(await this.#backups.begin(server, progress.deadline)), copyOf: server },

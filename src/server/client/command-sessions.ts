@@ -33,7 +33,7 @@ interface Session {
   waiting: (() => void)[];
 }
 
-type Limits = ReadOptions & { readonly deadline: number };
+type Limits = ReadOptions & { deadline: number };
 
 /** At the deadline, the error of the awaited request comes first. It names the servers' faults. */
 const GRACE_MILLISECONDS = 50;
@@ -49,6 +49,8 @@ export class CommandSessions<Answer extends AnyAnswer> {
   #session: Promise<Session> | null = null;
   /** The result of `#session`, once it is there. */
   #open: Session | null = null;
+  /** No command that waits for its turn times out before this. Each answer moves it. */
+  #queueDeadline = 0;
   #inFlight = 0;
   readonly #slotWaiters: (() => void)[] = [];
 
@@ -70,6 +72,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
     const slot = this.#acquireSlot();
     try {
       await (signal === undefined ? slot : unlessAborted(signal, slot, aborted));
+      this.#extendAfterQueue(limits);
       for (;;) {
         const session = this.#open ?? (await waitWithin(limits, () => this.#openSession()));
         const executed = await this.#runIn(session, encode, limits);
@@ -91,6 +94,10 @@ export class CommandSessions<Answer extends AnyAnswer> {
         else next();
       });
     }
+  }
+
+  #extendAfterQueue(limits: Limits): void {
+    limits.deadline = Math.max(limits.deadline, this.#queueDeadline);
   }
 
   async #acquireSlot(): Promise<void> {
@@ -137,6 +144,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
     // loop and the next line.
     while (session.lastSequence + 1 >= lowestUnansweredOf(session) + MAX_UNDER_WAY) {
       await waitWithin(limits, () => new Promise<void>((resolve) => session.waiting.push(resolve)));
+      this.#extendAfterQueue(limits);
     }
     const sequence = ++session.lastSequence;
     session.unanswered.add(sequence);
@@ -149,10 +157,9 @@ export class CommandSessions<Answer extends AnyAnswer> {
     });
     try {
       const executed = await this.#cluster.proposeInSession(command, limits);
-      return {
-        ...executed,
-        answer: this.#protocol.answerOf(executed.answer, { wasCommand: true }),
-      };
+      const answer = this.#protocol.answerOf(executed.answer, { wasCommand: true });
+      if (answer.status !== "noSession") this.#queueDeadline = this.#cluster.computeDeadline();
+      return { ...executed, answer };
     } finally {
       session.unanswered.delete(sequence);
       for (const resume of session.waiting.splice(0)) resume();

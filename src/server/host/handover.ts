@@ -12,6 +12,14 @@ interface HandoverOptions {
   readonly electionTimeoutMs: number;
 }
 
+interface Caller {
+  /** The successor that it has named. */
+  readonly to: ServerId | null;
+  /** Whether it came while another successor was being asked, and so has not had its turn. */
+  readonly isQueued: boolean;
+  resolve(answer: HandoverAnswer): void;
+}
+
 /**
  * The most callers that wait for one transfer of leadership. More are rejected.
  * @limit requests
@@ -30,8 +38,7 @@ export class Handover {
    * list when a transfer finds that this server no longer leads.
    */
   #failed: ServerId[] = [];
-  /** The callers, each with the successor that it has named. */
-  #waiting: { readonly to: ServerId | null; resolve(answer: HandoverAnswer): void }[] = [];
+  #waiting: Caller[] = [];
   /** The last reason that the successor has given during this transfer; null for none. */
   #lastUnfit: string | null = null;
   /** What this server last announced to its peers. */
@@ -109,12 +116,10 @@ export class Handover {
       // `refusal` is never null here. The `??` is for the compiler.
       return Promise.resolve({ refusal: refusal ?? "" });
     }
-    if (current !== null && successor !== current) {
-      return Promise.resolve({ refusal: `a transfer to ${current} is under way` });
-    }
+    const isQueued = current !== null && successor !== current;
     if (this.#timer === null) this.#startTimer();
     if (!this.#isAsked) this.#choose(successor);
-    return new Promise((resolve) => this.#waiting.push({ to, resolve }));
+    return new Promise((resolve) => this.#waiting.push({ to, isQueued, resolve }));
   }
 
   /** Asks the successor only if it can follow. Otherwise repeated calls would stop all commands. */
@@ -176,12 +181,27 @@ export class Handover {
     // The core clears its `successor` when it gives up the transfer.
     if (core.successor === null) {
       this.#failed = [...this.#failed.filter((voter) => voter !== successor), successor];
-      this.abandon(`${successor} did not take over within an election timeout: ${this.#cause}`);
+      this.#turnToQueued(
+        `${successor} did not take over within an election timeout: ${this.#cause}`,
+      );
     } else if (whyUnfit !== null && !this.#isNamed) {
       // The successor may have said so only when it was asked.
       const better = this.#bestSuccessor();
       if (better !== null && this.#canFollow(better)) this.#choose(better);
     }
+  }
+
+  /** Rejects the callers of a transfer that has failed. The next `follow` serves those behind it. */
+  #turnToQueued(reason: string): void {
+    const queued = this.#waiting.filter(({ isQueued }) => isQueued);
+    this.#waiting = this.#waiting.filter(({ isQueued }) => !isQueued);
+    this.abandon(reason);
+
+    const [next] = queued;
+    if (next === undefined) return;
+    this.#waiting = queued.map((caller) => ({ ...caller, isQueued: false }));
+    this.#successor = next.to;
+    this.#startTimer();
   }
 
   /** Why the transfer has not succeeded so far. */

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Index } from "../../core/index.ts";
-import { type CallOptions, resultOf } from "../call-options.ts";
+import { type CallOptions, resultOf, warnOfOptions } from "../call-options.ts";
 import { type Abort, unlessLate } from "../client/abort.ts";
 import { READ_SETTINGS } from "../client/client-options.ts";
 import type { RunningServer } from "../running-server.ts";
@@ -108,7 +108,8 @@ export async function carryOut(
     );
     return unlessLate(limit, steps, () => describeTimeout("a server does not answer"));
   };
-  return await resultOf(begin, options, SETTINGS).finally(() => ended.abort());
+  const limits = warnOfOptions("changeMembers", options, SETTINGS);
+  return await resultOf(begin, limits).finally(() => ended.abort());
 }
 
 function describeTimeout(cause: string): NoProgress {

@@ -16,6 +16,9 @@ const REDIRECT_MILLISECONDS = 2500;
 /** The limit of all other calls. No state machine hangs that long. */
 const END_MILLISECONDS = 30_000;
 
+/** The commands that wait in a queue of their client. */
+const QUEUED = /^(SessionClient|StoreClient)\.(propose|put|delete|compareAndSet|execute)$/;
+
 /** The arguments of a call that are not left to chance. */
 interface Given {
   readonly named?: string;
@@ -28,6 +31,8 @@ interface Given {
 export class Caller {
   /** For each call that has not ended: checks that it is not late. */
   readonly pending = new Set<() => void>();
+  /** By client: when a command of its queue was last answered. The next one's time starts then. */
+  readonly #answeredAt = new Map<string | undefined, number>();
   readonly #operator: Operator;
   readonly #clients: Pick<Call, "cluster" | "store" | "session">;
 
@@ -77,6 +82,7 @@ export class Caller {
     };
     const what = isLocal ? `${name} on ${computer.id}` : name;
     let [begunAt, ledAt] = [clock.now, clock.now];
+    const queue = QUEUED.exec(name)?.[1];
     world.countOperation(name);
     world.note(`${what} begins, and may name ${drawn.named ?? "nobody"}`);
     return new Promise((resolve) => {
@@ -88,6 +94,8 @@ export class Caller {
       const check = (): void => {
         if (!process.isAlive) end("ends with its process");
         if (process.held !== null) begunAt = clock.now;
+        if (limit === TIMEOUT_MILLISECONDS)
+          begunAt = Math.max(begunAt, this.#answeredAt.get(queue) ?? 0);
         const mayWait = !/Server.(query|read|barrier)/.test(name) || computer.disk.stalls !== null;
         if (mayWait || process.held !== null || server.status().role === "Leader")
           ledAt = clock.now;
@@ -104,6 +112,7 @@ export class Caller {
           () => {
             if (limit === 0)
               world.fail("CallsEnd", `${what} succeeds, although its signal had aborted`);
+            if (queue !== undefined) this.#answeredAt.set(queue, clock.now);
             end("succeeds");
           },
           (error) => {
