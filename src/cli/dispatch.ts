@@ -1,5 +1,4 @@
 /** Finds the requested command, runs it, and reports its errors. */
-import { existsSync } from "node:fs";
 import { readPackageFile } from "../support/environment.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
@@ -135,7 +134,7 @@ async function runCommand(
   try {
     if (usesCompiledSpec(command.name))
       for (const line of describeUnprovedSpec()) io.stderr(`${line}\n`);
-    rejectDashAsPath(command, joined);
+    warnOfDashAsPath(command, joined, io);
     return await command.run(joined, io);
   } catch (error) {
     const isUsage = codeOf(error).startsWith("ERR_PARSE_ARGS");
@@ -146,15 +145,18 @@ async function runCommand(
   }
 }
 
-/** Nobody means a file named `-`. An option takes that value only if its help says so. */
-function rejectDashAsPath({ options }: Command, args: readonly string[]): void {
+/** The user may have meant a standard stream. An option takes `-` for one only if its help says so. */
+function warnOfDashAsPath({ options }: Command, args: readonly string[], io: CommandIo): void {
   const words = args.slice(0, [...args, "--"].indexOf("--"));
   for (const [key, help] of Object.entries(options)) {
-    const [, name] = /^(\S+) (FILE|DIR|FOLDER)$/.exec(key) ?? [];
+    const [, name] = /^(\S+) (FORMAT=FILE|FILE|DIR|FOLDER)\b/.exec(key) ?? [];
+    const dash = new RegExp(`^--${name}=([a-z]+=)?-$`);
     const isDash = (word: string, at: number) =>
-      [word, `${word}=${words[at + 1]}`].includes(`--${name}=-`);
-    if (name && words.some(isDash) && !help.includes("- is standard output") && !existsSync("-"))
-      throw badInput(`--${name} needs a path, and cannot use a standard stream. Name one.`);
+      dash.test(word) || dash.test(`${word}=${words[at + 1]}`);
+    // `respell` has already replaced a `--report` for which standard output is free.
+    const isStream = name !== "report" && help.includes("- is standard output");
+    if (name && words.some(isDash) && !isStream)
+      io.stderr(`warning: --${name} cannot use a standard stream here, so - means the path ./-\n`);
   }
 }
 

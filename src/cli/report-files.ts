@@ -29,7 +29,7 @@ export function reportOptions<Format extends string>(
     const [, name = "", file = ""] = /^([a-z]+)=(.+)$/.exec(text) ?? [];
     if (file === "")
       throw badInput(`--report ${text} is not FORMAT=FILE, as in --report junit=results.xml.`);
-    if (file === "-")
+    if (file === "-" && named.has(resolve(file)))
       throw badInput(`--report ${text}: standard output takes only one report. Name a file.`);
     if (named.has(resolve(file)))
       throw badInput(`--report names ${file} twice: name another file.`);

@@ -31,7 +31,9 @@ export function respell(args: readonly string[], table: OptionTable): string[] {
   const rest = [...args];
   const words: string[] = [];
   // Of several reports for standard output, only the last would be printed.
-  const isCrowded = args.filter((word) => /^--format\b|=-$/.test(word)).length > 1;
+  const isOutput = (word: string) => /^--format\b|^(--report=)?[a-z]+=-$/.test(word);
+  const hasOtherJson = args.includes("--json") && !args.some((word) => word.endsWith("json=-"));
+  const isCrowded = hasOtherJson || args.filter(isOutput).length > 1;
   while (rest.length > 0 && rest[0] !== "--") {
     const word = rest.shift() as string;
     const [, given, joined] = /^--([a-z-]+)(?:=(.*))?$/s.exec(word) ?? [];

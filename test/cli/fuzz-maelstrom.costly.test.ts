@@ -152,6 +152,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(stdout).toContain(
       "fuzz --maelstrom 'sh node.sh' '--runs=1' --read 'append_entries:leaderCommit=decided'",
     );
+    expect(stdout).toMatch(/^reached +\d+ +a new leader$/m);
     expect(stdout).toContain("No read was ever served");
   });
 

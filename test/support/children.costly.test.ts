@@ -1,4 +1,5 @@
 /** No child or descendant is left behind, however a run ends. */
+
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,6 +15,7 @@ import {
 } from "../../src/support/processes/children.ts";
 import { findMembers, listProcesses } from "../../src/support/processes/family.ts";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
+import { lockstep } from "../cli/program.ts";
 
 const DIST = join(packageFolder(), "dist");
 const PATIENT = { timeout: 60_000, interval: 20 };
@@ -46,6 +48,10 @@ function waitForFamily(folder: string): Promise<string[]> {
 function readStates(pids: readonly string[]): string {
   const { stdout } = spawnSync("ps", ["-o", "s=", "-p", pids.join()], { encoding: "utf8" });
   return stdout.replace(/[\sZ]/g, "");
+}
+
+function killLiving(pids: readonly string[]): void {
+  for (const pid of pids) if (readStates([pid]) !== "") process.kill(Number(pid), "SIGKILL");
 }
 
 const expectStates = (pids: readonly string[], states: string) =>
@@ -102,14 +108,32 @@ describe.runIf(process.platform === "linux")("a child with descendants", () => {
     await expectStates(pids, "");
   });
 
-  test("as a hung adapter of the single file leaves none after SIGKILL", async () => {
+  test("as a hung adapter of the single file leaves only its daemons after SIGKILL", async () => {
     const cwd = makeFolder();
     copyFileSync(join(DIST, "lockstep.mjs"), join(cwd, "lockstep.mjs"));
     const args = ["lockstep.mjs", "fuzz", "--exec", "sh family.sh", "--timeout", "100"];
     const parent = spawn(process.execPath, args, { cwd, detached: true });
     const pids = await waitForFamily(cwd);
+    onTestFinished(() => killLiving(pids));
     process.kill(-Number(parent.pid), "SIGKILL");
-    await expectStates(pids, "");
+    await expectStates(pids, "SS");
+  });
+
+  test("as the adapter of two workers leaves only its daemons after a pass", async () => {
+    const cwd = makeFolder();
+    await lockstep(["adapter", "javascript", "--out", "adapter.mjs"], { cwd });
+    const command = `setsid sleep 600 >&- 2>&- & echo $! >> daemons
+      sleep 600 & echo $! >> others; exec "${process.execPath}" adapter.mjs`;
+    const args = ["fuzz", "--exec", command, "--servers=1", "--runs=4", "--workers=2"];
+    const { exitCode, stderr } = await lockstep(args, { cwd });
+    const readPids = (file: string) => readFileSync(join(cwd, file), "utf8").trim().split("\n");
+    const daemons = readPids("daemons");
+    onTestFinished(() => killLiving(daemons));
+
+    expect(exitCode, stderr).toBe(0);
+    expect(daemons.length).toBeGreaterThan(1);
+    await expectStates(readPids("others"), "");
+    await expectStates(daemons, "S".repeat(daemons.length));
   });
 
   test("is also found by ps, as on systems without /proc", async () => {

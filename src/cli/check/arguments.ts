@@ -14,6 +14,7 @@ import {
   requireNonEmptyPaths,
 } from "../options.ts";
 import { type FileReport, reportOptions } from "../report-files.ts";
+import { isStandardInput } from "../standard-input.ts";
 import { allowOption } from "./allow.ts";
 import { MAPPING_OPTIONS, parseMappingOptions } from "./mapping.ts";
 
@@ -189,5 +190,5 @@ function requireCompatibleWithResume(
 
 /** `-` is standard input. On Windows, the command copies it later. */
 function resolveDash(path: string): string {
-  return path === "-" && process.platform !== "win32" ? "/dev/stdin" : path;
+  return isStandardInput(path) && process.platform !== "win32" ? "/dev/stdin" : path;
 }

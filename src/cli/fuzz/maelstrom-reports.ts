@@ -21,7 +21,7 @@ import type { BuiltSolution } from "./labrpc.ts";
 import { describeReplay, type Replay } from "./labrpc-replay.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import type { ExecFormat } from "./options.ts";
-import { describeTestedRules } from "./tested-rules.ts";
+import { describeReachedCases, describeTestedRules } from "./tested-rules.ts";
 
 export interface MaelstromResult {
   readonly runs: readonly CheckedRun[];
@@ -284,6 +284,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
   return [
     counts.join(", "),
     `faults   ${faults.map(([fault, count]) => `${fault} ${withCommas(count)}`).join(", ")}`,
+    ...describeReachedCases(totals(runs.map(({ hardCases }) => hardCases))),
     ...(verdictOf(result) === "holds"
       ? describeTestedRules(totals(runs.map(({ tested }) => tested)))
       : []),

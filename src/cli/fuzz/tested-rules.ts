@@ -1,4 +1,5 @@
 /** Which rules of the paper's Figures 2 and 13 the runs have put to the test. */
+import { HARD_CASES } from "../../fuzz/maelstrom/observer.ts";
 import { PAPER_RULES } from "../../fuzz/maelstrom/paper-rules.ts";
 import { table, withCommas } from "../progress.ts";
 
@@ -19,4 +20,14 @@ export function describeTestedRules(counts: Readonly<Record<string, number>>): r
     ...(tested.length === 0 ? [] : table(tested, [1]).split("\n")),
     ...untested.map((text) => `untested ${text}`),
   ];
+}
+
+/** A line for each hard case, with how often the runs have reached it. */
+export function describeReachedCases(counts: Readonly<Record<string, number>>): readonly string[] {
+  const rows = Object.entries(HARD_CASES).map(([name, text], index) => [
+    index === 0 ? "reached" : "",
+    withCommas(counts[name] ?? 0),
+    text,
+  ]);
+  return table(rows, [1]).split("\n");
 }

@@ -29,6 +29,8 @@ export class WorkerProcess<Result> {
   constructor(job: Job) {
     this.#hasAdapter = job.kind === "adapter";
     this.#child = startChild(process.execPath, [workerProgram(), FUZZ_WORKER], {
+      // The worker's own guard ends its adapter, and can tell that from the adapter's daemons.
+      sparesDaemons: true,
       serialization: "advanced",
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });

@@ -36,8 +36,6 @@ export function parseTest(args: readonly string[]) {
   if (others.length > 0) throw badInput("Name one folder.");
   for (const name of ["junit", "exec", "replay"] as const)
     requireNonEmpty(`--${name}`, values[name]);
-  if (values.json && values.junit === "-")
-    throw badInput("--json and the JUnit report cannot share standard output: use --junit FILE.");
   const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
     existsSync(join(folder, file)),
   );
@@ -53,6 +51,8 @@ export function parseTest(args: readonly string[]) {
   const { stages, hints, edition, newerScenarios } = readSettings(folder);
   return {
     ...values,
+    // Standard output takes only one report.
+    junit: values.json && values.junit === "-" ? "./-" : values.junit,
     folder,
     edition,
     newerScenarios,

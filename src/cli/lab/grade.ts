@@ -65,12 +65,21 @@ function parseGrade(args: readonly string[], io: CommandIo) {
   const { students, skipped } = values.one
     ? { students: [folder], skipped: [] }
     : studentsIn(folder, out);
-  return { ...values, out, students, skipped, grading: { ...grading, user }, settings };
+  return {
+    ...values,
+    out,
+    students,
+    skipped,
+    grading: { ...grading, user },
+    settings,
+    hasSettings: values.settings !== undefined,
+  };
 }
 
 /** Grades each student. The files have all tests that are done so far, also if the run is stopped. */
 export async function gradeLab(args: readonly string[], io: CommandIo): Promise<ExitCode> {
-  const { out, one, json, packages, students, skipped, grading, settings } = parseGrade(args, io);
+  const { out, one, json, packages, students, skipped, grading, settings, hasSettings } =
+    parseGrade(args, io);
   outFolder(out);
   tuneV8();
   const table = join(out, "grades.csv");
@@ -81,6 +90,11 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
     for (const source of students) {
       const submission = inEdition(readSubmission(source), settings.edition);
       const { name } = submission;
+      // A student's files must not choose the edition, or anyone could choose the milder tests.
+      if (!hasSettings && "language" in submission && submission.isOfEarlierRelease)
+        io.stderr(
+          `warning: ${name} has the skeleton of an earlier release, and is graded by edition ${settings.edition}. To keep the points of a running course, give its lab.json with --settings.\n`,
+        );
       const language = "language" in submission ? submission.language : "";
       const leftOut = "language" in submission ? leftOutText(submission) : null;
       const record = (results: readonly LabResult[], ...more: readonly string[]) => {

@@ -31,6 +31,8 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The account that runs it, if it is not ours. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
+  /** Whether a daemon that the command starts may outlive it. */
+  readonly sparesDaemons?: boolean;
   /** How long an answer may take. */
   readonly seconds: number;
   /** The same for the first answer, which may wait for a compiler. By default six times as long. */
@@ -192,6 +194,7 @@ export class ChildAdapter implements Adapter {
     const child = startChild(command, [], {
       shell: true,
       detached: true,
+      sparesDaemons: this.#options.sparesDaemons,
       cwd,
       env: { ...env },
       ...this.#options.user,

@@ -3,13 +3,18 @@
  * that has nothing else. So the digests and the quotations are of the text that is proved.
  */
 import { createHash } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { readSpecWithTheorems } from "../../tla/compiler/read.ts";
 import { exportXml, ParseError, type SanyOptions } from "../../tla/compiler/sany.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
-import { type ModuleText, readModules, STANDARD_MODULES } from "../../tla/setup/read-modules.ts";
+import {
+  listImports,
+  type ModuleText,
+  readModules,
+  STANDARD_MODULES,
+} from "../../tla/setup/read-modules.ts";
 import { foldersAround, specFolders } from "../../tla/setup/spec-folders.ts";
 import { requireNoConflicts } from "./conflicts.ts";
 import type { ProofTree } from "./syntax.ts";
@@ -27,15 +32,21 @@ export interface Source {
 }
 
 /**
- * The modules that a file needs: those beside it, and then the package's. The current folder has no
- * part in this.
+ * The modules that a file needs: those beside it, and then the package's. The current folder counts
+ * only if a module is nowhere else, so a stray file there cannot change a proof that is complete.
  *
  * @throws RefusedError if a file has the name of a standard module
  */
 function modulesOf(file: string): Modules {
   const folder = dirname(resolve(file));
-  const folders = [folder, ...foldersAround(folder), ...specFolders()];
-  const modules = readModules(basename(file, ".tla"), folders);
+  const root = basename(file, ".tla");
+  const libraries = [...foldersAround(folder), ...specFolders()];
+  const usual = readModules(root, [folder, ...libraries]);
+  const isOnlyHere = (name: string) =>
+    !usual.has(name) && !STANDARD_MODULES.has(name) && existsSync(`${name}.tla`);
+  const needsCurrent = [...usual.values()].some(({ text }) => listImports(text).some(isOnlyHere));
+  const modules = needsCurrent ? readModules(root, [folder, process.cwd(), ...libraries]) : usual;
+
   for (const [name, module] of modules) {
     if (!STANDARD_MODULES.has(name)) continue;
     throw new RefusedError(

@@ -26,6 +26,11 @@ export const ANSWER_MILLISECONDS = 60_000;
 const running = new Map<Family, ChildProcess | null>();
 const children = new WeakMap<ChildProcess, { family: Family; closed: Promise<void> }>();
 
+interface FamilyOptions {
+  /** Lets a descendant that starts a session of its own live on, such as the daemon of a build tool. */
+  readonly sparesDaemons?: boolean | undefined;
+}
+
 /**
  * Starts a program, as Node's `spawn` does. With `detached` it gets a session of its own, which
  * Ctrl-C does not reach. Use that for a user's command: its descendants are then found more surely.
@@ -38,12 +43,12 @@ export function startChild(
 export function startChild(
   program: string,
   args: readonly string[],
-  options: SpawnOptions,
+  options: SpawnOptions & FamilyOptions,
 ): ChildProcess;
 export function startChild(
   program: string,
   args: readonly string[],
-  options: SpawnOptions = {},
+  options: SpawnOptions & FamilyOptions = {},
 ): ChildProcess {
   // On Windows, a detached shell would give its command a new window in place of our pipes.
   const detached = options.detached === true && !(IS_WINDOWS && options.shell);
@@ -168,7 +173,7 @@ export function listFamily(child: ChildProcess): readonly number[] {
 }
 
 function startFamily(
-  options: Pick<SpawnOptions, "env" | "shell">,
+  options: Pick<SpawnOptions, "env" | "shell"> & FamilyOptions,
   start: (env: NodeJS.ProcessEnv) => ChildProcess,
 ): ChildProcess {
   const { family, env } = announceFamily(options);
@@ -188,15 +193,19 @@ function startFamily(
 }
 
 /** The guard learns the mark before the child starts, so the child is never unguarded. */
-function announceFamily({ env = process.env }: Pick<SpawnOptions, "env">) {
+function announceFamily({
+  env = process.env,
+  sparesDaemons = false,
+}: Pick<SpawnOptions, "env"> & FamilyOptions) {
   const mark = crypto.randomUUID();
-  const family: Family = { mark, owner: process.pid, since: Date.now(), known: [] };
+  const family: Family = { mark, owner: process.pid, since: Date.now(), sparesDaemons, known: [] };
   // It comes first, so that children end before the scratch folders that they write are removed.
   if (running.size === 0) process.prependListener("exit", killAll);
   running.set(family, null);
   tellGuard(running.keys());
-  // If Lockstep has started this process too, the child also belongs to that family.
-  const marks = `${process.env.LOCKSTEP_FAMILY ?? ""}/${mark}`;
+  // If Lockstep has started this process too, the child also belongs to that family. But that
+  // family's mark would end the daemons that this one spares.
+  const marks = `${sparesDaemons ? "" : (process.env.LOCKSTEP_FAMILY ?? "")}/${mark}`;
   return { family, env: { ...env, LOCKSTEP_FAMILY: marks } };
 }
 

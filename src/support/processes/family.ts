@@ -11,6 +11,8 @@ export interface Family {
   readonly owner: number;
   /** The time just before the start, in milliseconds since 1970. */
   readonly since: number;
+  /** Whether a descendant with a session of its own is left alone. Windows has no sessions. */
+  readonly sparesDaemons?: boolean;
   /** Unknown before the start, and while a call blocks. */
   pid?: number | undefined;
   /** The members that were seen last, as "pid start". Nothing else may link them to the child. */
@@ -114,7 +116,10 @@ export function findMembers(family: Family, all: readonly ProcessEntry[]): reado
   // The loop also visits the members that it adds.
   for (const { pid, start } of members)
     for (const each of all) if (each.parent === pid && each.start >= start) members.add(each);
-  return [...members];
+  if (!family.sparesDaemons || family.pid === undefined) return [...members];
+  return [...members].filter(
+    (each) => each === holder || each.leader === null || each.leader === family.pid,
+  );
 }
 
 /** Sends a signal to all members that `find` gives, and remembers them. */

@@ -38,12 +38,15 @@ export function readModules(root: string, folders: readonly string[]): Map<strin
     const bytes = readFileSync(file);
     const text = bytes.toString("utf8").replace(/\r\n?/g, "\n");
     modules.set(module, { file, bytes, text });
-    for (const [, names = ""] of codeOf(text).matchAll(IMPORTS)) {
-      for (const name of names.split(",")) visit(name.trim());
-    }
+    for (const name of listImports(text)) visit(name);
   };
   visit(root);
   return modules;
+}
+
+/** The modules that a module's text extends or instantiates. */
+export function listImports(text: string): string[] {
+  return [...codeOf(text).matchAll(IMPORTS)].flatMap(([, names = ""]) => names.split(/\s*,\s*/));
 }
 
 /** A module without its strings, its comments, and any text before its first line or after its last. */

@@ -14,7 +14,7 @@ These spellings mean the same in each command that has such an option:
 
 - A duration may have units, as in \`500ms\`, \`90s\` or \`1h30m\`. \`--for\` and \`--seconds\` are one option.
 - \`--format json\` prints JSON, and \`--report junit=FILE\` writes JUnit XML.
-- \`-\` is standard output in \`--report FORMAT=-\`, and standard input as the trace of \`check\`, \`verify\`, \`replay\` or \`explore\`.
+- \`-\` is standard output in \`--report FORMAT=-\`, and standard input as the trace of \`check\`, \`verify\`, \`replay\` or \`explore\`. It is a path if another report has standard output, or if a trace has that name and nothing is piped in.
 - \`--minimize\` is \`--minimise\`, \`fuzz --list\` is \`--list-rules\`, and \`cluster --faults\` is \`--chaos\`.
 
 | exit code | meaning |
