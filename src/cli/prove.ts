@@ -71,7 +71,8 @@ const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS, ...CODE_OPTIONS };
 const HELP = `Proves theorems about the spec, and prints them with all that they assume. It needs Java and z3.
 NAME is a proof of spec/proofs, such as Raft or Availability, or a .tla file. Without a name, all
 proofs of the spec run. A name means the package's modules. The modules of a file are found beside
-it, and then in the package. The output has the path and the SHA-256 of each.
+it, and then in the package. If one is missing, the current folder comes between these two. The
+output has the path and the SHA-256 of each.
 
 Usage: lockstep prove [NAME...] [OPTIONS]
 

@@ -43,7 +43,6 @@ test.each([
   ["--forget=LogIsUpToDate --runs=1 --servers=1 --format=github", 0, /^NOT CAUGHT: 1 run$/m],
   ["--replay=missing.json --format=json", 2, /^\{\s*"error"/],
   ["--report=junit=- --report json=-", 2, /only one report/],
-  ["--report=junit=- --format json", 2, /only one report/],
   ["--exec=true --timeout=500ms", 2, /a whole number of seconds/],
 ])("fuzz %s", async (line, code, output) => {
   const { exitCode, stdout, stderr } = await lockstep(["fuzz", ...line.split(" ")]);

@@ -13,7 +13,7 @@ async function queueCommands(answers: number, milliseconds: number): Promise<str
   vi.spyOn(Connections.prototype, "ask").mockImplementation(async (_server, _kind, text) => {
     if (++index > answers) return { status: "unreachable", reason: "it is gone" };
     await new Promise((resolve) => setTimeout(resolve, 300));
-    return { status: "executed", index, answer: machine.apply(text, 1, index) };
+    return { status: "executed", index, answer: machine.apply(text, index, true) };
   });
 
   const servers = { s1: "127.0.0.1:1" };
