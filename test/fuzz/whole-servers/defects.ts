@@ -57,7 +57,7 @@ const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
     at("host/handover", "if (this.#isAsked) return {", "if (false) return {"),
   ],
   "operations: a change ignores its signal": [
-    at("members/carry-out", "resultOf(begin, options, SETTINGS)", "begin()"),
+    at("members/carry-out", "resultOf(begin, limits)", "begin()"),
   ],
   "operations: a barrier outlives the leadership": [
     at("host/host", "this.#parts.requests.releaseBarriers();", "{}"),
