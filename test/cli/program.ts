@@ -67,7 +67,9 @@ async function resultOf(run: SharedRun): Promise<ProgramResult> {
   child.channel?.ref();
   try {
     return await new Promise((resolve, reject) => {
-      child.once("message", (result: ProgramResult) => resolve(result));
+      child.once("message", (result: ProgramResult) =>
+        resolve({ ...result, stderr: result.stderr.replace(WAITING, "") }),
+      );
       child.once("exit", () => reject(new Error(`lockstep ${run.args.join(" ")} ended early`)));
       child.send(run);
     });

@@ -7,6 +7,9 @@ const NEXT_NOTICE_SECONDS = 60;
 /** The calls that have not ended, the oldest first. */
 const calls = new Set<{ readonly program: string; readonly begunAt: number }>();
 
+/** A process that runs one command after another shows only the waits of the last. */
+let timer: NodeJS.Timeout | undefined;
+
 /** Returns the result of another program's work. Until then, `showWaits` may name the program. */
 export async function waitFor<Result>(program: string, work: Promise<Result>): Promise<Result> {
   const call = { program, begunAt: performance.now() };
@@ -36,7 +39,8 @@ export function showWaits(write: (text: string) => void): () => void {
     write(`waiting for ${oldest.program} (${seconds} s so far)\n`);
     secondsLeft = NEXT_NOTICE_SECONDS;
   };
-  setInterval(tick, TICK_SECONDS * 1000).unref();
+  clearInterval(timer);
+  timer = setInterval(tick, TICK_SECONDS * 1000).unref();
 
   return () => {
     secondsLeft = FIRST_NOTICE_SECONDS;

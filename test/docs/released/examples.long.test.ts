@@ -34,8 +34,13 @@ const FAILS = /^check(?! --allow).*votes-twice|^(fuzz|prove) .*--forget/;
 const RUN_ONCE = /^(fuzz(?! --exec)|explore|lab|completions|prove)|--engine (tlc|both)/;
 const done = new Set<string>();
 
-/** A few runs show that a search works. An adapter's skeleton is a Raft of one server. */
-function shorten(command: string): string {
+/** Fits a command to the files at hand. */
+function adapt(command: string): string {
+  // The folder `traces` has a step trace, which gets no certificate.
+  if (command.endsWith(".certificate"))
+    return command.replace("traces/", "docs/examples/one-write.ndjson");
+
+  // A few runs show that a search works. An adapter's skeleton is a Raft of one server.
   if (!/^fuzz(?!.* --(forget|list))/.test(command)) return command;
   const short = `${command.replace(/ --(for|runs) \S+/g, "")} --runs 3`;
   return /--exec(?!.*--servers)/.test(short) ? `${short} --servers 1` : short;
@@ -95,7 +100,7 @@ describe.runIf(hasHistory).each(RELEASES)("release %s", (version, commit) => {
         seen.add(command);
 
         const folder = block.page.startsWith("docs/book/") ? join(cwd, "docs/book/specs") : cwd;
-        const { exitCode, stdout, stderr } = await lockstepAgain(splitWords(shorten(command)), {
+        const { exitCode, stdout, stderr } = await lockstepAgain(splitWords(adapt(command)), {
           cwd: folder,
         });
         const message = `${block.page}: ${command}\n${(stdout + stderr).slice(-400)}`;

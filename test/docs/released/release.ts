@@ -40,9 +40,6 @@ export function unpackRelease(commit: string, folder: string): readonly Block[] 
   symlinkSync(ROOT, join(folder, "node_modules", "lockstep-raft"));
   for (const name of ["traces/a.ndjson", "my-trace.ndjson"])
     cpSync(join(folder, "spec/examples/election.ndjson"), join(folder, name));
-  // Only a handler trace has a certificate.
-  const certified = "docs/examples/one-write.ndjson";
-  if (files.includes(certified)) cpSync(join(folder, certified), join(folder, "traces/a.ndjson"));
   if (readdirSync(folder).includes("adapters"))
     cpSync(join(folder, "adapters"), folder, { recursive: true });
 

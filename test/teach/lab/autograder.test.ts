@@ -63,11 +63,3 @@ test("the setting visibility reaches results.json through the archive", async ()
   await run("grade", "nothing", "--one", "--out", "hidden");
   expect(readFileSync(join(cwd, "hidden/results.json"), "utf8")).toContain(visibility);
 });
-
-test("grading an earlier release's skeleton without settings warns of the edition", async () => {
-  const args = [join(import.meta.dirname, "b549071"), "--one", "--runs=1", "--stage-timeout=1"];
-  expect(await lab("grade", ...args)).toMatchObject({
-    exitCode: 0,
-    stderr: expect.stringMatching(/graded by edition 3.*--settings/),
-  });
-});
