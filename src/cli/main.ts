@@ -16,7 +16,13 @@ build?.renew("program");
 // The help needs the list of all commands, which the bundle lacks.
 const isCheck = command === "check" && !options.includes("--help") && !options.includes("-h");
 const BUNDLE = "../../check.cjs";
-if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
+// The bundle runs once, and cannot be awaited. A query asks for one of many runs in this process.
+const isOnlyRun = new URL(import.meta.url).search === "";
+if (
+  isCheck &&
+  isOnlyRun &&
+  (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))
+) {
   require(BUNDLE);
 } else {
   const { COMMANDS } = await import("./commands.ts");
