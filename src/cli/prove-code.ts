@@ -43,6 +43,8 @@ export function canProveCode(): boolean {
 }
 
 export interface CodeRun extends Omit<CodeOptions, "cache" | "earlier" | "onFunction"> {
+  /** For a caller that shows progress itself. */
+  readonly hidesProgress?: boolean;
   /** Another copy of src/core. */
   readonly core?: string | undefined;
   /** Skips what the record has. A whole proof of src/core then writes the record. */
@@ -93,7 +95,7 @@ export async function runCodeProof(
   const sources = readSources(core);
   const inputs = record ? records.inputsOf(sources) : undefined;
   const known = record ? records.readRecord() : undefined;
-  const report = progressReporter(io, { everySeconds: 5 });
+  const report = run.hidesProgress ? () => {} : progressReporter(io, { everySeconds: 5 });
   tuneV8();
   const result = await proveCode(sources, tree, {
     ...run,

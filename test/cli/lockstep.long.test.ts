@@ -24,8 +24,8 @@ describe("without Java", () => {
     const { exitCode, stdout } = await lockstep(["start", "--runs", "200"], { env: withoutJava() });
     expect(stdout).toMatch(/✓ the implementation .*200 executions/);
     expect(stdout).toMatch(/✓ checked, compiled .*200 executions are steps/);
-    expect(stdout).toMatch(/✓ the spec +all 34,970 states of the model Smoke keep every property/);
-    expect(stdout).toContain("left out  a second opinion on the smoke model and on the steps: TLC");
+    expect(stdout).toMatch(/✓ the spec +all 34,970 states of Smoke keep every property/);
+    expect(stdout).toContain("left out  the model Plain, and a second opinion on the steps: TLC");
     expect(stdout).toMatch(/No Java was found\..*JAVA_HOME/);
     expect(exitCode).toBe(0);
   });

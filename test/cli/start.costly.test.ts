@@ -2,9 +2,10 @@
 import { expect, test } from "vitest";
 import { EXIT } from "../../src/cli/command.ts";
 import { exitCodeOfCode } from "../../src/cli/prove-code.ts";
-import { runLoop } from "../../src/cli/start/loop.ts";
+import { findModel, runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
 import { FALSE } from "../../src/prove/code-proof/logic.ts";
+import { checkModel, locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 
@@ -23,6 +24,28 @@ test("each engine checks its share of the executions to their end", {
     { engine: "tlc", traces: 2, invalid: 0, isComplete: true },
     { engine: "compiled", traces: 5, invalid: 0, isComplete: true, events: campaign.events },
   ]);
+});
+
+test("a violation in TLC's model fails the loop, and the last screen has the results", async () => {
+  const spec = findModel("ForgetVoteIsFree");
+  const checker = await locateModelChecker(process.env);
+  const plainEngine = () => checkModel({ ...spec, expected: "pass" }, checker, { workers: 1 });
+  const lines: string[] = [];
+  const sizes = [3, 5];
+  const options = { runs: 20, seed: 1, sizes, modelEngine: null, checkers: [], plainEngine };
+  const result = await runLoop({ ...options, onStage: (line) => lines.push(line) });
+  expect(lines.filter((line) => !line.startsWith("waiting"))).toHaveLength(2);
+
+  const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
+  const showEnd = (shown: typeof result) =>
+    summaryText({ result: shown, sizes, leftOut: [], seconds: 1 }, io)
+      .split("\n")
+      .slice(-12)
+      .join("\n");
+  expect(showEnd(result)).toMatch(/✗ the spec .*violates a property.*\nFAILED/s);
+  expect(showEnd({ ...result, plainModel: null, verdict: "holds" })).toMatch(
+    /✓ the implementation.*\nPASSED.*Try next/s,
+  );
 });
 
 test.each([

@@ -8,12 +8,11 @@ import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../fuz
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
 import type { ProofResult } from "../../prove/prover/prove.ts";
 import { type Model, readManifest } from "../../tla/model-check/manifest.ts";
-import type { TlcProgress } from "../../tla/model-check/tlc-report.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
-import { counted, withCommas } from "../progress.ts";
 import type { CodeProof } from "../prove-code.ts";
+import { StageProgress } from "./stage-progress.ts";
 
 export interface LoopOptions {
   readonly runs: number;
@@ -21,11 +20,13 @@ export interface LoopOptions {
   readonly sizes: readonly number[];
   /** Null: nothing here can run the model, and it is left out. */
   readonly modelEngine: ModelEngine | null;
+  /** TLC, for a model that takes `Spec` as it is written. Absent without Java. */
+  readonly plainEngine?: ModelEngine | undefined;
   /** Proves Raft.tla. Absent, or with the result null: Java or z3 is missing, and it is left out. */
   readonly prover?: (() => Promise<TimedProof | null>) | undefined;
   /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
   readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
-  /** The simulator waits for this download: it blocks the thread, so the server would seem silent. */
+  /** Smoke and the simulator wait for it. They block the thread, so the server would seem silent. */
   readonly download?: Promise<unknown> | undefined;
   /** The engines that check the traces. Without any, only the simulator's own checks run. */
   readonly checkers: readonly Checker[];
@@ -45,10 +46,7 @@ export interface Checker {
 }
 
 /** An engine that explores all states of a model. */
-export interface ModelEngine {
-  readonly name: string;
-  check(model: Model, onProgress: (progress: TlcProgress) => void): Promise<ModelVerdict>;
-}
+export type ModelEngine = (model: Model) => Promise<ModelVerdict>;
 
 /** One engine's results for the traces that it was given. */
 export interface EngineResult {
@@ -64,6 +62,7 @@ export interface EngineResult {
 export interface LoopResult {
   /** Null: it was left out. */
   readonly model: ModelVerdict | null;
+  readonly plainModel: ModelVerdict | null;
   readonly proof: TimedProof | null;
   readonly code: CodeProof | null;
   readonly campaign: CampaignResult<Divergence>;
@@ -76,17 +75,22 @@ export interface LoopResult {
   readonly verdict: RunVerdict;
 }
 
-/** The model that `npm start` explores. */
+/** The models that `npm start` explores. */
 export const SMOKE_MODEL = "Smoke";
+const PLAIN_MODEL = "Plain";
 
 /** Runs all stages at once, so that no core is idle. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
-  const [model, proof = null, code = null, fuzzed] = await Promise.all([
-    checkSmokeModel(options),
-    options.prover?.(),
-    options.codeProver?.(),
-    fuzz(options),
-  ]);
+  const { modelEngine, plainEngine, prover, codeProver } = options;
+  const progress = new StageProgress(options.onStage);
+  const [model, plainModel = null, proof = null, code = null, fuzzed] = await Promise.all([
+    modelEngine && progress.follow(`the model ${SMOKE_MODEL}`, checkSmoke(modelEngine, options)),
+    plainEngine && progress.follow(`the model ${PLAIN_MODEL}`, plainEngine(findModel(PLAIN_MODEL))),
+    prover && progress.follow("the proof", prover()),
+    codeProver && progress.follow("the code's proof", codeProver()),
+    progress.follow("the runs and their traces", fuzz(options)),
+  ]).finally(() => progress.stop());
+
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
   const actionsNotTaken = ACTIONS.filter((action) => actions[action] === 0);
@@ -98,6 +102,7 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   // clauses prevent a pass of runs that met too little, and of events that no engine has checked.
   const isFaultless =
     (model?.ok ?? true) &&
+    (plainModel?.ok ?? true) &&
     (proof === null || proof.notProved.length === 0) &&
     !proof?.unchecked?.length &&
     (code?.holds ?? true) &&
@@ -105,30 +110,24 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
     coversEverything &&
     everyEventChecked;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
-  return { model, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
+  return { model, plainModel, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
 
-async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | null> {
-  const { modelEngine } = options;
-  if (modelEngine === null) return null;
-  const model = readManifest().find(({ name }) => name === SMOKE_MODEL);
-  if (model === undefined) throw new Error(`spec/models/manifest.json has no ${SMOKE_MODEL}.`);
-  options.onStage(
-    `model: ${modelEngine.name} goes through every state of ${model.name} (${model.bounds})`,
-  );
-  const onProgress = ({ distinctStates, queue }: TlcProgress) =>
-    options.onStage(
-      `model: ${counted(distinctStates, "state")}, ${withCommas(queue)} in the queue`,
-    );
-  return await modelEngine.check(model, onProgress);
+/** A model of the manifest. */
+export function findModel(name: string): Model {
+  const model = readManifest().find((each) => each.name === name);
+  if (model === undefined) throw new Error(`spec/models/manifest.json has no ${name}.`);
+  return model;
+}
+
+async function checkSmoke(engine: ModelEngine, { download }: LoopOptions): Promise<ModelVerdict> {
+  await download;
+  return await engine(findModel(SMOKE_MODEL));
 }
 
 async function fuzz(options: LoopOptions) {
-  const { runs, seed, sizes, checkers, onStage } = options;
+  const { runs, seed, sizes, checkers } = options;
   await options.download;
-  onStage(
-    `fuzz: ${counted(runs, "execution")} of ${sizes.join(" and ")} servers under every kind of fault`,
-  );
   const tallies = checkers.map((checker) => {
     const result: EngineResult = {
       engine: checker.engine.name,
@@ -148,9 +147,6 @@ async function fuzz(options: LoopOptions) {
     const first = new Map<ExecutionTrace, Divergence | null>();
     for (const { engine, oneIn, result } of tallies) {
       const chosen = traces.filter((_, index) => (tracesBefore + index) % oneIn === 0);
-      onStage(
-        `check: ${engine.name} compares ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} with the spec`,
-      );
       for (const [trace, divergence] of await checkAndCount(engine, chosen, result)) {
         first.set(trace, first.get(trace) ?? divergence);
       }
@@ -185,8 +181,4 @@ async function checkAndCount(engine: Engine, traces: readonly ExecutionTrace[], 
     if (verdict.divergence !== null) sum.invalid += 1;
     return [trace, verdict.divergence] as const;
   });
-}
-
-function eventsOf(traces: readonly ExecutionTrace[]): number {
-  return traces.reduce((sum, { events }) => sum + events.length, 0);
 }

@@ -28,10 +28,9 @@ export async function proveRaftActions(
     onLeftOut("it needs a clone of Lockstep");
     return null;
   }
-  io.stderr("prove: z3 proves the TypeScript that takes the actions of Raft.tla\n");
   try {
     const proof = await runCodeProof(
-      { ...run, only: ONLY, skipsQueries: true, stopsEarly: true },
+      { ...run, only: ONLY, skipsQueries: true, stopsEarly: true, hidesProgress: true },
       sany,
       io,
     );

@@ -1,6 +1,5 @@
 /** `lockstep start`, which is what `npm start` runs: the whole loop, and a table. */
 
-import { availableParallelism } from "node:os";
 import {
   createCompiledEngine,
   createTlcEngine,
@@ -16,19 +15,18 @@ import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
-import { readManifest } from "../../tla/model-check/manifest.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
-import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
 import {
   type Checker,
+  findModel,
   type LoopOptions,
   type LoopResult,
   type ModelEngine,
@@ -42,8 +40,8 @@ import { summaryText } from "./summary.ts";
 /** Enough to meet every kind of fault, and to be over in well under a minute. */
 const DEFAULT_RUNS = 200;
 const SIZES = [3, 5];
-/** TLC gets every fourth run: for the same steps it needs much longer than the compiled spec. */
-const TLC_ONE_IN = 4;
+/** TLC gets every 40th run: for the same steps it needs much longer than the compiled spec. */
+const TLC_ONE_IN = 40;
 
 const OPTIONS = {
   "runs N": `number of runs (${DEFAULT_RUNS})`,
@@ -51,10 +49,12 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
-const HELP = `Checks everything once: TLC explores the smoke model of the spec; z3 proves Raft.tla, and
-the code of its actions; the implementation runs in simulated clusters of 3 and 5 servers under
-every kind of fault; and each of its steps is compared with the spec. TLC gives a second opinion on
-every fourth run. Ends with a table. In a clone, npm start does this.
+const HELP = `Checks everything once, and ends with a table. In a clone, npm start does this.
+
+The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, and the
+code of its actions. The implementation runs in simulated clusters of 3 and 5 servers under every
+kind of fault, and each of its steps is compared with the spec. TLC gives a second opinion on every
+40th run.
 
 Usage: lockstep start [OPTIONS]
 
@@ -66,8 +66,8 @@ Examples:
   npm start -- --seed 42
   lockstep start --runs 1000 --json
 
-Without Java, the spec compiled to JavaScript replaces TLC. The proofs need Java and z3, and that
-of the code needs a clone. The table says what was left out.
+TLC needs Java. The proofs need Java and z3, and that of the code needs a clone. The table says
+what was left out.
 
 Exit codes: 0 everything that was checked holds; 1 something does not; 2 bad usage; 3 nothing wrong
 was found, but a history is too large to check for linearizability.
@@ -83,8 +83,10 @@ export const startCommand: Command = {
     const seed = integerOption("--seed", values.seed, 0, 999_999_999) ?? 1;
     const begin = performance.now();
     const report = (line: string) => io.stderr(`${line}\n`);
-    const { leftOut, ...tools } = await findTools(io, report);
+    report("Checking the spec, its proofs and the implementation. This takes about a minute.");
     tuneV8();
+    tuneForSearch();
+    const { leftOut, ...tools } = await findTools(io, report);
     const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: report });
     const seconds = (performance.now() - begin) / 1000;
     io.stdout(
@@ -97,7 +99,7 @@ export const startCommand: Command = {
   },
 };
 
-interface Tools extends Pick<LoopOptions, "prover" | "codeProver" | "download"> {
+interface Tools extends Pick<LoopOptions, "plainEngine" | "prover" | "codeProver" | "download"> {
   readonly modelEngine: ModelEngine | null;
   readonly checkers: readonly Checker[];
   /**
@@ -112,11 +114,12 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
   try {
     const installation = await locateTlcInstallation(io.env, report);
     const tlc: Checker = {
-      engine: createTlcEngine(installation, { inOneJvm: true }),
+      engine: createTlcEngine(installation),
       oneIn: TLC_ONE_IN,
     };
     return {
-      modelEngine: tlcOn(installation),
+      modelEngine: exploreWith(new ModelCompiler(async () => installation)),
+      plainEngine: checkBriefly(installation),
       checkers: [tlc, compiled],
       ...findProver(installation, io),
     };
@@ -129,8 +132,8 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
       checkers: [compiled],
       leftOut: [
         isLeftOut
-          ? "the spec's smoke model, whose text was changed, and a second opinion on the steps: TLC does both"
-          : "a second opinion on the smoke model and on the steps: TLC, an engine that others made, gives it",
+          ? "the models, which only Java parses after your edit, and TLC's second opinion on the steps"
+          : "the model Plain, and a second opinion on the steps: TLC does both",
         "the proofs: Java parses their modules",
         `why, and what to do: ${error.message}`,
       ],
@@ -155,7 +158,7 @@ function findProver(
   return {
     prover: async () => {
       const z3 = await found;
-      return z3 && (await proveRaft({ z3, workers }, sany, io).catch(throwAsBadInput));
+      return z3 && (await proveRaft({ z3, workers }, sany).catch(throwAsBadInput));
     },
     codeProver: async () => {
       const z3 = await found;
@@ -169,50 +172,42 @@ function findProver(
 async function proveRaft(
   solvers: Pick<ProveOptions, "z3" | "workers">,
   sany: ModelChecker,
-  io: CommandIo,
 ): Promise<TimedProof> {
-  io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
   const begin = performance.now();
-  const report = progressReporter(io, { everySeconds: 5 });
-  let count = 0;
-  const onOutcome = () => {
-    count += 1;
-    report(() => `prove: ${counted(count, "obligation")}`);
-  };
   const tree = await readProof(proofFile("Raft"), sany);
-  const result = await prove(tree, { ...solvers, stopsEarly: true, onOutcome });
+  const result = await prove(tree, { ...solvers, stopsEarly: true });
   const { problems } = findUnchecked(describeProof(tree.rootModule, tree.modules));
   return { ...result, unchecked: problems, seconds: (performance.now() - begin) / 1000 };
 }
 
-function tlcOn(checker: ModelChecker): ModelEngine {
-  const workers = availableParallelism();
-  return {
-    name: "TLC",
-    check: (model, onProgress) => checkModel(model, checker, { workers, onProgress }),
+/**
+ * TLC as for a short search: without Java's optimiser, and without a count of each action. That takes
+ * half the CPU time. The numbers of states are still compared with the manifest.
+ */
+function checkBriefly(tlc: ModelChecker): ModelEngine {
+  return (model) =>
+    checkModel({ ...model, seconds: 0, actionsCountedBy: SMOKE_MODEL }, tlc, { workers: 1 });
+}
+
+function exploreWith(compiler: ModelCompiler): ModelEngine {
+  return async (model) => {
+    const spec = await compiler.compile(model).catch(throwAsBadInput);
+    return await endingAtSignal(() => exploreModel(model, spec));
   };
 }
 
 /** The compiled spec. Null if the spec has a construct that only SANY parses, which needs Java. */
 async function compiledEngine(why: EnvironmentError): Promise<ModelEngine | null> {
-  tuneForSearch();
   // The compiler asks for Java only if it needs SANY. It then gets `why`, which is recognized
   // below.
   const compiler = new ModelCompiler(() => Promise.reject(why));
-  const model = readManifest().find(({ name }) => name === SMOKE_MODEL);
   try {
-    if (model !== undefined) await compiler.compile(model);
+    await compiler.treeOf(findModel(SMOKE_MODEL).module);
   } catch (error) {
     if (error === why) return null;
     throw error;
   }
-  return {
-    name: "the compiled spec",
-    check: async (each, onProgress) => {
-      const spec = await compiler.compile(each);
-      return await endingAtSignal(() => exploreModel(each, spec, { onProgress }));
-    },
-  };
+  return exploreWith(compiler);
 }
 
 function documentOf(
@@ -221,7 +216,7 @@ function documentOf(
   seed: number,
   seconds: number,
 ): string {
-  const { model, proof, code, campaign, fuzzSeconds, engines, verdict } = result;
+  const { model, plainModel, proof, code, campaign, fuzzSeconds, engines, verdict } = result;
   const { runs, events, commands, faults, actions, failure, undecided } = campaign;
   const document = {
     version: version(),
@@ -231,6 +226,7 @@ function documentOf(
     leftOut,
     seconds,
     model,
+    plainModel,
     proof,
     code: code && codeDocument(code),
     fuzz: {

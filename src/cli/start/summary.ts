@@ -3,6 +3,7 @@
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
+import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
 import { replayBySeed } from "../fuzz/options.ts";
@@ -19,12 +20,17 @@ export interface Summary {
   readonly seconds: number;
 }
 
-/** What was done, what was seen, and whether it holds, for a reader who is new to Lockstep. */
+const NEXT_STEPS = [
+  ["  npx lockstep explore", "watch Raft in your browser"],
+  ["  npx lockstep fuzz --forget VoteIsFree", "remove a rule, and see what breaks"],
+  ["  docs/change-the-spec.md", "try an idea of your own"],
+  ["  docs/your-own-raft.md", "check your own Raft"],
+];
+
+/** The results and the verdict come last, so that they are on the screen at the end. */
 export function summaryText(summary: Summary, io: CommandIo): string {
   const { result, leftOut, seconds } = summary;
   return [
-    "",
-    stageTable(summary, io),
     "",
     "Faults during the runs",
     columns(FAULT_KINDS.map((kind) => [FAULT_WORDS[kind], result.campaign.faults[kind]])),
@@ -33,8 +39,11 @@ export function summaryText(summary: Summary, io: CommandIo): string {
     columns(ACTIONS.map((action) => [action, result.campaign.actions[action]])),
     "",
     ...problemLines(summary, io),
+    stageTable(summary, io),
+    "",
     ...leftOut.map((what) => `${styled(io, "yellow", "left out")}  ${what}`),
     `${verdictText(summary, io)} ${duration(seconds)} in all.`,
+    ...(result.verdict === "holds" ? ["", "Try next:", table(NEXT_STEPS)] : []),
     "",
   ].join("\n");
 }
@@ -45,22 +54,34 @@ function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
     : verdictSentence(io, result.verdict);
 }
 
+const IGNORED = "a part of the spec was not checked";
+
+function listModels({ model, plainModel }: LoopResult): readonly ModelVerdict[] {
+  return [model, plainModel].filter((each) => each !== null);
+}
+
+function describeModels(models: readonly ModelVerdict[]): string {
+  const violated = models.find(({ result }) => result !== "pass");
+  if (violated !== undefined) return `a state of the model ${violated.name} violates a property`;
+  if (models.some(({ ignoresSpec }) => ignoresSpec)) return IGNORED;
+
+  const unexpected = models.find(({ ok }) => !ok);
+  if (unexpected !== undefined) return `the model ${unexpected.name} differs from the manifest`;
+
+  const counts = models.map(
+    (each) => `${counted(each.distinctStates ?? 0, "state")} of ${each.name}`,
+  );
+  return `all ${counts.join(" and ")} keep every property`;
+}
+
 function stageTable({ result, sizes }: Summary, io: CommandIo): string {
-  const { model, proof, code, campaign, fuzzSeconds, engines } = result;
+  const { proof, code, campaign, fuzzSeconds, engines } = result;
   const rows: string[][] = [];
-  const ignored = "a part of the spec was not checked";
-  if (model !== null) {
-    const states = withCommas(model.distinctStates ?? 0);
-    const what =
-      model.result === "pass"
-        ? `all ${states} states of the model ${model.name} keep every property`
-        : `a state of the model ${model.name} violates a property`;
-    rows.push([
-      mark(io, model.ok),
-      "the spec",
-      model.ignoresSpec ? ignored : what,
-      duration(model.seconds),
-    ]);
+  const models = listModels(result);
+  if (models.length > 0) {
+    const isGood = models.every(({ ok }) => ok);
+    const seconds = Math.max(...models.map((each) => each.seconds));
+    rows.push([mark(io, isGood), "the spec", describeModels(models), duration(seconds)]);
   }
   if (proof !== null) {
     const { obligations, notProved, seconds } = proof;
@@ -70,7 +91,7 @@ function stageTable({ result, sizes }: Summary, io: CommandIo): string {
         : "an obligation of Raft.tla is not proved";
     const ignoresSpec = notProved.length === 0 && Boolean(proof.unchecked?.length);
     const sign = mark(io, notProved.length === 0 && !ignoresSpec);
-    rows.push([sign, "the proof", ignoresSpec ? ignored : what, duration(seconds)]);
+    rows.push([sign, "the proof", ignoresSpec ? IGNORED : what, duration(seconds)]);
   }
   if (code !== null) {
     const actions = code.functions.filter(({ kind }) => kind === "action").length;
@@ -121,7 +142,8 @@ function columns(items: readonly (readonly [name: string, count: number])[]): st
 function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   const lines: string[] = [];
   const add = (text: string) => lines.push(`${mark(io, false)} ${text}`);
-  for (const problem of result.model?.problems ?? []) add(`${result.model?.name}: ${problem}`);
+  for (const { name, problems } of listModels(result))
+    for (const problem of problems) add(`${name}: ${problem}`);
   for (const problem of result.proof?.unchecked ?? []) add(`the proof: ${problem}`);
   for (const outcome of result.proof?.notProved ?? []) {
     add(`not proved: ${claimOf(outcome)}`);
