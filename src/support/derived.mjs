@@ -1,7 +1,7 @@
 // What a clone derives from its sources, and whether each copy is still true to them. Every command
 // of a clone loads this file first, so it reads a source only if its size or time has changed.
 // @ts-check
-import { createHash } from "node:crypto";
+
 import {
   existsSync,
   readdirSync,
@@ -11,6 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -49,7 +50,7 @@ export const PRODUCTS = {
     folders: [],
     files: ["src/support/compile-spec.mjs", "spec/accepted.json", "spec/copies.json"],
     mayRead: ["src", "spec"],
-    writes: /\/generated\/|^spec\/trace\.schema\.json$/,
+    writes: /\/generated[/.]|^spec\/trace\.schema\.json$/,
   },
   program: { output: "dist/src/cli/main.js", folders: SOURCES, names: /\.(ts|mjs)$/, files: [] },
   "check command": {
@@ -150,6 +151,9 @@ export function listFiles(folder, found = []) {
  * @param {string} path
  */
 function digestFile(path) {
+  // Most commands read no source, and this module is slow to load.
+  /** @type {typeof import("node:crypto")} */
+  const { createHash } = createRequire(import.meta.url)("node:crypto");
   const text = readFileSync(join(ROOT, path), "latin1").replaceAll("\r\n", "\n");
   return createHash("sha256").update(text, "latin1").digest("hex").slice(0, 16);
 }

@@ -73,11 +73,7 @@ export function install() {
 export function build(product) {
   // `model` and `prove` read spec/ itself. They must also run on a spec that does not compile.
   const hasCompiledSpec = existsSync(join(ROOT, PRODUCTS["compiled spec"].output));
-  if (product !== "program" || !hasCompiledSpec) {
-    buildIfStale("compiled spec");
-    // The compiler imports the names of the protocol, which it may just have changed.
-    buildIfStale("compiled spec");
-  }
+  if (product !== "program" || !hasCompiledSpec) buildIfStale("compiled spec");
 
   buildIfStale("program");
   if (product === "single file") buildIfStale("page");

@@ -5,7 +5,7 @@ import { useCopiedClone } from "./copied-clone.ts";
 const { edit, lockstep, node } = useCopiedClone();
 
 const START = "npm start";
-const CHECK = "check spec/examples/election.ndjson";
+const CHECK = "check spec/examples/election.ndjson --require-certificate";
 const FORGET = "model ForgetVoteIsFree";
 const SMOKE = "model Smoke --engine compiled";
 const HALF_AN_HOUR = { timeout: 1_800_000 };
@@ -14,15 +14,12 @@ const run = (command: string) =>
   command === START ? node("src/support/start.mjs") : lockstep(command);
 
 const FAILS = /FAILED|✗/;
-const STOPS = /Run npx lockstep compile/;
 
 interface WrongEdit {
   readonly name: string;
   readonly change: Parameters<typeof edit>;
   /** What each command must print. */
   readonly direct: Readonly<Record<string, RegExp>>;
-  /** The same, once the reader has followed the advice to compile. */
-  readonly compiled?: Readonly<Record<string, RegExp>>;
 }
 
 const EDITS: readonly WrongEdit[] = [
@@ -45,23 +42,21 @@ const EDITS: readonly WrongEdit[] = [
     name: "the spec votes twice",
     change: ["spec/Raft.tla", "vote \\in {Nil, m.from}", "TRUE"],
     direct: {
-      [START]: STOPS,
-      fuzz: STOPS,
+      [CHECK]: /edited: VoteIsFree/,
+      fuzz: FAILS,
       [SMOKE]: FAILS,
       "prove Raft --only Vote.*:HandleRequestVoteRequest --attempts 1": /NOT PROVED/,
     },
-    compiled: { fuzz: FAILS },
   },
   {
     name: "the spec gets an unsafe action",
     change: ["spec/Raft.tla", "\\/ Restart(s)", "$&\n    \\/ role[s] = Candidate /\\ Lead(s)"],
-    direct: { [START]: STOPS, [CHECK]: STOPS, [SMOKE]: /✗|Lead\b/ },
+    direct: { [CHECK]: /^UNCERTIFIED.*ignored: .*Lead\b/ms, [SMOKE]: /✗|Lead\b/ },
   },
   {
     name: "SafeRaft allows no vote",
     change: ["spec/SafeRaft.tla", "== votedFor[s] = Nil", "== votedFor[s] # Nil"],
-    direct: { "check docs/examples/one-write.ndjson": STOPS },
-    compiled: {
+    direct: {
       "check docs/examples/one-write.ndjson --require-certificate": /FAILED|UNCERTIFIED/,
     },
   },
@@ -79,10 +74,8 @@ const EDITS: readonly WrongEdit[] = [
     name: "a property is false",
     change: ["spec/RaftProperties.tla", "e.term = f.term => e = f", "e = f"],
     direct: {
-      [START]: STOPS,
-      "explore --out raft.html": STOPS,
       "model Smoke": FAILS,
-      compile: /ElectionSafety .* has its own version/,
+      [CHECK]: /ElectionSafety .* has its own version/,
     },
   },
   {
@@ -92,7 +85,7 @@ const EDITS: readonly WrongEdit[] = [
       /^LogMatching ==/m,
       "NobodyLeads == \\A s \\in Server : role[s] # Leader\n\n$&",
     ],
-    direct: { [START]: STOPS, [SMOKE]: /NobodyLeads/ },
+    direct: { [START]: /✗ the spec/, [CHECK]: /ignored: NobodyLeads/, [SMOKE]: /NobodyLeads/ },
   },
 ];
 
@@ -110,18 +103,15 @@ async function expectPass(command: string): Promise<void> {
   expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
 }
 
-test.each(EDITS)("nothing passes if $name", HALF_AN_HOUR, async ({ change, direct, compiled }) => {
+test.each(EDITS)("nothing passes if $name", HALF_AN_HOUR, async ({ change, direct }) => {
   const undo = edit(...change);
   try {
     await expectNoPass(direct);
-    if (compiled) await expectPass("compile");
-    if (compiled) await expectNoPass(compiled);
   } finally {
     undo();
-    if (compiled) await expectPass("compile");
   }
   // A pass of npm start takes minutes, so the last test runs it once for all edits.
-  const commands = Object.keys({ ...direct, ...compiled }).filter((each) => each !== START);
+  const commands = Object.keys(direct).filter((each) => each !== START);
   for (const command of commands) await expectPass(command);
 });
 
