@@ -16,14 +16,8 @@ build?.renew("program");
 // The help needs the list of all commands, which the bundle lacks.
 const isCheck = command === "check" && !options.includes("--help") && !options.includes("-h");
 const BUNDLE = "../../check.cjs";
-// The bundle runs once, and cannot be awaited. A query asks for one of many runs in this process.
-const isOnlyRun = new URL(import.meta.url).search === "";
-if (
-  isCheck &&
-  isOnlyRun &&
-  (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))
-) {
-  require(BUNDLE);
+if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
+  await require(BUNDLE).runCheck();
 } else {
   const { COMMANDS } = await import("./commands.ts");
   const { runProgram } = await import("./program.ts");

@@ -2,4 +2,7 @@
 import { checkCommand } from "./check/check.ts";
 import { runProgram } from "./program.ts";
 
-void runProgram([{ name: "check", summary: "", load: async () => checkCommand }]);
+/** Runs the command line of this process, which begins with `check`. */
+export function runCheck(): Promise<void> {
+  return runProgram([{ name: "check", summary: "", load: async () => checkCommand }]);
+}

@@ -220,8 +220,9 @@ function renewInClone() {
 const BUNDLE_URL = import.meta.url;
 if (renewInClone()) import(BUNDLE_URL + "?renewed");
 else if (process.argv[2] !== "check") runPart("all", { require: onDemand, runPart, BUNDLED, BUNDLE_URL });
-else (function (require) {
-${check.code}})(onDemand);
+else (function (require, module) {
+${check.code}module.exports.runCheck();
+})(onDemand, {});
 `;
 
 // A test may be running the old file.

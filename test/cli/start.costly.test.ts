@@ -73,7 +73,7 @@ test.each([
   [
     ["TypeOK"],
     "violated",
-    /✗ the proof[\s\S]*not proved: Timeout keeps TypeOK\n.*--only TypeOK:Timeout/,
+    /not proved: Timeout keeps TypeOK\n.*--only TypeOK:Timeout\n\n✗ the proof/,
   ],
 ])("with the lemmas %j not proved, the verdict is: %s", async (lemmas, verdict, text) => {
   const notProved = lemmas.map((lemma) => ({
@@ -98,7 +98,7 @@ test.each([
   [
     ["SameLog"],
     "violated",
-    /✗ the code's proof[\s\S]*NOT PROVED +apply: SameLog[\s\S]*prove Code --only/,
+    /NOT PROVED +apply: SameLog[\s\S]*prove Code --only.*\n\n✗ the code's proof/,
   ],
 ])("with the obligations %j of the code lost, the verdict is: %s", async (names, verdict, text) => {
   const place = "commitment.ts:85";
