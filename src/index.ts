@@ -68,6 +68,7 @@ export {
   type CommandContext,
   KeyValueMachine,
   type ReplicatedStateMachine,
+  type SessionLimits,
 } from "./server/state-machine.ts";
 export { openStorage } from "./server/storage/disk-storage.ts";
 export type { Files, OpenFile } from "./server/storage/files.ts";

@@ -7,6 +7,7 @@ import {
   wrappedAnswer,
 } from "./machine/checks.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
+import { noteWrapped } from "./machine/used-machines.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
@@ -50,6 +51,7 @@ export class BytesMachine implements AsyncStateMachine {
   constructor(machine: BytesStateMachine) {
     checkMachine(machine, "in the BytesMachine");
     this.#machine = machine;
+    noteWrapped(this, machine);
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
   }
@@ -61,7 +63,7 @@ export class BytesMachine implements AsyncStateMachine {
     context: CommandContext,
   ): string | Promise<string> {
     const answer = this.#machine.apply(bytesOf(command), index, isAwaited, context);
-    return mapResult(answer, (bytes) => textOf(wrappedAnswer(bytes, BYTES, context)));
+    return mapResult(answer, (bytes) => textOf(wrappedAnswer(bytes, BYTES, this)));
   }
 
   query(query: string): string {

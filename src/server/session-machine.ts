@@ -1,6 +1,7 @@
 import type { Command, Index } from "../core/index.ts";
 import { checkedPieces, checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
+import { noteWrapped } from "./machine/used-machines.ts";
 import {
   decodeSessionCommand,
   type SessionAnswer,
@@ -15,8 +16,8 @@ import {
   answersOfSessions,
   FORGOTTEN,
 } from "./state-machine/remembered-answers.ts";
-import { type Session, Sessions } from "./state-machine/sessions.ts";
-import type { AnyStateMachine, CommandContext } from "./state-machine.ts";
+import { readLimit, type Session, Sessions } from "./state-machine/sessions.ts";
+import type { AnyStateMachine, CommandContext, SessionLimits } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
 
 interface Answered {
@@ -54,18 +55,21 @@ export class SessionMachine implements AnyStateMachine {
   readonly #limits: Readonly<Record<"keyed" | "numbered", AnswerLimit<Answered>>>;
   readonly snapshotIsCopy: boolean;
   readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[];
+  readonly sessionLimits: SessionLimits;
   readonly timestamps: boolean;
   readonly restoreParts?: (parts: AsyncIterable<string>) => Promise<void>;
 
   /**
-   * @param options the same on every server
    * @throws SettingError for an invalid option, or a state machine that `startServer` would reject
    */
   constructor(machine: AnyStateMachine, options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);
     checkMachine(machine, "in the SessionMachine");
     this.#machine = machine;
-    this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
+    noteWrapped(this, machine);
+    const maxSessions = options.maxSessions ?? DEFAULT_MAX_SESSIONS;
+    this.#sessions = new Sessions(maxSessions);
+    this.sessionLimits = { ...machine.sessionLimits, SessionMachine: maxSessions };
     this.#limits = {
       keyed: new AnswerLimit(answersOfKeys(this.#answered), sizeOf),
       numbered: new AnswerLimit(answersOfSessions(this.#sessions), sizeOf),
@@ -86,7 +90,7 @@ export class SessionMachine implements AnyStateMachine {
     const command = decodeSessionCommand(text);
     if (command === null) return this.#machine.apply(text, index, isAwaited, context);
     if (command.type === "register") {
-      this.#sessions.open(index, command.secret);
+      this.#sessions.open(index, command.secret, readLimit(command));
       return answerText({ status: "registered", session: index });
     }
     // `#find` stores this very object if the command is new. `remember` fills it in later, because
@@ -100,7 +104,7 @@ export class SessionMachine implements AnyStateMachine {
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
     const remember = (result: string): string => {
-      fresh.answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, context));
+      fresh.answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, this));
       // A client may send any type. All but one count as numbered.
       this.#limits[command.type === "keyed" ? "keyed" : "numbered"].noteAdded(fresh);
       return reply();
@@ -187,13 +191,13 @@ function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers<Answered> {
  * to a long command is copied: the limit counts only the answer's own characters.
  */
 function apartFrom(command: string, answer: string): string {
-  // A replayed answer may be no text.
+  // A JavaScript program may have returned another type.
   const mayKeepMore = command.length > answer?.length + MAX_UNCOUNTED_CHARACTERS;
   return mayKeepMore ? JSON.parse(JSON.stringify(answer)) : answer;
 }
 
 function sizeOf({ answer }: Answered): number {
-  // The log or a snapshot of an earlier release may have an answer that is not a text.
+  // A JavaScript program may have returned another type.
   return answer?.length ?? 0;
 }
 

@@ -6,9 +6,9 @@ import { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import { calls } from "./host/core-calls.ts";
 import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
-import { verifyWrappers } from "./host/log-wrappers.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
+import { verifyLog } from "./meaning/stored-log.ts";
 import { replaceAdvice } from "./members/advice.ts";
 import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
@@ -53,7 +53,7 @@ const MAX_CHARACTERS_PER_REQUEST = 128 * 1024;
  * Starts a server: from its folder if it has run before, otherwise as a new one.
  *
  * @throws SettingError for invalid options, FolderInUse, LogDamage, TraceNotResumable,
- * StateMachineFault if it cannot restore its snapshot or has other wrappers than its log, or an
+ * StateMachineFault if it cannot restore its snapshot or the state machine does not fit its log, or an
  * error of the file system; nothing runs then
  */
 export async function startServer(given: NodeServerOptions): Promise<NodeServer> {
@@ -162,7 +162,8 @@ async function startFromFolder(
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
-    await verifyWrappers(options.machine, opened.state.entries, snapshot?.lastIncludedIndex ?? 0);
+    const base = snapshot?.lastIncludedIndex ?? 0;
+    await verifyLog(options.machine, { entries: opened.state.entries, base }, log);
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
@@ -332,6 +333,7 @@ async function openTransport(
     wouldVote: (server, logEnd) => host.wouldVote(server, logEnd),
     whyUnfitToLead: () => host.whyUnfitToLead,
     isBacklogFull: () => host.isBacklogFull,
+    wrappers: options.machine.snapshotWrappers ?? [],
     onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),

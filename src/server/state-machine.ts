@@ -1,6 +1,6 @@
 import type { Command, Index } from "../core/index.ts";
 import { checkSettings, POSITIVE_INTEGER, type SettingsOf } from "./settings/settings.ts";
-import { KeyValueStore, type StoreOptions } from "./state-machine/index.ts";
+import { DEFAULT_MAX_SESSIONS, KeyValueStore, type StoreOptions } from "./state-machine/index.ts";
 
 /** The context of a command. */
 export interface CommandContext {
@@ -12,6 +12,12 @@ export interface CommandContext {
   readonly time: number;
   /** Whether this server may have applied the command before its last start. */
   readonly isReplayed: boolean;
+}
+
+/** The `maxSessions` of each part of a state machine that has sessions. */
+export interface SessionLimits {
+  readonly SessionMachine?: number;
+  readonly KeyValueMachine?: number;
 }
 
 /**
@@ -34,7 +40,7 @@ export interface ReplicatedStateMachine {
    * @returns the answer for the client; it is ignored if `isAwaited` is false
    */
   apply(command: Command, index: Index, isAwaited: boolean, context?: CommandContext): string;
-  /** True if commands need a time. This must be the same on every server. */
+  /** True if commands need a time. The leader's value decides, and all servers get the same time. */
   readonly timestamps?: boolean;
   /** Answers a read without a log entry (§8). It changes nothing. */
   query(query: string): string;
@@ -58,6 +64,11 @@ export interface ReplicatedStateMachine {
    * find them.
    */
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
+  /**
+   * For an object of your own around a `SessionMachine` or a `KeyValueMachine`: copy this field from
+   * it. Without it, a leader cannot record `maxSessions`, and each server uses its own.
+   */
+  readonly sessionLimits?: SessionLimits;
   /** Replaces the state by that of a snapshot. */
   restore(snapshot: string): void;
   /**
@@ -76,7 +87,8 @@ export interface ReplicatedStateMachine {
  *
  * - After half of it, the server does not take over the leadership, and lets others campaign first.
  * - After all of it, the server is not ready. A leader hands over if a server is healthy. Waiting
- *   queries and barriers then end.
+ *   queries and barriers then end. If calls return and no other voter is healthy, as after a
+ *   burst of commands, the server stays ready.
  * - After a call of ten seconds, a server that no longer leads ends its commands with `unknown`.
  *
  * With a full backlog, a server still votes, but gets no entries. If no majority takes entries for
@@ -100,6 +112,7 @@ export interface AsyncStateMachine {
   snapshot(): Iterable<string> | Promise<Iterable<string>>;
   readonly snapshotIsCopy?: boolean;
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
+  readonly sessionLimits?: SessionLimits;
   /** The server waits if it returns a promise. */
   restore(snapshot: string): unknown;
   restoreParts?(parts: AsyncIterable<string>): Promise<void>;
@@ -113,12 +126,14 @@ const SETTINGS: SettingsOf<StoreOptions> = { maxSessions: POSITIVE_INTEGER };
 /** The key-value store of `lockstep serve`, with its answers as JSON. */
 export class KeyValueMachine implements ReplicatedStateMachine {
   readonly snapshotIsCopy = true;
+  readonly sessionLimits: SessionLimits;
   readonly #store: KeyValueStore;
 
   /** Throws a SettingError for invalid options. */
   constructor(options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);
     this.#store = new KeyValueStore(options);
+    this.sessionLimits = { KeyValueMachine: options.maxSessions ?? DEFAULT_MAX_SESSIONS };
   }
 
   apply(command: Command, index: Index, isAwaited: boolean): string {

@@ -25,6 +25,9 @@ const REPAIRS = ["replaced the damaged snapshot", "server.json was damaged or mi
 
 const TORN = "cut the torn end of the log";
 
+/** Each start draws its limits from these. The lowest ends sessions that clients still use. */
+const MAX_SESSIONS = [3, 6, 1000, 1000];
+
 /** The flags that an operator gives a server, and the cluster that they are meant for. */
 export type Flags = Pick<
   NodeServerOptions,
@@ -109,7 +112,7 @@ export class Computer {
    *
    * @returns why the server does not start; null if it runs
    */
-  async tryToStart(): Promise<string | null> {
+  async tryToStart({ lacksWrapper = false } = {}): Promise<string | null> {
     const world = this.#world;
     const { id, folder, files, address: listen } = this;
     this.kill();
@@ -117,7 +120,11 @@ export class Computer {
     this.process.descriptors.limit = this.descriptorLimit;
     if (this.isInContainer) world.kernel.putInContainer(this.process);
     this.failure = null;
-    this.store = new KeyValueMachine();
+    this.store = new KeyValueMachine({ maxSessions: world.random.pick(MAX_SESSIONS) });
+    const wrapped = new SessionMachine(this.store, {
+      maxSessions: world.random.pick(MAX_SESSIONS),
+    });
+    world.note(`  ${id} has the limits ${JSON.stringify(wrapped.sessionLimits)}`);
     this.remedy = "";
     const { cluster, ...flags } = this.flags;
     // The monitor must know the process before `startServer` first calls the core.
@@ -135,7 +142,7 @@ export class Computer {
       folder,
       files,
       listen,
-      machine: this.#machineOf(new SessionMachine(this.store), incarnation),
+      machine: lacksWrapper ? this.store : this.#machineOf(wrapped, incarnation),
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]), ...this.limits },
       onEvent: (event) => {
@@ -226,6 +233,7 @@ export class Computer {
    * `holdCall` holds it, or `machineMilliseconds` is above 0. A query never is.
    */
   #machineOf(store: SessionMachine, incarnation: Incarnation): AnyStateMachine {
+    const { cluster } = this.flags;
     const later = <Value>(method: "apply" | "snapshot" | "restore", act: () => Value) =>
       this.holdCall(method)?.then(act) ??
       (this.machineMilliseconds === 0
@@ -234,15 +242,36 @@ export class Computer {
     return {
       snapshotIsCopy: true,
       snapshotWrappers: store.snapshotWrappers,
-      apply: (command, index, isAwaited, context) =>
+      sessionLimits: store.sessionLimits,
+      timestamps: this.#world.random.pick([false, true]),
+      apply: (command, index, _isAwaited, context) =>
         later("apply", () => {
           incarnation.noteApply(command, index);
-          return store.apply(command, index, isAwaited, context) as string;
+          const isAnswerNeeded = true;
+          const answer = store.apply(command, index, isAnswerNeeded, context) as string;
+          this.#compareAnswer(cluster, { index, command, answer });
+          return answer;
         }),
       query: (query) => store.query(query),
       snapshot: () => later("snapshot", () => this.#snapshotOf(store, incarnation)),
       restore: (text) => later("restore", () => this.#restore(store, incarnation, text)),
     };
+  }
+
+  /** Two answers to one entry show different states, also where no client has noticed that yet. */
+  #compareAnswer(
+    { answers }: Cluster,
+    { index, command, answer }: { index: number; command: string; answer: string },
+  ): void {
+    const entry = `${index} ${command}`;
+    const first = answers.get(entry);
+    if (first === undefined) {
+      answers.set(entry, { answer, server: this.id });
+      if (answer.includes('"noSession"')) this.#world.countFault("a limit ends a session in use");
+    } else if (first.answer !== answer) {
+      const what = `${this.id} answers entry ${index} with ${answer}, but ${first.server} answered ${first.answer}`;
+      this.#world.fail("StatesAgree", what);
+    }
   }
 
   #snapshotOf(store: SessionMachine, incarnation: Incarnation): readonly string[] {

@@ -12,6 +12,7 @@ import { DISASTERS } from "./tasks/disasters.ts";
 import { FOREIGN_FILES } from "./tasks/foreign-files.ts";
 import { HUNG_MACHINES } from "./tasks/hung-machines.ts";
 import { MISTAKES } from "./tasks/mistakes.ts";
+import { OTHER_SETTINGS } from "./tasks/other-settings.ts";
 import { ROUTINE } from "./tasks/routine.ts";
 import { SMALL_FILES } from "./tasks/small-files.ts";
 import { STOP_DURING_REPAIR } from "./tasks/stop-during-repair.ts";
@@ -54,6 +55,7 @@ const TASKS = [
   ...FOREIGN_FILES,
   ...HUNG_MACHINES,
   ...CONNECTIONS,
+  OTHER_SETTINGS,
 ];
 /** Damage has by far the most variants. */
 const DISK_TASKS = [

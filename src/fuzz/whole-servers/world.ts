@@ -10,6 +10,7 @@ import { Network } from "./network.ts";
 export type Property =
   | "Linearizable"
   | "NoAcknowledgedWriteIsLost"
+  | "StatesAgree"
   | "SnapshotsStayIntact"
   | "HistoriesStayApart"
   | "ServesAgain"

@@ -1,5 +1,6 @@
 import { performance } from "node:perf_hooks";
 import {
+  type Command,
   type Entry,
   type Index,
   isOfMembers,
@@ -7,13 +8,16 @@ import {
   type Snapshot,
 } from "../../core/index.ts";
 import { textOf } from "../codec/index.ts";
+import { noteFirstCommand, noteRestored } from "../machine/used-machines.ts";
+import type { OwnWrappers } from "../meaning/own-wrappers.ts";
+import { findOpened } from "../meaning/session-limit.ts";
+import { WrapperCheck } from "../meaning/wrapper-check.ts";
+import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { baseOf, type Snapshots } from "../storage/snapshots.ts";
-import { mapResult } from "../thenable.ts";
 import type { Backlog } from "./backlog.ts";
 import type { Compaction } from "./compaction.ts";
-import type { LogWrappers } from "./log-wrappers.ts";
 import { applyTo, restoreTo, type TurnBudget } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
 import type { Proposals } from "./proposals.ts";
@@ -24,7 +28,8 @@ export interface ExecutionOptions {
   readonly machine: AnyStateMachine;
   readonly snapshots: Pick<Snapshots, "textOf">;
   readonly turns: MachineTurns;
-  readonly wrappers: LogWrappers;
+  readonly wrappers: OwnWrappers;
+  readonly log: Log;
   /** Has the clients that wait for the answers. */
   readonly proposals: Proposals;
   /** These two are notified of each executed entry. */
@@ -42,11 +47,18 @@ export class Execution {
   #installed: Snapshot | null = null;
   /** Whether an async `apply` has returned, and nothing was executed since. */
   #hasAwaited = false;
+  /** Whether this server has given the state machine neither a command nor a snapshot. */
+  #isAtBeginning: boolean;
+  #hasWarnedOfLimit = false;
+  readonly #wrapperCheck: WrapperCheck;
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
+    this.#isAtBeginning = this.#executed === 0;
+    this.#wrapperCheck = new WrapperCheck(options.wrappers, this.#executed);
+    if (!this.#isAtBeginning) noteRestored(options.machine);
   }
 
   /** The last index that the state machine has. */
@@ -117,7 +129,9 @@ export class Execution {
       this.#executed = index;
       proposals.abandonUpTo(index, "a snapshot of the leader took its place");
       compaction.replaced();
-      this.#options.wrappers.noteRestored();
+      this.#isAtBeginning = false;
+      this.#wrapperCheck.noteRestored();
+      noteRestored(machine);
     });
   }
 
@@ -133,32 +147,49 @@ export class Execution {
       this.#noteExecuted(index, entry);
       return;
     }
-    const search = wrappers.verify(command, index, index <= this.#recovered);
-    if (search !== null) {
-      turns.waitFor("snapshot", index, performance.now(), search, () => {});
+
+    const unknown = this.#wrapperCheck.verify(command, index);
+    if (unknown !== null) {
+      turns.waitFor("snapshot", index, performance.now(), wrappers.search(unknown), () => {});
       return;
     }
+    if (this.#isAtBeginning) noteFirstCommand(machine, index, entry);
+    this.#isAtBeginning = false;
+
     const [sent, time] = timeOf(command);
     const context = { time, isReplayed: index <= this.#recovered };
     const begin = performance.now();
-    const isChecked = context.isReplayed && wrappers.isUnrecorded(command, sent);
-    let result = applyTo(machine, sent, index, isChecked || proposals.isAwaited(index), context);
-    if (isChecked) result = mapResult(result, (answer) => wrappers.verifyAnswer(answer, index));
+    const result = applyTo(machine, sent, index, proposals.isAwaited(index), context);
     turns.called("apply", index, begin);
     if (typeof result === "string") {
+      this.#learnFrom(sent, index, result);
       this.#answer(index, entry, result, budget);
     } else {
       turns.waitFor("apply", index, begin, result, (answer) => {
         this.#hasAwaited = true;
+        this.#learnFrom(sent, index, answer);
         this.#answer(index, entry, answer, budget);
       });
     }
   }
 
+  /** The opening of a session shows what an object of the user's hides. */
+  #learnFrom(sent: Command, index: Index, answer: string): void {
+    const owner = findOpened(sent, index, answer);
+    if (owner === null) return;
+
+    const { machine, wrappers, log } = this.#options;
+    if (owner === "SessionMachine") wrappers.noteOpenedSession();
+    if (machine.sessionLimits?.[owner] !== undefined || this.#hasWarnedOfLimit) return;
+
+    this.#hasWarnedOfLimit = true;
+    const remedy = `copy sessionLimits from the ${owner} to your own object. Until then, keep maxSessions the same on all servers`;
+    log("warn", "this server cannot record maxSessions in the log", { remedy });
+  }
+
   /** The state machine has executed the entry at `index`. */
   #answer(index: Index, entry: Entry, answer: string, budget: TurnBudget): void {
     this.#noteExecuted(index, entry);
-    this.#options.wrappers.noteAnswer(answer, index, entry.command ?? "");
     budget.spend((entry.command?.length ?? 0) + answer.length);
     this.#options.proposals.answer(index, entry, answer);
   }

@@ -1,17 +1,20 @@
-import type { Command, Server, Term } from "../../core/index.ts";
+import { performance } from "node:perf_hooks";
+import type { Server, Term } from "../../core/index.ts";
+import type { OwnWrappers } from "../meaning/own-wrappers.ts";
+import type { Recorder } from "../meaning/recorder.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import { isSessionCommand } from "../session-commands.ts";
 import type { BatchPace } from "./batch-pace.ts";
 import { calls } from "./core-calls.ts";
 import type { Handover } from "./handover.ts";
-import type { LogWrappers } from "./log-wrappers.ts";
+import type { MachineTurns } from "./machine-turns.ts";
 import type { Proposals } from "./proposals.ts";
-import { beginsLikeTime, withTime } from "./timestamps.ts";
 
 interface LogIntakeOptions {
   readonly core: Server;
-  readonly machine: AnyStateMachine;
-  readonly wrappers: LogWrappers;
+  readonly recorder: Recorder;
+  readonly turns: MachineTurns;
+  readonly wrappers: OwnWrappers;
   readonly proposals: Proposals;
   readonly batchPace: BatchPace;
   readonly handover: Handover;
@@ -29,18 +32,16 @@ export class LogIntake {
   }
 
   appendQueued(): void {
-    const { core, machine, proposals, batchPace, handover, counters } = this.#options;
+    const { core, recorder, proposals, batchPace, handover, counters } = this.#options;
     // During a handover the commands stay queued, so that the successor can catch up with the log.
     if (proposals.queued === 0 || handover.holdsLog) return;
     if (!batchPace.allows(proposals.batchesAfter(core.commitIndex))) return;
+
+    const isLeader = core.role === "Leader";
+    if (isLeader && !this.#prepareRecords()) return;
     const queued = proposals.queuedCommands();
-    const time = Date.now();
-    const hasTimes = machine.timestamps === true;
-    const commands = queued.map((command): Command => {
-      const wrappers = this.#options.wrappers.listNeeded(command);
-      const isStamped = hasTimes || wrappers !== null || beginsLikeTime(command);
-      return isStamped ? withTime(command, time, wrappers) : command;
-    });
+    const commands = isLeader ? recorder.record(queued, Date.now()) : queued;
+
     const first = calls.propose(core, commands);
     // This server does not lead any more. Nothing was appended, so the clients can safely retry.
     if (first === null) {
@@ -52,6 +53,28 @@ export class LogIntake {
     batchPace.begun();
     // `roleChanged` compares this to learn whether the waiting commands are of the current term.
     this.#term = core.currentTerm;
+  }
+
+  /** Returns whether commands remain in the queue, and the leader knows what to record with them. */
+  #prepareRecords(): boolean {
+    const { core, recorder, wrappers, turns, proposals } = this.#options;
+    const unknown = recorder.findUnknown(proposals.queuedCommands());
+    if (unknown !== null) {
+      // The end of each async call schedules another turn.
+      if (turns.isBusy) return false;
+      turns.waitFor(
+        "snapshot",
+        core.lastApplied,
+        performance.now(),
+        wrappers.search(unknown),
+        () => {},
+      );
+      return false;
+    }
+
+    const { whyNoSessions } = recorder;
+    if (whyNoSessions !== null) proposals.rejectQueue(whyNoSessions, isSessionCommand);
+    return proposals.queued > 0;
   }
 
   /** Called when the server's role or term has changed. */

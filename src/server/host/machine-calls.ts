@@ -15,14 +15,12 @@ import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
  * A state machine broke the rules of its interface. The message names the method, the fault and the
  * index.
  *
- * It also reports wrappers that differ from those of the log. A server cannot notice these cases:
+ * It also reports a used state machine object, and wrappers that differ from those of the log. A
+ * server cannot notice other wrappers in these cases:
  *
- * - The log has no snapshot, and is from release 0.6.0 or earlier, or from a wrapper that
- *   `snapshotWrappers` did not declare. Only commands of a SessionClient without a `key` then show
- *   a missing wrapper. Declare the wrappers, and call `takeSnapshot`.
- * - Before the first snapshot, the first leader has a missing or needless BytesMachine. Or any
- *   server has a needless one, and the commands look like base64, such as `incr`. That server has
- *   wrong data, and stops only at a snapshot of the leader.
+ * - The log has no snapshot, and was begun by a release before 0.8.0. So it may have no record of
+ *   them. Declare the wrappers, and call `takeSnapshot`.
+ * - The server has a needless wrapper that `snapshotWrappers` does not declare.
  * - The snapshot is from release 0.5.0 or earlier, or from an undeclared wrapper. A server without
  *   the wrapper gives the whole text to `restore`. It continues if its state keeps the wrapper's
  *   mark, as a list of lines does, or if its own snapshot is empty.
@@ -163,7 +161,7 @@ function withFaults<Value>(
 }
 
 /** The fatal error for a failed call of the state machine. */
-export function faultOf(method: string, where: string, error: unknown): StateMachineFault {
+function faultOf(method: string, where: string, error: unknown): StateMachineFault {
   const advice = "Nothing is lost: mend it, and start the server again";
   return new StateMachineFault(`${faultText(method, where, error)}. ${advice}`, causeOf(error));
 }

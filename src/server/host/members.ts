@@ -13,7 +13,7 @@ import { type Gate, rejectionOf, type Traceable } from "../members/gate.ts";
 import type { ClusterMembers, Member, MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { Log, LogFields } from "../monitoring/log.ts";
 import type { ServerStatus } from "../running-server.ts";
-import type { Transport } from "../transport/transport.ts";
+import type { PeerState, Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { leaderOf } from "./leadership.ts";
@@ -30,13 +30,15 @@ export interface MembersOptions {
   readonly electionTimeoutMs: number;
   readonly traceable: Traceable | null;
   readonly log: Log;
+  /** What this server would tell its peers of its state machine. */
+  describeOwnHang(): string | null;
 }
 
 /** An address to listen on that leaves the host or the port open. No peer can dial it. */
 const ANY_HOST_OR_PORT = /^(0\.0\.0\.0|\[::\]):|:0$/;
 
-/** From `MachineTurns.overdue`. A long `restore` is usual for a new server, and does not count. */
-const HANGS = /(apply|snapshot) has not returned/;
+/** From `MachineTurns.overdue`. */
+const HUNG_CALL = /(apply|snapshot|restore) has not returned/;
 
 /** The cluster's membership (§6). Follows the core's configuration, and changes it on a leader. */
 export class Members {
@@ -62,7 +64,7 @@ export class Members {
         id === core.id ||
         (this.isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
       isPaused: (id) => this.isPaused(id),
-      hangs: (id) => HANGS.test(this.#transport?.peer?.(id)?.whyUnfitToLead ?? ""),
+      hangs: (id) => this.#hangs(id),
       isTooOld: (id) => this.#transport?.peer?.(id)?.followsChanges === false,
     };
   }
@@ -307,6 +309,37 @@ export class Members {
       ...(this.#lost.has(id) ? { hasLostData: true } : {}),
       ...(this.#transport?.peer?.(id)?.hasOtherHistory === true ? { hasOtherHistory: true } : {}),
     };
+  }
+
+  /** The state of the connection to a server; null if the transport does not know it. */
+  findPeer(server: ServerId): PeerState | null {
+    return this.#transport?.peer?.(server) ?? null;
+  }
+
+  #hangs(server: ServerId): boolean {
+    const { core, describeOwnHang } = this.#options;
+    const reason = server === core.id ? describeOwnHang() : this.findPeer(server)?.whyUnfitToLead;
+    const method = HUNG_CALL.exec(reason ?? "")?.[1];
+
+    // A long `restore` is usual for a new server.
+    if (method === "restore") return core.configuration.voters.includes(server);
+    return method !== undefined;
+  }
+
+  /** Whether another voter is ready and could lead, so that clients have a better choice. */
+  get hasFitVoter(): boolean {
+    const { core } = this.#options;
+    return core.configuration.voters.some((voter) => {
+      if (voter === core.id) return false;
+      const whyUnfit = this.findPeer(voter)?.whyUnfitToLead;
+
+      // A transport of the user's does not carry this. Then only the leader counts as fit.
+      if (whyUnfit === undefined) return voter === core.knownLeader;
+
+      // The connection to a frozen server stays open for seconds. Only a leader hears all voters.
+      const isAlive = core.role === "Leader" ? this.gate.answers(voter) : this.isUp(voter);
+      return whyUnfit === null && isAlive;
+    });
   }
 
   /** Whether a server has asked for no more entries, because its backlog is full. */

@@ -1,4 +1,6 @@
 import { HistoryKeeper } from "../history/keeper.ts";
+import { OwnWrappers } from "../meaning/own-wrappers.ts";
+import { Recorder } from "../meaning/recorder.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
@@ -16,7 +18,6 @@ import type { HostOptions } from "./host-options.ts";
 import { HungMachine } from "./hung-machine.ts";
 import { LeadershipWatch } from "./leadership.ts";
 import { LogIntake } from "./log-intake.ts";
-import { LogWrappers } from "./log-wrappers.ts";
 import { MachineTurns } from "./machine-turns.ts";
 import { Members } from "./members.ts";
 import { Persistence } from "./persistence.ts";
@@ -65,6 +66,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     electionTimeoutMs,
     traceable,
     log,
+    describeOwnHang: (): string | null => hungMachine.whyUnfitToLead,
   });
   const history =
     options.history &&
@@ -170,9 +172,16 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onAccepted: () => host.schedule(),
   });
   const batchPace = new BatchPace(() => host.schedule());
-  const wrappers = new LogWrappers(machine, core.snapshotIndex);
+  const wrappers = new OwnWrappers(machine);
+  const recorder = new Recorder({
+    core,
+    machine,
+    own: wrappers,
+    findPeer: (id) => members.findPeer(id),
+  });
   const execution = new Execution({
     wrappers,
+    log,
     core,
     machine,
     snapshots,
@@ -199,7 +208,16 @@ export function createParts(options: HostOptions, host: HostCalls) {
     hungMachine,
     backlog,
     batchPace,
-    intake: new LogIntake({ core, machine, wrappers, proposals, batchPace, handover, counters }),
+    intake: new LogIntake({
+      core,
+      recorder,
+      wrappers,
+      turns,
+      proposals,
+      batchPace,
+      handover,
+      counters,
+    }),
     peerTraces: new PeerTraces(trace !== null, log),
     backups: new Backups({ core, machine, turns }),
     execution,

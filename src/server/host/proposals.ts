@@ -126,11 +126,11 @@ export class Proposals {
     for (const proposal of queue) this.#end(proposal, { status: "notLeader", leader });
   }
 
-  /** Rejects all queued commands. */
-  rejectQueue(reason: string): void {
-    const queue = this.#queue;
-    this.#queue = [];
-    for (const proposal of queue) this.#end(proposal, { status: "refused", reason });
+  /** Rejects all queued commands, or the chosen ones. */
+  rejectQueue(reason: string, isChosen: (command: Command) => boolean = () => true): void {
+    const chosen = this.#queue.filter(({ command }) => isChosen(command));
+    this.#queue = this.#queue.filter(({ command }) => !isChosen(command));
+    for (const proposal of chosen) this.#end(proposal, { status: "refused", reason });
   }
 
   /** Answers `unknown` for all commands in the log: they may or may not be executed. */

@@ -73,7 +73,10 @@ export function troubleOf(options: HostOptions, parts: HostParts): string | null
   const obstacle = history?.obstacle ?? null;
   if (obstacle !== null) return obstacle;
   if (members.status().standing === "removed") return "it is not a member of the cluster";
-  const lag = replay.obstacle() === null ? backlog.describeLag(limit) : null;
+
+  // After a burst all servers are behind. Clients must then still find one, as long as it works.
+  const countsLag = replay.obstacle() === null && members.hasFitVoter;
+  const lag = countsLag ? backlog.describeLag(limit) : null;
   return (
     turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs) ?? lag ?? parts.hungMachine.whyBlocked
   );

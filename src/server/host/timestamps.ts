@@ -1,5 +1,4 @@
 import type { Command } from "../../core/index.ts";
-import { WRAPPERS, type Wrapper } from "../machine/snapshot-marks.ts";
 
 /** A command with a timestamp is this mark, the time, a space and the command. */
 const MARK = "§time ";
@@ -8,26 +7,10 @@ const FIRST_CODE_OF_MARK = 0xa7;
 /**
  * The command as the log stores it, with the time at which the leader accepted it.
  *
- * @param wrappers those that the command needs. They are written as zeros before the time, which
- * all releases skip: one zero, and as many more as the bits of the wrappers say.
+ * @param zeros how many to write before the time. They are the record of the wrappers.
  */
-export function withTime(
-  command: Command,
-  time: number,
-  wrappers: readonly Wrapper[] | null,
-): Command {
-  const zeros =
-    wrappers === null
-      ? 0
-      : 1 + wrappers.reduce((bits, one) => bits | (1 << WRAPPERS.indexOf(one)), 0);
+export function withTime(command: Command, time: number, zeros = 0): Command {
   return `${MARK}${"0".repeat(zeros)}${time} ${command}`;
-}
-
-/** The wrappers that a stored command needs; null if its leader has not recorded them. */
-export function readWrappers(command: Command): readonly Wrapper[] | null {
-  if (!beginsLikeTime(command)) return null;
-  const zeros = /^§time (0{1,4})[1-9]\d* /.exec(command)?.[1]?.length;
-  return zeros === undefined ? null : WRAPPERS.filter((_, bit) => ((zeros - 1) >> bit) & 1);
 }
 
 /**

@@ -58,16 +58,20 @@ async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerat
   yield* rest;
 }
 
+/** A hidden wrapper shows in every snapshot. The mark of bytes may follow the line of the sessions. */
+export async function showsWrapper(machine: AnyStateMachine, wrapper: Wrapper): Promise<boolean> {
+  const at = await findMark(machine, wrapper);
+  return typeof at === "number" && (at === 0 || wrapper === "BytesMachine");
+}
+
 /** Rejects with a MissingWrapper unless the state machine declares or shows each of these. */
-export async function assertWrappers(
+async function assertWrappers(
   machine: AnyStateMachine,
   wrappers: readonly Wrapper[],
 ): Promise<void> {
   for (const wrapper of wrappers) {
     if (machine.snapshotWrappers?.includes(wrapper)) continue;
-    // A hidden wrapper shows in every snapshot. That of bytes may follow the line of the sessions.
-    const at = await findMark(machine, wrapper);
-    if (typeof at === "number" && (at === 0 || wrapper === "BytesMachine")) continue;
+    if (await showsWrapper(machine, wrapper)) continue;
     const finding = `it was written by a ${wrapper}, and this server shows none`;
     throw new MissingWrapper("was not called", finding, wrapper);
   }

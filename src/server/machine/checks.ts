@@ -1,6 +1,7 @@
 /** The checks of a state machine and of its results. The server and both wrappers use these. */
+
+import { isObject } from "../../support/unknown.ts";
 import { quoteValue, SettingError } from "../settings/settings.ts";
-import type { CommandContext } from "../state-machine.ts";
 import { isThenable } from "../thenable.ts";
 import { WRAPPERS } from "./snapshot-marks.ts";
 
@@ -9,6 +10,7 @@ const METHODS = ["apply", "query", "snapshot", "restore"] as const;
 type Unchecked = { readonly [Name in (typeof METHODS)[number] | "restoreParts"]?: unknown } & {
   readonly snapshotIsCopy?: unknown;
   readonly snapshotWrappers?: unknown;
+  readonly sessionLimits?: unknown;
 };
 
 /**
@@ -31,12 +33,23 @@ export function checkMachine(machine: Unchecked | null | undefined, where: strin
       `has ${quoteValue(wrappers)} as snapshotWrappers: a list of "SessionMachine" or "BytesMachine" is expected`,
     );
   }
+  const limits = machine?.sessionLimits ?? {};
+  if (!isObject(limits) || !Object.entries(limits).every(isSessionLimit)) {
+    throw fault(
+      `has ${quoteValue(limits)} as sessionLimits: an object such as { SessionMachine: 1000 } or { KeyValueMachine: 1000 } is expected`,
+    );
+  }
   const isGenerator =
     Object.prototype.toString.call(machine?.snapshot) === "[object GeneratorFunction]";
   if (machine?.snapshotIsCopy !== true || !isGenerator) return;
   throw fault(
     "has snapshotIsCopy, and its snapshot is a generator, which copies nothing when it is called: copy the state in snapshot, and return a generator of the copy's pieces",
   );
+}
+
+function isSessionLimit([owner, limit]: [string, unknown]): boolean {
+  const hasSessions = owner === "SessionMachine" || owner === "KeyValueMachine";
+  return hasSessions && Number.isSafeInteger(limit) && Number(limit) > 0;
 }
 
 /** What a state machine's answers and the pieces of its snapshot are made of. */
@@ -83,18 +96,21 @@ export function checkedAnswer<Value>(answer: unknown, form: Form<Value>): Value 
   throw new WrongResult("returned", answer, form.one);
 }
 
+/** The wrappers that have warned of an answer's type. */
+const warned = new WeakSet<object>();
+
 /**
- * The answer of `apply` inside a wrapper. Releases up to 0.5.0 did not check it, and their logs must
- * still open. So a command that is replayed passes as it did then.
- *
- * @param context a program's own test may call the wrapper without one
+ * The answer of `apply` inside a wrapper, unchanged. Programs for releases up to 0.5.0 may return
+ * any type there, such as nothing. So a wrong type gets one warning, and stops no server.
  */
-export function wrappedAnswer<Value>(
-  answer: Value,
-  form: Form<Value>,
-  context: CommandContext | undefined,
-): Value {
-  return context?.isReplayed === true ? answer : checkedAnswer(answer, form);
+export function wrappedAnswer<Value>(answer: Value, form: Form<Value>, wrapper: object): Value {
+  if (form.has(answer) || warned.has(wrapper)) return answer;
+
+  warned.add(wrapper);
+  process.emitWarning(
+    `the state machine's apply returned ${quoteValue(answer)}: ${form.one} is expected. Its client may get a wrong answer.`,
+  );
+  return answer;
 }
 
 /**

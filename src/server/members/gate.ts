@@ -132,12 +132,18 @@ function obstacleOf(
   const silent = step.voters.find((id) => !before.includes(id) && !answers(id));
   if (silent !== undefined) return `${silent} does not answer, so it gets no vote`;
   // The change is committed only by a majority of the old voters and one of the new voters.
-  for (const voters of [before, step.voters]) {
+  // A hung server takes entries until its backlog is full. So it can still commit its own removal,
+  // but the new voters must not depend on it.
+  const majorities = [
+    { voters: before, isStuck: isPaused },
+    { voters: step.voters, isStuck: (id: ServerId) => isPaused(id) || hangs(id) },
+  ];
+  for (const { voters, isStuck } of majorities) {
     const ready = voters.filter(answers);
     if (2 * ready.length <= voters.length) {
       return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
     }
-    const stuck = ready.filter((id) => isPaused(id) || (!before.includes(id) && hangs(id)));
+    const stuck = ready.filter(isStuck);
     if (2 * (ready.length - stuck.length) > voters.length) continue;
     return `the voters ${voters.join(", ")} need ${stuck.join(" or ")} for a majority, whose state machine hangs or is far behind: restart that server first`;
   }

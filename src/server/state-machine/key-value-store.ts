@@ -9,7 +9,7 @@ import {
   type SingleCommand,
 } from "./commands.ts";
 import { AnswerLimit, answersOfSessions, type Remembered } from "./remembered-answers.ts";
-import { Sessions } from "./sessions.ts";
+import { readLimit, Sessions } from "./sessions.ts";
 import type { StoreAnswer } from "./store-answer.ts";
 import { StoreReader, writeStore } from "./store-text.ts";
 import { Values } from "./values.ts";
@@ -42,8 +42,8 @@ export interface StateMachine<Answer> {
 /** Limits of a key-value store. */
 export interface StoreOptions {
   /**
-   * The most sessions at the same time. This must be the same on every server, or their states
-   * differ.
+   * The most sessions at the same time. A leader records its value with each new session, and all
+   * servers obey that. With a host of your own, it must be the same on every server.
    */
   readonly maxSessions?: number;
 }
@@ -87,7 +87,7 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
     const decoded = decodeCommand(command);
     if (typeof decoded === "string") return { status: "malformed", reason: decoded };
     if ("type" in decoded) {
-      this.#sessions.open(index, decoded.secret);
+      this.#sessions.open(index, decoded.secret, readLimit(JSON.parse(command)));
       return { status: "registered", session: index };
     }
     return "session" in decoded ? this.#applyOnce(decoded) : this.#applySingle(decoded);

@@ -74,8 +74,23 @@ type ListedSession<Answer> = readonly [
   ...remembered: ReturnType<Session<Answer>["list"]>,
 ];
 
+/** The fields that a leader adds to the opening of a session. */
+export interface RecordedLimit {
+  readonly maxSessions: number;
+  /** Whether all sessions above a lowered limit end now, and not only one. */
+  readonly endsAllExcess: boolean;
+}
+
+/** The limit in the JSON of an opening; null if it has none. */
+export function readLimit(opening: Readonly<Record<string, unknown>>): RecordedLimit | null {
+  const { maxSessions, endsAllExcess } = opening;
+  const isCount =
+    typeof maxSessions === "number" && Number.isSafeInteger(maxSessions) && maxSessions > 0;
+  return isCount && typeof endsAllExcess === "boolean" ? { maxSessions, endsAllExcess } : null;
+}
+
 /**
- * The open sessions of a state machine, at most `limit` of them. The least recently used one is
+ * The open sessions of a state machine. The least recently used one is
  * dropped first, which depends only on the log.
  */
 export class Sessions<Answer> {
@@ -91,13 +106,19 @@ export class Sessions<Answer> {
     this.#limit = limit;
   }
 
-  /** Opens a session, and drops the least recently used one if there are too many. */
-  open(number: number, secret: string | null): void {
+  /**
+   * Opens a session, and drops the least recently used if there are too many.
+   *
+   * @param recorded the limit in the log. This object's own limit counts only without one.
+   */
+  open(number: number, secret: string | null, recorded: RecordedLimit | null): void {
     this.#sessions.set(number, { secret, session: new Session() });
-    if (this.#sessions.size <= this.#limit) return;
+
+    const limit = recorded?.maxSessions ?? this.#limit;
     for (const oldest of this.#sessions.keys()) {
+      if (this.#sessions.size <= limit) return;
       this.#sessions.delete(oldest);
-      return;
+      if (recorded?.endsAllExcess !== true) return;
     }
   }
 

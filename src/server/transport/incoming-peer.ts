@@ -11,6 +11,7 @@ import {
   readMessage,
 } from "../codec/index.ts";
 import type { Introduction } from "../history/history.ts";
+import { WRAPPERS } from "../machine/snapshot-marks.ts";
 import { type Admission, readIntroduction } from "./admission.ts";
 import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
@@ -32,6 +33,7 @@ export interface IncomingPeerOptions {
   wouldVote(logEnd: LogEnd): boolean;
   whyUnfitToLead(): string | null;
   isBacklogFull(): boolean;
+  readonly wrappers: readonly string[];
   /** The connection has ended. `reason` is set if the peer is at fault. */
   onEnd(reason: string | null): void;
 }
@@ -119,7 +121,7 @@ export class IncomingPeer {
   }
 
   #sendPong(isAdmitted: boolean): void {
-    const { admission, whyUnfitToLead, isBacklogFull } = this.#options;
+    const { admission, whyUnfitToLead, isBacklogFull, wrappers } = this.#options;
     const writer = this.#beginAnswer();
     writer.byte(FRAME.pong);
     writer.byte(FOLLOWS_CHANGES);
@@ -128,6 +130,7 @@ export class IncomingPeer {
       writer.boolean(isAdmitted);
       writer.text(whyUnfitToLead() ?? "");
       writer.boolean(isBacklogFull());
+      for (const wrapper of WRAPPERS) writer.boolean(wrappers.includes(wrapper));
     }
     this.#sender.end();
   }

@@ -17,6 +17,7 @@ import {
   writeHello,
   writeMessage,
 } from "../codec/index.ts";
+import { WRAPPERS } from "../machine/snapshot-marks.ts";
 import { type QuietLog, shorten } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { TlsOptions } from "../settings/options.ts";
@@ -81,6 +82,7 @@ export class PeerLink implements PeerState {
   hasOtherHistory = false;
   whyUnfitToLead: string | null = null;
   isBacklogFull = false;
+  wrappers: readonly string[] | null = null;
   readonly #options: PeerLinkOptions;
   #connection: Connection | null = null;
   /** The failures in a row. They decide the delay, and which address is dialled next. */
@@ -348,6 +350,7 @@ export class PeerLink implements PeerState {
     const isAdmitted = introduction === null || reader.boolean();
     this.whyUnfitToLead = (reader.remaining > 0 && shorten(reader.text())) || null;
     this.isBacklogFull = reader.remaining > 0 && reader.boolean();
+    this.wrappers = reader.remaining > 0 ? WRAPPERS.filter(() => reader.boolean()) : null;
     // A hello without an address has the digest of the founders, and the peer has accepted it.
     const hasSameFounders = announcedIn({ servers: servers() }) === null;
     const admits = admission.admits(peer, introduction, hasSameFounders);

@@ -48,6 +48,8 @@ export interface TcpTransportOptions {
   /** Why this server would not take over the leadership now; null if it would. */
   whyUnfitToLead?(): string | null;
   isBacklogFull?(): boolean;
+  /** Those that the state machine declares. */
+  readonly wrappers?: readonly string[];
   /** A server has said whether it would vote for this one. */
   onVoteAnswer?(server: ServerId, wouldVote: boolean): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
@@ -366,6 +368,7 @@ class Connections {
       wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
       whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
       isBacklogFull: () => this.#options.isBacklogFull?.() === true,
+      wrappers: this.#options.wrappers ?? [],
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
         // Another connection of the same name may be the admitted one.

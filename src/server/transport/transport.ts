@@ -60,6 +60,8 @@ export interface PeerState {
   readonly whyUnfitToLead?: string | null;
   /** Whether it asks for no more entries, because its state machine is behind. May be absent. */
   readonly isBacklogFull?: boolean;
+  /** Those that its state machine declares; null until it was heard, or before 0.8.0. May be absent. */
+  readonly wrappers?: readonly string[] | null;
 }
 
 /** The servers to connect to. */

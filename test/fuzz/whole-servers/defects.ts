@@ -10,6 +10,16 @@ export const at = (file: string, find: string, by: string): Replacement => ({
 
 const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 
+/** A local setting decides what a command does. */
+const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
+  "settings: a leader does not record maxSessions": [
+    at("meaning/recorder", "this.#addLimit(command)", "command"),
+  ],
+  "settings: a SessionMachine obeys its own maxSessions": [
+    at("session-machine", "readLimit(command)", "null"),
+  ],
+};
+
 /** Faults beside a slow state machine, and of operations that overlap. */
 const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
   "operations: a server with a backlog takes over": [
@@ -70,6 +80,7 @@ const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
 
 export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   ...OF_OPERATIONS,
+  ...OF_SETTINGS,
   "a snapshot is sent unverified": [
     at(
       "storage/verified-blocks",

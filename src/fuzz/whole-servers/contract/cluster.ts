@@ -10,4 +10,6 @@ export class Cluster {
   readonly sent = new Set<string>();
   /** By the index and term of a snapshot: the index of the last command that it includes. */
   readonly lastCommands = new Map<string, number>();
+  /** By index and command: the first answer that a state machine gave, and on which server. */
+  readonly answers = new Map<string, { readonly answer: string; readonly server: ServerId }>();
 }

@@ -79,6 +79,15 @@ export class Watch {
     );
   }
 
+  /** Without one, a server that is behind is the best that clients can get. */
+  #hasHealthyVoterBeside(server: NodeServer): boolean {
+    const { id: own, members } = server.members();
+    return members.some(
+      ({ id, role, change }) =>
+        role === "voter" && change === undefined && id !== own && id !== this.#victim?.id,
+    );
+  }
+
   #lookAt(computer: Computer, server: NodeServer): void {
     const { world, members } = this.#operator;
     const { now } = world.clock;
@@ -94,7 +103,8 @@ export class Watch {
     const behind = `although its state machine is ${now - since} ms behind`;
     if (notReady === undefined && this.restoring.has(computer)) fail("is ready during its restore");
     if (now - since > BEHIND_MILLISECONDS.ready) {
-      if (notReady === undefined) fail(`is ready, ${behind}`);
+      if (notReady === undefined && this.#hasHealthyVoterBeside(server))
+        fail(`is ready, ${behind}`);
       if (world.random.happens(50) && !showsBacklog(server)) fail(`has healthy metrics, ${behind}`);
     }
     if (computer === this.#victim && role === "Leader" && members.length > 1) {

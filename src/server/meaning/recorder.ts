@@ -1,0 +1,133 @@
+import { type Command, isOfMembers, type Server } from "../../core/index.ts";
+import { StateMachineFault } from "../host/machine-calls.ts";
+import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
+import type { Wrapper } from "../machine/snapshot-marks.ts";
+import { hasMajority } from "../majority.ts";
+import { beginsLikeSession, isSessionCommand } from "../session-commands.ts";
+import type { AnyStateMachine } from "../state-machine.ts";
+import type { PeerState } from "../transport/transport.ts";
+import type { OwnWrappers } from "./own-wrappers.ts";
+import { readOpening, writeLimit } from "./session-limit.ts";
+import { describeRemedyForMissing } from "./wrapper-check.ts";
+import { hasBase64Payload, readPayload, writeRecord } from "./wrapper-record.ts";
+
+interface RecorderOptions {
+  readonly core: Server;
+  readonly machine: AnyStateMachine;
+  readonly own: OwnWrappers;
+  findPeer(id: string): PeerState | null;
+}
+
+/** A leader records with its commands each setting that decides what they mean. */
+export class Recorder {
+  readonly #options: RecorderOptions;
+  /** Whether a committed entry has a payload. That can never change again. */
+  #isFirstPayloadCommitted = false;
+
+  constructor(options: RecorderOptions) {
+    this.#options = options;
+  }
+
+  /** A wrapper to search for before these commands can be recorded; null for none. */
+  findUnknown(queued: readonly Command[]): Wrapper | null {
+    const { own } = this.#options;
+    if (own.mayHide("SessionMachine") && queued.some(isSessionCommand)) return "SessionMachine";
+
+    const first = queued[this.#findFirstPayload(queued)];
+    const mayBeBytes = first !== undefined && hasBase64Payload(first);
+    return mayBeBytes && own.mayHide("BytesMachine") ? "BytesMachine" : null;
+  }
+
+  /**
+   * Why this leader rejects the commands of sessions; null if it takes them. While the servers get a
+   * SessionMachine one by one, the record of a leader without it would stop those that have it.
+   */
+  get whyNoSessions(): string | null {
+    const { core, own } = this.#options;
+    if (own.mayHide("SessionMachine") || own.hasSessions !== false) return null;
+
+    const other = core.peers.find((peer) => this.#declares(peer, "SessionMachine") === true);
+    if (other === undefined) return null;
+    return `the leader ${core.id} has no SessionMachine, and ${other} has one: restart all servers with that wrapper`;
+  }
+
+  /**
+   * The commands as the log stores them.
+   *
+   * @throws StateMachineFault if their record would stop most servers
+   */
+  record(queued: readonly Command[], time: number): readonly Command[] {
+    const { machine, own } = this.#options;
+    const first = this.#findFirstPayload(queued);
+
+    return queued.map((command, position) => {
+      const sent = this.#addLimit(command);
+      const hasBytes = position === first ? this.#chooseBytes(sent) : null;
+
+      if (hasBytes !== null || beginsLikeSession(sent)) {
+        const { hasSessions } = own;
+        const isOfSession = hasSessions ? beginsLikeSession(sent) : isSessionCommand(sent);
+        return writeRecord(sent, time, { hasSessions: isOfSession ? hasSessions : null, hasBytes });
+      }
+      return machine.timestamps === true || beginsLikeTime(sent) ? withTime(sent, time) : sent;
+    });
+  }
+
+  #addLimit(command: Command): Command {
+    const { core, machine, findPeer } = this.#options;
+    const opening = machine.sessionLimits === undefined ? null : readOpening(command);
+    const maxSessions = opening === null ? undefined : machine.sessionLimits?.[opening.owner];
+    if (maxSessions === undefined) return command;
+
+    // An earlier release ends at most one session for each opening, and names no wrappers.
+    const endsAllExcess = core.peers.every((peer) => findPeer(peer)?.wrappers !== null);
+    return writeLimit(command, { maxSessions, endsAllExcess });
+  }
+
+  /** The position of the command that will be the log's first with a payload; -1 for none. */
+  #findFirstPayload(queued: readonly Command[]): number {
+    const { log, commitIndex, snapshotIndex } = this.#options.core;
+    if (this.#isFirstPayloadCommitted || snapshotIndex > 0) return -1;
+
+    const position = queued.findIndex((command) => readPayload(command) !== null);
+    if (position === -1) return -1;
+
+    for (let index = 1; index <= log.lastIndex; index++) {
+      const { command } = log.entryAt(index);
+      if (command === null || isOfMembers(command)) continue;
+      if (readPayload(timeOf(command)[0]) === null) continue;
+      this.#isFirstPayloadCommitted = index <= commitIndex;
+      return -1;
+    }
+    return position;
+  }
+
+  /** What to record with the first payload; null for nothing. */
+  #chooseBytes(sent: Command): boolean | null {
+    const { core, machine, own, findPeer } = this.#options;
+    const hasBytes = own.has("BytesMachine");
+
+    // A peer that declares no BytesMachine may hide one, but then its clients send base64.
+    const mayBeHidden = hasBytes && hasBase64Payload(sent);
+    const differs = (voter: string) => this.#declares(voter, "BytesMachine") === !hasBytes;
+    if (!mayBeHidden && hasMajority(core, differs)) throw describeOddLeader(hasBytes);
+
+    // Release 0.1.0 cannot remove a record. The store must stay readable for it, and is always text.
+    const isStore = machine.sessionLimits?.KeyValueMachine !== undefined;
+    const hasOldestPeer = core.peers.some((peer) => findPeer(peer)?.followsChanges === false);
+    return !hasBytes && (isStore || hasOldestPeer) ? null : hasBytes;
+  }
+
+  /** Undefined if the peer has not said. */
+  #declares(peer: string, wrapper: Wrapper): boolean | undefined {
+    return this.#options.findPeer(peer)?.wrappers?.includes(wrapper);
+  }
+}
+
+function describeOddLeader(hasBytes: boolean): StateMachineFault {
+  return new StateMachineFault(
+    hasBytes
+      ? "this server has a BytesMachine, and most voters have none. Nothing is lost. Start this server without that wrapper"
+      : `most voters have a BytesMachine, and this server shows none. Nothing is lost. ${describeRemedyForMissing("BytesMachine")}`,
+  );
+}

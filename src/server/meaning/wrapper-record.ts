@@ -1,0 +1,67 @@
+/**
+ * What a leader records with a command about its wrappers. The record is a number of zeros before
+ * the command's time. An earlier release removes it with the time, so no state machine gets it.
+ */
+import type { Command } from "../../core/index.ts";
+import { isBase64 } from "../bytes.ts";
+import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
+import { decodeSessionCommand } from "../session-commands.ts";
+
+/** Whether the leader had each wrapper. Null where the record does not say. */
+export interface WrapperRecord {
+  /** Recorded with each command of a session. */
+  readonly hasSessions: boolean | null;
+  /** Recorded with the first command of the log that has a payload. */
+  readonly hasBytes: boolean | null;
+}
+
+/** There is one zero, and as many more as these bits say. Release 0.7.0 knows the first two. */
+const BIT = { sessions: 1, bytes: 2, noSessions: 4, bytesBitIsExact: 8 } as const;
+
+const ZEROS = /^§time (0{1,16})[1-9]\d* /;
+
+/** The command as the log stores it, with its time and its record. */
+export function writeRecord(sent: Command, time: number, record: WrapperRecord): Command {
+  let bits = 0;
+  if (record.hasSessions !== null) bits |= record.hasSessions ? BIT.sessions : BIT.noSessions;
+  if (record.hasBytes === true) bits |= BIT.bytes;
+
+  // Where the shorter form says the same, release 0.7.0 can obey it too.
+  if (record.hasBytes !== readBytes(bits, sent)) bits |= BIT.bytesBitIsExact;
+
+  return withTime(sent, time, 1 + bits);
+}
+
+/** The record of a stored command; null if it has none. */
+export function readRecord(stored: Command): WrapperRecord | null {
+  const zeros = beginsLikeTime(stored) ? ZEROS.exec(stored)?.[1] : undefined;
+  if (zeros === undefined) return null;
+
+  const bits = zeros.length - 1;
+  const saysSessions = (bits & (BIT.sessions | BIT.noSessions)) !== 0;
+  return {
+    hasSessions: saysSessions ? (bits & BIT.sessions) !== 0 : null,
+    hasBytes: readBytes(bits, timeOf(stored)[0]),
+  };
+}
+
+function readBytes(bits: number, sent: Command): boolean | null {
+  const isSet = (bits & BIT.bytes) !== 0;
+  if ((bits & BIT.bytesBitIsExact) !== 0) return isSet;
+
+  // Release 0.7.0 ignores the bit on other commands, and its logs must open as they did there.
+  return isSet && hasBase64Payload(sent) ? true : null;
+}
+
+/** What a client has sent for the user's state machine. The opening of a session has none. */
+export function readPayload(sent: Command): string | null {
+  const ofSession = decodeSessionCommand(sent);
+  if (ofSession === null) return sent;
+  return ofSession.type === "register" ? null : ofSession.command;
+}
+
+/** Whether a client could have sent this command as bytes. */
+export function hasBase64Payload(sent: Command): boolean {
+  const payload = readPayload(sent);
+  return payload !== null && isBase64(payload);
+}
