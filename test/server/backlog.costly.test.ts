@@ -1,6 +1,8 @@
 /** Cases of a slow state machine, beside those of the simulator of whole servers. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import type { NodeServer } from "../../src/index.ts";
 import { TurnBudget } from "../../src/server/host/machine-calls.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
 import { LocalCluster, Register, until } from "./cluster.ts";
@@ -140,4 +142,59 @@ test("a leader that traces compacts long commands, also beside a full follower",
   await until(() => hung.status().notReady ?? null);
   await write(30);
   expect(leader.status().snapshotIndex).toBeGreaterThan(20);
+});
+
+test("servers that are all behind stay ready, until one of them has caught up", async () => {
+  const here = await ChangingCluster.start(3, 3);
+  const slow = new Set(["s1", "s2", "s3"]);
+  onTestFinished(() => here.remove());
+  for (const id of slow) {
+    await here.stop(id);
+    const apply = () => (slow.has(id) ? sleep(20, "") : "");
+    const machine = Object.assign(new Register(), { apply });
+    await here.start(id, { machine, limits: {}, timing: { electionTimeoutMs: 700 } });
+  }
+  const leader = await here.leader();
+  const servers = [...here.running.values()];
+  await leader.execute("first");
+  const { commitIndex } = leader.status();
+  await until(() => servers.every((server) => server.status().lastApplied >= commitIndex) || null);
+
+  for (let count = 0; count < 3000; count++) void leader.execute("x");
+  const readLag = (server: NodeServer) =>
+    server.metrics().find(({ name }) => name === "lockstep_backlog_seconds")?.samples[0]?.value ??
+    0;
+  await until(() => servers.every((server) => readLag(server) > 3) || null);
+  expect(servers.flatMap((server) => server.status().notReady ?? [])).toEqual([]);
+
+  slow.delete("s1");
+  await until(() => here.running.get("s2")?.status().notReady?.includes("behind") || null);
+});
+
+test("beside a hung voter, a healthy one keeps its vote, and the hung one can be removed", async () => {
+  const here = await ChangingCluster.start(3, 3);
+  const machine = new Register();
+  const { release } = holdApply(machine);
+  onTestFinished(() => {
+    release();
+    return here.remove();
+  });
+  await here.stop("s3");
+  await here.client.put("key", "value");
+  const hung = await here.start("s3", { machine });
+  await until(() => hung.status().notReady?.includes("not returned") || null);
+  const leader = await here.leader();
+  await until(
+    async () =>
+      (await leader.transferLeadership("s3").catch(String)).includes("not returned") || null,
+  );
+
+  const id = leader.status().id === "s1" ? "s2" : "s1";
+  for (const type of ["remove", "demote"] as const) {
+    await expect(leader.changeMembers({ type, id }, { timeoutMilliseconds: 500 })).rejects.toThrow(
+      "need s3 for a majority",
+    );
+  }
+  const { members } = await here.client.changeMembers({ type: "remove", id: "s3" });
+  expect(members.map(({ role }) => role)).toEqual(["voter", "voter"]);
 });

@@ -59,10 +59,12 @@ test("a log with sessions opens only with a SessionMachine, which may be hidden 
   await expect42(await restart(new old.SessionMachine(new Register()), old));
 });
 
-test("a log of release 0.6.0 with sessions stops a server without them", async () => {
+test("a log of release 0.6.0 with sessions warns a server without them", async () => {
   await restart(withSessions(), (await loadRelease("b662354", cluster.folder)) as typeof current);
   await store42();
-  expect((await (await restart(new Register())).stopped)?.message).toContain("in a SessionMachine");
+  await cluster.stop("s1");
+  await cluster.start("s1", { machine: new Register(), servers, joins: false });
+  expect(cluster.logged.map(({ message }) => message).join()).toContain("no SessionMachine");
   await expect42(await restart(hide(withSessions())));
 });
 
@@ -93,6 +95,14 @@ test("no client can make a plain server demand a wrapper", async () => {
 test.each([
   ["removed", withBytes, () => new Register(), "in a BytesMachine", "1234"],
   ["added", () => new Register(), withBytes, "without that wrapper", "42"],
+  [
+    "added, even if the text looks like base64",
+    () => new Register(),
+    withBytes,
+    "without that wrapper",
+    "incr",
+  ],
+  ["removed after a string", withBytes, () => new Register(), "in a BytesMachine", "42"],
 ])("a BytesMachine cannot be %s", async (_, first, second, remedy, command) => {
   await (await restart(first())).execute(command);
   await expect(restart(second())).rejects.toThrow(remedy);
@@ -101,16 +111,16 @@ test.each([
 
 test.each([
   ["a hidden wrapper", () => hide(withBytes()), ["1234"]],
-  ["a start without the wrapper", () => new Register(), ["1234"]],
-  ["a string by mistake", () => hide(withBytes()), ["hello", "1234"]],
+  ["a string by mistake", () => hide(withBytes()), ["1234", "hello"]],
 ])("a BytesMachine opens a log of bytes after %s", async (_, first, commands) => {
   const server = await restart(first());
   for (const command of commands) await server.execute(command);
   expect((await (await restart(withBytes())).execute("5678")).status).toBe("executed");
 });
 
-test("text that a needless BytesMachine has written stops no correct server", async () => {
-  await (await restart(withBytes())).execute("42");
+test("text that a needless BytesMachine of 0.7.0 has written stops no correct server", async () => {
+  const old = (await loadRelease("ff6dbd6", cluster.folder)) as typeof current;
+  await (await restart(withBytes(), old)).execute("42");
   await expect42(await restart(new Register()));
 });
 
@@ -159,12 +169,9 @@ test.each([
   await expect42(await restart(make()));
 });
 
-test.each([
-  ["42", true],
-  ["incr", false],
-])(
+test.each(["42", "incr"])(
   "a new server with a needless BytesMachine stops no other, after %s",
-  async (first, isNoticed) => {
+  async (first) => {
     const server = await restart(withSessions());
     await server.execute(first);
     const wrong = await cluster.start("s2", { machine: new SessionMachine(withBytes()) });
@@ -172,10 +179,9 @@ test.each([
       type: "add",
       id: "s2",
       address: cluster.addressOf("s2"),
-      learner: isNoticed,
+      learner: true,
     });
-    if (isNoticed) expect((await wrong.stopped)?.message).toContain("without that wrapper");
-    else await until(() => cluster.client.transferLeadership("s2").catch(() => null));
+    expect((await wrong.stopped)?.message).toContain("without that wrapper");
     const { index } = await store42();
     await until(() => server.status().lastApplied >= index || null);
     await restart(withSessions());

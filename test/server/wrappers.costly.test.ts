@@ -1,5 +1,5 @@
 /** A wrapper keeps every check of the server, and reads the snapshots of earlier releases. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { SettingError, StateMachineFault } from "../../src/index.ts";
 import { textOf } from "../../src/server/codec/index.ts";
 import { answerOf, applyTo, restoreTo } from "../../src/server/host/machine-calls.ts";
@@ -24,15 +24,11 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     expect(() => holder(stack, "", methods)).toThrow(message);
   });
 
-  test("a result of the wrong type is a fault, at once or in a promise", async () => {
+  test("a query or snapshot of the wrong type is a fault, at once or in a promise", async () => {
     const otherForm = stack.includes("bytes") ? "text" : Buffer.from("bytes");
-    const command = encodeSessionCommand({ type: "keyed", key: "k", command: "" });
     for (const wrong of [undefined, 5, otherForm]) {
       for (const method of [() => wrong, async () => wrong]) {
-        const { machine } = holder(stack, "", { apply: method, query: method, snapshot: method });
-        await expect(async () => applyTo(machine, command, 7, true, CONTEXT)).rejects.toThrow(
-          /apply returned .* for the command at index 7: a .* is expected/,
-        );
+        const { machine } = holder(stack, "", { query: method, snapshot: method });
         expect(answerOf(machine, "", 7)).toBeInstanceOf(StateMachineFault);
         await expect(snapshotText(machine)).rejects.toThrow(/snapshot (returned|gave) .* index 7/);
       }
@@ -41,14 +37,16 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     }
   });
 
-  test("a replayed command may have an answer that release 0.5.0 accepted", async () => {
+  test("an answer that release 0.5.0 accepted gets a warning", async () => {
+    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
     const methods = { apply: () => (stack.includes("sessions") ? undefined : "") };
     const command = encodeSessionCommand({ type: "keyed", key: "k", command: "x".repeat(300) });
-    const context = { time: 0, isReplayed: true };
     const earlier = holder(stack, "", methods, await releasedWrappers()).machine;
-    expect(applyTo(holder(stack, "", methods).machine, command, 7, false, context)).toBe(
-      earlier.apply(command, 7, false, context),
+    expect(applyTo(holder(stack, "", methods).machine, command, 7, false, CONTEXT)).toBe(
+      earlier.apply(command, 7, false, CONTEXT),
     );
+    expect(warn).toHaveBeenCalledWith(expect.stringMatching(/apply returned .*: a .* is expected/));
   });
 
   test("a wrapper in another process keeps its snapshots, also with release 0.5.0", async () => {

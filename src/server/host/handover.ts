@@ -4,7 +4,7 @@ import type { MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
-import type { Members } from "./members.ts";
+import { HUNG_CALL, type Members } from "./members.ts";
 
 interface HandoverOptions {
   readonly core: Server;
@@ -42,7 +42,7 @@ export class Handover {
   /** The last reason that the successor has given during this transfer; null for none. */
   #lastUnfit: string | null = null;
   /** What this server last announced to its peers. */
-  #announced = { isFit: true, isFull: false };
+  #announced = { isFit: true, isFull: false, hangs: false };
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: HandoverOptions) {
@@ -68,10 +68,13 @@ export class Handover {
     return this.#isAsked || (role === "Leader" && !hasVote);
   }
 
-  /** Announces a change of whether this server can take over, or take more entries. */
-  noteFitness(isFit: boolean, isFull: boolean): void {
-    if (isFit === this.#announced.isFit && isFull === this.#announced.isFull) return;
-    this.#announced = { isFit, isFull };
+  /** Announces a change of whether this server can take over, takes more entries, or hangs. */
+  noteFitness(whyUnfit: string | null, isFull: boolean): void {
+    const isFit = whyUnfit === null;
+    const hangs = HUNG_CALL.test(whyUnfit ?? "");
+    const last = this.#announced;
+    if (isFit === last.isFit && isFull === last.isFull && hangs === last.hangs) return;
+    this.#announced = { isFit, isFull, hangs };
     this.#transport?.tellFitness?.();
   }
 

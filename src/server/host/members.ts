@@ -38,7 +38,7 @@ export interface MembersOptions {
 const ANY_HOST_OR_PORT = /^(0\.0\.0\.0|\[::\]):|:0$/;
 
 /** From `MachineTurns.overdue`. */
-const HUNG_CALL = /(apply|snapshot|restore) has not returned/;
+export const HUNG_CALL = /(apply|snapshot|restore) has not returned/;
 
 /** The cluster's membership (§6). Follows the core's configuration, and changes it on a leader. */
 export class Members {

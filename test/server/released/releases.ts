@@ -8,7 +8,15 @@ import { pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import type * as current from "../../../src/index.ts";
 
-export const RELEASES = ["d836773", "5d1fecb", "b549071", "03ecde0", "b7a5161", "b662354", "ff6dbd6"];
+export const RELEASES = [
+  "d836773",
+  "5d1fecb",
+  "b549071",
+  "03ecde0",
+  "b7a5161",
+  "b662354",
+  "ff6dbd6",
+];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;
 

@@ -1,0 +1,195 @@
+/** No local setting changes what a command does. */
+import { afterEach, expect, onTestFinished, test } from "vitest";
+import * as current from "../../../src/index.ts";
+import { ChangingCluster } from "../changing-cluster.ts";
+import { Register, until } from "../cluster.ts";
+import { loadRelease } from "../released/releases.ts";
+import { decorated, holder } from "../wrapped-holder.ts";
+
+const { SessionClient, SessionMachine } = current;
+type Machine = current.AnyStateMachine;
+
+let cluster: ChangingCluster;
+let servers: Record<string, string>;
+afterEach(() => cluster.remove());
+
+async function prepare(size: number): Promise<void> {
+  cluster = await ChangingCluster.start(0, size);
+  const ids = Array.from({ length: size }, (_, position) => `s${position + 1}`);
+  servers = Object.fromEntries(ids.map((id) => [id, cluster.addressOf(id)]));
+}
+
+/** Only s1 ever campaigns, so a test knows who leads. */
+async function start(id: string, machine: Machine, { startServer } = current) {
+  await cluster.stop(id);
+  const server = await startServer({
+    id,
+    clusterId: "changing",
+    servers,
+    folder: cluster.folderOf(id),
+    machine,
+    timing: { heartbeatMs: 40, electionTimeoutMs: id === "s1" ? 1000 : 60_000 },
+    segmentBytes: 16_384,
+    log: (_, message, fields = {}) => cluster.logged.push({ server: id, message, fields }),
+  });
+  cluster.running.set(id, server);
+  return server;
+}
+
+async function lead(machine: Machine, release = current) {
+  const server = await start("s1", machine, release);
+  await until(async () => (await server.barrier()).status === "executed" || null);
+  return server;
+}
+
+/** Each of three clients sends two commands, so a limit of 2 ends sessions that are in use. */
+async function writeSix(): Promise<void> {
+  const clients = [1, 2, 3].map(() => new SessionClient({ servers, attemptMilliseconds: 10_000 }));
+  onTestFinished(() => {
+    for (const client of clients) client.close();
+  });
+  for (const client of [...clients, ...clients]) await client.propose("x");
+}
+
+const load = async (commit: string) =>
+  (await loadRelease(commit, cluster.folder)) as typeof current;
+const withLimit = (maxSessions: number, inner = new Register()) =>
+  new SessionMachine(inner, { maxSessions });
+
+test.each([
+  [10, 2],
+  [2, 10],
+])("a leader with maxSessions %i gives a server with %i the same state", async (first, second) => {
+  await prepare(2);
+  const [ofLeader, ofFollower] = [withLimit(first), withLimit(second)];
+  const follower = await start("s2", ofFollower);
+  const leader = await lead(ofLeader);
+  await writeSix();
+  await until(() => follower.status().lastApplied === leader.status().lastIndex || null);
+  expect([...(await ofFollower.snapshot())]).toEqual([...(await ofLeader.snapshot())]);
+});
+
+test("a lower maxSessions changes no replay, and counts from the next session", async () => {
+  await prepare(1);
+  await lead(withLimit(10));
+  await writeSix();
+  const inner = new Register();
+  const machine = withLimit(2, inner);
+  await lead(machine);
+  expect(inner.commands).toHaveLength(6);
+
+  await writeSix();
+  const [line = ""] = await machine.snapshot();
+  expect(JSON.parse(line.slice("§sessions ".length)).sessions).toHaveLength(2);
+});
+
+test("sessions of release 0.7.0 need a snapshot before maxSessions changes", async () => {
+  await prepare(1);
+  const old = await load("ff6dbd6");
+  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
+  await writeSix();
+  await lead(withLimit(10));
+  await writeSix();
+  await expect(lead(withLimit(2))).rejects.toThrow("Start with maxSessions 10, call takeSnapshot");
+
+  await (await lead(withLimit(10))).takeSnapshot();
+  const inner = new Register();
+  await lead(withLimit(2, inner));
+  expect(inner.commands).toHaveLength(12);
+});
+
+test("an object that hides maxSessions gets one warning", async () => {
+  await prepare(1);
+  await lead(decorated(withLimit(10)));
+  await writeSix();
+  expect(cluster.logged.filter(({ message }) => message.includes("cannot record"))).toHaveLength(1);
+});
+
+test.each([
+  ["plain", "bytes", "aGk=", "in a BytesMachine"],
+  ["bytes", "plain", "hello", "without that wrapper"],
+] as const)(
+  "a first leader of %s stops beside a majority of %s",
+  async (odd, most, sent, remedy) => {
+    await prepare(3);
+    const others = await Promise.all(["s2", "s3"].map((id) => start(id, holder(most, "").machine)));
+    const leader = await lead(holder(odd, "").machine);
+    await until(() => others.every((other) => other.status().lastIndex > 0) || null);
+    expect((await leader.execute(sent)).status).toBe("refused");
+    expect((await leader.stopped)?.message).toContain(remedy);
+  },
+);
+
+test("a leader that hides its BytesMachine stops no server that declares one", async () => {
+  await prepare(2);
+  const follower = await start("s2", holder("bytes", "").machine);
+  const leader = await lead(holder("decorated bytes", "").machine);
+  expect((await leader.execute(Buffer.from("hi"))).status).toBe("executed");
+  await until(() => follower.status().lastApplied === leader.status().lastIndex || null);
+});
+
+const KEYED = { key: "order-17" };
+
+test("a leader without a SessionMachine takes no session beside a server with one", async () => {
+  await prepare(2);
+  await start("s2", withLimit(10));
+  const plain = new Register();
+  await lead(plain);
+  const client = new SessionClient({ servers, timeoutMilliseconds: 2000 });
+  onTestFinished(() => client.close());
+  await expect(client.propose("x", KEYED)).rejects.toThrow(current.ClientError);
+  expect(plain.commands).toEqual([]);
+});
+
+test("a SessionMachine does not run a command that was plain text when it was written", async () => {
+  await prepare(1);
+  await lead(new Register());
+  const client = new SessionClient({ servers });
+  onTestFinished(() => client.close());
+  await expect(client.propose("x", KEYED)).rejects.toThrow("not a SessionMachine");
+  await expect(lead(withLimit(10))).rejects.toThrow("Call takeSnapshot");
+
+  await (await lead(new Register())).takeSnapshot();
+  await lead(withLimit(10));
+  await writeSix();
+});
+
+test("a log of bytes of release 0.6.0 opens with strings in base64url", async () => {
+  await prepare(1);
+  const old = await load("b662354");
+  const server = await lead(holder("bytes", "", {}, old).machine, old);
+  for (const sent of ["dHdvOw", "dGVuOw"]) await server.execute(sent);
+  const applied: string[] = [];
+  const apply = (bytes: Buffer) => Buffer.from([applied.push(String(bytes))]);
+  await lead(holder("bytes", "", { apply }).machine);
+  expect(applied).toEqual(["two;", "ten;"]);
+});
+
+test("a log of text of release 0.7.0 opens without a BytesMachine, and not with one", async () => {
+  await prepare(1);
+  await (await lead(new Register(), await load("ff6dbd6"))).execute("set x=12");
+  await expect(lead(holder("bytes", "").machine)).rejects.toThrow("without that wrapper");
+  expect(await (await lead(new Register())).query("0")).toMatchObject({ answer: "set x=12" });
+});
+
+test("a used object is rejected, also in a new wrapper, unless a snapshot replaces its state", async () => {
+  await prepare(1);
+  const used = new Register();
+  await (await lead(used)).execute("once");
+  await expect(lead(used)).rejects.toThrow("would get them twice");
+  await expect(lead(withLimit(10, used))).rejects.toThrow("would get them twice");
+
+  await (await lead(new Register())).takeSnapshot();
+  await lead(used);
+  expect(used.commands).toEqual(["once"]);
+});
+
+test("an object that two servers share gets a command once", async () => {
+  await prepare(2);
+  const shared = new Register();
+  const follower = await start("s2", shared);
+  const leader = await lead(shared);
+  await leader.execute("hello");
+  expect((await Promise.race([follower.stopped, leader.stopped]))?.message).toContain("twice");
+  expect(shared.commands).toEqual(["hello"]);
+});
