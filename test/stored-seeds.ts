@@ -17,16 +17,20 @@ export class StoredSeeds {
    * Returns the first finding of `attempt`, which gives null if a seed misses the defect. The stored
    * seed comes first, and then the seeds from 1 to `lastSeed`. It throws if all miss. With
    * UPDATE_SEEDS=1, it stores the seed that found the defect.
+   *
+   * @param isPromising such seeds are tried before the others
    */
   async find<Finding>(
     name: string,
     lastSeed: number,
     attempt: (seed: number) => Promise<Finding | null>,
+    isPromising: (seed: number) => boolean = () => true,
   ): Promise<Finding> {
     const stored = this.#read()[name];
     const all = Array.from({ length: lastSeed }, (_, position) => position + 1);
 
-    for (const seed of new Set([stored ?? 1, ...all])) {
+    const first = stored === undefined ? [] : [stored];
+    for (const seed of new Set([...first, ...all.filter(isPromising), ...all])) {
       const finding = await attempt(seed);
       if (finding === null) continue;
 

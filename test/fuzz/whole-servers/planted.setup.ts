@@ -49,24 +49,31 @@ export async function expectFound(name: string): Promise<void> {
     rmSync(traces, { recursive: true, force: true });
     return simulator.run({ seed, sizes: DEFAULT_SIZES, traces });
   };
+  // Each third run is only about operations, and takes longest.
+  const isPromising = (seed: number) => (seed % 3 === 0) === name.startsWith("operations:");
   const cpuBefore = process.cpuUsage();
   try {
-    await SEEDS.find(name, RUNS, async (seed) => {
-      const result = await run(seed);
-      if (result.violation === null) return null;
-      const { user, system } = process.cpuUsage(cpuBefore);
-      // A defect that is planted badly would fail for the wrong reason.
-      expect(result.violation.what).not.toContain("throws");
-      const [rule] = BROKEN_HOSTS[name] ?? [];
-      if (rule !== undefined) expect(result.violation.what).toMatch(`rule ${rule}: `);
-      await simulator.close();
-      expect(await run(seed)).toEqual(result);
-      if (process.env.LOCKSTEP_MEASURE) {
-        const seconds = ((user + system) / 1e6).toFixed(1);
-        console.log(`${name}: seed ${seed}, ${seconds} s of CPU, ${result.violation.what}`);
-      }
-      return result;
-    });
+    await SEEDS.find(
+      name,
+      RUNS,
+      async (seed) => {
+        const result = await run(seed);
+        if (result.violation === null) return null;
+        const { user, system } = process.cpuUsage(cpuBefore);
+        // A defect that is planted badly would fail for the wrong reason.
+        expect(result.violation.what).not.toContain("throws");
+        const [rule] = BROKEN_HOSTS[name] ?? [];
+        if (rule !== undefined) expect(result.violation.what).toMatch(`rule ${rule}: `);
+        await simulator.close();
+        expect(await run(seed)).toEqual(result);
+        if (process.env.LOCKSTEP_MEASURE) {
+          const seconds = ((user + system) / 1e6).toFixed(1);
+          console.log(`${name}: seed ${seed}, ${seconds} s of CPU, ${result.violation.what}`);
+        }
+        return result;
+      },
+      isPromising,
+    );
   } finally {
     await simulator.close();
     rmSync(folder, { recursive: true });
