@@ -5,6 +5,8 @@ export const LONGEST = [
   "test/prove/prover/proofs.costly.test.ts",
   "test/prove/prover/proofs.long.test.ts",
   "test/prove/code-proof/whole-proof.costly.test.ts",
+  "test/docs/released/examples.long.test.ts",
+  "test/spec/released/models.long.test.ts",
   "test/docs/book/designs.long.test.ts",
   "test/fuzz/labrpc/command.long.test.ts",
   "test/fuzz/whole-servers/planted.long.test.ts",

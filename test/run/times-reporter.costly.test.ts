@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { runChild } from "../../src/support/processes/children.ts";
 import { withScratchFolder } from "../../src/support/scratch.ts";
-import { ROOT, runProgram } from "../cli/program.ts";
+import { ROOT } from "../cli/program.ts";
 
 /** It takes 0.3 s of CPU time, says so, and ends with its input. */
 const CHILD = `const used = () => process.cpuUsage().user + process.cpuUsage().system;
@@ -35,8 +36,9 @@ test.runIf(process.platform === "linux")(
     withScratchFolder("lockstep-times-", async (cwd) => {
       for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
       const vitest = join(ROOT, "node_modules", "vitest", "vitest.mjs");
-      const { exitCode, stderr } = await runProgram(process.execPath, [vitest, "run"], { cwd });
-      expect(exitCode, stderr).toBeNull();
+      // runChild also ends the worker that the killed Vitest leaves behind.
+      const run = runChild(process.execPath, [vitest, "run"], { cwd });
+      await expect(run).rejects.toMatchObject({ signal: "SIGKILL" });
 
       const folder = join(cwd, ".lockstep", "test-times");
       const [table] = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));

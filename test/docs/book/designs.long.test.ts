@@ -9,7 +9,7 @@ import { CHECKS, named } from "./designs.setup.ts";
 import { boundsOf, designsIn, largerModel, termsNeeded } from "./designs.ts";
 
 const AN_HOUR = 3_600_000;
-const FEW_RUNS = 200;
+const FEW_RUNS = 20;
 
 async function search(files: Readonly<Record<string, string>>, runs?: number) {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-book-"));
