@@ -18,6 +18,7 @@ import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
+import { announceIgnored } from "../model/text.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
@@ -84,6 +85,7 @@ export const startCommand: Command = {
     const begin = performance.now();
     const report = (line: string) => io.stderr(`${line}\n`);
     report("Checking the spec, its proofs and the implementation. This takes about a minute.");
+    announceIgnored(findModel(SMOKE_MODEL), io);
     tuneV8();
     tuneForSearch();
     const { leftOut, ...tools } = await findTools(io, report);
