@@ -8,7 +8,9 @@ import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
+import { assertNotRunning } from "./machine/used-machines.ts";
 import { verifyLog } from "./meaning/stored-log.ts";
+import { verifyUnrecordedLimits } from "./meaning/unrecorded-limits.ts";
 import { replaceAdvice } from "./members/advice.ts";
 import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
@@ -160,15 +162,18 @@ async function startFromFolder(
     const snapshots = opened.snapshots ?? new WholeSnapshots(storage, snapshot);
     if (snapshot !== null) {
       const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
+      assertNotRunning(options.machine);
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
-    const base = snapshot?.lastIncludedIndex ?? 0;
-    await verifyLog(options.machine, { entries: opened.state.entries, base }, log);
+    const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
+    await verifyLog(options.machine, stored, log);
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
     // A file of an earlier release gets its checksum now.
     await history.repair();
+    const { sessionLimits } = options.machine;
+    await history.keepLimits(verifyUnrecordedLimits(sessionLimits, history.keptLimits, stored));
     const overTcp = options.openTransport === undefined && {
       history,
       askServer: askOverTcp(options),

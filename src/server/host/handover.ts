@@ -4,7 +4,8 @@ import type { MembersStep, MembersStepAnswer } from "../members/types.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
-import { HUNG_CALL, type Members } from "./members.ts";
+import type { Members } from "./members.ts";
+import { readStall, type Stall } from "./stall.ts";
 
 interface HandoverOptions {
   readonly core: Server;
@@ -42,7 +43,7 @@ export class Handover {
   /** The last reason that the successor has given during this transfer; null for none. */
   #lastUnfit: string | null = null;
   /** What this server last announced to its peers. */
-  #announced = { isFit: true, isFull: false, hangs: false };
+  #announced = { isFit: true, isFull: false, stall: null as Stall | null };
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: HandoverOptions) {
@@ -71,10 +72,10 @@ export class Handover {
   /** Announces a change of whether this server can take over, takes more entries, or hangs. */
   noteFitness(whyUnfit: string | null, isFull: boolean): void {
     const isFit = whyUnfit === null;
-    const hangs = HUNG_CALL.test(whyUnfit ?? "");
+    const stall = readStall(whyUnfit);
     const last = this.#announced;
-    if (isFit === last.isFit && isFull === last.isFull && hangs === last.hangs) return;
-    this.#announced = { isFit, isFull, hangs };
+    if (isFit === last.isFit && isFull === last.isFull && stall === last.stall) return;
+    this.#announced = { isFit, isFull, stall };
     this.#transport?.tellFitness?.();
   }
 

@@ -17,6 +17,7 @@ import type { PeerState, Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { leaderOf } from "./leadership.ts";
+import { readStall } from "./stall.ts";
 
 export interface MembersOptions {
   readonly core: Server;
@@ -36,9 +37,6 @@ export interface MembersOptions {
 
 /** An address to listen on that leaves the host or the port open. No peer can dial it. */
 const ANY_HOST_OR_PORT = /^(0\.0\.0\.0|\[::\]):|:0$/;
-
-/** From `MachineTurns.overdue`. */
-export const HUNG_CALL = /(apply|snapshot|restore) has not returned/;
 
 /** The cluster's membership (§6). Follows the core's configuration, and changes it on a leader. */
 export class Members {
@@ -319,11 +317,11 @@ export class Members {
   #hangs(server: ServerId): boolean {
     const { core, describeOwnHang } = this.#options;
     const reason = server === core.id ? describeOwnHang() : this.findPeer(server)?.whyUnfitToLead;
-    const method = HUNG_CALL.exec(reason ?? "")?.[1];
+    const stall = readStall(reason ?? null);
 
-    // A long `restore` is usual for a new server.
-    if (method === "restore") return core.configuration.voters.includes(server);
-    return method !== undefined;
+    // It is usual for a new server to catch up. A restarted voter may hang at the same entry again.
+    if (stall === "catchesUp") return core.configuration.voters.includes(server);
+    return stall === "hangs";
   }
 
   /** Whether another voter is ready and could lead, so that clients have a better choice. */

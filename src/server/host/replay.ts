@@ -21,10 +21,11 @@ export class Replay {
     this.#recovered = core.log.lastIndex;
   }
 
-  /** Inspects a message before the core does. */
-  note(message: Message): void {
-    if (this.#committed !== null || message.type !== "AppendEntriesRequest") return;
+  /** Inspects a message before the core does. Returns whether it is the first of a leader. */
+  note(message: Message): boolean {
+    if (this.#committed !== null || message.type !== "AppendEntriesRequest") return false;
     if (message.term >= this.#core.currentTerm) this.#committed = message.leaderCommit;
+    return this.#committed !== null;
   }
 
   /** Says that the replay is not over; null if it is, or if it waits only for a leader. */

@@ -11,6 +11,9 @@ const wrapped = new WeakMap<object, object>();
 /** For each used object: a name of the first entry that it got, or null after a snapshot. */
 const used = new WeakMap<object, string | null>();
 
+/** For each object: whether its last server still runs. */
+const running = new WeakMap<object, () => boolean>();
+
 /** A log's first command begins with its time, or with a session's secret. */
 const TELLING_CHARACTERS = 200;
 
@@ -30,6 +33,16 @@ export function noteRestored(machine: object): void {
   if (!used.has(innermost)) used.set(innermost, null);
 }
 
+/** A server has started with the object. */
+export function noteStarted(machine: object, isRunning: () => boolean): void {
+  running.set(findInnermost(machine), isRunning);
+}
+
+/** For a start from a snapshot. Throws a StateMachineFault if another server runs the object. */
+export function assertNotRunning(machine: object): void {
+  if (running.get(findInnermost(machine))?.() === true) throw describeUsed();
+}
+
 /** For a start that will replay commands. Throws a StateMachineFault if the object has had any. */
 export function assertUnused(machine: object): void {
   if (used.has(findInnermost(machine))) throw describeUsed();
@@ -37,12 +50,13 @@ export function assertUnused(machine: object): void {
 
 /**
  * Called before a server applies the first command of its log. Throws a StateMachineFault if the
- * object has had that very command, as when two servers share it.
+ * object has had a snapshot, or that very command, as when two servers share it.
  */
 export function noteFirstCommand(machine: object, index: Index, { term, command }: Entry): void {
   const innermost = findInnermost(machine);
   const name = JSON.stringify([index, term, command?.slice(0, TELLING_CHARACTERS)]);
-  if (used.get(innermost) === name) throw describeUsed();
+  const first = used.get(innermost);
+  if (first === name || first === null) throw describeUsed();
   used.set(innermost, name);
 }
 

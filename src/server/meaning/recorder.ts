@@ -62,7 +62,7 @@ export class Recorder {
 
     return queued.map((command, position) => {
       const sent = this.#addLimit(command);
-      const hasBytes = position === first ? this.#chooseBytes(sent) : null;
+      const hasBytes = position === first ? this.#chooseBytes() : null;
 
       if (hasBytes !== null || beginsLikeSession(sent)) {
         const { hasSessions } = own;
@@ -103,14 +103,15 @@ export class Recorder {
   }
 
   /** What to record with the first payload; null for nothing. */
-  #chooseBytes(sent: Command): boolean | null {
+  #chooseBytes(): boolean | null {
     const { core, machine, own, findPeer } = this.#options;
     const hasBytes = own.has("BytesMachine");
 
-    // A peer that declares no BytesMachine may hide one, but then its clients send base64.
-    const mayBeHidden = hasBytes && hasBase64Payload(sent);
+    // The first command decides for good, so the majority must not be the ones who stop.
     const differs = (voter: string) => this.#declares(voter, "BytesMachine") === !hasBytes;
-    if (!mayBeHidden && hasMajority(core, differs)) throw describeOddLeader(hasBytes);
+    // A leader that hides its wrapper is like peers that declare none.
+    const isDeclaredRightly = hasBytes === own.declares("BytesMachine");
+    if (isDeclaredRightly && hasMajority(core, differs)) throw describeOddLeader(hasBytes);
 
     // Release 0.1.0 cannot remove a record. The store must stay readable for it, and is always text.
     const isStore = machine.sessionLimits?.KeyValueMachine !== undefined;
@@ -127,7 +128,7 @@ export class Recorder {
 function describeOddLeader(hasBytes: boolean): StateMachineFault {
   return new StateMachineFault(
     hasBytes
-      ? "this server has a BytesMachine, and most voters have none. Nothing is lost. Start this server without that wrapper"
+      ? "this server has a BytesMachine, and most voters declare none. Nothing is lost. Start this server without that wrapper. If their objects hide one, name it in their snapshotWrappers"
       : `most voters have a BytesMachine, and this server shows none. Nothing is lost. ${describeRemedyForMissing("BytesMachine")}`,
   );
 }

@@ -5,15 +5,13 @@ import { timeOf } from "../host/timestamps.ts";
 import { assertUnused } from "../machine/used-machines.ts";
 import type { Log } from "../monitoring/log.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
-import { DEFAULT_MAX_SESSIONS } from "../state-machine/index.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { OwnWrappers } from "./own-wrappers.ts";
-import { readOpening } from "./session-limit.ts";
 import { WrapperCheck } from "./wrapper-check.ts";
 import { readPayload, readRecord } from "./wrapper-record.ts";
 
 /** A folder's log. */
-interface StoredLog {
+export interface StoredLog {
   readonly entries: readonly Entry[];
   /** The index of its snapshot, which the state machine has restored; 0 for none. */
   readonly base: Index;
@@ -47,7 +45,6 @@ export async function verifyLog(
       remedy,
     });
   }
-  verifyUnrecordedOpenings(machine, commands, base, log);
 }
 
 function isUnrecordedOfSession(stored: Command): boolean {
@@ -76,44 +73,4 @@ function assertDecodable(commands: readonly Command[]): void {
 function survivesDecoding(text: string): boolean {
   const digits = text.replace(/[\s=]/g, "").replaceAll("+", "-").replaceAll("/", "_");
   return Buffer.from(text, "base64").toString("base64url") === digits;
-}
-
-/**
- * An opening without a record is replayed with this server's own `maxSessions`. So that must not
- * change until a snapshot has replaced the opening. The next record says which value the cluster had.
- */
-function verifyUnrecordedOpenings(
-  { sessionLimits }: AnyStateMachine,
-  commands: readonly Command[],
-  base: Index,
-  log: Log,
-): void {
-  if (sessionLimits === undefined) return;
-  const all = commands.flatMap((stored) => readOpening(timeOf(stored)[0]) ?? []);
-
-  for (const [name, own] of Object.entries(sessionLimits)) {
-    const openings = all.filter(({ owner }) => owner === name);
-    const count = openings.findLastIndex(({ limit }) => limit === null) + 1;
-    if (count === 0) continue;
-
-    const recorded = openings[count]?.limit?.maxSessions;
-    const endsNoSession = base === 0 && count <= Math.min(own, recorded ?? 0);
-    if (recorded === own || endsNoSession) continue;
-
-    if (recorded !== undefined) {
-      throw new StateMachineFault(
-        `maxSessions is ${own}, but the cluster had ${recorded}, and the log still has sessions that were opened without a record of it. Nothing is lost. ` +
-          `Start with maxSessions ${recorded}, call takeSnapshot on all servers, and then change the value. ` +
-          `If those sessions were opened under ${own}, set the state machine's sessionLimits to {} until it has a snapshot`,
-      );
-    }
-    if (own !== DEFAULT_MAX_SESSIONS) {
-      const remedy =
-        "keep the value that the cluster had, until takeSnapshot has run on all servers";
-      log("warn", "the log has sessions without a record of maxSessions", {
-        maxSessions: own,
-        remedy,
-      });
-    }
-  }
 }

@@ -6,9 +6,9 @@ import type { OwnWrappers } from "./own-wrappers.ts";
 import { hasBase64Payload, readPayload, readRecord } from "./wrapper-record.ts";
 
 /** What to do with a wrapper that the writer of a command did not have. */
-export const REMEDY_FOR_NEEDLESS: Readonly<Record<Wrapper, string>> = {
+const REMEDY_FOR_NEEDLESS: Readonly<Record<Wrapper, string>> = {
   SessionMachine:
-    "Start this server with the state machine that wrote the command. Call takeSnapshot on all servers. Then add the wrapper",
+    'A SessionClient came too early. Start the servers without that wrapper. If apply throws at a command that begins with "§session ", let it return "" there. Call takeSnapshot on all servers. Then add the wrapper',
   BytesMachine:
     "Start this server without that wrapper. A cluster cannot change from text to bytes: found a new one for that",
 };

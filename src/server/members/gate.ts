@@ -24,7 +24,7 @@ export interface Gate {
   answers(server: ServerId): boolean;
   /** Whether it takes no entries, because its backlog is full. */
   isPaused(server: ServerId): boolean;
-  /** Whether its state machine hangs, so that its backlog will become full. */
+  /** Whether its state machine hangs, or has not caught up since its start. */
   hangs(server: ServerId): boolean;
   /** Whether its release does not know changes of members. */
   isTooOld(server: ServerId): boolean;
@@ -145,7 +145,7 @@ function obstacleOf(
     }
     const stuck = ready.filter(isStuck);
     if (2 * (ready.length - stuck.length) > voters.length) continue;
-    return `the voters ${voters.join(", ")} need ${stuck.join(" or ")} for a majority, whose state machine hangs or is far behind: restart that server first`;
+    return `the voters ${voters.join(", ")} need ${stuck.join(" or ")} for a majority, whose state machine hangs or is far behind: wait for that server, or restart it if it hangs`;
   }
   return null;
 }

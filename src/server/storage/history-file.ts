@@ -1,7 +1,8 @@
 import { foundersOf, serversDigest } from "../codec/index.ts";
 import { type History, isHistory, NO_HISTORY } from "../history/history.ts";
 import type { StoredHistory } from "../history/keeper.ts";
-import { SettingError } from "../settings/settings.ts";
+import { isObject, SettingError } from "../settings/settings.ts";
+import type { SessionLimits } from "../state-machine.ts";
 import type { Files } from "./files.ts";
 import { readOwner, readRestoredBackup, revisionOf } from "./identity.ts";
 import {
@@ -21,6 +22,10 @@ export interface HistoryFile extends StoredHistory {
    * @returns whether it had to
    */
   repair(): Promise<boolean>;
+  /** The `maxSessions` for the sessions in the log that have no record of it. */
+  readonly keptLimits: SessionLimits;
+  /** Stores them, if they have changed. */
+  keepLimits(limits: SessionLimits): Promise<void>;
 }
 
 /**
@@ -64,7 +69,13 @@ export async function openHistory(
     return result;
   }
 
+  const keptLimits = isObject(fields.keptLimits) ? fields.keptLimits : {};
   return {
+    keptLimits,
+    async keepLimits(limits) {
+      if (JSON.stringify(limits) === JSON.stringify(keptLimits)) return;
+      await afterLast(() => write({ ...fields, keptLimits: limits }));
+    },
     // A server that joined later does not know the first servers. It gets the origin from a peer.
     history: servers.length === 0 ? history : { ...history, origin: serversDigest(founders) },
     save: (next: History) => afterLast(() => write({ ...fields, history: next })),

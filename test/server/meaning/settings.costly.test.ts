@@ -89,8 +89,9 @@ test("sessions of release 0.7.0 need a snapshot before maxSessions changes", asy
   await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
   await lead(withLimit(10));
+  await expect(lead(withLimit(2))).rejects.toThrow("maxSessions has changed from 10 to 2");
+  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
-  await expect(lead(withLimit(2))).rejects.toThrow("Start with maxSessions 10, call takeSnapshot");
 
   await (await lead(withLimit(10))).takeSnapshot();
   const inner = new Register();
@@ -107,7 +108,7 @@ test("an object that hides maxSessions gets one warning", async () => {
 
 test.each([
   ["plain", "bytes", "aGk=", "in a BytesMachine"],
-  ["bytes", "plain", "hello", "without that wrapper"],
+  ["bytes", "plain", "1000", "without that wrapper"],
 ] as const)(
   "a first leader of %s stops beside a majority of %s",
   async (odd, most, sent, remedy) => {
@@ -192,4 +193,21 @@ test("an object that two servers share gets a command once", async () => {
   await leader.execute("hello");
   expect((await Promise.race([follower.stopped, leader.stopped]))?.message).toContain("twice");
   expect(shared.commands).toEqual(["hello"]);
+});
+
+test("servers that all hide their BytesMachine take their first command", async () => {
+  await prepare(3);
+  for (const id of ["s2", "s3"]) await start(id, holder("decorated bytes", "").machine);
+  const leader = await lead(holder("decorated bytes", "").machine);
+  expect((await leader.execute(Buffer.from("hi"))).status).toBe("executed");
+});
+
+test("a server does not restore its snapshot into the object of a running one", async () => {
+  await prepare(2);
+  const shared = new Register();
+  const follower = await start("s2", new Register());
+  await (await lead(shared)).execute("hello");
+  await until(() => follower.status().lastApplied >= 2 || null);
+  await follower.takeSnapshot();
+  await expect(start("s2", shared)).rejects.toThrow("would get them twice");
 });
