@@ -31,6 +31,7 @@ const PACKED = {
   "spec/models/forgotten": /\.(tla|cfg)$/,
   "spec/released/0.3.0": /\.tla$/,
   "spec/released/0.6.0": /\.tla$/,
+  "spec/released/0.7.0": /\.tla$/,
   "src/tla/compiler": /\.java$/,
   "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/fuzz/labrpc": /\.go$/,

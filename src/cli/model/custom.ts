@@ -30,8 +30,10 @@ import { searchWithoutOverrides } from "./without-overrides.ts";
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const given = withSimulation(modelFromFiles(options.names, options.libraries), options);
   if (options.out !== null) outFolder(options.out);
+  if (options.expected === null || options.expected === "pass")
+    announceIgnored(given.model, io, given);
   const { custom, verdicts, printed } = await checkWithEarlierTexts(given, (each) =>
-    runEngines(each, options, io),
+    runEngines(each, options, io, each !== given),
   );
   const disagreement = disagreementOf(verdicts, custom.configuration.properties);
   const texts = verdicts.map((verdict, index) => {
@@ -53,14 +55,22 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
     io.stdout(texts.join(""));
   }
   if (verdicts.some(({ result, ok }) => result === "fail" && !ok)) return EXIT.violated;
-  if (verdicts.some(({ result }) => result === "error")) return EXIT.badInput;
+  if (verdicts.some(({ result, ambiguity }) => result === "error" || ambiguity))
+    return EXIT.badInput;
   return disagreement === null && verdicts.every(({ ok }) => ok) ? EXIT.holds : EXIT.violated;
 }
 
-/** The verdict of each chosen engine, and the states of the first one's counterexample. */
-async function runEngines(custom: CustomModel, options: ModelArguments, io: CommandIo) {
-  if (options.expected === null || options.expected === "pass")
-    announceIgnored(custom.model, io, custom);
+/**
+ * The verdict of each chosen engine, and the states of the first one's counterexample.
+ *
+ * @param isTrial whether an earlier text is only being tried, so a surprise is not analysed
+ */
+async function runEngines(
+  custom: CustomModel,
+  options: ModelArguments,
+  io: CommandIo,
+  isTrial: boolean,
+) {
   for (const line of warnOfSlowSearch(custom)) io.stderr(`note: ${line}\n`);
   if (custom.earlier)
     io.stderr(`${custom.model.name}: with SafeRaft of release ${custom.earlier.release}\n`);
@@ -97,7 +107,8 @@ async function runEngines(custom: CustomModel, options: ModelArguments, io: Comm
     });
     const isFirst = verdicts.length === 0;
     if (isFirst) printed = searched.report.counterexample;
-    verdicts.push(await verdictOf(custom, options, searched, isFirst, io));
+    const isAnalysed = isFirst && !(isTrial && options.expected === null);
+    verdicts.push(await verdictOf(custom, options, searched, isAnalysed, io));
   }
   return { custom, verdicts, printed };
 }
@@ -146,13 +157,13 @@ function withSimulation(
 const SIMULATION = { depth: 50, seed: 1 };
 
 /**
- * @param isFirst whether this is the first engine. Only its counterexample is saved and analysed.
+ * @param isAnalysed whether its counterexample is saved and analysed.
  */
 async function verdictOf(
   custom: CustomModel,
   options: ModelArguments,
   searched: SearchResult,
-  isFirst: boolean,
+  isAnalysed: boolean,
   io: CommandIo,
 ): Promise<CustomVerdict> {
   const { report, seconds, workers, engine } = searched;
@@ -181,7 +192,7 @@ async function verdictOf(
     problems.push(`expected ${expectedStates} distinct states, found ${found}`);
   }
   if (problems.length > 0) problems.push(...adviseEarlierText(custom));
-  const isFirstFailure = report.result === "fail" && isFirst;
+  const isFirstFailure = report.result === "fail" && isAnalysed;
   const trace = isFirstFailure
     ? traceOfCounterexample(custom, verdict.violated, counterexample)
     : null;

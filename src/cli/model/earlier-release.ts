@@ -1,18 +1,21 @@
 /** Gives a model that may have been written for an earlier SafeRaft its earlier result. */
-import { releaseLine, withRelease } from "../../tla/model-check/custom/releases.ts";
+import { releaseLine } from "../../tla/model-check/custom/release-line.ts";
+import { withRelease } from "../../tla/model-check/custom/releases.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
-import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
+import { findIgnored } from "../../tla/model-check/verdict.ts";
 import { counted } from "../progress.ts";
+import type { CustomVerdict } from "./custom-text.ts";
 
 interface Checked {
   readonly custom: CustomModel;
-  readonly verdicts: readonly ModelVerdict[];
+  readonly verdicts: readonly CustomVerdict[];
 }
 
 /**
  * Checks the model. If it may be an old one, a pass is followed by a search of the earlier texts in
  * two cases: `--expect` names another result, or the model uses an operator whose meaning has changed.
  * An earlier text never hides a violation, because it is tried only after a pass.
+ * Nor does it accuse the model, which may have been written for the current text.
  */
 export async function checkWithEarlierTexts<Result extends Checked>(
   custom: CustomModel,
@@ -30,8 +33,19 @@ export async function checkWithEarlierTexts<Result extends Checked>(
     // A model that cannot be evaluated with this text was not written for it.
     const earlier = await check(withRelease(custom, release, why)).catch(() => null);
     if (earlier === null) continue;
-    if (earlier.verdicts.some(({ result }) => result === "fail")) return earlier;
     if (!isExpected && earlier.verdicts.every(({ ok }) => ok)) return earlier;
+    const failure = earlier.verdicts.find(({ result }) => result === "fail");
+    if (failure === undefined) continue;
+
+    const ambiguity = `add "${releaseLine("current")}" or "${releaseLine(release)}" to ${custom.model.config}`;
+    const problem = `The current SafeRaft has no violation. That of release ${release} has a counterexample to ${failure.violated ?? "a property"}. Choose that release to see its steps.`;
+    const verdicts = current.verdicts.map((each) => ({
+      ...each,
+      ambiguity,
+      ok: false,
+      problems: [problem, ...each.problems],
+    }));
+    return { ...current, verdicts };
   }
   return current;
 }
@@ -46,8 +60,12 @@ export function warnOfEarlierText({ earlier, model }: CustomModel): readonly str
 }
 
 /** The one line to add, for a model that has failed and may be an old one. */
-export function adviseEarlierText({ undated, model }: CustomModel): readonly string[] {
-  const release = undated?.possible[0];
+export function adviseEarlierText(custom: CustomModel): readonly string[] {
+  const { undated, model } = custom;
+  // A text with which the model cannot pass is no remedy.
+  const release = undated?.possible.find(
+    (each) => findIgnored(model, withRelease(custom, each, null)).problems.length === 0,
+  );
   if (release === undefined) return [];
   return [
     `If the model was written for an earlier release, name it in a line of ${model.config}: ${releaseLine(release)}`,

@@ -3,27 +3,45 @@ import { findHome, readHome } from "../edits/accepted.ts";
 import type { Unit } from "../edits/outline.ts";
 import type { Check, Unchecked } from "../edits/unchecked.ts";
 import { Uses } from "../edits/uses.ts";
+import { hasBothChanges, listCutOffChanges } from "./middle-sets.ts";
+import { FAIRNESS, skipOperands } from "./operands.ts";
 
 /** An unused replacement of one of our actions or rules is a problem. Any other gets a warning. */
 export function findUnusedOverrides(check: Check, config: string): Unchecked {
   const { root, modules, overrides = [], constants } = check;
   const uses = new Uses(modules);
   const used = listUsed(check, uses);
+  const evaluated = listUsed(check, uses, skipOperands(FAIRNESS, modules, uses));
+  const taken = listUsed(check, uses, skipOperands([...FAIRNESS, "ENABLED"], modules, uses));
+  const isBoundUnknown = [...taken].some(hasBothChanges) && listCutOffChanges(check, uses) === null;
   const problems: string[] = [];
   const warnings: string[] = [];
-  const describe = (entry: string, { name, module, line }: Unit) =>
-    `${entry} has no effect: this model never uses ${name} (${module}.tla, line ${line}). ` +
-    `Remove that entry from ${config}, or replace a definition that the model uses.`;
+
+  const isIgnored = (unit: Unit) =>
+    !taken.has(unit) && (!evaluated.has(unit) || uses.isAction(unit));
+  const describe = (entry: string, unit: Unit) => {
+    const what = `${unit.name} (${unit.module}.tla, line ${unit.line})`;
+    const fact = used.has(unit)
+      ? `adds no step: this model has ${what} only under WF, SF or ENABLED`
+      : `has no effect: this model never uses ${what}`;
+    return `${entry} ${fact}. Remove that entry from ${config}, or replace a definition that the model uses.`;
+  };
 
   for (const { name, module, target } of overrides) {
     const [unit] = uses.find(module ?? root, [name]);
-    if (unit === undefined || used.has(unit)) continue;
-    const texts = isOurActionOrRule(unit, check, uses) ? problems : warnings;
-    texts.push(describe(`${name} <- ${target}`, unit));
+    if (unit === undefined) continue;
+    const entry = `${name} <- ${target}`;
+    if (isIgnored(unit) && isOurActionOrRule(unit, check, uses))
+      problems.push(describe(entry, unit));
+    else if (!used.has(unit)) warnings.push(describe(entry, unit));
+    else if (isBoundUnknown && name === "ChangeConfiguration" && unit.module === "SafeRaft")
+      problems.push(
+        `MiddleSets decides whether ${entry} has an effect. Write out its value in ${config}, such as MiddleSets = {{}}.`,
+      );
   }
   // `Rule = TRUE` replaces a definition too. But an unused `Nil = Nil` is common, and harmless.
   for (const unit of uses.find(root, [...(constants?.keys() ?? [])])) {
-    if (!used.has(unit) && isOurActionOrRule(unit, check, uses))
+    if (isIgnored(unit) && isOurActionOrRule(unit, check, uses))
       problems.push(describe(`The value of ${unit.name}`, unit));
   }
   return { problems, warnings };
@@ -33,7 +51,11 @@ export function findUnusedOverrides(check: Check, config: string): Unchecked {
  * The definitions that a model may call. A replaced one is among them, but not what only its own
  * text uses. In doubt a definition counts as used, so no correct model is rejected.
  */
-export function listUsed(check: Check, uses: Uses): ReadonlySet<Unit> {
+export function listUsed(
+  check: Check,
+  uses: Uses,
+  listWords = (unit: Unit) => unit.words,
+): ReadonlySet<Unit> {
   const { root, behavior, claims, overrides = [], constants } = check;
   const used = new Set([
     ...uses.find(root, [...behavior, ...claims]),
@@ -58,7 +80,9 @@ export function listUsed(check: Check, uses: Uses): ReadonlySet<Unit> {
     return word.split("!").flatMap((name) => byName.get(name) ?? []);
   };
   for (const unit of used) {
-    const called = replaced.get(unit) ?? unit.words.flatMap((word) => resolve(unit.module, word));
+    const cutOff = hasBothChanges(unit) ? listCutOffChanges(check, uses) : null;
+    const words = listWords(unit).filter((word) => !cutOff?.includes(word));
+    const called = replaced.get(unit) ?? words.flatMap((word) => resolve(unit.module, word));
     for (const each of called) used.add(each);
   }
   return used;

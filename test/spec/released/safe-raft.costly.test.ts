@@ -12,6 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function check({
   head = "EXTENDS SafeRaft",
+  spec = "Spec",
   servers = "s1",
   start = "EmptyStart",
   bound = "Len(log[s]) <= 1",
@@ -32,7 +33,7 @@ ${text}
   );
   writeFileSync(
     join(folder, "Mine.cfg"),
-    `SPECIFICATION Spec CONSTRAINT Small INVARIANT ElectionSafety CHECK_DEADLOCK FALSE
+    `SPECIFICATION ${spec} CONSTRAINT Small INVARIANT ElectionSafety CHECK_DEADLOCK FALSE
 CONSTANTS Server = {${servers}} Command = {c1} Nil = Nil Dialect <- MyDialect Start <- ${start}
 Terms <- ${head.includes("INSTANCE") ? "[SafeRaft]" : ""} MyTerms
 ${settings}
@@ -116,6 +117,24 @@ describe("a model of 0.7.0", () => {
     );
   });
 
+  test("finds that fault although it also replaces ChangeConfiguration", async () => {
+    const model = anyoneChanges("ChangeVoterSets", "NextVoterSets", "v, w, m");
+    const text = `${model.text}\nNo(s, c, v, w) == FALSE`;
+    const settings = `MiddleSets = {{}} ChangeConfiguration <- No ${model.settings}`;
+    expect(await check({ ...model, text, settings })).toMatch(
+      /^0 .*OnlyLeaders is violated.*release 0.7.0/s,
+    );
+  });
+
+  test("is ambiguous if its own ChangeConfiguration now hides a violation", async () => {
+    const text = "No(s, c, v, w) == FALSE\nStays == \\A s \\in Server : Latest(s).index = 0";
+    const settings = "MiddleSets = {{}} ChangeConfiguration <- No";
+    expect(await check({ text, settings })).toMatch(/^0 ✓/);
+    expect(await check({ text, settings: `${settings} INVARIANT Stays` })).toMatch(
+      /^2 .*ambiguous.*SafeRaft: 0.7.0/,
+    );
+  });
+
   test("may write out a configuration", async () => {
     expect(await check(startsWithEntry(", middleSets |-> {}"))).toMatch(/^0 ✓/);
   });
@@ -141,11 +160,14 @@ describe("a model that fits both", () => {
     expect(await check({ text, flags, settings: `${EARLIER}INVARIANT Keeps` })).toMatch(/^0 ✓/);
   });
 
-  test("fails if only the earlier text has a violation", async () => {
+  test("is ambiguous if only the earlier text has a violation", async () => {
     // The current MayFollow applies this rule to each change, so it would forbid all.
     const text = "Never(now, next) == FALSE\nStays == \\A s \\in Server : Latest(s).index = 0";
     const settings = "BeginsJointPhase <- Never INVARIANT Stays";
-    expect(await check({ text, settings })).toMatch(/^1 .*Stays is violated.*SafeRaft: current/s);
+    expect(await check({ text, settings })).toMatch(
+      /^2 \? .*ambiguous.*SafeRaft: current.*SafeRaft: 0.6.0.*\n.*counterexample to Stays/,
+    );
+    expect(await check({ text, settings, flags: "--expect violated:Stays" })).toMatch(/^0 /);
   });
 });
 
@@ -158,6 +180,16 @@ describe("a replacement that nothing uses", () => {
       expect(await check({ text, settings })).toMatch(/^1 ✗.* <- Never has no effect/s);
     },
   );
+
+  test("does not pass by fairness, and is not sent to a text that ignores it too", async () => {
+    const report = await check({
+      spec: "Fair",
+      text: `${text}\nFair == Spec /\\ \\A s \\in Server : WF_vars(AskForVote(s, s))`,
+      settings: "AskForVote <- Never",
+    });
+    expect(report).toMatch(/^1 ✗.*only under WF/s);
+    expect(report).not.toMatch("0.6.0");
+  });
 
   test("is a warning for the user's own operator", async () => {
     expect(await check({ text, settings: "Own <- Never" })).toMatch(

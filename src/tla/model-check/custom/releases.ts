@@ -1,6 +1,6 @@
 /**
- * Chooses the text of SafeRaft.tla for a model. Two releases changed its variables, its records and
- * its steps, so no one text fits all models. spec/released has the two earlier ones.
+ * Chooses the text of SafeRaft.tla for a model. Releases have changed its variables, its records and
+ * its steps, so no one text fits all models. spec/released has the earlier ones.
  */
 import { readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -9,24 +9,13 @@ import { readHome } from "../../edits/accepted.ts";
 import { outlineModule, splitTokens, type Unit } from "../../edits/outline.ts";
 import type { Check } from "../../edits/unchecked.ts";
 import { Uses } from "../../edits/uses.ts";
-import { RefusedError } from "../../engine/errors.ts";
 import { describeModel } from "../describe-model.ts";
 import { listUsed } from "../unused-overrides.ts";
+import { readReleaseLine } from "./release-line.ts";
 import type { CustomModel, Release } from "./types.ts";
 
-/** The last release of each earlier text, the latest first. */
+/** The last release of each text with at most two voter sets, the latest first. */
 const EARLIER = ["0.6.0", "0.3.0"] as const;
-
-/** The text that each release had. All later ones have the current text. */
-const TEXT_OF: Readonly<Record<string, Release>> = {
-  "0.3.0": "0.3.0",
-  "0.4.0": "0.6.0",
-  "0.5.0": "0.6.0",
-  "0.6.0": "0.6.0",
-};
-
-/** A comment, so that TLC still reads the file. */
-const RELEASE_LINE = /\\\*[ \t]*SafeRaft:[ \t]*(current|\d[\d.]*)[ \t]*$/m;
 
 /** 0.7.0 has kept these names, but has changed what they mean or when they apply. */
 const REDEFINED = [
@@ -39,11 +28,6 @@ const REDEFINED = [
 
 /** With four servers, `Next` would try 16 million changes for each server in each state. */
 const MAX_SERVERS_FOR_ALL_SETS = 3;
-
-/** The line of a `.cfg` that chooses a text. */
-export function releaseLine(release: Release | "current"): string {
-  return `\\* SafeRaft: ${release}`;
-}
 
 /** The model on an earlier text. `why` is null if the `.cfg` asks for it. */
 export function withRelease(
@@ -79,23 +63,21 @@ export function chooseRelease(custom: CustomModel): CustomModel {
     const why = signs.whyNoLaterThan(release);
     if (why !== null) return withRelease(custom, release, why);
   }
-  if (possible.length === 0) return custom;
+  if (possible.length === 0) return chooseAmongLater(custom, signs);
   const isSlow = signs.takesAllSets() && signs.countServers() > 1;
   return { ...custom, undated: { possible, isSlow, usesRedefined: signs.usesRedefined() } };
 }
 
-function releasedFolder(release: Release): string {
-  return join(packageFolder(), "spec", "released", release);
+/** The text of 0.7.0 has one difference from the current one: `Next` skips ChangeConfiguration. */
+function chooseAmongLater(custom: CustomModel, signs: Signs): CustomModel {
+  if (!signs.replaces("ChangeConfiguration") || !signs.takesNext()) return custom;
+  if (signs.replaces("ChangeVoterSets"))
+    return withRelease(custom, "0.7.0", "it replaces both ChangeVoterSets and ChangeConfiguration");
+  return { ...custom, undated: { possible: ["0.7.0"], isSlow: false, usesRedefined: true } };
 }
 
-function readReleaseLine(text: string): Release | "current" | null {
-  const asked = RELEASE_LINE.exec(text)?.[1];
-  if (asked === undefined) return null;
-  const release = asked === "current" || asked === "0.7.0" ? "current" : TEXT_OF[asked];
-  if (release !== undefined) return release;
-  throw new RefusedError(
-    `There is no SafeRaft of release ${asked}. Write one of ${Object.keys(TEXT_OF).join(", ")}, 0.7.0 or current.`,
-  );
+function releasedFolder(release: Release): string {
+  return join(packageFolder(), "spec", "released", release);
 }
 
 function readNames(release: Release): ReadonlySet<string> {
@@ -171,10 +153,10 @@ class Signs {
     if (release === "0.3.0")
       return this.#lacksVariables() ? "its INSTANCE lacks shown, lastLed and exits" : null;
     if (this.#writesConfiguration()) return "it writes a configuration without middleSets";
-    if (this.#replaced.includes("Successor") && !this.#isUsed("Successor"))
+    if (this.replaces("Successor") && !this.#isUsed("Successor"))
       return "it replaces Successor, and not NextVoterSets";
     if (!this.takesAllSets()) return null;
-    if (this.#replaced.includes("ChangeConfiguration"))
+    if (this.replaces("ChangeConfiguration"))
       return "it replaces ChangeConfiguration, and lacks the bound MiddleSets = {{}}";
     return this.countServers() > MAX_SERVERS_FOR_ALL_SETS
       ? `it has ${this.countServers()} servers, and lacks the bound MiddleSets = {{}}`
@@ -184,6 +166,14 @@ class Signs {
   /** For a model that fits an earlier text, and so does not bound `MiddleSets`. */
   takesAllSets(): boolean {
     return this.#isUsed("MiddleSets");
+  }
+
+  takesNext(): boolean {
+    return this.#isUsed("Next");
+  }
+
+  replaces(name: string): boolean {
+    return this.#replaced.includes(name);
   }
 
   usesRedefined(): boolean {

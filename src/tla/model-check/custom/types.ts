@@ -2,7 +2,7 @@ import type { Configuration } from "../../compiler/configuration.ts";
 import type { Model } from "../manifest.ts";
 
 /** A release whose SafeRaft.tla is kept in spec/released. */
-export type Release = "0.6.0" | "0.3.0";
+export type Release = "0.7.0" | "0.6.0" | "0.3.0";
 
 /** A model that the manifest does not list, with all that is needed to run it. */
 export interface CustomModel {

@@ -1,0 +1,83 @@
+/** What the text of a model of SafeRaft shows without a search. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
+import { readReleaseLine } from "../../../src/tla/model-check/custom/release-line.ts";
+import { describeModel } from "../../../src/tla/model-check/describe-model.ts";
+import { findUnusedOverrides } from "../../../src/tla/model-check/unused-overrides.ts";
+import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-reading-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function findProblems(text: string, settings: string): string {
+  writeFileSync(join(folder, "M.tla"), `---- MODULE M ----\nEXTENDS SafeRaft\n${text}\n====`);
+  const check = describeModel("M", parseConfiguration(settings), [folder, ...specFolders()]);
+  return findUnusedOverrides(check, "M.cfg").problems.join("\n");
+}
+
+test.each([
+  ["Spec /\\ WF_vars(Ask)", false],
+  ["Spec /\\ SF_<<log, role>>(Next \\/ Ask)", false],
+  ["LET A == Ask B == Next IN Init /\\ [][B]_vars /\\ WF_vars(A)", false],
+  ["LET A == Next B == Ask IN Init /\\ [][B]_vars /\\ WF_vars(A)", true],
+  ["With(Next, Ask)", false],
+  ["With(Ask, Next)", true],
+  ["WF_vars(Ask) /\\ Init /\\ [][Ask]_vars", true],
+  ["Init /\\ [][Next /\\ ENABLED <<Next \\/ Ask>>_vars]_vars", false],
+  ["Init /\\ [][Next /\\ ENABLED \\E s, p \\in Server : AskForVote(s, p)]_vars", false],
+  ["Init /\\ [][~ENABLED Next /\\ Ask]_vars", true],
+  ["Init /\\ [][IF ENABLED Ask THEN Ask ELSE Next]_vars", true],
+  ["Init /\\ [][CASE ENABLED Ask -> Ask [] OTHER -> Next]_vars", true],
+])("%s takes the action: %s", (formula, isTaken) => {
+  const text = String.raw`No(s, p) == FALSE
+Ask == \E s \in Server : AskForVote(s, s)
+With(N, F) == Init /\ [][N]_vars /\ WF_vars(F)
+Mine == ${formula}`;
+  const problems = findProblems(text, "SPECIFICATION Mine CONSTANT AskForVote <- No");
+  expect(problems).toMatch(isTaken ? /^$/ : /only under WF/);
+});
+
+const TWO = "ChangeConfiguration <- Two";
+const MANY = "ChangeVoterSets <- Many";
+
+test.each([
+  [`= {{}} ${TWO}`, /^$/],
+  [`= {{}} ${MANY}`, /^$/],
+  [`= {{}} ${TWO} ${MANY}`, /^ChangeVoterSets <- Many has no effect/],
+  [`<- None ${TWO} ${MANY}`, /^ChangeVoterSets <- Many has no effect/],
+  [`= {{{a}}} ${TWO}`, /^ChangeConfiguration <- Two has no effect/],
+  [`= {} ${MANY}`, /has no effect/],
+  [`= {{}, {{a}}} ${TWO} ${MANY}`, /^$/],
+  [`<- Some ${TWO} ${MANY}`, /^$/],
+  [`<- Computed ${MANY}`, /^$/],
+  [`<- Computed ${TWO} ${MANY}`, /Write out its value/],
+])("MiddleSets %s", (settings, problems) => {
+  const text = `Two(s, c, v, w) == FALSE
+Many(s, c, v, w, m) == FALSE
+None == {{}}
+Some == {{}, {Server}}
+Computed == SUBSET {}`;
+  expect(findProblems(text, `SPECIFICATION Spec CONSTANTS MiddleSets ${settings}`)).toMatch(
+    problems,
+  );
+});
+
+test.each([
+  ["\\* SafeRaft: v0.6.0", "0.6.0"],
+  ["(* saferaft: release 0.5 *)", "0.6.0"],
+  ["\\* SafeRaft: 0.7.0, as in the paper", "0.7.0"],
+  ["\\* SafeRaft: 0.8.0", "current"],
+  ["\\* SafeRaft: Current\r\n", "current"],
+  ["\\* SafeRaft: 3 servers", null],
+  ["\\* SafeRaft: current terms are bounded", null],
+])("the comment %j chooses %s", (line, text) => {
+  expect(readReleaseLine(line)).toBe(text);
+});
+
+test("an unknown release is rejected, and so are two", () => {
+  expect(() => readReleaseLine("\\* SafeRaft: 99.0.0")).toThrow("no SafeRaft of release 99.0.0");
+  expect(() => readReleaseLine("\\* SafeRaft: 0.6.0\n\\* SafeRaft: current")).toThrow("Remove one");
+});
