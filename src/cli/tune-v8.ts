@@ -39,6 +39,11 @@ export function tuneForSearch(): void {
   setFlagsFromString("--no-parallel-scavenge");
 }
 
+/** For several short jobs in one process. Most of their functions never repay the optimiser. */
+export function optimiseLater(): void {
+  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
+}
+
 let collect: ((options: { type: "minor" }) => void) | undefined;
 
 /**

@@ -23,7 +23,9 @@ export function runTool(args) {
  * @param {readonly string[]} args
  */
 export function run(program, args, shell = false) {
-  return spawnSync(program, args, { cwd: ROOT, stdio: ["ignore", 2, 2], shell });
+  // tsc and esbuild are short programs in Go, which gain from fewer collections of garbage.
+  const env = { GOGC: "400", ...process.env };
+  return spawnSync(program, args, { cwd: ROOT, env, stdio: ["ignore", 2, 2], shell });
 }
 
 /** @param {string} line */

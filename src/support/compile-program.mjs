@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { runTool } from "./build-tools.mjs";
-import { listFiles, PRODUCTS, ROOT, SETTINGS, SOURCES } from "./derived.mjs";
+import { listFiles, PRODUCTS, ROOT, removeStamp, SETTINGS, SOURCES } from "./derived.mjs";
 
 const TSC = [join(ROOT, "node_modules", "typescript", "bin", "tsc"), "--noCheck"];
 const MAIN = join(ROOT, PRODUCTS.program.output);
@@ -26,7 +26,9 @@ const PAGE_FOLDER = "src/teach/explorer/";
  */
 export function compileProgram(changed) {
   if (changed === null || changed.some((path) => SETTINGS.includes(path))) {
-    runTool([...TSC, "-p", "tsconfig.json", "--declaration", "false"]);
+    // `npm start` does not wait for source maps. They come with the declarations.
+    removeStamp("declarations");
+    runTool([...TSC, "-p", "tsconfig.json", "--declaration", "false", "--sourceMap", "false"]);
     removeLeftovers(/\.js(\.map)?$/);
   } else {
     const present = changed.filter((path) => existsSync(join(ROOT, path)));
@@ -67,7 +69,7 @@ function compileModules(paths) {
 }
 
 /**
- * Writes the declaration files, which the package and some tests need.
+ * Writes the declaration files and the source maps, which the package and the tests need.
  * @param {readonly string[] | null} changed null if there is no earlier build
  */
 export function compileDeclarations(changed) {
@@ -75,7 +77,7 @@ export function compileDeclarations(changed) {
   // tsc trusts its record, and would not write a deleted or unfinished file again.
   if (changed === null) rmSync(record, { force: true });
 
-  const flags = ["--emitDeclarationOnly", "--incremental", "--tsBuildInfoFile", record];
+  const flags = ["--incremental", "--tsBuildInfoFile", record];
   runTool([...TSC, "-p", "tsconfig.json", ...flags]);
   removeLeftovers(/\.d\.ts$/);
   ignoreUnreachedDeclarations();

@@ -36,6 +36,7 @@ const { compileSpecs, isFaultOfSpec, listSpecSources, readModule } = compiler;
 setFlagsFromString("--no-wasm-dynamic-tiering");
 setFlagsFromString("--no-wasm-tier-up");
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=0");
+if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
 setFlagsFromString("--semi-space-growth-factor=16");
 
 const generated = await compileSpecs({ specFolder, parse: readModule }).catch((error) => {

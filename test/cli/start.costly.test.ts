@@ -34,7 +34,7 @@ test("a violation in TLC's model fails the loop, and the last screen has the res
   const sizes = [3, 5];
   const options = { runs: 20, seed: 1, sizes, modelEngine: null, checkers: [], plainEngine };
   const result = await runLoop({ ...options, onStage: (line) => lines.push(line) });
-  expect(lines.filter((line) => !line.startsWith("waiting"))).toHaveLength(2);
+  expect(lines).toHaveLength(2);
 
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
   const showEnd = (shown: typeof result) =>

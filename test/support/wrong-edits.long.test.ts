@@ -51,7 +51,7 @@ const EDITS: readonly WrongEdit[] = [
   {
     name: "the spec gets an unsafe action",
     change: ["spec/Raft.tla", "\\/ Restart(s)", "$&\n    \\/ role[s] = Candidate /\\ Lead(s)"],
-    direct: { [CHECK]: /^UNCERTIFIED.*ignored: .*Lead\b/ms, [SMOKE]: /✗|Lead\b/ },
+    direct: { [CHECK]: /^UNCERTIFIED.*ignored: Next /ms, [SMOKE]: /✗|Lead\b/ },
   },
   {
     name: "SafeRaft allows no vote",

@@ -12,7 +12,6 @@ import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
 import type { CodeProof } from "../prove-code.ts";
-import { StageProgress } from "./stage-progress.ts";
 
 export interface LoopOptions {
   readonly runs: number;
@@ -82,14 +81,14 @@ const PLAIN_MODEL = "Plain";
 /** Runs all stages at once, so that no core is idle. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const { modelEngine, plainEngine, prover, codeProver } = options;
-  const progress = new StageProgress(options.onStage);
+  const follow = followStages(options.onStage);
   const [model, plainModel = null, proof = null, code = null, fuzzed] = await Promise.all([
-    modelEngine && progress.follow(`the model ${SMOKE_MODEL}`, checkSmoke(modelEngine, options)),
-    plainEngine && progress.follow(`the model ${PLAIN_MODEL}`, plainEngine(findModel(PLAIN_MODEL))),
-    prover && progress.follow("the proof", prover()),
-    codeProver && progress.follow("the code's proof", codeProver()),
-    progress.follow("the runs and their traces", fuzz(options)),
-  ]).finally(() => progress.stop());
+    modelEngine && follow(`the model ${SMOKE_MODEL}`, checkSmoke(modelEngine, options)),
+    plainEngine && follow(`the model ${PLAIN_MODEL}`, plainEngine(findModel(PLAIN_MODEL))),
+    prover && follow("the proof", prover()),
+    codeProver && follow("the code's proof", codeProver()),
+    follow("the runs and their traces", fuzz(options)),
+  ]);
 
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
@@ -111,6 +110,18 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
     everyEventChecked;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
   return { model, plainModel, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
+}
+
+/** Returns a function that waits for a stage, and reports its end. The table has its result. */
+function followStages(say: (line: string) => void) {
+  let begun = 0;
+  let ended = 0;
+  return async <Result>(name: string, work: Promise<Result>): Promise<Result> => {
+    begun++;
+    const result = await work;
+    say(`${++ended} of ${begun} ended: ${name}`);
+    return result;
+  };
 }
 
 /** A model of the manifest. */

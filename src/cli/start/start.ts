@@ -23,7 +23,7 @@ import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
-import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
+import { optimiseLater, tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
 import {
   type Checker,
@@ -41,8 +41,8 @@ import { summaryText } from "./summary.ts";
 /** Enough to meet every kind of fault, and to be over in well under a minute. */
 const DEFAULT_RUNS = 200;
 const SIZES = [3, 5];
-/** TLC gets every 40th run: for the same steps it needs much longer than the compiled spec. */
-const TLC_ONE_IN = 40;
+/** TLC gets every 50th run: for the same steps it needs much longer than the compiled spec. */
+const TLC_ONE_IN = 50;
 
 const OPTIONS = {
   "runs N": `number of runs (${DEFAULT_RUNS})`,
@@ -55,7 +55,7 @@ const HELP = `Checks everything once, and ends with a table. In a clone, npm sta
 The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, and the
 code of its actions. The implementation runs in simulated clusters of 3 and 5 servers under every
 kind of fault, and each of its steps is compared with the spec. TLC gives a second opinion on every
-40th run.
+50th run.
 
 Usage: lockstep start [OPTIONS]
 
@@ -88,6 +88,7 @@ export const startCommand: Command = {
     announceIgnored(findModel(SMOKE_MODEL), io);
     tuneV8();
     tuneForSearch();
+    optimiseLater();
     const { leftOut, ...tools } = await findTools(io, report);
     const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: report });
     const seconds = (performance.now() - begin) / 1000;
@@ -116,7 +117,7 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
   try {
     const installation = await locateTlcInstallation(io.env, report);
     const tlc: Checker = {
-      engine: createTlcEngine(installation),
+      engine: createTlcEngine(installation, { inOneJvm: true }),
       oneIn: TLC_ONE_IN,
     };
     return {

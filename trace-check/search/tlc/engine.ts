@@ -14,6 +14,8 @@ export interface TlcEngineOptions extends Partial<WorkspaceOptions> {
   readonly eventsPerRun?: number;
   /** Further flags for Java. */
   readonly javaFlags?: readonly string[];
+  /** All runs take turns in one JVM. That takes longer, and less CPU time. */
+  readonly inOneJvm?: boolean;
   /** Is called after each run. */
   readonly onRun?: (run: TlcOutput) => void;
 }
@@ -61,7 +63,9 @@ export function createTlcEngine(
     // A worker that ends empties the queue. The other one still finishes its run, so no JVM is
     // left.
     const ends = await Promise.allSettled(
-      Array.from({ length: PARALLEL_RUNS }, () => work().finally(() => waiting.splice(0))),
+      Array.from({ length: options.inOneJvm ? 1 : PARALLEL_RUNS }, () =>
+        work().finally(() => waiting.splice(0)),
+      ),
     );
     for (const end of ends) if (end.status === "rejected") throw end.reason;
     return traces.map((trace) => all.get(trace) as Answer);

@@ -24,7 +24,8 @@ const TIMEOUT_MILLISECONDS = 600_000;
 const jvms = new Map<string, TlcPool>();
 let runs = 0;
 
-type RunOptions = TlcInstallation & WorkspaceOptions & { readonly javaFlags?: readonly string[] };
+type RunOptions = TlcInstallation &
+  WorkspaceOptions & { readonly javaFlags?: readonly string[]; readonly inOneJvm?: boolean };
 
 /**
  * Runs TLC on one batch, in a folder of its own, and reads its output.
@@ -56,13 +57,13 @@ export async function runTlc(
  * output.
  */
 async function runIn(folder: string, options: RunOptions) {
-  const { java, jar, feed, javaFlags = [] } = options;
+  const { java, jar, feed, javaFlags = [], inOneJvm } = options;
   // For literals, TLC must not find the Java module. Extra flags need a JVM of their own.
   const classes = feed === "file" ? [await compileTraceData(options)] : [];
   const flags = [...FLAGS, ...javaFlags];
   const jvm = { java, jar, classes, flags, timeoutMilliseconds: TIMEOUT_MILLISECONDS };
   const key = [java, jar, ...classes].join(delimiter);
-  const mayBeWarm = feed === "file" && javaFlags.length === 0 && ++runs > FEW_RUNS;
+  const mayBeWarm = feed === "file" && javaFlags.length === 0 && (++runs > FEW_RUNS || inOneJvm);
   if (mayBeWarm && !jvms.has(key)) jvms.set(key, new TlcPool(jvm));
   const job = {
     ...jvm,
