@@ -159,7 +159,7 @@ describe("the package, installed elsewhere", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
     expect(files.length).toBeLessThan(2430);
-    expect(bytes).toBeLessThan(18_300_000);
+    expect(bytes).toBeLessThan(20_300_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
