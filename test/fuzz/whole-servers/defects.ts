@@ -14,6 +14,7 @@ const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
   "settings: a leader does not record maxSessions": [
     at("meaning/recorder", "this.#addLimit(command)", "command"),
+    at("meaning/unrecorded-limits", "earlier !== own", "false"),
   ],
   "settings: a SessionMachine obeys its own maxSessions": [
     at("session-machine", "readLimit(command)", "null"),
