@@ -33,6 +33,7 @@ export interface BytesStateMachine {
   restore(snapshot: Uint8Array): unknown;
   readonly snapshotIsCopy?: boolean;
   readonly timestamps?: boolean;
+  readonly isReusable?: boolean;
 }
 
 /**

@@ -60,6 +60,13 @@ export function isSessionCommand(sent: unknown): boolean {
 /** Why a program cannot send such a text itself. */
 export const RESERVED_FOR_SESSIONS = `a SessionMachine would take this command for one of its own, which are "${MARK}" and JSON: send it with a SessionClient, or begin it otherwise`;
 
+/** A SessionMachine answers this query itself. So a server finds one that another object hides. */
+export const PROBE = { query: `${MARK}?`, answer: `${MARK}yes` } as const;
+
+/** Why a leader rejects the commands of sessions. Its beginning makes it final for all clients. */
+export const NO_SESSIONS =
+  "the state machine's object is not a SessionMachine: wrap it in one on all servers. If it hides one, name that in its snapshotWrappers";
+
 /** Clients of all releases take a reason with this beginning for final. */
 export const KEY_TOO_LONG = `the state machine's sessions take a key or a secret of at most ${MAX_KEY_LENGTH} characters`;
 

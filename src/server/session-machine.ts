@@ -4,6 +4,7 @@ import { MARKS } from "./machine/snapshot-marks.ts";
 import { noteWrapped } from "./machine/used-machines.ts";
 import {
   decodeSessionCommand,
+  PROBE,
   type SessionAnswer,
   type SessionCommand,
 } from "./session-commands.ts";
@@ -113,7 +114,7 @@ export class SessionMachine implements AnyStateMachine {
   }
 
   query(query: string): string {
-    return this.#machine.query(query);
+    return query === PROBE.query ? PROBE.answer : this.#machine.query(query);
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {

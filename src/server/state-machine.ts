@@ -61,7 +61,7 @@ export interface ReplicatedStateMachine {
    * A server that lacks one of them then rejects this state machine's snapshots.
    *
    * Without this field, the server may call `snapshot` around `restore` or before a command, to
-   * find them.
+   * find them. It may also send the query `§session ?`.
    */
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /**
@@ -69,6 +69,11 @@ export interface ReplicatedStateMachine {
    * it. Without it, a leader cannot record `maxSessions`, and each server uses its own.
    */
   readonly sessionLimits?: SessionLimits;
+  /**
+   * True lets a further server start with this object, and replay the log into it. Set it only if you
+   * clear the state before that, or if `apply` skips the indexes that it has had.
+   */
+  readonly isReusable?: boolean;
   /** Replaces the state by that of a snapshot. */
   restore(snapshot: string): void;
   /**
@@ -113,6 +118,7 @@ export interface AsyncStateMachine {
   readonly snapshotIsCopy?: boolean;
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   readonly sessionLimits?: SessionLimits;
+  readonly isReusable?: boolean;
   /** The server waits if it returns a promise. */
   restore(snapshot: string): unknown;
   restoreParts?(parts: AsyncIterable<string>): Promise<void>;

@@ -21,7 +21,8 @@ async function leaderOf(...options: ConstructorParameters<typeof LocalCluster>) 
 }
 
 test("a long key or secret of a session is rejected, however it is written", async () => {
-  const overTcp = await ChangingCluster.start(1, 1);
+  const machine = new SessionMachine(new Register());
+  const overTcp = await ChangingCluster.start(1, 1, false, { machine });
   cluster = overTcp;
   const client = new ClusterClient({ servers: { s1: overTcp.addressOf("s1") } });
   onTestFinished(() => client.close());

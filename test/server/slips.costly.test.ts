@@ -87,7 +87,8 @@ test("no client can make a plain server demand a wrapper", async () => {
   await (await restart(new Register())).execute("42");
   const client = closing(new ClusterClient({ servers }));
   const fields = { session: 1, secret: "s", sequence: 1, command: "c" };
-  await client.proposeInSession(encodeSessionCommand({ type: "numbered", ...fields }));
+  const numbered = encodeSessionCommand({ type: "numbered", ...fields });
+  await expect(client.proposeInSession(numbered)).rejects.toThrow("not a SessionMachine");
   await client.propose("§time 00001 x");
   await expect42(await restart(new Register()));
 });

@@ -24,8 +24,8 @@ export interface ClusterClientOptions {
   /** Mutual TLS; required for addresses other than loopback. */
   readonly tls?: TlsOptions | null;
   /**
-   * The time limit of a call, with all attempts: 10 s. While a command waits behind others of this
-   * client, each of their answers starts its time again. So a queue fails only if it stands still.
+   * The time limit of a call, with all attempts: 10 s. While a command waits in this client's queue,
+   * each answer to another starts its time again. Once it is sent, its wait at the server counts.
    */
   readonly timeoutMilliseconds?: number;
   /** The time limit of one attempt. After it, another server is tried. */

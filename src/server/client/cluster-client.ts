@@ -4,7 +4,7 @@ import { isFinal, LATEST, NO_BACKUP_BEGUN, type RequestKind } from "../codec/ind
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
 import type { ServerStatus } from "../running-server.ts";
-import { isSessionCommand, RESERVED_FOR_SESSIONS } from "../session-commands.ts";
+import { isSessionCommand, NO_SESSIONS, RESERVED_FOR_SESSIONS } from "../session-commands.ts";
 import { checkSettings, quoteValue, SettingError } from "../settings/settings.ts";
 import { assertTlsBeyondLoopback, parseAddress } from "../transport/address.ts";
 import { secureContextOf } from "../transport/tls.ts";
@@ -289,6 +289,7 @@ export class ClusterClient {
             continue;
           break;
         case "refused":
+          if (answer.reason === NO_SESSIONS) throw failure("misdirected", NO_SESSIONS, mayHaveRun);
           if (isFinal(answer.reason)) throw failure("refused", answer.reason, mayHaveRun);
           this.#servers.preferOther(server);
           break;

@@ -20,7 +20,7 @@ import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
  *
  * - The log has no snapshot, and was begun by a release before 0.8.0. So it may have no record of
  *   them. Declare the wrappers, and call `takeSnapshot`.
- * - The server has a needless wrapper that `snapshotWrappers` does not declare.
+ * - The server has a needless BytesMachine that `snapshotWrappers` does not declare.
  * - The snapshot is from release 0.5.0 or earlier, or from an undeclared wrapper. A server without
  *   the wrapper gives the whole text to `restore`. It continues if its state keeps the wrapper's
  *   mark, as a list of lines does, or if its own snapshot is empty.

@@ -27,10 +27,20 @@ function findInnermost(machine: object): object {
   return inner === undefined ? machine : findInnermost(inner);
 }
 
+/** Whether the program itself sees to it that no command counts twice. */
+function isReusable(machine: object): boolean {
+  const inner = wrapped.get(machine);
+  if (inner === undefined) return "isReusable" in machine && machine.isReusable === true;
+
+  // A program cannot clear the sessions in a wrapper.
+  return !used.has(machine) && isReusable(inner);
+}
+
 /** The object has got the state of a snapshot. */
 export function noteRestored(machine: object): void {
   const innermost = findInnermost(machine);
   if (!used.has(innermost)) used.set(innermost, null);
+  if (!used.has(machine)) used.set(machine, null);
 }
 
 /** A server has started with the object. */
@@ -40,12 +50,13 @@ export function noteStarted(machine: object, isRunning: () => boolean): void {
 
 /** For a start from a snapshot. Throws a StateMachineFault if another server runs the object. */
 export function assertNotRunning(machine: object): void {
-  if (running.get(findInnermost(machine))?.() === true) throw describeUsed();
+  if (running.get(findInnermost(machine))?.() === true && !isReusable(machine))
+    throw describeUsed();
 }
 
 /** For a start that will replay commands. Throws a StateMachineFault if the object has had any. */
 export function assertUnused(machine: object): void {
-  if (used.has(findInnermost(machine))) throw describeUsed();
+  if (used.has(findInnermost(machine)) && !isReusable(machine)) throw describeUsed();
 }
 
 /**
@@ -56,13 +67,15 @@ export function noteFirstCommand(machine: object, index: Index, { term, command 
   const innermost = findInnermost(machine);
   const name = JSON.stringify([index, term, command?.slice(0, TELLING_CHARACTERS)]);
   const first = used.get(innermost);
-  if (first === name || first === null) throw describeUsed();
+  if ((first === name || first === null) && !isReusable(machine)) throw describeUsed();
   used.set(innermost, name);
+  used.set(machine, name);
 }
 
 function describeUsed(): StateMachineFault {
   return new StateMachineFault(
     "this state machine object has had commands already, and would get them twice. Nothing is lost. " +
-      "Give each call of startServer a new state machine, in its state before the first command",
+      "Give each call of startServer a new state machine, in its state before the first command. " +
+      "If you clear yours, or it skips known indexes, give it isReusable: true and new wrappers",
   );
 }

@@ -1,10 +1,12 @@
+import { answerOf } from "../host/machine-calls.ts";
 import { showsWrapper } from "../machine/checked-restore.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
+import { PROBE } from "../session-commands.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 
 /**
  * What a server knows of its own wrappers. An object of the user's may hide one without declaring
- * it. Then the server looks for the wrapper's mark in a snapshot.
+ * it. Then the server asks it, and looks for the wrapper's mark in a snapshot.
  */
 export class OwnWrappers {
   readonly #machine: AnyStateMachine;
@@ -30,9 +32,11 @@ export class OwnWrappers {
     return !this.declares(wrapper) && !this.#shown.has(wrapper);
   }
 
-  /** Calls `snapshot`, so the state machine must be idle. */
+  /** Calls `query` and `snapshot`, so the state machine must be idle. */
   async search(wrapper: Wrapper): Promise<void> {
-    this.#shown.set(wrapper, await showsWrapper(this.#machine, wrapper));
+    const hasAnswered =
+      wrapper === "SessionMachine" && answerOf(this.#machine, PROBE.query, 0) === PROBE.answer;
+    this.#shown.set(wrapper, hasAnswered || (await showsWrapper(this.#machine, wrapper)));
   }
 
   /** The state machine has answered the opening of a session as a SessionMachine does. */
@@ -45,7 +49,7 @@ export class OwnWrappers {
     if (this.declares("SessionMachine")) return true;
 
     // One sign is not enough. A client may have stored the mark in a state without sessions. And
-    // an object may compress the mark away, so that no later start would find the wrapper.
+    // an object may hide both the mark and the query, so that no later start would find the wrapper.
     const isShown = this.has("SessionMachine");
     return isShown === this.#hasOpenedSession ? isShown : null;
   }

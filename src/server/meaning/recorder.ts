@@ -3,7 +3,7 @@ import { StateMachineFault } from "../host/machine-calls.ts";
 import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
 import { hasMajority } from "../majority.ts";
-import { beginsLikeSession, isSessionCommand } from "../session-commands.ts";
+import { beginsLikeSession, isSessionCommand, NO_SESSIONS } from "../session-commands.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { PeerState } from "../transport/transport.ts";
 import type { OwnWrappers } from "./own-wrappers.ts";
@@ -39,15 +39,16 @@ export class Recorder {
   }
 
   /**
-   * Why this leader rejects the commands of sessions; null if it takes them. While the servers get a
-   * SessionMachine one by one, the record of a leader without it would stop those that have it.
+   * Why this leader rejects the commands of sessions; null if it takes them. Without a SessionMachine,
+   * such a command would mean something else on a server that has one, now or after a restart.
    */
   get whyNoSessions(): string | null {
     const { core, own } = this.#options;
     if (own.mayHide("SessionMachine") || own.hasSessions !== false) return null;
 
+    // While the servers get the wrapper one by one, the client should try again.
     const other = core.peers.find((peer) => this.#declares(peer, "SessionMachine") === true);
-    if (other === undefined) return null;
+    if (other === undefined) return NO_SESSIONS;
     return `the leader ${core.id} has no SessionMachine, and ${other} has one: restart all servers with that wrapper`;
   }
 
@@ -65,9 +66,8 @@ export class Recorder {
       const hasBytes = position === first ? this.#chooseBytes() : null;
 
       if (hasBytes !== null || beginsLikeSession(sent)) {
-        const { hasSessions } = own;
-        const isOfSession = hasSessions ? beginsLikeSession(sent) : isSessionCommand(sent);
-        return writeRecord(sent, time, { hasSessions: isOfSession ? hasSessions : null, hasBytes });
+        const needsSessions = own.hasSessions === true && beginsLikeSession(sent);
+        return writeRecord(sent, time, { needsSessions, hasBytes });
       }
       return machine.timestamps === true || beginsLikeTime(sent) ? withTime(sent, time) : sent;
     });

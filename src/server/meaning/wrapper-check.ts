@@ -5,14 +5,6 @@ import type { Wrapper } from "../machine/snapshot-marks.ts";
 import type { OwnWrappers } from "./own-wrappers.ts";
 import { hasBase64Payload, readPayload, readRecord } from "./wrapper-record.ts";
 
-/** What to do with a wrapper that the writer of a command did not have. */
-const REMEDY_FOR_NEEDLESS: Readonly<Record<Wrapper, string>> = {
-  SessionMachine:
-    'A SessionClient came too early. Start the servers without that wrapper. If apply throws at a command that begins with "§session ", let it return "" there. Call takeSnapshot on all servers. Then add the wrapper',
-  BytesMachine:
-    "Start this server without that wrapper. A cluster cannot change from text to bytes: found a new one for that",
-};
-
 /** What to do without a wrapper that the cluster has. */
 export function describeRemedyForMissing(wrapper: Wrapper): string {
   return `Wrap the state machine in a ${wrapper}. If your own object hides that wrapper, name it in the object's snapshotWrappers`;
@@ -47,12 +39,9 @@ export class WrapperCheck {
     const record = readRecord(stored);
     const own = this.#own;
 
-    if (record?.hasSessions === true) {
+    if (record?.needsSessions === true) {
       if (own.mayHide("SessionMachine")) return "SessionMachine";
       if (!own.has("SessionMachine")) throw describeMissing("SessionMachine", index);
-    }
-    if (record?.hasSessions === false && own.declares("SessionMachine")) {
-      throw describeNeedless("SessionMachine", index);
     }
 
     if (!this.#awaitsFirstPayload) return null;
@@ -65,7 +54,7 @@ export class WrapperCheck {
       if (own.mayHide("BytesMachine") && (hasBytes || hasBase64Payload(sent)))
         return "BytesMachine";
       if (hasBytes && !own.has("BytesMachine")) throw describeMissing("BytesMachine", index);
-      if (!hasBytes && own.has("BytesMachine")) throw describeNeedless("BytesMachine", index);
+      if (!hasBytes && own.has("BytesMachine")) throw describeNeedlessBytes(index);
     }
     this.#awaitsFirstPayload = false;
     return null;
@@ -78,8 +67,9 @@ function describeMissing(wrapper: Wrapper, index: Index): StateMachineFault {
   );
 }
 
-function describeNeedless(wrapper: Wrapper, index: Index): StateMachineFault {
+function describeNeedlessBytes(index: Index): StateMachineFault {
   return new StateMachineFault(
-    `the command at index ${index} was written without a ${wrapper}, and this server has one. Nothing is lost. ${REMEDY_FOR_NEEDLESS[wrapper]}`,
+    `the command at index ${index} was written without a BytesMachine, and this server has one. Nothing is lost. ` +
+      "Start this server without that wrapper. A cluster cannot change from text to bytes: found a new one for that",
   );
 }

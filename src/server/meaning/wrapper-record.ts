@@ -7,23 +7,23 @@ import { isBase64 } from "../bytes.ts";
 import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
 
-/** Whether the leader had each wrapper. Null where the record does not say. */
+/** The wrappers that a command needs. */
 export interface WrapperRecord {
-  /** Recorded with each command of a session. */
-  readonly hasSessions: boolean | null;
-  /** Recorded with the first command of the log that has a payload. */
+  /** True for each command of a session. A leader without a SessionMachine takes none. */
+  readonly needsSessions: boolean;
+  /** Whether the leader had a BytesMachine. Null except for the log's first command with a payload. */
   readonly hasBytes: boolean | null;
 }
 
 /** There is one zero, and as many more as these bits say. Release 0.7.0 knows the first two. */
-const BIT = { sessions: 1, bytes: 2, noSessions: 4, bytesBitIsExact: 8 } as const;
+const BIT = { sessions: 1, bytes: 2, bytesBitIsExact: 4 } as const;
 
-const ZEROS = /^§time (0{1,16})[1-9]\d* /;
+const ZEROS = /^§time (0{1,8})[1-9]\d* /;
 
 /** The command as the log stores it, with its time and its record. */
 export function writeRecord(sent: Command, time: number, record: WrapperRecord): Command {
   let bits = 0;
-  if (record.hasSessions !== null) bits |= record.hasSessions ? BIT.sessions : BIT.noSessions;
+  if (record.needsSessions) bits |= BIT.sessions;
   if (record.hasBytes === true) bits |= BIT.bytes;
 
   // Where the shorter form says the same, release 0.7.0 can obey it too.
@@ -38,9 +38,8 @@ export function readRecord(stored: Command): WrapperRecord | null {
   if (zeros === undefined) return null;
 
   const bits = zeros.length - 1;
-  const saysSessions = (bits & (BIT.sessions | BIT.noSessions)) !== 0;
   return {
-    hasSessions: saysSessions ? (bits & BIT.sessions) !== 0 : null,
+    needsSessions: (bits & BIT.sessions) !== 0,
     hasBytes: readBytes(bits, timeOf(stored)[0]),
   };
 }

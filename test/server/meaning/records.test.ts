@@ -8,10 +8,10 @@ import { Register } from "../cluster.ts";
 const OPENING = '{"type":"register","secret":"s"}';
 
 test.each(["aGk=", "not base64", "", "§time 001 x"])("each record of %j is read back", (sent) => {
-  for (const hasSessions of [true, false, null]) {
+  for (const needsSessions of [true, false]) {
     for (const hasBytes of [true, false, null]) {
-      const stored = writeRecord(sent, 1700, { hasSessions, hasBytes });
-      expect(readRecord(stored)).toEqual({ hasSessions, hasBytes });
+      const stored = writeRecord(sent, 1700, { needsSessions, hasBytes });
+      expect(readRecord(stored)).toEqual({ needsSessions, hasBytes });
       expect(timeOf(stored)).toEqual([sent, 1700]);
     }
   }

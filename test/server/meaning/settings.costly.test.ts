@@ -142,17 +142,47 @@ test("a leader without a SessionMachine takes no session beside a server with on
   expect(plain.commands).toEqual([]);
 });
 
-test("a SessionMachine does not run a command that was plain text when it was written", async () => {
+test("a SessionClient that comes too early leaves nothing in the log", async () => {
   await prepare(1);
   await lead(new Register());
   const client = new SessionClient({ servers });
   onTestFinished(() => client.close());
-  await expect(client.propose("x", KEYED)).rejects.toThrow("not a SessionMachine");
-  await expect(lead(withLimit(10))).rejects.toThrow("Call takeSnapshot");
+  await expect(client.propose("x", KEYED)).rejects.toMatchObject({
+    code: "misdirected",
+    message: expect.stringContaining("not a SessionMachine"),
+    mayHaveBeenExecuted: false,
+  });
 
-  await (await lead(new Register())).takeSnapshot();
-  await lead(withLimit(10));
+  const inner = new Register();
+  await lead(withLimit(10, inner));
   await writeSix();
+  expect(inner.commands).toHaveLength(6);
+});
+
+test("an undeclared SessionMachine serves and restarts, even if its snapshot is encoded", async () => {
+  await prepare(1);
+  for (const count of [6, 12]) {
+    const inner = new Register();
+    const hidden = withLimit(10, inner);
+    const snapshot = async () => [
+      Buffer.from([...(await hidden.snapshot())].join("")).toString("hex"),
+    ];
+    await lead({ ...decorated(hidden), snapshot });
+    await writeSix();
+    expect(inner.commands).toHaveLength(count);
+  }
+});
+
+test("a reusable object starts again, but not in its used wrapper", async () => {
+  await prepare(1);
+  const inner = Object.assign(new Register(), { isReusable: true });
+  const wrapper = withLimit(10, inner);
+  await lead(wrapper);
+  await writeSix();
+  inner.commands = [];
+  await expect(lead(wrapper)).rejects.toThrow("new wrappers");
+  await lead(withLimit(10, inner));
+  expect(inner.commands).toHaveLength(6);
 });
 
 test("a log of bytes of release 0.6.0 opens with strings in base64url", async () => {
