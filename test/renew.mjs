@@ -13,8 +13,10 @@ import { planRenewal } from "./renewal-plan.mjs";
 /** The digest of the spec that TLC has last counted. A second try need not wait for that again. */
 const COUNTED = ".lockstep/counted-models";
 
-const base = process.argv[2] ?? "HEAD";
-if (base.startsWith("-")) stop(2, "Usage: npm run renew [-- COMMIT]. See docs/contributing.md.");
+const trusts = process.argv.includes("--trust");
+const base = process.argv.slice(2).find((word) => word !== "--trust") ?? "HEAD";
+if (base.startsWith("-"))
+  stop(2, "Usage: npm run renew [-- [COMMIT] [--trust]]. See docs/contributing.md.");
 process.chdir(ROOT);
 if (listChanges().length === 0)
   stop(0, `Nothing differs from ${base}. For commits, name their base: npm run renew -- main`);
@@ -25,6 +27,7 @@ const steps = planRenewal(changed);
 for (const [position, step] of steps.entries()) {
   say(`step ${position + 1} of ${steps.length}: ${step.does}`);
   if (step.countsModels) countModels(step);
+  else if (step.accepts && trusts) runStep({ ...step, command: [...step.command, "--trust"] });
   else runStep(step);
   // Not before the formatter has run.
   if (position === 0) build("program");

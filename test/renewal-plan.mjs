@@ -37,6 +37,7 @@ export const TESTS_ELSEWHERE = {
  * @property {Record<string, string>} [env]
  * @property {import("node:child_process").StdioOptions} [stdio] a pipe is shown only after a failure
  * @property {true} [countsModels]
+ * @property {true} [accepts] it takes `--trust`
  */
 
 /** @type {readonly (Omit<Step, "command"> & { after: RegExp, run: string })[]} */
@@ -48,7 +49,8 @@ const STEPS = [
   },
   {
     does: "prove and accept the specification",
-    after: /^spec\/\w+\.tla$/,
+    after: /^spec\/.*\.(tla|cfg)$/,
+    accepts: true,
     run: `${LOCKSTEP} model --accept spec`,
   },
   {
@@ -137,7 +139,8 @@ function findTests(file, all) {
   const [, tests] = Object.entries(TESTS_ELSEWHERE).find(([start]) => file.startsWith(start)) ?? [];
   if (tests !== undefined) return tests.split(" ").map((test) => `test/${test}`);
   if (file.endsWith(".md")) return ["test/docs/readme", "test/docs/words"];
-  if (CENTRAL.test(file) || /\/generated|^docs\/scripts\/|^spec\/accepted/.test(file)) return [];
+  if (CENTRAL.test(file) || /\/generated|^docs\/scripts\/|^spec\/(accepted|certifying)/.test(file))
+    return [];
   for (let folder = posix.dirname(path); folder !== "."; folder = posix.dirname(folder))
     if (all.some((test) => test.startsWith(`${folder}/`))) return [`test/${folder}/`];
   return ["test/architecture/"];

@@ -4,7 +4,7 @@ import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
-import { describeUnprovedSpec } from "../tla/engine/unproved.ts";
+import { blameEdits, describeUnprovedSpec } from "../tla/engine/unproved.ts";
 import {
   badInput,
   type Command,
@@ -137,6 +137,9 @@ async function runCommand(
     warnOfDashAsPath(command, joined, io);
     return await command.run(joined, io);
   } catch (error) {
+    const blame = blameEdits(error);
+    if (blame !== null) return reportError(command.name, args, badInput(blame), io);
+
     const isUsage = codeOf(error).startsWith("ERR_PARSE_ARGS");
     const fault = isUsage
       ? badInput(usageMessage(command, joined, (error as Error).message))

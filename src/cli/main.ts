@@ -16,10 +16,21 @@ build?.renew("program");
 // The help needs the list of all commands, which the bundle lacks.
 const isCheck = command === "check" && !options.includes("--help") && !options.includes("-h");
 const BUNDLE = "../../check.cjs";
-if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
-  await require(BUNDLE).runCheck();
-} else {
-  const { COMMANDS } = await import("./commands.ts");
-  const { runProgram } = await import("./program.ts");
-  await runProgram(COMMANDS);
+try {
+  if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
+    await require(BUNDLE).runCheck();
+  } else {
+    const { COMMANDS } = await import("./commands.ts");
+    const { runProgram } = await import("./program.ts");
+    await runProgram(COMMANDS);
+  }
+} catch (error) {
+  // A command reports its own errors, so this one is from loading. The build checks no imports.
+  const advice =
+    build === null
+      ? "Install the package again."
+      : "Correct or undo your edit of the sources. `npm run typecheck` names each wrong import.";
+  process.stderr.write(`lockstep: the program cannot be loaded. ${error}\n${advice}\n`);
+  // Bad input, or the environment. Node's own code, 1, would mean a divergence.
+  process.exitCode = build === null ? 3 : 2;
 }

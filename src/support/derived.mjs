@@ -48,7 +48,12 @@ export const PRODUCTS = {
   "compiled spec": {
     output: `${COMPILED_SPEC}/edits.ts`,
     folders: [],
-    files: ["src/support/compile-spec.mjs", "spec/accepted.json", "spec/copies.json"],
+    files: [
+      "src/support/compile-spec.mjs",
+      "spec/accepted.json",
+      "spec/certifying.json",
+      "spec/copies.json",
+    ],
     mayRead: ["src", "spec"],
     writes: /\/generated[/.]|^spec\/trace\.schema\.json$/,
   },

@@ -1,17 +1,18 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { findSpecEdits } from "../../src/tla/compiler/targets.ts";
 import { describeUnprovedSpec } from "../../src/tla/engine/unproved.ts";
 
 const { folder, remove } = makeScratchFolder("lockstep-edits-");
-const filter = (path: string) => !/\b(MC\w+|tlaps|proofs|counterexamples)\b/.test(path);
+const filter = (path: string) => !/\b(MC\w+|tlaps|counterexamples)\b/.test(path);
 beforeAll(() => cpSync("spec", folder, { recursive: true, filter }));
 afterAll(remove);
 
 function edit(module: string, find: string | RegExp, replacement: string): void {
-  const file = join(folder, `${module}.tla`);
+  const file = join(folder, module.endsWith(".cfg") ? module : `${module}.tla`);
   const before = readFileSync(file, "utf8");
   expect(before).toMatch(find);
   writeFileSync(file, before.replace(find, replacement));
@@ -20,6 +21,7 @@ function edit(module: string, find: string | RegExp, replacement: string): void 
 
 test("the compiled spec is proved and accepted", () => {
   expect(describeUnprovedSpec()).toEqual([]);
+  expect(reviewEdits(folder)).toMatchObject({ proofs: [], uncovered: [] });
 });
 
 test.each([
@@ -27,6 +29,9 @@ test.each([
   ["Raft", /^ASSUME .*Nil.*/m, "", /^ASSUME .*removed from Raft.tla/],
   ["SafeRaft", "== votedFor[s] = Nil", "== TRUE", /\(SafeRaft.tla, line/],
   ["SafeClients", /^={4,}/m, "Added == 1\n$&", /^Added \(SafeClients.tla/],
+  ["SafeRaft", "EXTENDS Naturals", "EXTENDS Integers", /^the declarations \(SafeRaft.tla/],
+  ["traces/SafeSteps", /^={4,}/m, "Always(s) == TRUE\n$&", /^Always \(SafeSteps.tla/],
+  ["traces/SafeSteps.cfg", /$/, "VoteIsFree <- IsCandidate", /^the replacements \(SafeSteps.cfg/],
 ])("an edit of %s at %s is named", (module, find, replacement, name) => {
   edit(module, find, replacement);
   expect(findSpecEdits(folder).edited).toEqual([expect.stringMatching(name)]);
@@ -40,7 +45,7 @@ test("a comment is no edit", () => {
 test("a copy is named until it is edited too", () => {
   edit("Raft", "IsMajority(HoldersOf(s, index))", "TRUE");
   const ignored = findSpecEdits(folder).ignored.join("\n");
-  expect(ignored).toContain("AdvanceCommitIndexByVoters");
+  expect(ignored).toContain("only in some runs. Others take AdvanceCommitIndexByVoters");
   expect(ignored).toContain("RaftReduced.tla");
 
   edit("RaftReduced", "IsMajority(HoldersOf(s, index))", "TRUE");

@@ -2,10 +2,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { describeProof } from "../../src/prove/prover/describe-proof.ts";
 import { proofNames } from "../../src/prove/prover/prove.ts";
 import { parseConfiguration } from "../../src/tla/compiler/configuration.ts";
-import { describeTraceSpecs } from "../../src/tla/compiler/protocol/describe-trace-specs.ts";
+import { describeTraceSpecs } from "../../src/tla/compiler/describe-trace-specs.ts";
 import { definitionsByName, subexpressions } from "../../src/tla/compiler/tree.ts";
 import { acceptEdits, readHome } from "../../src/tla/edits/accepted.ts";
 import { outlineModule } from "../../src/tla/edits/outline.ts";
@@ -240,6 +241,31 @@ test("a user's model may choose its own faults before timing is kind", () => {
   }
 });
 
+test.each([
+  ["SafeRaft.tla", "AskForVote(s, p) ==", "$& TRUE \\/", /^AskForVote .* No proof/],
+  ["TraceRaft.cfg", /$/, "VoteIsFree <- ForgottenVoteIsFree", /TraceRaft.cfg.* No proof/],
+  ["SafeRaft.tla", "\\/ GrantVote(s, m)", "$& /\\ FALSE", /^Next .* its own version/],
+  ["SafeRaft.tla", "Acknowledge(s, p, i) ==", "$& i > LastIndex(s) \\/", /only the arguments/],
+  ["SafeRaft.tla", 'Receives(s, m, "Ask")', "TRUE", /^GrantVote .* only the arguments/],
+  ["SafeRaft.tla", "ElectionSafety ==", "$& TRUE \\/", /^ElectionSafety .* claims or assumes/],
+  ["SafeRaft.tla", /^={4,}/m, "ASSUME FALSE\n$&", /^ASSUME .* claims or assumes/],
+  ["SafeRaftProof.tla", /^THEOREM Clients.*/m, "", /^what SafeRaftProof states/],
+])("no proof covers an edit of %s at %s", (file, find, replacement, line) => {
+  edit(file, find, replacement);
+  expect(reviewEdits(home).uncovered).toEqual([expect.stringMatching(line)]);
+});
+
+test.each([
+  ["Raft.tla", "vote \\in {Nil, m.from}", "TRUE", "RaftCompleteProof"],
+  ["SafeRaft.tla", /^ASSUME DialectIsValid.*/m, "", "SafeRaftProof"],
+])("a proof decides on an edit of %s at %s", (file, find, replacement, proof) => {
+  edit(file, find, replacement);
+  expect(reviewEdits(home)).toMatchObject({
+    uncovered: [],
+    proofs: expect.arrayContaining([proof]),
+  });
+});
+
 describe("lockstep model", () => {
   const run = (...words: string[]) => runHere(scratch, words);
   const check = (file: string) =>
@@ -263,6 +289,11 @@ describe("lockstep model", () => {
       "Accepted: Next of Raft.tla. Safety is proved",
     );
     expect((await check("spec/models/Mine.cfg")).code).toBe(0);
+  });
+
+  test("runs the proof that has lost an assumption, also with --trust", async () => {
+    edit("SafeRaft.tla", /^ASSUME DialectIsValid.*/m, "");
+    await expect(run("--accept", home, "--trust")).rejects.toThrow("without ASSUME Dialect");
   });
 
   test("accepts neither another folder nor an unused definition", async () => {

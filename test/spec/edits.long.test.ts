@@ -12,7 +12,7 @@ describe("lockstep model", () => {
   ])("does not accept %s", { timeout: 1_200_000 }, async (_, file, from, to) => {
     const before = read("accepted.json");
     edit(file, from, to);
-    expect(await run("--accept", home)).toMatchObject({
+    expect(await run("--accept", home, "--trust")).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/^NOT PROVED/),
     });

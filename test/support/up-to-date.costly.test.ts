@@ -27,6 +27,7 @@ test.each([
   "spec/SafeClients.tla",
   "spec/traces/SafeSteps.cfg",
   "spec/accepted.json",
+  "spec/certifying.json",
   "src/tla/parser/tokens.ts",
   "src/tla/engine/generated/safe-steps.ts",
 ])("the compiled spec is out of date after a change of %s", async (path) => {
@@ -94,6 +95,41 @@ test("a failed build gives no verdict, and the lock of a killed build stops nobo
   undo();
   writeFileSync(locate("dist/.lock"), (await node("-p", "String(process.pid)")).stdout);
   expect(await lockstep(FUZZ)).toMatchObject({ exitCode: 0 });
+});
+
+test("a wrong import is bad input", async () => {
+  edit("src/core/step.ts", "./commitment.ts", "./renamed.ts");
+  const stderr = expect.stringMatching(/cannot be loaded.*renamed.*npm run typecheck/s);
+  expect(await lockstep(FUZZ)).toEqual({ exitCode: 2, stdout: "", stderr });
+});
+
+test("an edit that has no value is bad input", async () => {
+  edit(
+    "spec/RaftMembership.tla",
+    "AreEnoughFor(s, HoldersOf(s, index))",
+    "HoldersOf(s, index) >= 2",
+  );
+  const blame = expect.stringMatching(/it is: \{.*undo your edit.*AdvanceCommitIndexByVoters/);
+  expect(await lockstep("check spec/examples/members.ndjson")).toMatchObject({
+    exitCode: 2,
+    stdout: blame,
+  });
+  expect(await lockstep("fuzz --runs 3")).toMatchObject({ exitCode: 2, stderr: blame });
+});
+
+test("an edited trace spec certifies only after --trust", async () => {
+  for (const file of ["accepted", "certifying"]) edit(`spec/${file}.json`, /$/, "\n");
+  edit("spec/traces/TraceRaft.tla", /^={4,}/m, "Added == TRUE\n$&");
+  expect(await lockstep("model --accept spec")).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^NOT ACCEPTED.*Added.*--trust/s),
+  });
+  expect((await lockstep(CHECK)).stdout).toMatch(/^UNCERTIFIED/);
+
+  expect((await lockstep("model --accept spec --trust")).stdout).toMatch(
+    /^TRUSTED WITHOUT PROOF: Added/,
+  );
+  expect((await lockstep(CHECK)).stdout).toMatch(/^PASSED/);
 });
 
 test("a spec that does not compile gives no verdict, and stops no model", async () => {

@@ -2,14 +2,17 @@
  * `lockstep model --accept FOLDER`. Once an edit is accepted, checks that have a copy of the old text
  * pass again. So the proofs, which read the text itself, must first show that the edit is safe.
  */
+import { existsSync, realpathSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { describeProof } from "../../prove/prover/describe-proof.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
 import { readProof } from "../../prove/prover/modules.ts";
 import { prove } from "../../prove/prover/prove.ts";
+import { packageFolder } from "../../support/environment.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
 import { ACCEPTED_FILE, acceptEdits, findHome } from "../../tla/edits/accepted.ts";
+import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
 import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
 import type { Unit } from "../../tla/edits/outline.ts";
 import { listEvaluated } from "../../tla/edits/unchecked.ts";
@@ -21,46 +24,99 @@ import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { writeOut } from "../out-folder.ts";
 import { quoted } from "../quoted.ts";
 import { chooseZ3 } from "../z3.ts";
+import { type Review, reviewEdits } from "./review-edits.ts";
 
 /** The quickest comes first. */
 const SAFETY_PROOFS = ["RaftProof", "RaftCompleteProof", "SafeRaftProof"];
 
+interface AcceptOptions {
+  /** Whether the checker may certify with edits that no proof covers. */
+  readonly trusts: boolean;
+}
+
 /** @throws CommandError if the folder is not a spec, or an edit cannot be read */
-export async function acceptSpec(folder: string, io: CommandIo): Promise<ExitCode> {
+export async function acceptSpec(
+  folder: string,
+  options: AcceptOptions,
+  io: CommandIo,
+): Promise<ExitCode> {
   const home = findHome(join(folder, "Raft.tla"));
   if (home === undefined)
     throw badInput(`--accept ${folder}: name Lockstep's folder spec, or a whole copy of it.`);
   try {
-    return await proveAndAccept(home, io);
+    return await proveAndAccept(home, options, io);
   } catch (error) {
     const isOfModule = error instanceof RefusedError || error instanceof ParseError;
     throw isOfModule ? badInput(error.message) : error;
   }
 }
 
-async function proveAndAccept(home: string, io: CommandIo): Promise<ExitCode> {
-  const { text, edited } = acceptEdits(home);
-  const nameUnit = ({ name, module }: Unit) => `${name} of ${module}.tla`;
-  const names = edited.map(nameUnit);
-  const proved = new Set<string>();
-  for (const proof of SAFETY_PROOFS) {
-    const evaluated = listEvaluated(describeProof(proof, readModules(proof, specFolders(home))));
-    const read = evaluated.map(nameUnit).filter((name) => names.includes(name));
-    if (read.length === 0) continue;
+async function proveAndAccept(
+  home: string,
+  { trusts }: AcceptOptions,
+  io: CommandIo,
+): Promise<ExitCode> {
+  const edits = acceptEdits(home);
+  // No checker is built from a copy of spec/, and its models need no trust. An old one lacks the file.
+  const hasChecker = home === realpathSync(join(packageFolder(), "spec"));
+  const review = hasChecker || existsSync(join(home, CERTIFYING_FILE)) ? reviewEdits(home) : null;
+  const certifies = review !== null && (trusts || review.uncovered.length === 0);
+  if (hasChecker && review !== null && !certifies) {
+    io.stdout(describeUncovered(review));
+    return EXIT.violated;
+  }
+
+  const { proofs, read } = chooseProofs(home, edits);
+  for (const proof of new Set([...proofs, ...(certifies ? review.proofs : [])])) {
     io.stderr(`${proof}: proving\n`);
     if (!(await runProof(join(home, "proofs", `${proof}.tla`), io))) return EXIT.violated;
-    for (const name of read) proved.add(name);
   }
-  writeOut(join(home, ACCEPTED_FILE), text, "edit a copy of the folder");
-  for (const name of names) {
-    const basis = proved.has(name)
+
+  writeOut(join(home, ACCEPTED_FILE), edits.text, "edit a copy of the folder");
+  if (certifies) writeOut(join(home, CERTIFYING_FILE), review.text, "edit a copy of the folder");
+
+  const trusted = certifies ? review.uncoveredUnits.map(nameUnit) : [];
+  const others = edits.edited.map(nameUnit).filter((name) => !trusted.includes(name));
+  const describeBasis = (name: string) =>
+    read.has(name)
       ? "Safety is proved with it."
       : "NOT CHECKED: no proof of safety reads it. Run the models that do.";
-    io.stdout(`Accepted: ${name}. ${basis}\n`);
-  }
-  for (const line of describeUneditedCopies(home, edited)) io.stdout(`${line}\n`);
-  if (names.length === 0) io.stdout("No definition is new or has changed.\n");
+  const label = certifies ? "TRUSTED WITHOUT PROOF" : "Not accepted for checks of traces";
+  const lines = [
+    ...others.map((name) => `Accepted: ${name}. ${describeBasis(name)}`),
+    ...edits.removed.map((unit) => `Accepted: the removal of ${nameUnit(unit)}.`),
+    ...describeUneditedCopies(home, edits.edited),
+    ...(review?.uncovered ?? []).map((line) => `${label}: ${line}`),
+  ];
+  io.stdout(`${lines.join("\n") || "No definition is new or has changed."}\n`);
   return EXIT.holds;
+}
+
+function nameUnit({ name, module }: Pick<Unit, "name" | "module">): string {
+  return `${name} of ${module}.tla`;
+}
+
+/** The proofs that read an edit or have lost a part, and the edits that they read. */
+function chooseProofs(home: string, { edited, removed }: ReturnType<typeof acceptEdits>) {
+  const names = edited.map(nameUnit);
+  const proofs: string[] = [];
+  const read = new Set<string>();
+  for (const proof of SAFETY_PROOFS) {
+    const modules = readModules(proof, specFolders(home));
+    const evaluated = listEvaluated(describeProof(proof, modules)).map(nameUnit);
+    const ofProof = names.filter((name) => evaluated.includes(name));
+    if (ofProof.length > 0 || removed.some(({ module }) => modules.has(module))) proofs.push(proof);
+    for (const name of ofProof) read.add(name);
+  }
+  return { proofs, read };
+}
+
+function describeUncovered({ uncovered }: Review): string {
+  return [
+    "NOT ACCEPTED  No proof covers these edits, and each certificate would rest on them.\n",
+    ...uncovered.map((line) => `  ${line}\n`),
+    "Undo them, or read them and trust them without proof: lockstep model --accept spec --trust\n",
+  ].join("");
 }
 
 /** A line for each copy that may lack an edit. Once that is accepted, no check names the copy. */

@@ -34,6 +34,7 @@ export const COMMON_OPTIONS = {
     "copy one model with all its modules into a flat folder, for TLC without Lockstep",
   "accept FOLDER": `after an edit of spec/, prove that it is safe, and record that the copies of
     its definitions are up to date`,
+  trust: "with --accept: also accept the edits of the checker that no proof covers, and list them",
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
     JavaScript, which does not support all of TLA+, and needs Java only to
     read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
@@ -64,8 +65,12 @@ export function parseModelArguments(args: readonly string[]) {
     const [first] = given(values, names);
     if (first !== undefined) throw badInput(`--${first} ${why}.`);
   };
-  if (values.accept !== undefined && (args.length > 2 || positionals.length > 0))
-    throw badInput("--accept takes a folder, and no model or other option.");
+  if (values.accept === undefined) requireNone(["trust"], "needs --accept");
+  if (
+    values.accept !== undefined &&
+    (args.length > (values.trust ? 3 : 2) || positionals.length > 0)
+  )
+    throw badInput("--accept takes a folder, and no model or other option but --trust.");
   if (values.export !== undefined) {
     const others = Object.keys(values).filter((name) => name !== "export" && name !== "library");
     requireNone(others, "does not go with --export");
@@ -131,6 +136,8 @@ export function parseModelArguments(args: readonly string[]) {
     exportTo: values.export ?? null,
     /** The folder whose edits `--accept` records. */
     accept: values.accept ?? null,
+    /** Whether it also records those that no proof covers. */
+    trusts: values.trust === true,
   };
 }
 

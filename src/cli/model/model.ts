@@ -90,7 +90,7 @@ export const modelCommand: Command = {
     if (options.accept !== null) {
       if (SINGLE_FILE !== null) throw needsPackage("model --accept");
       const { acceptSpec } = await import("./accept.ts");
-      return await acceptSpec(options.accept, io);
+      return await acceptSpec(options.accept, options, io);
     }
     if (options.engine !== "tlc" || options.names.some(isModelFile)) tuneForSearch();
     if (options.names.some(isModelFile)) return await checkCustomModel(options, io);

@@ -1,7 +1,7 @@
 /** TLC's configuration files (.cfg). */
 import { RefusedError } from "../engine/errors.ts";
 import type { WrittenValue } from "../engine/load.ts";
-import { type Token, tokensOf } from "./configuration-tokens.ts";
+import { type Token, tokensOf } from "../setup/configuration-tokens.ts";
 
 /** The replacement of a definition by one of the root module. */
 export interface Override {

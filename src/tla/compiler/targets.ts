@@ -2,15 +2,15 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { makeScratchFolder } from "../../support/scratch.ts";
+import { CONFIGURATIONS, readCheckerModules } from "../edits/checker-parts.ts";
 import { findEdits, readCopies } from "../edits/find-edits.ts";
 import type { SpecEdits } from "../engine/spec.ts";
-import { readModules } from "../setup/read-modules.ts";
-import { specFolders, specModules } from "../setup/spec-folders.ts";
+import { specFile, specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
+import { describeTraceSpecs } from "./describe-trace-specs.ts";
 import { type ExplainedParts, explained, textModule } from "./explained.ts";
 import { generate } from "./generate.ts";
-import { describeTraceSpecs } from "./protocol/describe-trace-specs.ts";
 import { GENERATED, vocabularyText } from "./protocol/text.ts";
 import { traceActions } from "./protocol/trace-actions.ts";
 import { traceSchema } from "./protocol/trace-schema.ts";
@@ -170,15 +170,16 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
   try {
     const folders = specFolders(options.specFolder);
     for (const extension of [".tla", ".cfg", ".schema.json"]) {
-      for (const file of specModules(extension, folders))
-        await copyFile(file, join(folder, basename(file)));
+      // Of two files with one name, take the one that the proofs and the digests read.
+      for (const name of specModules(extension, folders).map((file) => basename(file)))
+        await copyFile(specFile(name, folders), join(folder, name));
     }
     const files = await compileIn(folder, options);
     const edits = findSpecEdits(options.specFolder);
     return [
       ...files,
       {
-        module: "spec/accepted.json",
+        module: "spec/certifying.json",
         file: "src/tla/engine/generated/edits.ts",
         text: editsText(edits),
       },
@@ -191,26 +192,15 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
 /** The files of the spec that the generated files depend on. */
 export function listSpecSources(specFolder: string): readonly string[] {
   const folders = specFolders(specFolder);
-  const modules = readCompiledModules(folders);
-  const all = [
-    modules,
-    ...describeTraceSpecs(folders).map((each) => each.modules),
-    ...readCopies(modules).map((each) => each.modules),
-  ];
+  const modules = readCheckerModules(folders);
+  const all = [modules, ...readCopies(modules).map((each) => each.modules)];
   const files = all.flatMap((each) => [...each.values()].map(({ file }) => file));
-  const configurations = ["TraceRaft.cfg", "SafeSteps.cfg"];
-  return [...new Set(files), ...configurations.map((name) => join(specFolder, "traces", name))];
+  return [...new Set(files), ...CONFIGURATIONS.map((name) => specFile(name, folders))];
 }
 
 /** How the spec in a folder differs from the one that was proved. */
 export function findSpecEdits(specFolder: string): SpecEdits {
-  const folders = specFolders(specFolder);
-  return findEdits(readCompiledModules(folders), describeTraceSpecs(folders));
-}
-
-function readCompiledModules(folders: readonly string[]) {
-  const roots = ["TraceShapes", "SafeShapes", "SafeClients"];
-  return new Map(roots.flatMap((root) => [...readModules(root, folders)]));
+  return findEdits(specFolder, describeTraceSpecs(specFolders(specFolder)));
 }
 
 function editsText(edits: SpecEdits): string {

@@ -5,7 +5,6 @@ import { packageFolder } from "../../support/environment.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
-import type { Unit } from "./outline.ts";
 import { type Modules, Uses } from "./uses.ts";
 
 export const ACCEPTED_FILE = "accepted.json";
@@ -46,7 +45,12 @@ export function readHome(modules: Modules) {
 }
 
 function readAccepted(home: string): Accepted {
-  return readTable(join(home, ACCEPTED_FILE), (value) => typeof value === "string");
+  return readDigests(join(home, ACCEPTED_FILE));
+}
+
+/** @throws RefusedError unless the file is a table of digests */
+export function readDigests(file: string): Accepted {
+  return readTable(file, (value) => typeof value === "string");
 }
 
 /** @throws RefusedError unless the file has an object of objects, whose fields are all valid */
@@ -73,7 +77,7 @@ function readTable<Row>(
  *
  * @throws RefusedError for a new definition that nothing uses. It would never be reported again.
  */
-export function acceptEdits(home: string): { text: string; edited: readonly Unit[] } {
+export function acceptEdits(home: string) {
   const folders = specFolders(home);
   const files = folders
     .slice(1)
@@ -108,5 +112,8 @@ export function acceptEdits(home: string): { text: string; edited: readonly Unit
   const accepted: Record<string, Record<string, string>> = {};
   for (const { module, name, digest } of units)
     accepted[module] = { ...accepted[module], [name]: digest };
-  return { text: `${JSON.stringify(accepted, null, 2)}\n`, edited };
+  const removed = Object.entries(before)
+    .flatMap(([module, row]) => Object.keys(row).map((name) => ({ module, name })))
+    .filter(({ module, name }) => accepted[module]?.[name] === undefined);
+  return { text: `${JSON.stringify(accepted, null, 2)}\n`, edited, removed };
 }

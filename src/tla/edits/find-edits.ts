@@ -4,20 +4,26 @@ import type { SpecEdits } from "../engine/spec.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { readHome } from "./accepted.ts";
+import { compareParts, listCheckerParts, readCheckerModules, showPart } from "./checker-parts.ts";
 import type { Unit } from "./outline.ts";
-import { type Check, listEdits, showUnit } from "./unchecked.ts";
+import { type Check, listEdits } from "./unchecked.ts";
 import { type Modules, Uses } from "./uses.ts";
 
 /**
- * @param modules all that are compiled
+ * @param home a folder like `spec/`
  * @param checks the trace specs
- * @throws RefusedError if accepted.json or copies.json is damaged
+ * @throws RefusedError if accepted.json, certifying.json or copies.json is damaged
  */
-export function findEdits(modules: Modules, checks: readonly Check[]): SpecEdits {
+export function findEdits(home: string, checks: readonly Check[]): SpecEdits {
+  const { changed, removed } = compareParts(home, listCheckerParts(home));
+  const names = [
+    ...changed.map(showPart),
+    ...removed.map(({ file, name }) => `${name} (removed from ${file})`),
+  ];
+
+  const modules = readCheckerModules(specFolders(home));
   const ofChecks = checks.map(listEdits);
   const edited = ofChecks.flatMap((each) => each.edited);
-  const names = [...new Set(edited.map(showUnit)), ...listRemoved(modules)];
-
   const copies = edited.length === 0 ? [] : findUneditedCopies(modules, edited);
   const ignored = [
     ...copies.map(
@@ -27,17 +33,6 @@ export function findEdits(modules: Modules, checks: readonly Check[]): SpecEdits
     ...ofChecks.flatMap((each) => each.ignored),
   ];
   return { edited: names, ignored: [...new Set(ignored)] };
-}
-
-/** No other definition changes if an assumption is removed, but the proofs may rest on it. */
-function listRemoved(modules: Modules): string[] {
-  const { accepted } = readHome(modules);
-  const present = new Set(new Uses(modules).units.map(({ module, name }) => `${module}.${name}`));
-  return [...modules.keys()].flatMap((module) =>
-    Object.keys(accepted[module] ?? {})
-      .filter((name) => !present.has(`${module}.${name}`))
-      .map((name) => `${name} (removed from ${module}.tla)`),
-  );
 }
 
 /** The definitions that say others again in their own words, in the home of these modules. */

@@ -20,6 +20,8 @@ export interface Unit {
 export interface Outline {
   readonly extended: readonly string[];
   readonly units: readonly Unit[];
+  /** The tokens that are in no unit, such as those of EXTENDS and CONSTANTS. */
+  readonly declarations: readonly string[];
 }
 
 interface Token {
@@ -41,6 +43,7 @@ const NAME = /^\w/;
 export function outlineModule(module: string, text: string): Outline {
   const extended: string[] = [];
   const units: Unit[] = [];
+  const declarations: string[] = [];
   for (const tokens of splitUnits(splitTokens(text))) {
     const { text: first, line } = tokens[0] as Token;
     const declared = tokens.slice(1).filter((each) => NAME.test(each.text));
@@ -49,8 +52,11 @@ export function outlineModule(module: string, text: string): Outline {
       for (const { text: name, line } of declared)
         units.push({ kind: "variable", module, name, line, words: [], digest: "variable" });
     }
-    if (OTHER_START.test(first)) continue;
     const texts = tokens.map((each) => each.text);
+    if (OTHER_START.test(first)) {
+      declarations.push(...texts.filter((each) => !each.startsWith("----")));
+      continue;
+    }
     const digest = digestTokens(tokens);
     const add = (kind: Unit["kind"], name: string, start: number) =>
       units.push({ kind, module, name, line, digest, words: dropFields(texts.slice(start)) });
@@ -65,7 +71,7 @@ export function outlineModule(module: string, text: string): Outline {
     // An infix operator is known by its first symbol.
     else add("definition", body === 2 || texts[1] === "(" ? first : (texts[1] ?? ""), body);
   }
-  return { extended, units };
+  return { extended, units, declarations };
 }
 
 /** The tokens of a module, without its comments. */
@@ -138,5 +144,10 @@ function digestTokens(tokens: readonly Token[]): string {
     if (BULLET.test(text)) bullets.push(column);
     return `${sides} ${text}`;
   });
+  return digestWords(words);
+}
+
+/** A short digest of a list of words. */
+export function digestWords(words: readonly string[]): string {
   return createHash("sha256").update(words.join("\n")).digest("hex").slice(0, 12);
 }

@@ -189,7 +189,11 @@ class Comparison {
     const [replacement] = this.#replaced.get(unit) ?? [];
     if (replacement !== undefined) return `${start} replaces it by ${showUnit(replacement)}.`;
     for (const copy of this.#copies) {
-      if ([...this.#listChoices(copy), ...this.#readField(copy, "restates")].includes(unit))
+      const isRestated = this.#readField(copy, "restates").includes(unit);
+      // RaftComplete takes an action while the members are fixed, and otherwise its copy.
+      if (isRestated && this.evaluated.has(unit) && copy.module !== this.#check.root)
+        return `${start} takes it only in some runs. Others take ${showUnit(copy)}.`;
+      if (isRestated || this.#listChoices(copy).includes(unit))
         return `${start} has its own version in ${showUnit(copy)}.`;
       // A reduction may use a rule and still hide its effect: RaftReduced finds no second vote.
       if (this.#uses.reach(this.#readField(copy, "reduces")).has(unit))

@@ -20,6 +20,18 @@ function isUnedited({ edited, ignored }: SpecEdits): boolean {
   return edited.length + ignored.length === 0;
 }
 
+/** How an error begins if the spec cannot be evaluated. Its class does not cross threads. */
+export const SPEC_HAS_NO_VALUE = "the compiled spec has no value";
+
+/** One line that names the edits, if the error is from evaluating an edited spec. Otherwise null. */
+export function blameEdits(error: unknown): string | null {
+  if (SPEC_EDITS.edited.length === 0 || !(error instanceof Error)) return null;
+  if (error.name !== "EvaluationError" && !error.message.startsWith(SPEC_HAS_NO_VALUE)) return null;
+
+  const problem = error.message.replaceAll("\n", " ").replace(/\.$/, "");
+  return `${problem}. Correct or undo your edit of the spec: ${SPEC_EDITS.edited.join("; ")}.`;
+}
+
 /** The lines that a command prints before its work. There are none if the spec is proved. */
 export function describeUnprovedSpec(edits = SPEC_EDITS): string[] {
   if (isUnedited(edits)) return [];

@@ -1,4 +1,5 @@
 /** The types for a trace to check, and for locations in its files. */
+import { blameEdits } from "../../../src/tla/engine/unproved.ts";
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "../../../src/trace/format.ts";
 
@@ -67,11 +68,16 @@ export interface MalformedTrace {
   readonly isInternal?: true;
 }
 
-/** Converts an error to a report. Any error but a TraceFormatError is a bug in Lockstep. */
+/** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (error instanceof TraceFormatError)
     return { file: error.file, line: error.line, field: error.field, message: error.message };
-  const message = `${name}: it has no verdict, because of a fault of Lockstep (${error}). Please report it with the trace.`;
+
+  const blame = blameEdits(error);
+  if (blame !== null) return { file: name, line: 0, field: "", message: `${name}: ${blame}` };
+
+  const cause = String(error).replaceAll("\n", " ");
+  const message = `${name}: it has no verdict, because of a fault of Lockstep (${cause}). Please report it with the trace.`;
   return { file: name, line: 0, field: "", message, isInternal: true };
 }
 

@@ -1,8 +1,10 @@
 /**
  * The engine without Java. The compiled spec checks each event as it arrives, and keeps no trace.
  */
+
 import { EvaluationError, RefusedError } from "../../../src/tla/engine/errors.ts";
 import type { State } from "../../../src/tla/engine/spec.ts";
+import { SPEC_HAS_NO_VALUE } from "../../../src/tla/engine/unproved.ts";
 import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import { type DecodedEvent, decodeEvent, eventRecord } from "../../read/steps/event-records.ts";
@@ -90,7 +92,7 @@ export class Watch {
       return null;
     } catch (error) {
       if (!(error instanceof EvaluationError || error instanceof RefusedError)) throw error;
-      const problem = `the compiled spec has no value on ${this.#name}, saying:\n${error.message}`;
+      const problem = `${SPEC_HAS_NO_VALUE} on ${this.#name}, saying:\n${error.message}`;
       throw new EngineError(problem);
     }
   }

@@ -1,9 +1,9 @@
 /** What the trace specs evaluate, for the search for edits that a pass would ignore. */
 import { readFileSync } from "node:fs";
-import type { Check } from "../../edits/unchecked.ts";
-import { readModules } from "../../setup/read-modules.ts";
-import { specFile } from "../../setup/spec-folders.ts";
-import { parseConfiguration } from "../configuration.ts";
+import type { Check } from "../edits/unchecked.ts";
+import { readModules } from "../setup/read-modules.ts";
+import { specFile } from "../setup/spec-folders.ts";
+import { parseConfiguration } from "./configuration.ts";
 
 /** The specs of step traces and of handler traces. The checker may call each of their definitions. */
 export function describeTraceSpecs(folders: readonly string[]): Check[] {
