@@ -97,6 +97,7 @@ export function adapterPage(): string {
   return page(
     "# The adapter's protocol",
     "This page is generated from [`adapter.schema.json`](../spec/adapter.schema.json). [Fuzz your Raft](fuzzing.md) shows how to write an adapter. [Fields and names](trace-fields.md) has states, messages and answers to clients.",
+    "Lockstep ends the adapter and its descendants. It spares a daemon, such as that of Gradle: a process with its own session on Linux, or its own group on macOS.",
     "## Calls",
     definition("request").description ?? "",
     calls(),
