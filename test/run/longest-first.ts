@@ -12,6 +12,8 @@ export const LONGEST = [
   "test/fuzz/whole-servers/planted.long.test.ts",
   "test/peers/findings.long.test.ts",
   "test/support/wrong-edits.long.test.ts",
+  "test/spec/edits.long.test.ts",
+  "test/fuzz/whole-servers/command.long.test.ts",
   "test/peers/adapters.long.test.ts",
   "test/teach/lab/mistakes.long.test.ts",
   "test/cli/wine.long.test.ts",
