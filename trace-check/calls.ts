@@ -7,14 +7,13 @@ import { decodeEtcd } from "./read/etcd-raft/read.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
 import { requireSame } from "./read/files/merge.ts";
 import type { ParsedLine, Section } from "./read/files/sections.ts";
-import { atLine, invalid } from "./read/files/traces.ts";
+import { atLine } from "./read/files/traces.ts";
 import { type Call, type HandlerHeader, readHandlerHeader } from "./read/handlers/call.ts";
 import { executionName } from "./read/handlers/groups.ts";
 import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
 import { type AnswerCheckOptions, CallChecker } from "./search/calls/checker.ts";
-import { failsBySlip, goesBack, SLIP_REMEDY } from "./search/calls/initial-slip.ts";
 import { notesAtEnd } from "./search/calls/summary.ts";
 import { Certifier, type Pass } from "./search/certifier.ts";
 import { LONG_TRACE, type OnStage } from "./search/feed.ts";
@@ -100,10 +99,8 @@ export async function checkCalls(
     }
   };
   const hasGuessedWrongly = () => checker.cluster.hasGuessedEntries && checker.cluster.showsEntries;
-  const firstCalls = new Map<string, Call>();
   await mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
-    if (!firstCalls.has(call.server)) firstCalls.set(call.server, call);
     const passes = checker.take(call);
     if (passes) certifier?.follow(checker);
     return passes && !hasGuessedWrongly();
@@ -119,8 +116,7 @@ export async function checkCalls(
     return await checkCalls(sections, { ...options, confirmedFailures }, pass);
   }
   const notices = sections.flatMap((section) => [...section.notices]);
-  const slips = etcd ? [] : slipsIn(checker, firstCalls);
-  return { checker, certifier, notes: [...slips, ...notesAtEnd(first.file, checker, notices)] };
+  return { checker, certifier, notes: notesAtEnd(first.file, checker, notices) };
 }
 
 /** Reads the files of one execution, and notes where each message is received last. */
@@ -142,28 +138,6 @@ export async function surveyReceipts(
     if (!(error instanceof TraceFormatError)) throw error;
   }
   return receipts;
-}
-
-/**
- * A note for each initial lastApplied that its server's first call contradicts.
- *
- * @throws TraceFormatError if that call fails because of it
- */
-function slipsIn(checker: CallChecker, firstCalls: ReadonlyMap<string, Call>): readonly string[] {
-  const { failure } = checker;
-  return checker.initial.flatMap((initial) => {
-    const next = firstCalls.get(initial.server);
-    if (next === undefined) return [];
-    const problem = `it is ${initial.state.lastApplied} in the initial state of ${initial.server}, and line ${next.line} contradicts that`;
-    const isCause =
-      failure?.call.line === next.line &&
-      failure.call.file === next.file &&
-      failsBySlip(checker, initial, next, diagnosisOf(checker, failure)[0]);
-    if (isCause) invalid(initial, "state.lastApplied", problem, SLIP_REMEDY);
-    return goesBack(initial, next)
-      ? `${initial.file}:${initial.line}: lastApplied: ${problem}. ${SLIP_REMEDY}`
-      : [];
-  });
 }
 
 /** The memory that the checker may need for one step, and for one entry of an initial snapshot. */

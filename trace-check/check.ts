@@ -9,11 +9,12 @@ import { type CertifiedPart, NOT_SOUGHT, requireProvedSpec } from "./certifying.
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { checkExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
+import { completeQuestion } from "./questions.ts";
 import { rereadable } from "./read/files/bytes.ts";
 import { listTraces } from "./read/files/list.ts";
 import type { Section } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
-import { malformedBy } from "./read/files/traces.ts";
+import { type MalformedTrace, malformedBy } from "./read/files/traces.ts";
 import { groupOf } from "./read/handlers/groups.ts";
 import { decodeEvent } from "./read/steps/event-records.ts";
 import { Names } from "./read/steps/names.ts";
@@ -30,8 +31,10 @@ import { emptyRuleCounts } from "./search/steps/coverage.ts";
 import { EngineError, type Verdict } from "./search/steps/engine.ts";
 import { checkLoadedTrace } from "./search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
-import { faultsOf, type LoadedSteps, loadSteps } from "./steps.ts";
+import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "./steps.ts";
 import { inThreads } from "./threads.ts";
+import type { SeenHarm } from "./verdict/findings.ts";
+import { findHarmInSteps } from "./violations/harm-of-steps.ts";
 
 /**
  * What one trace adds to the result. `checked` is there if it diverges, or if its events are
@@ -50,6 +53,7 @@ interface CheckedCalls extends Named {
   readonly checker: CallChecker;
   readonly group: string | undefined;
   readonly part: CertifiedPart;
+  readonly harm: SeenHarm | null;
 }
 
 /** How many events to have in memory before TLC gets them. */
@@ -214,8 +218,17 @@ class Check {
     } catch (error) {
       // Each file of steps gets its own error, so that a user can correct them all at once.
       const faults = format === "steps" && sections.length > 1 ? await faultsOf(sections) : [];
-      for (const each of faults.length > 0 ? faults : [error])
-        this.#fail(each, sections[0]?.name ?? "");
+      const errors = faults.length > 0 ? faults : [error];
+      for (const each of errors)
+        this.#fail(
+          each,
+          sections[0]?.name ?? "",
+          await completeQuestion(each, sections, this.#options),
+        );
+
+      const readable = format === "steps" ? await loadStepsBefore(errors, sections) : null;
+      if (readable && findHarmInSteps(readable))
+        this.#steps.push({ ...readable, ...nameTrace(sections) });
     }
     // Only TLC gains from a large batch.
     if (!this.#options.engine.confirm || this.#eventsWaiting >= EVENTS_PER_BATCH)
@@ -247,22 +260,20 @@ class Check {
       rules: this.#rules,
       keepsCertificate: !!options.onCertificate,
     };
-    const attempt = await checkExecution(sections, settings);
-    const { notes, part } = attempt;
-    if ("wire" in attempt) {
+    const outcome = await checkExecution(sections, settings);
+    const { notes, part, harm = null } = outcome;
+    if ("ready" in outcome) {
       await this.endBatch();
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
-      return await this.#report(
-        nameTrace(sections),
-        { ...attempt.wire.counts, notes },
-        attempt.wire.checked,
-        part,
-      );
+      const { counts, checked } = outcome.ready;
+      const explanation = checked?.explanation ? { ...checked.explanation, harm } : null;
+      const shown = checked && { ...checked, explanation };
+      return await this.#report(nameTrace(sections), { ...counts, notes }, shown, part);
     }
-    const { checker } = attempt;
+    const { checker } = outcome;
     this.tally.add({ notes });
     const group = groupOf(sections[0]?.header.value);
-    const calls = { ...nameTrace(sections), name: checker.name, checker, group, part };
+    const calls = { ...nameTrace(sections), name: checker.name, checker, group, part, harm };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
@@ -324,7 +335,10 @@ class Check {
     if (counts.rules !== null) checkLoadedTrace(trace, counts);
     const names = new Names(trace.header.servers);
     for (const event of trace.events.slice(0, eventsChecked)) count(decodeEvent(names, event));
-    const explanation = divergence && explain(loaded, divergence, this.#words);
+    const explanation = divergence && {
+      ...explain(loaded, divergence, this.#words),
+      harm: findHarmInSteps(loaded),
+    };
     const part = divergence === null ? { counts: certified(loaded.values) } : NOT_SOUGHT;
     return [counts, { loaded, verdict, explanation }, part];
   }
@@ -332,13 +346,14 @@ class Check {
   /**
    * Takes the verdict from the checker, and explains a failure. The failing call is the last event.
    */
-  #resultOfCalls({ checker: calls, group, part }: CheckedCalls): TraceResult {
+  #resultOfCalls({ checker: calls, group, part, harm }: CheckedCalls): TraceResult {
     const { needsEvents } = this.#options;
     if (calls.failure === null && !needsEvents) return [countsOf(calls), undefined, part];
     const loaded = asEvents(calls);
     const explanation = calls.failure && {
       ...explainCall(calls, calls.failure, loaded, this.#words),
       ...(group !== undefined && { group }),
+      harm,
     };
     const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
     const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
@@ -377,10 +392,10 @@ class Check {
    *
    * @throws the error if it ends the whole check
    */
-  #fail(error: unknown, name: string): void {
+  #fail(error: unknown, name: string, details: Partial<MalformedTrace> = {}): void {
     if (this.#isFatal(error)) throw error;
     if (error instanceof EngineError) this.#engineFaults++;
-    const fault = malformedBy(error, name);
+    const fault = { ...malformedBy(error, name), ...details };
     if (error instanceof HeapFullError) {
       const message = `${name}: it has no verdict, because ${error.message}.`;
       this.tally.add({ malformed: [{ ...fault, message }] });

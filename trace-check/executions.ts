@@ -121,8 +121,8 @@ export async function validCounts(task: Task) {
   if (sections.length > task.files.length) return null;
   const format = formatOf(sections, task);
   if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
-  const attempt = await checkExecution(sections, task);
-  if (attempt.broken) return null;
-  const own = "wire" in attempt ? attempt.wire.counts : countsOf(attempt.checker);
-  return { ...own, notes: attempt.notes, ...attempt.part.counts };
+  const outcome = await checkExecution(sections, task);
+  if (outcome.broken) return null;
+  const own = "ready" in outcome ? outcome.ready.counts : countsOf(outcome.checker);
+  return { ...own, notes: outcome.notes, ...outcome.part.counts };
 }

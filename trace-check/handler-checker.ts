@@ -1,10 +1,14 @@
-/** Checks a handler trace line by line, while it is recorded. It does not need Node. */
+/**
+ * The stages of `stages.ts` for a handler trace that is still being recorded. The survey has only
+ * the lines so far, so an accusation in doubt waits for later ones. It does not need Node.
+ */
 
 import type { Basis } from "./read/basis.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
 import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { CanonicalLines } from "./read/mapping/canonical.ts";
+import { accuseCall } from "./report/explain/calls/accusation.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
 import { explainCall } from "./report/explain/calls/explain-call.ts";
@@ -15,6 +19,9 @@ import { CallChecker } from "./search/calls/checker.ts";
 import { basisOf, notesAtEnd } from "./search/calls/summary.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Difference } from "./search/safe-raft/notes.ts";
+import { LineSurvey } from "./survey/lines.ts";
+import { type Decision, decide } from "./verdict/decide.ts";
+import { type Accusation, weigh } from "./verdict/findings.ts";
 
 /** The first line that fails. */
 export interface LineFailure {
@@ -34,6 +41,9 @@ export class HandlerChecker {
   readonly #reader: CallReader;
   /** The lines that were read and not checked. */
   readonly #waiting: Call[] = [];
+  readonly #survey: LineSurvey;
+  /** The call at which the search has stopped. */
+  #accusation: Accusation | null = null;
   #line = HEADER_LINE;
 
   /** @param header the first line, parsed @throws TraceFormatError */
@@ -59,6 +69,7 @@ export class HandlerChecker {
         }),
     );
     this.#reader = new CallReader(name, this.#checker.indexing);
+    this.#survey = new LineSurvey(this.#checker.cluster.header);
   }
 
   /** Checks the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
@@ -77,9 +88,9 @@ export class HandlerChecker {
     if (this.failure !== null) return;
     const { name, indexing } = this.#checker;
     const line = ++this.#line;
-    const call = atLine(name, line, () =>
-      this.#reader.read(this.#lines.read({ value, line }).value, line),
-    );
+    const canonical = this.#lines.read({ value, line }).value;
+    const call = atLine(name, line, () => this.#reader.read(canonical, line));
+    this.#survey.takeCall(call, indexing);
     this.#waiting.push(call);
     this.call = call.isInitial ? call : indexing.fromOne(call);
   }
@@ -87,28 +98,42 @@ export class HandlerChecker {
   /** Checks the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
   catchUp(): LineFailure | null {
     const checker = this.#checker;
-    for (const call of this.#waiting.splice(0)) {
-      if (checker.admit(call) && !checker.take(call)) return this.#noteFailure(call.line);
-    }
+    for (const call of this.#waiting.splice(0))
+      if (checker.failure === null && checker.admit(call)) checker.take(call);
+
+    const decision = this.#decide();
+    const { commands } = this.#survey;
+    const mayBeSettled = commands.differ && !commands.isSettled;
+    if (decision?.verdict === "NO VERDICT" && !mayBeSettled) throw decision.question;
     return this.failure;
   }
 
-  /** Keeps the checker's failure, if it has one, as that of this line. */
-  #noteFailure(line: number): LineFailure | null {
+  /** Applies the table to the lines so far, and keeps a failure. Null if nothing was found. */
+  #decide(): Decision | null {
     const checker = this.#checker;
     if (checker.failure === null) return null;
-    const [rule, message] = diagnosisOf(checker, checker.failure);
-    this.failure ??= { line, rule, message };
-    return this.failure;
+    this.#accusation ??= accuseCall(checker, checker.failure);
+
+    const decision = decide([weigh(this.#accusation, this.#survey.unknowns)]);
+    if (decision.verdict === "FAILED") {
+      const { line, rule, text: message } = decision.first;
+      this.failure ??= { line, rule, message };
+    }
+    return decision;
   }
 
   /**
    * Ends the trace. An earlier line fails now if it lacks a command that no later line has.
+   *
+   * @throws TraceFormatError with the question, if an accusation is still in doubt
    */
   finish(): LineFailure | null {
     this.catchUp();
     this.#checker.end();
-    return this.#noteFailure(this.#checker.failure?.call.line ?? 0);
+
+    const decision = this.#decide();
+    if (decision?.verdict === "NO VERDICT") throw decision.question;
+    return this.failure;
   }
 
   /** The allowed rules. The proof covers the verdict only if each has a count of 0. */

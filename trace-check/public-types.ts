@@ -31,3 +31,4 @@ export type { Difference, NoteKind } from "./search/safe-raft/notes.ts";
 export type { CoverageCounts, RuleCounts } from "./search/steps/coverage.ts";
 export type { Atom, Divergence, DivergenceKind, Finding, Value } from "./search/steps/engine.ts";
 export type { ServerState } from "./search/steps/plain-values.ts";
+export type { SeenHarm } from "./verdict/findings.ts";

@@ -5,7 +5,8 @@
 
 import { closestName } from "../src/support/suggest.ts";
 import { FormatError, TraceFormatError } from "../src/trace/error.ts";
-import { type Attempt, type AttemptOptions, attemptCheck } from "./attempt.ts";
+import type { ChecksOptions as AttemptOptions } from "./checks.ts";
+import type { Outcome as Attempt } from "./outcome.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
@@ -14,6 +15,7 @@ import { findIdleEntries } from "./read/mapping/propose.ts";
 import { convertReplyNames, namesReply } from "./read/mapping/released.ts";
 import type { SpellingOptions } from "./read/mapping/spellings.ts";
 import { type Sample, survey, takeSample } from "./read/mapping/survey.ts";
+import { checkCanonical as attemptCheck } from "./stages.ts";
 import { findSuspectEntry } from "./suspect-entries.ts";
 import {
   findProposal,
@@ -250,7 +252,7 @@ function finish({ outcome }: Trial): Attempt {
 }
 
 function withhold([first]: readonly Section[], attempt: Attempt, reason: string): Attempt {
-  const { name: trace } = "wire" in attempt ? attempt.wire : attempt.checker;
+  const { name: trace } = "ready" in attempt ? attempt.ready : attempt.checker;
   const uncertified = [{ trace, file: `${first?.file}`, line: WHOLE_FILE, reason }];
   return { ...attempt, part: { counts: { uncertified } } };
 }

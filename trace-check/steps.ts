@@ -1,4 +1,5 @@
 /** Reads the events of a step trace, and checks them while they are read. */
+import { TraceFormatError } from "../src/trace/error.ts";
 import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { mergeStreams } from "./read/files/causal-order.ts";
@@ -146,4 +147,27 @@ export async function loadSteps(sections: readonly Section[]): Promise<LoadedSte
   );
   // Every position in `trace` has an origin. The 0 only satisfies the type.
   return { ...loaded, trace, mistake, locationOf: (at) => loaded.locationOf(origins[at] ?? 0) };
+}
+
+/** The events before the errors of an invalid trace. Null if those cannot be loaded either. */
+export async function loadStepsBefore(
+  errors: readonly unknown[],
+  sections: readonly Section[],
+): Promise<LoadedSteps | null> {
+  if (!errors.every((error) => error instanceof TraceFormatError)) return null;
+
+  const cut = (section: Section): Section => {
+    const end = errors.find(({ file }) => file === section.file)?.line ?? Number.POSITIVE_INFINITY;
+    async function* read() {
+      for await (const lines of section.read(() => {}))
+        yield lines.filter(({ line }) => line < end);
+    }
+    return { ...section, read };
+  };
+  try {
+    return await loadSteps(sections.map(cut));
+  } catch (error) {
+    if (error instanceof TraceFormatError) return null;
+    throw error;
+  }
 }

@@ -1,6 +1,7 @@
 /** Tries the proposer's guesses on the whole trace, and keeps the proposal that gets furthest. */
 import { TraceFormatError } from "../src/trace/error.ts";
-import { type Attempt, type AttemptOptions, attemptCheck } from "./attempt.ts";
+import type { ChecksOptions as AttemptOptions } from "./checks.ts";
+import type { Outcome as Attempt } from "./outcome.ts";
 import type { Section } from "./read/files/sections.ts";
 import { mapSections, type OpenMapping, openMapping } from "./read/mapping/canonical.ts";
 import type { Guess } from "./read/mapping/guess.ts";
@@ -8,6 +9,7 @@ import { type Findings, type Proposal, propose } from "./read/mapping/propose.ts
 import type { SpellingOptions } from "./read/mapping/spellings.ts";
 import type { Sample } from "./read/mapping/survey.ts";
 import { locationText } from "./report/formats/certification.ts";
+import { checkCanonical as attemptCheck } from "./stages.ts";
 
 /** Each trial checks the trace once more, up to its first failure. */
 const MAX_TRIALS = 12;

@@ -1,7 +1,7 @@
 /** A failure stands only if no name that is still unknown may explain it. */
 
-import type { Attempt } from "./attempt.ts";
 import { isObject } from "./kernel/json.ts";
+import type { Outcome as Attempt } from "./outcome.ts";
 import { fieldsOf } from "./read/files/fields.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid } from "./read/files/traces.ts";

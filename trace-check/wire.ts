@@ -1,12 +1,11 @@
 /** Reads and checks the wire trace of one execution. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
-import { type FileLocation, invalid, type LoadedTrace } from "./read/files/traces.ts";
+import type { LoadedTrace } from "./read/files/traces.ts";
 import { executionName, groupOf } from "./read/handlers/groups.ts";
 import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
 
 import { WireReader } from "./read/wire/read.ts";
-import { showsState } from "./read/wire/stateless.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import {
   eventsAt,
@@ -22,6 +21,8 @@ import type { Certification } from "./search/feed.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Verdict } from "./search/steps/engine.ts";
 import { WireCertifier, type WireCertifierOptions } from "./search/wire/certifier.ts";
+import type { Accusation } from "./verdict/findings.ts";
+import { Question } from "./verdict/question.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
 import { appointmentIn } from "./violations/wire/gaps.ts";
@@ -40,14 +41,11 @@ export interface WireOptions extends WireCertifierOptions {
   readonly needsEvents?: boolean | undefined;
 }
 
-export interface WireResult {
+/** What an execution adds to a result. */
+export interface Counted {
   /** What reports call the execution. */
   readonly name: string;
   readonly counts: Partial<CheckResult> & Pick<CheckResult, "allowed">;
-  /** Looks for its certificate, which reads it as the rules did. */
-  readonly certify: () => Promise<Certification>;
-  /** The first rule that is broken, and not allowed. */
-  readonly broken?: FileLocation & { readonly rule: string };
   /** Present if the trace fails, or if its events are needed. */
   readonly checked?: {
     readonly loaded: LoadedTrace;
@@ -56,89 +54,130 @@ export interface WireResult {
   };
 }
 
-/**
- * Checks a handler trace whose replay has failed, if it logs no state. The replay takes a line for
- * a whole call, and so may blame a correct Raft that has threads.
- *
- * @param fault what the replay has found
- * @returns null if the verdict of the replay stands
- */
-export async function checkIfStateless(
-  sections: readonly Section[],
-  options: WireOptions,
-  fault: string,
-): Promise<WireResult | null> {
-  if (options.from !== undefined || options.strict) return null;
-  try {
-    if (await showsState(sections)) return null;
-    const outcome = await checkWire(sections, options);
-    if (outcome.checked?.explanation) return outcome;
-    const note = `${fault} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
-    const notes = [...(outcome.counts.notes ?? []), note];
-    return { ...outcome, counts: { ...outcome.counts, notes } };
-  } catch (error) {
-    if (error instanceof TraceFormatError) return null;
-    throw error;
-  }
+interface WireAccusation extends Accusation {
+  show(): Promise<{ readonly ready: Counted }>;
 }
 
-/**
- * Reads and checks the files of one execution. The first rule that is broken and not allowed fails
- * it.
- *
- * @throws TraceFormatError
- */
+export interface WireResult extends Counted {
+  /** The first rule that is broken and not allowed, and then the first harm of each kind. */
+  readonly accusations: readonly WireAccusation[];
+  /** Looks for its certificate, which reads it as the rules did. */
+  readonly certify: () => Promise<Certification>;
+}
+
+/** The trace, after the rules have seen all of it. */
+interface Read extends Awaited<ReturnType<typeof checkBestReading>> {
+  readonly first: Section;
+  readonly reader: WireReader;
+  readonly options: WireOptions;
+}
+
+/** Two lines show these, whatever other lines are missing. */
+const HARM_OF_TWO_LINES = ["OneLeaderPerTerm", "OneEntryPerIndex", "OneStatePerIndex"];
+
+function isHarm({ rule, isWrongCommand = false }: WireFinding): boolean {
+  return isWrongCommand || rule === "AppliedInOrder" || HARM_OF_TWO_LINES.includes(rule);
+}
+
+/** Reads the files of one execution, and checks them by the rules. @throws TraceFormatError */
 export async function checkWire(
   sections: readonly Section[],
   options: WireOptions,
 ): Promise<WireResult> {
-  const first = sections[0] as Section;
   const certifier = new WireCertifier(sections, options);
   const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
-  const { header } = reader;
-  const outcome = await checkBestReading(sections, reader, options);
-  const { checker, ended, basis, notes, all } = outcome;
+  const result = await applyRules(sections, reader, options);
 
+  const { uncounted } = reader;
+  return { ...result, certify: () => certifier.certify({ uncounted }) };
+}
+
+/** The harm in those lines of an invalid trace that can be read. */
+export async function findHarmInMessages(
+  sections: readonly Section[],
+): Promise<readonly WireAccusation[]> {
+  try {
+    const reader = new WireReader(sections, { skipsInvalid: true });
+    const { accusations } = await applyRules(sections, reader, {});
+    return accusations.filter(({ rule }) => HARM_OF_TWO_LINES.includes(rule));
+  } catch (error) {
+    if (error instanceof TraceFormatError) return [];
+    throw error;
+  }
+}
+
+/** Without an accusation, the result does not keep the facts of the rules in memory. */
+async function applyRules(
+  sections: readonly Section[],
+  reader: WireReader,
+  options: WireOptions,
+): Promise<Omit<WireResult, "certify">> {
+  const first = sections[0] as Section;
+  const read = { ...(await checkBestReading(sections, reader, options)), first, reader, options };
+  const { checker, basis, notes } = read;
   const { findings } = checker.facts;
+
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
-  // A rule in HARMS fails the trace even if it is allowed.
-  const finding = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
-  // `eventAt` finds only these events. Add here any other that the code below needs.
-  const wanted = [...findings.firsts.map(({ at }) => at), ...(finding?.evidence ?? [])];
-  const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
-  const eventAt = (at: At) => events.find((it) => it.at === at) as WireEvent;
+  const broken = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
+  const found = [broken, ...findings.firsts.filter(isHarm), findings.wrongCommand];
+  const accused = [...new Set(found)].filter((it) => it !== undefined);
+
+  const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);
+  const eventAt = await readEvents(reader, wanted);
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
-  const name = executionName(first, header);
-  const { uncounted } = reader;
-  // A closure would keep the facts of the rules in memory during the search.
-  const certify = certifier.certify.bind(certifier, { uncounted });
-  const result = { name, counts, certify };
-  if (finding === undefined) {
-    if (!options.needsEvents) return result;
-    const { loaded } = pictureOf(name, header, all);
-    const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-    return { ...result, checked: { loaded, verdict, explanation: null } };
-  }
+  const name = executionName(first, reader.header);
 
-  requireNoDoubt(outcome, finding, allow, eventAt);
+  const accusations = accused.map(
+    (finding): WireAccusation => ({
+      kind: isHarm(finding) ? "harm" : "rule",
+      file: eventAt(finding.at).file,
+      line: eventAt(finding.at).line,
+      rule: finding.rule,
+      text: `${finding.text}.`,
+      premises: finding.isWrongCommand ? ["commandsAsInEntries"] : [],
+      doubt: findDoubt(read, finding, allow, eventAt),
+      listEvidence: () => finding.evidence.map(eventAt),
+      show: async () => ({ ready: { name, counts, checked: await show(read, finding, eventAt) } }),
+    }),
+  );
+  if (accusations.length > 0 || !options.needsEvents) return { name, counts, accusations };
+
+  const { loaded } = pictureOf(name, reader.header, read.all);
+  const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
+  return { name, counts, accusations, checked: { loaded, verdict, explanation: null } };
+}
+
+/** Reads these events again. The result finds only them. */
+async function readEvents(reader: WireReader, wanted: readonly At[]) {
+  const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
+  return (at: At) => events.find((it) => it.at === at) as WireEvent;
+}
+
+/** Draws and explains a finding. */
+async function show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent) {
+  const { first, reader, options, checker, ended, all } = read;
+  const { header } = reader;
+
   const failing = eventAt(finding.at);
-  const snapshots = snapshotsBefore(checker.facts, failing, finding.evidence.map(eventAt));
-  if (snapshots.length > 0) events.push(...(await eventsAt(reader, snapshots)));
-  const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
-  const drawn = await withOtherEnds(reader, [failing, ...whole.evidence.map(eventAt)], finding);
-  const picture = pictureOf(name, header, options.needsEvents ? all : drawn);
+  const evidence = finding.evidence.map(eventAt);
+  const snapshots = snapshotsBefore(checker.facts, failing, evidence);
+  const events = [failing, ...evidence, ...snapshots.map(await readEvents(reader, snapshots))];
+  const drawn = await withOtherEnds(reader, events, finding);
+  const picture = pictureOf(
+    executionName(first, header),
+    header,
+    options.needsEvents ? all : drawn,
+  );
+
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
   ];
   const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
-  return {
-    ...result,
-    broken: { file: failing.file, line: failing.line, rule: finding.rule },
-    checked: explained(whole, picture, drawn, { first, header, hints, fieldNames }),
-  };
+  const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
+  return explained(whole, picture, drawn, { first, header, hints, fieldNames });
 }
 
 /**
@@ -157,17 +196,13 @@ async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding
   return checker.facts.findings.countOf(finding.rule) === 0;
 }
 
-/**
- * Throws if the trace's finding may come only from what it leaves out.
- *
- * @throws TraceFormatError
- */
-function requireNoDoubt(
-  { checker: { gaps, facts }, ended }: Awaited<ReturnType<typeof checkBestReading>>,
+/** The question, if a finding may come only from what the trace leaves out. */
+function findDoubt(
+  { checker: { gaps, facts }, ended }: Read,
   finding: WireFinding,
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
-): void {
+): TraceFormatError | null {
   const errorFor = (each: WireFinding) => {
     try {
       gaps.requireNoDoubt(ended, each, eventAt(each.at));
@@ -178,13 +213,13 @@ function requireNoDoubt(
     }
   };
   const error = errorFor(finding);
-  if (error === null) return;
+  if (error === null) return null;
   const doubtful = facts.findings.firsts.filter(errorFor).map(({ rule }) => rule);
   const rules = [...new Set([...gaps.rulesWithoutLogEnd, ...doubtful])];
   const flags = rules.filter((it) => !allow.includes(it)).map((rule) => `--allow ${rule}`);
-  if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) throw error;
+  if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) return error;
   const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
-  invalid(error, error.field, error.problem, remedy);
+  return new Question(error, { ...error, remedy });
 }
 
 /** The program's own name of each field of a message. */

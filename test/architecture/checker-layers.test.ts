@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { filesUnder, importedFiles, ROOT, specifiersOf } from "./import-graph.ts";
 
-/** rooms.test.ts has the order of the five folders. This is the order inside each. */
+/** rooms.test.ts has the order of the folders. This is the order inside each. */
 const LAYERS = [
   "kernel/",
   "read/files/",
@@ -15,8 +15,11 @@ const LAYERS = [
   "read/wire/",
   "read/mapping/",
   "read/",
+  "verdict/",
   "violations/invariants/",
   "violations/wire/",
+  "violations/",
+  "survey/",
   "search/steps/",
   "search/safe-raft/",
   "search/safe-clients/",

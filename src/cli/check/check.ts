@@ -169,7 +169,7 @@ function stderrLines(
   const lines = gaps.map((gap) => `coverage: ${gap}`);
   if (format === "github") lines.push(...notes);
   if (format === "shiviz" || format === "itf") {
-    const faults = result.malformed.map(({ message }) => `malformed  ${message}`);
+    const faults = result.malformed.map(({ message }) => `NO VERDICT  ${message}`);
     lines.push(...faults, ...notes, summary(result, { isVerbose }).trimEnd());
   }
   if (format === "text" && isVerbose && result.eventsPerSecond > 0)
@@ -199,6 +199,7 @@ async function checkFiles(
     allow,
     read,
     mapping,
+    mappingFile: options.mappingFile,
     engine: engineNamed(engine, options.workers, io),
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),

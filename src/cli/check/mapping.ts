@@ -68,7 +68,7 @@ export function parseMappingOptions(values: Values, reports: readonly { readonly
   );
   if (twice !== undefined) throw badInput(`two options name ${twice}: name another file.`);
   const entries = mapping === undefined ? undefined : readMappingFile(mapping);
-  return { mapping: entries, proposalFile, extendsMapping, canonicalFile };
+  return { mapping: entries, mappingFile: mapping, proposalFile, extendsMapping, canonicalFile };
 }
 
 /** @param traces the files that are checked @throws CommandError */

@@ -27,6 +27,8 @@ export function minimalWriter(
   return async ({ loaded, verdict, calls }) => {
     // The report on a wire trace already has only the few messages that break the rule.
     if (verdict.divergence === null || loaded.trace.isWire) return null;
+    // Harm that the search has not reached is shown with its one line.
+    if (loaded.trace.summaries !== undefined && calls === undefined) return null;
     const { text, events, gaveUp } = calls?.failure
       ? await minimiseCalls(calls, calls.failure)
       : await minimiseSteps(loaded.trace, verdict.divergence);

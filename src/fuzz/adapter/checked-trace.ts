@@ -82,7 +82,7 @@ export class RunTrace {
    * applied.
    */
   finish(): Violation | null {
-    const failure = this.#checker?.finish();
+    const failure = asAdapterError(() => this.#checker?.finish());
     return violationOf(this.#harmChecker ? this.#harmChecker.finish() : failure);
   }
 

@@ -63,8 +63,9 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 async function certificationOf(checker: Checker, logged: Section[], from: Trace["from"]) {
   const sections = from ? logged : await checker.mapSections(logged);
   if (checker.formatOf(sections, { from }) === "wire") {
-    const { checked, certify } = await checker.checkWire(sections, {});
-    return checked?.explanation ? null : await certify();
+    const { accusations, certify } = await checker.checkWire(sections, {});
+    if (accusations[0]?.doubt) throw accusations[0].doubt;
+    return accusations.length > 0 ? null : await certify();
   }
   const pass = { period: Number.POSITIVE_INFINITY, keepsCertificate: true };
   const { checker: calls, certifier } = await checker.checkCalls(sections, { from }, pass);

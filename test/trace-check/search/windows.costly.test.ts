@@ -30,7 +30,7 @@ async function check(files: readonly File[]) {
   }));
   const result = await checkWire(sections, {});
   const isCertified = (await certifyMessages(result)).counts.certifiedTraces === 1;
-  return { isCertified, broken: result.broken, readings: readings / files.length };
+  return { isCertified, broken: result.accusations[0], readings: readings / files.length };
 }
 
 /** The most messages that the kernel is told to keep from one window to the next. */

@@ -64,14 +64,25 @@ export interface MalformedTrace {
   /** The path of the field in the line; empty for the line as a whole. */
   readonly field: string;
   readonly message: string;
+  /** The two parts of the message: what is wrong or missing, and what to do. */
+  readonly problem?: string;
+  readonly remedy?: string;
+  /** The beginning of the line, as it is logged. */
+  readonly logged?: string;
+  /** What fails if nothing is missing. */
+  readonly atStake?: string;
+  /** The command that checks the trace again, with the likely answer if an option can give it. */
+  readonly command?: string;
   /** True if the fault is in Lockstep, and not in the trace. */
   readonly isInternal?: true;
 }
 
 /** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
-  if (error instanceof TraceFormatError)
-    return { file: error.file, line: error.line, field: error.field, message: error.message };
+  if (error instanceof TraceFormatError) {
+    const { file, line, field, message, problem, remedy } = error;
+    return { file, line, field, message, problem, remedy };
+  }
 
   const blame = blameEdits(error);
   if (blame !== null) return { file: name, line: 0, field: "", message: `${name}: ${blame}` };

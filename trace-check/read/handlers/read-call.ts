@@ -40,7 +40,7 @@ export class CallReader {
   read(value: unknown, line: number): Call {
     const fields = value as DecodedCall;
     const { server } = fields;
-    // A line in another form may still be one of a wire trace: see `checkIfStateless`.
+    // A line in another form may still be one of a wire trace: see `checkRules`.
     decodeAt("sent", (it) => it && asArray(it, "the messages sent"), fields.sent);
     decodeAt("received", (it) => it && asObject(it, "a message"), fields.received);
     const sent: LoggedMessage[] = [];

@@ -9,7 +9,7 @@ import { Interpreter } from "../../kernel/interpreter.ts";
 import { Mapping } from "../../kernel/mapping.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
-import type { ParsedLine, Section } from "../files/sections.ts";
+import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import { isWireHeader } from "../wire/format.ts";
@@ -84,6 +84,20 @@ export class CanonicalLines {
     }
   }
 
+  /** With `onError`, an invalid line is left out. */
+  readAll(batch: readonly ParsedLine[], onError?: OnLineError): readonly ParsedLine[] {
+    const lines: ParsedLine[] = [];
+    for (const logged of batch) {
+      try {
+        lines.push(this.read(logged));
+      } catch (error) {
+        if (onError === undefined || !(error instanceof TraceFormatError)) throw error;
+        onError(error);
+      }
+    }
+    return lines;
+  }
+
   get notices(): readonly string[] {
     const { speller } = this.#mapping;
     return speller instanceof KnownSpellings ? speller.listNotices(this.#file) : [];
@@ -114,7 +128,7 @@ export async function mapSections(
     const read: Section["read"] = async function* (onError) {
       const lines = new CanonicalLines(section, mapping);
       try {
-        for await (const batch of section.read(onError)) yield batch.map((it) => lines.read(it));
+        for await (const batch of section.read(onError)) yield lines.readAll(batch, onError);
       } finally {
         for (const notice of section.notices) notices.add(notice);
         shareNotices();

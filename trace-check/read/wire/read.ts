@@ -31,8 +31,11 @@ export class WireReader {
   uncounted: readonly number[] = [];
   readonly #sections: readonly Section[];
 
-  /** @throws TraceFormatError */
-  constructor(sections: readonly Section[]) {
+  readonly #skipsInvalid: boolean;
+
+  /** With `skipsInvalid`, lines may be lost or invalid. @throws TraceFormatError */
+  constructor(sections: readonly Section[], { skipsInvalid = false } = {}) {
+    this.#skipsInvalid = skipsInvalid;
     const headers = sections.map(({ file, header: { value, line } }) => ({
       file,
       line,
@@ -65,7 +68,7 @@ export class WireReader {
       // A line with several things has them in this order: restart, receipts, sends, applied entries.
       const readLine = (fields: DecodedWireLine, line: number) => {
         const { server } = fields;
-        requireNoLoss(fields, file, writers);
+        requireNoLoss(fields, file, writers, this.#skipsInvalid);
         if (fields.restarted) take({ kind: "restarted", at: count++, file, line, server });
         for (const kind of ["received", "sent"] as const) {
           const takeMessage = (it: unknown) =>
@@ -93,7 +96,7 @@ export class WireReader {
           });
       };
       try {
-        for await (const lines of read())
+        for await (const lines of read(this.#skipsInvalid ? () => {} : undefined))
           for (const { value, line } of lines)
             atLine(file, line, () => readLine(value as DecodedWireLine, line));
       } finally {
@@ -133,13 +136,15 @@ function requireNoLoss(
   { server, seq, restarted }: DecodedWireLine,
   file: string,
   writers: Map<string, Writer>,
+  mayHaveGaps: boolean,
 ): void {
   const writer = writers.get(server) ?? { file, seq: 0 };
   if (writer.file !== file) {
     const problem = `${writer.file} has lines of ${server} too, so their order is not known`;
     throw new FormatError("server", problem, "Join the files of a server, the oldest first");
   }
-  if (!isNextSeq(seq, writer.seq, restarted || !writers.has(server))) {
+  const isGap = (seq ?? 0) > (writer.seq ?? 0);
+  if (!(isGap && mayHaveGaps) && !isNextSeq(seq, writer.seq, restarted || !writers.has(server))) {
     const problem = `${server} should go on with ${(writer.seq ?? 0) + 1}, and has ${seq}: a line is lost or out of order`;
     const remedy = 'Log every line of a server in order, and "restarted" when it starts again';
     throw new FormatError("seq", problem, remedy);

@@ -3,6 +3,7 @@ import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import type { FileLocation, LoadedTrace } from "../../read/files/traces.ts";
 import type { Divergence, Finding } from "../../search/steps/engine.ts";
 import type { ServerState } from "../../search/steps/plain-values.ts";
+import type { SeenHarm } from "../../verdict/findings.ts";
 import { causesOf } from "./causes.ts";
 import { contextAt } from "./context.ts";
 import { deviationsAt } from "./deviations.ts";
@@ -30,6 +31,8 @@ export interface Explanation
   readonly byMessages?: true;
   readonly file: string;
   readonly line: number;
+  /** The first harm in the trace, here or in another line. Null if none was seen. */
+  readonly harm?: SeenHarm | null;
   /** The first finding's name: the rule or guard, the variable, the property; null for none. */
   readonly property: string | null;
   readonly findings: readonly (Finding & WithMeaning)[];
@@ -109,8 +112,7 @@ export function baseExplanation(
   // event.
   const { file, line, seq = own } = locationOf(position);
   const { name: property = null, expected = null, actual = null } = findings[0] ?? {};
-  const causes =
-    trace.causes ?? causesOf(trace.events, position, MAX_CAUSES, trace.header.variables);
+  const causes = listCauses(trace, position);
   const meaningOfFinding = (name: string) => (kind === "mismatch" ? undefined : meaningOf(name));
   return {
     trace: trace.name,
@@ -146,4 +148,9 @@ export function baseExplanation(
     minimal: null,
     replay: trace.header.replay ?? null,
   };
+}
+
+/** The positions of the events that have led to the one at a position. */
+export function listCauses(trace: LoadedTrace["trace"], position: number): readonly number[] {
+  return trace.causes ?? causesOf(trace.events, position, MAX_CAUSES, trace.header.variables);
 }

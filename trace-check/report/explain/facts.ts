@@ -140,7 +140,7 @@ function endText(index: number, term: number): string {
 }
 
 /** Parts of sentences about a server: its role, its vote, and the end of its log. */
-function phrasesOf({ role, currentTerm, votedFor, logTerms }: ServerState) {
+export function phrasesOf({ role, currentTerm, votedFor, logTerms }: ServerState) {
   return {
     was: `was ${role === "Leader" ? "the" : "a"} ${role.toLowerCase()} of term ${currentTerm}`,
     voted: votedFor === null ? "not voted" : `voted for ${votedFor}`,

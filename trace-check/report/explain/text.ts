@@ -76,3 +76,8 @@ export function shortened(value: string): string {
 export function isByPeer(name: string): boolean {
   return name in VARIABLE && VARIABLE[name as VariableName].isByPeer;
 }
+
+/** As one word for a POSIX shell. */
+export function quoteWord(word: string): string {
+  return /^[\w./:@=,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}

@@ -74,8 +74,8 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
     links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
     ...malformed.map(
-      ({ message }, position) =>
-        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p></section>`,
+      ({ message, command }, position) =>
+        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p>${command ? `<p>Then run: ${code(command)}</p>` : ""}</section>`,
     ),
     ...otherFailures
       .filter(({ kind }) => kind !== "certificate")
@@ -168,6 +168,7 @@ function divergenceHtml(
 
 const LABELS = {
   "why not": "Why not",
+  harm: "Harm",
   instead: "Instead",
   nearest: "Nearest",
   known: "Known",

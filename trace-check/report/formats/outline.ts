@@ -49,14 +49,14 @@ export function outlineOf(result: CheckResult, isVerbose = false): Outline {
     verdict: verdictLine(result),
     failures: [
       ...result.divergences.map(failureOf),
-      ...result.malformed.map(({ file, line, message }) => {
+      ...result.malformed.map(({ file, line, message, command }) => {
         return {
           file,
           line,
           kind: "malformed",
           title: "malformed trace",
           brief: "malformed",
-          text: message,
+          text: command ? `${message}\nThen run: ${printable(command)}` : message,
         };
       }),
       ...(isRequired ? uncertified : (result.otherFailures ?? []).map(otherReport)),

@@ -15,6 +15,7 @@ interface ReportSection {
   readonly label:
     | "why not"
     | "instead"
+    | "harm"
     | "looks like"
     | "nearest"
     | "known"
@@ -49,12 +50,20 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
       becauseIsAll || kind !== "notEnabled" ? because : [...because, MAY_BE_INCOMPLETE],
     ),
     ...section("instead", [instead]),
+    ...section("harm", describeOtherHarm(divergence)),
     ...section("looks like", forgotten),
     ...section("nearest", near),
     ...section("known", divergence.known ? [divergence.known] : []),
     ...section("or logged", hints),
     ...section("by design", divergence.allow ? [divergence.allow] : []),
   ];
+}
+
+/** The harm, unless the reasons have said the same. */
+function describeOtherHarm({ harm, file, because }: Explanation): readonly string[] {
+  if (!harm || because.some(({ facts }) => facts?.includes(harm.text))) return [];
+  const where = harm.file === file ? `Line ${harm.line}` : `${harm.file}:${harm.line}`;
+  return [`${where} violates ${harm.rule}. ${harm.text}`];
 }
 
 /** The same as paragraphs. */

@@ -1,12 +1,14 @@
 import { counted } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
+import type { MalformedTrace } from "../../read/files/traces.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import type { Finding } from "../../search/steps/engine.ts";
 import { list } from "../../search/steps/plain-values.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { firstDifference, wrapped } from "../explain/text.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
+import { locationText } from "./certification.ts";
 import {
   type CheckResult,
   hasPassed,
@@ -30,7 +32,7 @@ const MAX_VALUE_LENGTH = 400;
 export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
   if (!hasFailures(result)) return passText(result, { style, isVerbose });
   return [
-    ...result.malformed.map((fault) => `${style.bad("malformed")}  ${fault.message}\n`),
+    ...result.malformed.map((fault) => questionText(fault, style)),
     ...result.divergences.map((divergence) => explanationText(divergence, style)),
     ...(result.otherFailures ?? []).map(
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
@@ -104,12 +106,15 @@ const HEADLINES: Readonly<Record<Explanation["kind"], string>> = {
   notSent: "no server sent the message that it receives",
 };
 
-/** Which event fails, and in which way. */
+/** Which event fails, in which way, and whether the trace shows harm. */
 export function headlineOf(explanation: Explanation): string {
-  const { server, seq, action, kind, group, byMessages, property } = explanation;
+  const { server, seq, action, kind, group, byMessages, property, harm } = explanation;
   const where = group === undefined ? "" : ` in group ${group}`;
-  if (byMessages) return printable(`${property}${where}: no correct Raft sends these messages`);
-  return printable(`${server} #${seq} ${action}${where}: ${HEADLINES[kind]}`);
+  const fault = byMessages
+    ? `${property}${where}: no correct Raft sends these messages`
+    : `${server} #${seq} ${action}${where}: ${HEADLINES[kind]}`;
+  if (harm === undefined) return printable(fault);
+  return printable(`${fault} (${harm === null ? "no harm seen" : "harm seen"})`);
 }
 
 /** The first rule, variable or property among the reasons for a divergence. */
@@ -146,6 +151,27 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
     ...labelled("led here", causes),
     ...labelled("minimal", facts.minimal),
     ...labelled("replay", facts.replay),
+    "",
+  ].join("\n");
+}
+
+/** Why a trace has no verdict, in the layout of a failure. */
+export function questionText(fault: MalformedTrace, style: Style = PLAIN): string {
+  const { field, message, problem, remedy, logged, atStake, command } = fault;
+  const verdict = style.bad("NO VERDICT");
+  if (problem === undefined) return `${verdict}  ${printable(message)}\n`;
+
+  const place = style.strong(printable(locationText(fault)));
+  const headline =
+    atStake === undefined ? "this cannot be checked as it is" : "the trace does not say enough";
+  const some = (text: string | undefined) => (text ? [text] : []);
+  return [
+    `${verdict}  ${place}  ${headline}`,
+    ...labelled("what", [`${field && `${field}: `}${problem}.`]).map(style.strong),
+    ...labelled("line", some(logged), UNWRAPPED),
+    ...labelled("at stake", some(atStake)),
+    ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
+    ...labelled("then run", some(command), UNWRAPPED),
     "",
   ].join("\n");
 }

@@ -127,6 +127,11 @@ export class CallChecker {
     return this.order.waiting(server).map((call) => this.indexing.fromOne(call));
   }
 
+  /** The file that has the lines of a server; undefined if none was read. */
+  findFileOf(server: string): string | undefined {
+    return this.#firstCalls.get(server)?.file;
+  }
+
   /**
    * Registers a line as soon as it is read, which may be long before its turn. Each server must
    * have one file, and its initial state must come first.

@@ -109,6 +109,11 @@ export class InvariantChecker {
     }
   }
 
+  /** Lines of a server are missing here. What they have shown as committed stays known. */
+  forget(server: string): void {
+    this.#servers.delete(server);
+  }
+
   /** Checks an initial state. Its line has no place in the order of time. */
   takeInitial(call: Call): Violation | null {
     const isInTimeOrder = false;

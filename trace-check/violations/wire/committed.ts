@@ -239,6 +239,7 @@ export class Commits {
     // The cause of a wrong entry may lie in a later term than its commit, and should be named
     // first.
     const late = Math.max(term, shownTerm);
-    facts.findings.add({ rule: "MayApply", term: late, at, evidence: [shown.at], text });
+    const finding = { term: late, at, evidence: [shown.at], text, isWrongCommand: true };
+    facts.findings.add({ rule: "MayApply", ...finding });
   }
 }

@@ -15,6 +15,8 @@ export interface WireFinding {
   readonly evidence: readonly At[];
   /** What they show, in one sentence without its full stop. */
   readonly text: string;
+  /** Whether an applied command differs from its committed entry. That is harm. */
+  readonly isWrongCommand?: boolean;
   /** Whether the fault is that a leader has decided without a majority. */
   readonly lacksMajority?: boolean;
 }
@@ -36,10 +38,14 @@ function compare(one: Place, other: Place): number {
 export class Findings {
   readonly #byRule = new Map<string, { first: WireFinding; count: number }>();
 
+  /** The first applied command that differs from its entry. An earlier MayApply must not hide it. */
+  wrongCommand: WireFinding | undefined;
+
   /** Counts a finding, and keeps it if it is the earliest of its rule. */
   add(finding: WireFinding): void {
     const known = this.#byRule.get(finding.rule) ?? { first: finding, count: 0 };
     if (compare(finding, known.first) < 0) known.first = finding;
+    if (finding.isWrongCommand) this.wrongCommand ??= finding;
     known.count++;
     this.#byRule.set(finding.rule, known);
   }

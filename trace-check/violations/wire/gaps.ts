@@ -51,6 +51,7 @@ const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
   voteGranted: ["IsMajority", "ClaimsOwnLog", "PreviousTermMatches"],
   prevLogIndex: [
     ...COUNTING,
+    "OneEntryPerIndex",
     "LogMatching",
     "LeaderAppendOnly",
     "AcknowledgedIndex",

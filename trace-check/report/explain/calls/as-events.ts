@@ -9,7 +9,7 @@ import {
   VARIABLES,
 } from "../../../../src/trace/format.ts";
 import type { LoadedTrace } from "../../../read/files/traces.ts";
-import type { LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
+import type { Call, LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
 import { isSameMessage } from "../../../read/handlers/same-message.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
@@ -21,6 +21,9 @@ import { messageData } from "./call-json.ts";
 import { callText } from "./call-text.ts";
 import { causesOfAnswer } from "./client-causes.ts";
 import { CLIENT_DIAGNOSERS } from "./clients.ts";
+
+/** A call, without the state of the spec. */
+type ShownCall = Omit<CheckedCall, "after">;
 
 /** The action of the paper that a failure belongs to; undefined if the failure shows none. */
 function actionOfFault(fault: Fault): TraceAction | undefined {
@@ -45,7 +48,7 @@ const ACTIONS: Readonly<Record<string, TraceAction>> = {
 };
 
 /** A label for a call that the coverage gives no action. The first that fits is taken. */
-function actionOf({ call, lastLogged, kept }: CheckedCall): TraceAction {
+function actionOf({ call, lastLogged, kept }: ShownCall): TraceAction {
   const { isRestart, received, sent, state } = call;
   if (isRestart) return "Restart";
   if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
@@ -99,7 +102,7 @@ function unchangedUpTo({ commands }: Cluster, before: ServerView, state: LoggedS
 }
 
 /** One event for each call. A receipt gets the id of the last sent message that looks the same. */
-function eventsOf(calls: readonly CheckedCall[]): readonly TraceEvent[] {
+function eventsOf(calls: readonly ShownCall[]): readonly TraceEvent[] {
   const routes = new Map<string, { readonly id: string; readonly message: LoggedMessage }[]>();
   const routeOf = ({ type, from, to, term }: LoggedMessage) => {
     const key = `${type} ${from} ${to} ${term}`;
@@ -129,6 +132,23 @@ function eventsOf(calls: readonly CheckedCall[]): readonly TraceEvent[] {
   });
 }
 
+const HEADER = {
+  format: TRACE_FORMAT,
+  version: 1,
+  implementation: { name: "by handler", version: "1" },
+} as const;
+
+/** One call of which the earlier ones are not known. Its number is that of its line. */
+export function asLoneEvent(name: string, servers: readonly string[], call: Call): LoadedTrace {
+  const { line, state, server } = call;
+  const end = loggedLastIndex(state) ?? 0;
+  const shown = { call, number: line, seq: line, action: undefined, lastLogged: {} };
+  const events = eventsOf([{ ...shown, lastIndex: end, kept: end }]);
+  const header = { ...HEADER, servers: [...new Set([...servers, server])], variables: VARIABLES };
+  const summaries = [`${server} logged values that contradict other lines`];
+  return { trace: { name, header, events, summaries, causes: [] }, locationOf: () => call };
+}
+
 /** The calls that the checker has kept, followed by the one that failed. */
 export function asEvents(checker: CallChecker): LoadedTrace {
   const calls = [
@@ -137,7 +157,6 @@ export function asEvents(checker: CallChecker): LoadedTrace {
   ];
   const events = eventsOf(calls);
   const servers = checker.cluster.servers.map((server) => server.name);
-  const implementation = { name: "by handler", version: "1" };
   const hasMatches = calls.some(({ call }) => call.state.matchIndex !== undefined);
   // For a listed variable, `causesOf` looks for an event that has it in `changed`. For any other
   // variable, it goes by the actions that may write it. `changesOf` never writes votesGranted, and
@@ -147,7 +166,7 @@ export function asEvents(checker: CallChecker): LoadedTrace {
   const variables = VARIABLES.filter(
     (it) => it !== "votesGranted" && (it !== "matchIndex" || hasMatches),
   );
-  const header = { format: TRACE_FORMAT, version: 1, servers, variables, implementation } as const;
+  const header = { ...HEADER, servers, variables };
   const { subject } = checker.clients;
   const fault = checker.failure?.fault;
   const isClientFault =
@@ -180,7 +199,7 @@ export const INITIAL_VALUES = {
  * The field `changed` of a call's event: what differs from the lines before it. New entries have
  * only their terms. If you add a variable here, see that `asEvents` lists it in the header.
  */
-function changesOf({ call: { state }, lastLogged, kept, lastIndex }: CheckedCall): object {
+function changesOf({ call: { state }, lastLogged, kept, lastIndex }: ShownCall): object {
   const changed: Record<string, unknown> = {};
   for (const name of Object.keys(INITIAL_VALUES) as (keyof typeof INITIAL_VALUES)[]) {
     const value = state[name];

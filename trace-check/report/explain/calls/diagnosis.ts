@@ -71,7 +71,7 @@ const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
 };
 
 /** A wrong list of applied commands is reported under the name of its field, `applied`. */
-function diagnoseViolation({ property, message }: Violation): Diagnosis {
+export function diagnoseViolation({ property, message }: Violation): Diagnosis {
   return [property === "AppliedInOrder" ? "applied" : property, message, REMEDIES[property]];
 }
 

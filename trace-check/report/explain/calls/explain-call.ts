@@ -8,6 +8,7 @@ import type { ServerState } from "../../../search/steps/plain-values.ts";
 import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
 import { baseExplanation, type Explanation } from "../explain.ts";
+import { phrasesOf } from "../facts.ts";
 import { nameKnownFinding } from "../known-findings.ts";
 import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
@@ -71,6 +72,7 @@ export function explainCall(
   return {
     ...base,
     ...nameKnownFinding(rule, `${base.did} ${facts}`),
+    stateText: base.state && describeLoggedState(failure.server, base.state),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
@@ -123,4 +125,22 @@ function stateBefore(
     round: 0,
     confirmedRound: {},
   };
+}
+
+/** Only what lines have logged of that state. Null if that is nothing. */
+function describeLoggedState(
+  { name, lastLogged, hasLoggedLog }: Failure["server"],
+  state: ServerState,
+): string | null {
+  const { was, voted, ends } = phrasesOf(state);
+  const { currentTerm, role, votedFor, commitIndex, lastApplied } = lastLogged;
+  const hasTerm = currentTerm !== undefined;
+  const parts = [
+    hasTerm && (role === undefined ? `was in term ${currentTerm}` : was),
+    hasTerm && votedFor !== undefined && `had ${voted}`,
+    hasTerm && hasLoggedLog && `its log ${ends}`,
+    commitIndex !== undefined && `commitIndex ${commitIndex}`,
+    lastApplied !== undefined && `lastApplied ${lastApplied}`,
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? null : `${name} ${parts.join(", ")}`;
 }

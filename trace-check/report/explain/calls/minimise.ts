@@ -2,8 +2,11 @@
 import { TraceFormatError } from "../../../../src/trace/error.ts";
 import type { Call } from "../../../read/handlers/call.ts";
 import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
-import { failsBySlip } from "../../../search/calls/initial-slip.ts";
+import { LineSurvey } from "../../../survey/lines.ts";
+import { decide } from "../../../verdict/decide.ts";
+import { weigh } from "../../../verdict/findings.ts";
 import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
+import { accuseCall } from "./accusation.ts";
 import { callsText } from "./call-json.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { statesBefore } from "./later-start.ts";
@@ -95,17 +98,18 @@ function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
       const found = again.failure;
       if (found?.call !== failure.call)
         return { left: null, obstacle: calls.find((call) => call === found?.call) };
-      // Directly behind its initial state, the call could look like a slip of logging.
-      const { server } = failure.call;
-      const own = calls.some((call) => call.server === server)
-        ? undefined
-        : initial.find((call) => call.server === server);
-      const diagnosis = diagnosisOf(again, found);
-      const isSlip = own !== undefined && failsBySlip(again, own, failure.call, diagnosis[0]);
-      if (diagnosis.join() === wanted && !isSlip) return { left: calls };
+      const isSame = diagnosisOf(again, found).join() === wanted;
+      if (isSame && isFailed(again, found, [...initial, ...calls])) return { left: calls };
       return { left: null, obstacle: undefined };
     },
   });
+}
+
+/** Without some calls, a fault may look like a late start or a slip of logging. */
+function isFailed(checker: CallChecker, failure: Failure, earlier: readonly Call[]): boolean {
+  const survey = new LineSurvey(checker.cluster.header);
+  for (const call of [...earlier, failure.call]) survey.takeCall(call, checker.indexing);
+  return decide([weigh(accuseCall(checker, failure), survey.unknowns)]).verdict === "FAILED";
 }
 
 /** The cost of checking an initial state, as an approximate number of calls. */

@@ -1,0 +1,148 @@
+/** The third stage: the checks for harm and for rules, the search and the kernel. They only find. */
+import { TraceFormatError } from "../src/trace/error.ts";
+import { checkCalls } from "./calls.ts";
+import {
+  type CertifiedPart,
+  certifyMessages,
+  checkAndCertifyCalls,
+  NOT_SOUGHT,
+} from "./certifying.ts";
+import { findHarmInCalls } from "./harm-of-calls.ts";
+import type { Section } from "./read/files/sections.ts";
+import { readHandlerHeader } from "./read/handlers/call.ts";
+import { executionName } from "./read/handlers/groups.ts";
+import { isWireHeader } from "./read/wire/format.ts";
+import { showsState } from "./read/wire/stateless.ts";
+import { accuseCall, accuseOfHarm } from "./report/explain/calls/accusation.ts";
+import { explainHarm } from "./report/explain/calls/explain-harm.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
+import type { LineSurvey } from "./survey/lines.ts";
+import { type Accusation, type Finding, isAccusation } from "./verdict/findings.ts";
+import { type Counted, checkWire, findHarmInMessages, type WireOptions } from "./wire.ts";
+
+export type ChecksOptions = WireOptions & Parameters<typeof checkAndCertifyCalls>[1];
+
+/** What a report shows. An engine may still have to confirm the steps of a checker of calls. */
+export type Shown = { readonly ready: Counted } | { readonly checker: CallChecker };
+
+/** An accusation that can explain itself. */
+export interface Found extends Accusation {
+  show(): Promise<Shown>;
+}
+
+/** What the checks have found, and what a report needs besides. */
+export interface Checked {
+  /** Of the broken rules it has only the first, because the others may be its consequences. */
+  readonly findings: readonly Finding<Found>[];
+  readonly part: CertifiedPart;
+  readonly notes: readonly string[];
+  /** For the report of a trace that does not fail. Null if the trace is invalid. */
+  readonly shown: Shown | null;
+}
+
+/** An error in one of these says that the lines may be of several runs, which cannot be compared. */
+const FIELDS_OF_ONE_RUN = ["execution", "initial", "server", "servers"];
+
+/**
+ * Checks the rules, and looks for a certificate. It stops at the first line that breaks a rule or
+ * is invalid.
+ *
+ * @param sections canonical ones
+ */
+export async function checkRules(
+  sections: readonly Section[],
+  options: ChecksOptions,
+): Promise<Checked> {
+  if (isWireHeader(sections[0]?.header.value))
+    return await orInvalid(checkAsMessages(sections, options));
+
+  const asCalls = await orInvalid(checkAsCalls(sections, options));
+  const doubt = describeDoubtOfThreads(asCalls);
+  const areWholeCalls = async () => options.from || options.strict || (await showsState(sections));
+  if (doubt === null || (await areWholeCalls())) return asCalls;
+
+  // Nothing says that a line is a whole call. The rules for messages hold with any threads.
+  const asMessages = await orInvalid(checkAsMessages(sections, options));
+  const [first] = asMessages.findings;
+  if (first?.kind === "invalid") return asCalls;
+  if (first && isAccusation(first)) return first.doubt === null ? asMessages : asCalls;
+  return { ...asMessages, notes: [...asMessages.notes, doubt] };
+}
+
+/**
+ * Looks for harm up to the end of the trace, among the values that are known. `checkRules` does
+ * that on its way, so this reads the files only if that has stopped.
+ */
+export async function checkHarm(
+  sections: readonly Section[],
+  survey: LineSurvey | null,
+  { findings, shown }: Checked,
+): Promise<readonly Found[]> {
+  const [first] = sections;
+  const [stop] = findings;
+  if (!first || survey === null || stop === undefined || stop.kind === "certificate") return [];
+  if (stop.kind === "invalid" && FIELDS_OF_ONE_RUN.includes(stop.question.field)) return [];
+  // The rules for messages read to the end of a valid trace.
+  if (shown !== null && "ready" in shown) return [];
+  if (isWireHeader(first.header.value)) return await findHarmInMessages(sections);
+
+  const violation = await findHarmInCalls(sections, survey);
+  if (violation === null) return [];
+  const header = readHandlerHeader(first.header.value);
+  const name = executionName(first, header);
+  const show = async () => {
+    const checked = explainHarm(name, header.servers, violation);
+    return { ready: { name, counts: { allowed: [] }, checked } };
+  };
+  return [{ ...accuseOfHarm(violation), show }];
+}
+
+async function checkAsCalls(
+  sections: readonly Section[],
+  options: ChecksOptions,
+): Promise<Checked> {
+  const { checker, notes, part } = options.skipsCertificates
+    ? { ...(await checkCalls(sections, options)), part: NOT_SOUGHT }
+    : await checkAndCertifyCalls(sections, options);
+  const shown = { checker };
+  if (checker.failure === null) return { findings: listCertificate(part), part, notes, shown };
+
+  const found = { ...accuseCall(checker, checker.failure), show: async () => shown };
+  return { findings: [found], part, notes, shown };
+}
+
+async function checkAsMessages(
+  sections: readonly Section[],
+  options: ChecksOptions,
+): Promise<Checked> {
+  const wire = await checkWire(sections, options);
+  const part = options.skipsCertificates ? NOT_SOUGHT : await certifyMessages(wire);
+  const findings = [...wire.accusations, ...listCertificate(part)];
+  return { findings, part, notes: wire.counts.notes ?? [], shown: { ready: wire } };
+}
+
+function listCertificate({ counts }: CertifiedPart): Finding<Found>[] {
+  return counts.certifiedTraces ? [{ kind: "certificate" }] : [];
+}
+
+/** Invalid input is a finding like any other. */
+async function orInvalid(checking: Promise<Checked>): Promise<Checked> {
+  try {
+    return await checking;
+  } catch (question) {
+    if (!(question instanceof TraceFormatError)) throw question;
+    return { findings: [{ kind: "invalid", question }], part: NOT_SOUGHT, notes: [], shown: null };
+  }
+}
+
+/** The note for a finding that threads in the program may explain; null for any other. */
+function describeDoubtOfThreads({ findings: [stop] }: Checked): string | null {
+  if (stop === undefined || stop.kind === "certificate") return null;
+  if (stop.kind !== "invalid" && stop.premises.includes("allSendsLogged")) return null;
+
+  const fault =
+    stop.kind === "invalid"
+      ? stop.question.message
+      : `${stop.file}:${stop.line}: as a call, this line breaks ${stop.rule}.`;
+  return `${fault} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
+}

@@ -1,0 +1,131 @@
+/** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
+import { FormatError } from "../src/trace/error.ts";
+import { CausalOrder, mergeStreams, type Wait } from "./read/files/causal-order.ts";
+import type { Section } from "./read/files/sections.ts";
+import { type Call, type LoggedMessage, readHandlerHeader } from "./read/handlers/call.ts";
+import { Indexing } from "./read/handlers/indexing.ts";
+import { CallReader } from "./read/handlers/read-call.ts";
+import { isSameMessage } from "./read/handlers/same-message.ts";
+import type { LineSurvey } from "./survey/lines.ts";
+import { InvariantChecker } from "./violations/invariants/checker.ts";
+import {
+  MissingPast,
+  withoutApplied,
+  withoutContents,
+} from "./violations/invariants/known-values.ts";
+import type { Violation } from "./violations/invariants/violation.ts";
+import { obtain } from "./violations/wire/collections.ts";
+
+/** A call, and how many lines before it in its file could not be read. */
+type ReadCall = Call & { readonly skipped: number };
+
+/** The first harm that rests on none of the survey's unknowns. */
+export async function findHarmInCalls(
+  sections: readonly Section[],
+  survey: LineSurvey,
+): Promise<Violation | null> {
+  if (!survey.commands.differ) return await findHarm(sections, survey, (call) => call);
+
+  const ofEntries = await findHarm(sections, survey, withoutApplied);
+  return ofEntries ?? (await findHarm(sections, survey, withoutContents));
+}
+
+async function findHarm(
+  sections: readonly Section[],
+  { start, slips }: LineSurvey,
+  view: (call: Call) => Call,
+): Promise<Violation | null> {
+  const indexing = new Indexing();
+  const invariants = new InvariantChecker(readHandlerHeader(sections[0]?.header.value), indexing);
+  const order = new SendsFirst(sections.length === 1);
+  const past = new MissingPast();
+  const skippedBefore = new Map<string, number>();
+
+  const followsGap = ({ server, skipped, isInitial }: ReadCall) => {
+    const before = skippedBefore.get(server);
+    if (isInitial) return false;
+    skippedBefore.set(server, skipped);
+    if (before !== undefined) return skipped > before;
+    return skipped > 0 || start.seemsLate || slips.servers.includes(server);
+  };
+
+  let violation: Violation | null = null;
+  const files = sections.map((section) => readCalls(section, indexing));
+  await mergeStreams(files, new CausalOrder<ReadCall>(order), (read) => {
+    if (followsGap(read)) {
+      past.add(read.server);
+      invariants.forget(read.server);
+    }
+    const call = view(past.keepKnown(indexing.fromOne(read)));
+    violation = invariants.take(call, order.isInTimeOrder && !call.isInitial && !past.isAny);
+    return violation === null;
+  });
+
+  // What fails only at the end rests on the lack of a line. No rule was checked, so each is waived.
+  const isWhole = !past.isAny && order.hasAllSends;
+  return violation ?? (isWhole ? invariants.end({ isWaived: true }) : null);
+}
+
+/** The calls of a file that can be read. */
+async function* readCalls({ file, read }: Section, indexing: Indexing): AsyncGenerator<ReadCall[]> {
+  const reader = new CallReader(file, indexing);
+  const invalidLines: number[] = [];
+  let skipped = 0;
+
+  for await (const lines of read(({ line }) => invalidLines.push(line))) {
+    invalidLines.sort((a, b) => b - a);
+    const calls: ReadCall[] = [];
+    for (const { value, line } of lines) {
+      for (; (invalidLines.at(-1) ?? line) < line; invalidLines.pop()) skipped++;
+      try {
+        calls.push({ ...reader.read(value, line), skipped });
+      } catch (error) {
+        if (!(error instanceof FormatError)) throw error;
+        skipped++;
+      }
+    }
+    yield calls;
+  }
+}
+
+/** A receipt is looked up among at least this many of the last messages between its two servers. */
+const RECENT_MESSAGES = 2000;
+
+/** Orders calls by their messages alone: a receipt waits for its sending. */
+class SendsFirst {
+  /** Whether the line numbers may be the order of time. */
+  isInTimeOrder: boolean;
+  /** Whether each receipt so far had its sending. */
+  hasAllSends = true;
+  readonly #sent = new Map<string, LoggedMessage[]>();
+
+  constructor(isOneFile: boolean) {
+    this.isInTimeOrder = isOneFile;
+  }
+
+  rankOf({ line, isInitial }: Call): number {
+    return isInitial ? 0 : line;
+  }
+
+  waitOf({ received }: Call): Wait | null {
+    if (received === null || this.#wasSent(received)) return null;
+    this.isInTimeOrder = false;
+    return { server: received.from, waitPriority: 0 };
+  }
+
+  taken({ received, sent }: Call): void {
+    this.hasAllSends &&= received === null || this.#wasSent(received);
+    for (const message of sent) {
+      const route = this.#findRoute(message);
+      if (route.push(message) > 2 * RECENT_MESSAGES) route.splice(0, RECENT_MESSAGES);
+    }
+  }
+
+  #wasSent(received: LoggedMessage): boolean {
+    return this.#findRoute(received).findLast((it) => isSameMessage(it, received)) !== undefined;
+  }
+
+  #findRoute({ type, from, to }: LoggedMessage): LoggedMessage[] {
+    return obtain(this.#sent, `${type} ${from} ${to}`, () => []);
+  }
+}

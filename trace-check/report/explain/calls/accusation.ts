@@ -1,0 +1,60 @@
+/** A failed call, and harm among calls, as findings. */
+import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
+import type { Accusation, Premise } from "../../../verdict/findings.ts";
+import { Question } from "../../../verdict/question.ts";
+import type { Violation } from "../../../violations/invariants/violation.ts";
+import { listCauses } from "../explain.ts";
+import { asEvents } from "./as-events.ts";
+import { diagnosisOf } from "./diagnosis.ts";
+
+/** These compare a command with an entry. An applied value stands for an entry that no line has shown yet. */
+const COMPARING_COMMANDS = ["AppliedInOrder", "OneEntryPerIndex", "AcknowledgedIsCommitted"];
+
+/** The call at which the search has stopped. */
+export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
+  const { call, fault } = failure;
+  const [rule, text, remedy] = diagnosisOf(checker, failure);
+
+  const premises: Premise[] = ["emptyStart"];
+  if (fault.kind === "notSent") premises.push("allSendsLogged");
+  if (fault.kind === "violated" && COMPARING_COMMANDS.includes(fault.violation.property))
+    premises.push("commandsAsInEntries");
+
+  const lacking = fault.kind === "notSent" ? describeLackingLines(checker, failure) : null;
+  return {
+    kind: fault.kind === "violated" ? "harm" : "rule",
+    file: call.file,
+    line: call.line,
+    rule,
+    text,
+    call,
+    premises,
+    doubt: lacking === null ? null : new Question(call, { field: "received", remedy, ...lacking }),
+    listEvidence: () => {
+      const { trace, locationOf } = asEvents(checker);
+      return listCauses(trace, trace.events.length - 1).map(locationOf);
+    },
+  };
+}
+
+/** Harm that was found among the known values alone. Its text names the other lines. */
+export function accuseOfHarm({ call, property, message }: Violation): Accusation {
+  const { file, line } = call;
+  const found = { file, line, call, rule: property, text: message };
+  return { kind: "harm", ...found, premises: [], doubt: null, listEvidence: () => [] };
+}
+
+/** A message has no sending. That says nothing if the sender's lines are missing, or have ended. */
+function describeLackingLines(checker: CallChecker, { call }: Failure) {
+  const from = call.received?.from ?? call.server;
+  if (checker.waiting(from).length > 0) return null;
+
+  const file = checker.findFileOf(from);
+  if (file === undefined && checker.cluster.server(from).calls === 0)
+    return { problem: `it comes from ${from}, and there is no call of ${from}` };
+  if (file === undefined || file === call.file) return null;
+  return {
+    problem: `${file} ends, and no call of ${from} has sent this message`,
+    remedy: "Write each call to its file before its messages leave, and keep the end of the file",
+  };
+}

@@ -1,0 +1,75 @@
+/** What the canonical lines of an execution tell, and what they leave open. */
+import { FormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handlers/call.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { isWireHeader } from "../read/wire/format.ts";
+import type { Unknown } from "../verdict/findings.ts";
+import { CommandForms } from "./commands.ts";
+import { InitialSlips } from "./initial-slip.ts";
+import { Start } from "./start.ts";
+
+/** The survey reads this many lines of a file. It reads on while a server or an answer is missing. */
+const FIRST_LINES = 2000;
+
+/** It takes the lines of files, or those of a running program. */
+export class LineSurvey {
+  readonly commands = new CommandForms();
+  readonly slips = new InitialSlips();
+  readonly start: Start;
+
+  constructor(header: HandlerHeader) {
+    this.start = new Start(header);
+  }
+
+  get unknowns(): readonly Unknown[] {
+    return [this.start, this.slips, this.commands];
+  }
+
+  /** The lines of each server must come in their order. */
+  takeCall(call: Call, indexing: Indexing): void {
+    this.start.take(call);
+    this.slips.take(call, indexing);
+    this.commands.takeCall(call);
+  }
+}
+
+/** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
+export async function surveyLines(sections: readonly Section[]): Promise<LineSurvey> {
+  const header = readHandlerHeader(sections[0]?.header.value);
+  const isWire = isWireHeader(sections[0]?.header.value);
+  const survey = new LineSurvey(header);
+  const indexing = new Indexing();
+
+  const { commands, start } = survey;
+  const awaited = isWire || sections.length > 1 ? [] : header.servers;
+  const hasEnough = (count: number) =>
+    count >= FIRST_LINES &&
+    (commands.isSettled || !commands.differ) &&
+    awaited.every((server) => start.hasSeen(server));
+
+  for (const { file, read } of sections) {
+    const reader = new CallReader(file, indexing);
+    const take = (value: unknown, line: number) => {
+      if (isWire) commands.takeWireLine(value, { file, line });
+      else survey.takeCall(reader.read(value, line), indexing);
+    };
+
+    let count = 0;
+    for await (const lines of read(() => {})) {
+      for (const { value, line } of lines) unlessInvalid(() => take(value, line));
+      count += lines.length;
+      if (hasEnough(count)) break;
+    }
+  }
+  return survey;
+}
+
+function unlessInvalid(read: () => void): void {
+  try {
+    read();
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+  }
+}

@@ -1,0 +1,72 @@
+/** What the checks of one execution find. `decide.ts` turns it into the verdict. */
+import type { TraceFormatError } from "../../src/trace/error.ts";
+import type { FileLocation } from "../read/files/traces.ts";
+import type { Call } from "../read/handlers/call.ts";
+
+/** Logged values that contradict a guarantee of Raft, such as two leaders of one term. */
+export interface SeenHarm extends FileLocation {
+  /** The name of the guarantee. */
+  readonly rule: string;
+  /** What the lines show, in whole sentences. */
+  readonly text: string;
+}
+
+/** Harm, or a broken rule. Its location is the line that completes it. */
+export interface Accusation extends SeenHarm {
+  readonly kind: "harm" | "rule";
+  /** The other logged lines that it rests on. */
+  listEvidence(): readonly FileLocation[];
+  /** Null if it rests only on logged or implied values. Otherwise the user must answer this. */
+  readonly doubt: TraceFormatError | null;
+  /** What it has relied on, besides its lines. */
+  readonly premises: readonly Premise[];
+  /** Its line, if that is a call. */
+  readonly call?: Call;
+}
+
+/** What a format implies, and a check therefore relies on. A trace may show that it is not so. */
+export type Premise =
+  /** A server without an initial state begins empty. */
+  | "emptyStart"
+  /** A message that no line sends was never sent. */
+  | "allSendsLogged"
+  /** An applied command is logged in the form that it has in its entry. */
+  | "commandsAsInEntries";
+
+/** A line, a header or a file that cannot be checked. */
+export interface InvalidInput {
+  readonly kind: "invalid";
+  readonly question: TraceFormatError;
+}
+
+/** The kernel has accepted a certificate. */
+export interface Certified {
+  readonly kind: "certificate";
+}
+
+export type Finding<Found extends Accusation = Accusation> = Found | InvalidInput | Certified;
+
+/** Something that a trace does not say, or that the survey has only guessed. */
+export interface Unknown {
+  /** The question for the user, if the accusation rests on this. Otherwise null. */
+  askAbout(accusation: Accusation): TraceFormatError | null;
+}
+
+/** Whether a finding is harm or a broken rule. */
+export function isAccusation<Found extends Accusation>(finding: Finding<Found>): finding is Found {
+  return finding.kind === "harm" || finding.kind === "rule";
+}
+
+/** Gives an accusation the question of the first unknown that it rests on. */
+export function weigh<Found extends Accusation>(
+  finding: Finding<Found>,
+  unknowns: readonly Unknown[],
+): Finding<Found> {
+  if (!isAccusation(finding)) return finding;
+
+  for (const unknown of unknowns) {
+    const doubt = unknown.askAbout(finding);
+    if (doubt !== null) return { ...finding, doubt };
+  }
+  return finding;
+}

@@ -1,0 +1,27 @@
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
+import type { FileLocation } from "../read/files/traces.ts";
+
+interface QuestionParts {
+  /** The path of the field in the line, if the question is about one. */
+  readonly field?: string;
+  /** What is missing, as a clause. */
+  readonly problem: string;
+  /** What to do, in sentences. The last has no full stop. */
+  readonly remedy: string;
+  /** The options of `lockstep check` that give the likely answer, word by word. */
+  readonly options?: readonly string[];
+  /** What is broken if nothing is missing, in sentences. */
+  readonly atStake?: string;
+}
+
+/** What the user must say or log, before a trace can get a verdict. */
+export class Question extends TraceFormatError {
+  readonly options: readonly string[];
+  readonly atStake: string | undefined;
+
+  constructor({ file, line }: FileLocation, parts: QuestionParts) {
+    super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy));
+    this.options = parts.options ?? [];
+    this.atStake = parts.atStake;
+  }
+}
