@@ -19,23 +19,48 @@ import { obtain } from "./violations/wire/collections.ts";
 /** A call, and how many lines before it in its file could not be read. */
 type ReadCall = Call & { readonly skipped: number };
 
+/** Leaves of a call what can be compared. */
+type View = (call: Call) => Call;
+
+/** The first harm, and how many calls were read up to it. */
+interface Reached {
+  readonly violation: Violation | null;
+  readonly calls: number;
+}
+
 /** The first harm that rests on none of the survey's unknowns. */
 export async function findHarmInCalls(
   sections: readonly Section[],
   survey: LineSurvey,
 ): Promise<Violation | null> {
-  if (!survey.commands.differ) return await findHarm(sections, survey, (call) => call);
+  const views = survey.commands.differ ? [withoutApplied, withoutContents] : [(call: Call) => call];
+  for (const view of views) {
+    const violation = await findInEachNumbering(sections, survey, view);
+    if (violation !== null) return violation;
+  }
+  return null;
+}
 
-  const ofEntries = await findHarm(sections, survey, withoutApplied);
-  return ofEntries ?? (await findHarm(sections, survey, withoutContents));
+/** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
+async function findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
+  const found: Reached[] = [];
+  for (const indexing of survey.start.seemsLate ? Indexing.listPossible() : [new Indexing()]) {
+    const reached = await findHarm(sections, survey, view, indexing);
+    // Initial states that contradict each other are invalid input: no Raft has run yet.
+    if (reached.violation === null || reached.violation.call.isInitial) return null;
+    found.push(reached);
+  }
+
+  // A wrong numbering contradicts itself early.
+  return found.sort((a, b) => b.calls - a.calls)[0]?.violation ?? null;
 }
 
 async function findHarm(
   sections: readonly Section[],
   { start, slips }: LineSurvey,
-  view: (call: Call) => Call,
-): Promise<Violation | null> {
-  const indexing = new Indexing();
+  view: View,
+  indexing: Indexing,
+): Promise<Reached> {
   const invariants = new InvariantChecker(readHandlerHeader(sections[0]?.header.value), indexing);
   const order = new SendsFirst(sections.length === 1);
   const past = new MissingPast();
@@ -50,6 +75,7 @@ async function findHarm(
   };
 
   let violation: Violation | null = null;
+  let calls = 0;
   const files = sections.map((section) => readCalls(section, indexing));
   await mergeStreams(files, new CausalOrder<ReadCall>(order), (read) => {
     if (followsGap(read)) {
@@ -58,12 +84,14 @@ async function findHarm(
     }
     const call = view(past.keepKnown(indexing.fromOne(read)));
     violation = invariants.take(call, order.isInTimeOrder && !call.isInitial && !past.isAny);
+    calls++;
     return violation === null;
   });
 
   // What fails only at the end rests on the lack of a line. No rule was checked, so each is waived.
   const isWhole = !past.isAny && order.hasAllSends;
-  return violation ?? (isWhole ? invariants.end({ isWaived: true }) : null);
+  violation ??= isWhole ? invariants.end({ isWaived: true }) : null;
+  return { violation, calls };
 }
 
 /** The calls of a file that can be read. */

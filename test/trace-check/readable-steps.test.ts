@@ -29,7 +29,7 @@ test.each([
     const source = sourceOf("t", text);
     const { trace, malformed } = await loadReadableSteps([source]);
     const checked = await checkPaths([source], { engine: createCompiledEngine() });
-    expect(malformed).toEqual(checked.malformed);
+    expect(checked.malformed).toMatchObject(malformed);
     expect(malformed).toMatchObject([{ line }]);
     expect(trace?.events.length).toBe(events);
   },

@@ -52,7 +52,8 @@ test("a state machine may get the command without its wrapper, and a mapping cer
   expect((await check(answer([PUT], command, PUT))).verdict).toBe("uncertified");
   const mapping = ["entry.command=command.request", "entry.ignore=command.at"];
   expect((await check(answer([PUT], command, PUT), mapping)).verdict).toBe("certified");
-  expect((await check(answer([PUT], command, { ...PUT, key: "y" }))).verdict).toMatch(/ in line 7/);
+  // The only applied command equals no entry, so it may only be logged in another form.
+  expect((await check(answer([PUT], command, { ...PUT, key: "y" }))).verdict).toBe("no verdict");
 });
 
 test("a missing list proves a skipped command only if the mapping says that it is empty", async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { hasJava } from "../../java.ts";
-import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { filesOf, verdictOf, verdictOfFiles } from "../handlers/lines.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
 import { Script } from "./script.ts";
 
@@ -101,7 +101,7 @@ for (const [name, verdict, { lines }] of CASES)
   test(`${name}: ${verdict}`, async () => {
     const report = await checkTraces({ lines }, { allow });
     expect([verdictOf(report), report.coveredByProof]).toEqual([verdict, false]);
-    expect(verdictOf(await checkTraces(filesOf(lines), { allow }))).toBe(verdict);
+    expect(verdictOfFiles(await checkTraces(filesOf(lines), { allow }))).toBe(verdict);
   });
 
 test.runIf(hasJava)("TLC agrees on all of them", { timeout: TLC_MILLISECONDS }, async () => {

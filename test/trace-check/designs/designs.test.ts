@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { filesOf, verdictOf, verdictOfFiles } from "../handlers/lines.ts";
 import { SAFE, sample } from "./designs.setup.ts";
 import { Script } from "./script.ts";
 import { TWINS } from "./twins.ts";
@@ -12,7 +12,9 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, write) => {
     expect(verdictOf(await checkTraces({ lines }))).toBe(verdict);
     // In separate files, either of two leaders that leave a joint phase may be checked first.
     const inAnyOrder = verdict.replace(/^MayGo.*/, "MayGo(On|Back)");
-    expect(verdictOf(await checkTraces(filesOf(lines)))).toMatch(new RegExp(`^${inAnyOrder}$`));
+    expect(verdictOfFiles(await checkTraces(filesOf(lines)))).toMatch(
+      new RegExp(`^${inAnyOrder}$`),
+    );
   }
 });
 
@@ -27,7 +29,7 @@ test.each(TWINS.filter(([, rule]) => /MayFollow|IsOneVoterApart/.test(rule)))(
 test.each(Object.entries(SAFE))("%s passes; with --strict: %s", async (name, note) => {
   const lines = sample(name);
   expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
-  expect(verdictOf(await checkTraces(filesOf(lines)))).toBe("passes");
+  expect(verdictOfFiles(await checkTraces(filesOf(lines)))).toBe("passes");
   expect(verdictOf(await checkTraces({ lines }, { strict: true }))).toBe(note);
 });
 
@@ -61,7 +63,7 @@ test("a start in the middle of a change is invalid, unless all its voters have t
   expect(malformed).toMatchObject([{ line: 2 }]);
   const lines = [header, ...["n1", "n2", "n3"].map((server) => ({ ...initial, server })), ...calls];
   expect(verdictOf(await checkTraces({ lines }))).toBe("passes");
-  expect(verdictOf(await checkTraces(filesOf(lines)))).toBe("passes");
+  expect(verdictOfFiles(await checkTraces(filesOf(lines)))).toBe("passes");
 });
 
 test("a leader at the start that lacks an entry of its own term does not continue it", async () => {

@@ -153,7 +153,11 @@ test.each([
     null,
   ],
   ["another one", ["set x 1", "set x 3"], /"set x 2"}. It applied "set x 3"/],
-  ["an entry whose term is not a number", [{ term: true, command: "set x 1" }], /"term":true/],
+  [
+    "an entry whose term is not a number",
+    ["set x 1", { term: true, command: "set x 2" }],
+    /"term":true/,
+  ],
   ["one less", ["set x 1"], /"set x 2"}. It applied nothing/],
 ])("a server applies %s", async (_, applied, message) => {
   const found = await explained([
@@ -173,12 +177,6 @@ const [asks, votes] = election(["n2", "n3"]) as [object, object];
 
 describe("the advice for a logger says", () => {
   test.each([
-    [
-      "that a server's calls are missing",
-      [votes],
-      "There is no call of n1.",
-      'the same "execution"',
-    ],
     [
       "that the election timer's are",
       [{ server: "n1", state: { currentTerm: 0, role: "Follower" } }, votes],
@@ -208,11 +206,6 @@ describe("the advice for a logger says", () => {
   });
 
   test.each([
-    [
-      "a state to begin from",
-      [{ server: "n1", state: { currentTerm: 3, log: LOG, commitIndex: 3 } }],
-      /^This is the first call of n1\. .*"initial":true/,
-    ],
     [
       "another run",
       [

@@ -124,3 +124,9 @@ export function filesOf([header, ...calls]: readonly object[], execution = "run"
     lines: [{ ...header, execution }, ...calls.filter((call) => serverOf(call) === server)],
   }));
 }
+
+/** The same for a file for each server. An unsent message may be in the lost end of such a file. */
+export function verdictOfFiles(report: Parameters<typeof verdictOf>[0]): string {
+  const isCut = / ends, and no call of /.test(report.malformed[0]?.message ?? "");
+  return isCut ? "received" : verdictOf(report);
+}

@@ -42,7 +42,6 @@ const FAILURES: Readonly<Record<string, string>> = {
   "erased-entry-comes-back": "12 RecoveredLog",
   "erases-an-entry": "7 EntriesAgree",
   "follower-sends-heartbeat": "7 FollowersIssueNoRequests",
-  "id-hides-sender-and-term": "4 received",
   "match-index-kept": "11 MatchIndexIsTrue",
   "matchIndex-kept": "10 MatchIndexIsTrue",
   "snapshot-wrong-term": "9 snapshotTerm",
@@ -55,6 +54,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 const MALFORMED: Readonly<Record<string, RegExp>> = {
   "other-names": /would break IsMajority/,
   "split-brain": /the same servers/,
+  "id-hides-sender-and-term": /there is no call of n3/,
   "huge-lastLogIndex": /:5: .* more than 100,000 entries/,
 };
 

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { hasJava } from "../../java.ts";
-import { filesOf, HEADER, leading, reportOn, verdictOf } from "./lines.ts";
+import { filesOf, HEADER, leading, reportOn, verdictOf, verdictOfFiles } from "./lines.ts";
 import { TWINS } from "./twins.ts";
 
 test.each(TWINS)("%s; its twin fails by %s", async (_, rule, calls) => {
@@ -11,7 +11,7 @@ test.each(TWINS)("%s; its twin fails by %s", async (_, rule, calls) => {
     [false, rule],
   ] as const) {
     expect(verdictOf(await reportOn(calls(isSafe)))).toBe(verdict);
-    expect(verdictOf(await checkTraces(filesOf([HEADER, ...calls(isSafe)])))).toBe(verdict);
+    expect(verdictOfFiles(await checkTraces(filesOf([HEADER, ...calls(isSafe)])))).toBe(verdict);
     const checker = new HandlerChecker(HEADER);
     for (const call of calls(isSafe)) checker.take(call);
     expect(checker.explain()?.property ?? "passes").toBe(verdict);

@@ -47,7 +47,7 @@ test("a name that the mapping lacks is an error, until the file is extended", as
   const file = write("short", "# mine\nGossip=ignore");
   expect(await check("--mapping", file, safe)).toMatchObject({
     exitCode: 2,
-    stdout: expect.stringContaining(":6: state.commit: the mapping does not say"),
+    stdout: expect.stringMatching(/:6 .*state.commit: the mapping does not say/s),
   });
   await check("--mapping", file, "--write-mapping", file, safe);
   expect(readFileSync(file, "utf8")).toMatch(/^# mine\nGossip=ignore\n/);
@@ -65,7 +65,7 @@ test.each([
   ["state.comitIndex=commit", /wrong:2: .*did you mean "state.commitIndex"/],
   ["commitIndex=commit", /did you mean "state.commitIndex"/],
   ["Sync=ignore\nSync=PreVote", /wrong:3: Sync=PreVote contradicts Sync=ignore/],
-  ["state.commitIndex=comit", /state.commitIndex=comit fits nothing.*Did you mean commit\?/],
+  ["state.commitIndex=comit", /state.commitIndex=comit fits nothing.*Did you mean commit\?/s],
   ["state.commitIndex=role", /state.commitIndex=role gives Candidate, which is not a number/],
 ])("%j is an error that names the entry", async (entry, error) => {
   const outcome = check("--mapping", write("wrong", `\n${entry}`), safe);

@@ -11,7 +11,7 @@ const textOf = async (name: string) =>
   textReport(await checkPaths([fileOf(name)], { engine: createCompiledEngine() }));
 /** The values that a report gives an option. */
 const optionsIn = (text: string, option: string) =>
-  [...text.matchAll(new RegExp(`--${option} (\\S+)`, "g"))].map(([, value = ""]) => value);
+  [...text.matchAll(new RegExp(`--${option}\\s+(\\S+)`, "g"))].map(([, value = ""]) => value);
 
 test("applied commands may be numbered without the empty entries", async () => {
   expect(await textOf("unlogged-empty-entry")).toMatch(/^PASSED.*without the empty entries/s);
@@ -19,7 +19,7 @@ test("applied commands may be numbered without the empty entries", async () => {
 
 test("all missing fields are named at once, with a command that certifies the trace", async () => {
   const text = await textOf("other-field-names");
-  expect(text).toMatch(/voteGranted=agreed.*leaderCommit=decidedUpTo.*success=outcome/);
+  expect(text).toMatch(/voteGranted=agreed.*leaderCommit=decidedUpTo.*success=outcome/s);
   expect(text).toMatch(/NO VERDICT: 1 input cannot be checked\n$/);
   const read = optionsIn(text, "read");
   expect((await checkTraces(fileOf("other-field-names"), { read })).certified).toBe(true);

@@ -376,7 +376,11 @@ const COMMITS: readonly Twins[] = [
   [
     "MayApply",
     "a server applies the committed command",
-    (isSafe) => begun().apply(1, 1, isSafe ? "set 1" : "other"),
+    (isSafe) =>
+      begun()
+        .copy(1, "2", 1, [1, 1], [entry(1, "set 2")], 1)
+        .apply(1, 1, "set 1")
+        .apply(1, 2, isSafe ? "set 2" : "other"),
   ],
   [
     "MayApply",

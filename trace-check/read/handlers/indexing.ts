@@ -37,6 +37,28 @@ export class Indexing {
   /** A call is converted once, by the numbering that is known then. */
   readonly #converted = new WeakMap<Call, Call>();
 
+  /** The numberings that a trace may have if it does not show its empty logs. Each is fixed. */
+  static listPossible(): readonly Indexing[] {
+    const fix = (...fromZero: ("positions" | "progress" | "from" | "placeholder")[]) => {
+      const indexing = new Indexing();
+      indexing.#isFixed = true;
+      indexing.#needsConverting = true;
+      indexing.#hasMinusOne = fromZero.includes("positions");
+      indexing.#hasMinusOneProgress = fromZero.includes("progress");
+      indexing.#hasLogFromZero = fromZero.includes("from");
+      indexing.#hasPlaceholder = fromZero.includes("placeholder");
+      return indexing;
+    };
+    return [
+      fix(),
+      fix("positions", "progress", "from"),
+      fix("positions", "progress"),
+      fix("positions", "from"),
+      fix("placeholder", "from"),
+      fix("placeholder"),
+    ];
+  }
+
   /** Looks for a -1 in a state, a message or an answer. */
   #findMinusOne(fields: object | null): void {
     for (const name in fields) {

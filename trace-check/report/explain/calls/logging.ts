@@ -103,16 +103,13 @@ function restartAdvice(
 
 /** What the lines leave out may make the mapping guess wrongly. */
 function missingFieldAdvice(
-  { cluster, initial }: CallChecker,
+  { cluster }: CallChecker,
   { call, server, before, fault }: Failure,
   rule: string,
 ): PossibleAdvice[] {
   const { server: who, state, received } = call;
   const { currentTerm } = state;
   const end = loggedLastIndex(state) ?? 0;
-  const hasInitial = initial.some((each) => each.server === who);
-  // The log of a first call has more entries than its message can have brought.
-  const beginsWithLog = server.calls === 1 && end > (received?.entries?.length ?? 0);
   // The log has grown by a request that counts as a heartbeat, because it has no `entries`.
   const grewWithoutEntries =
     received?.type === "AppendEntriesRequest" &&
@@ -124,9 +121,6 @@ function missingFieldAdvice(
       "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
     rule === "LastAppliedGrows" &&
       `Did ${who} restart here? Then log "restarted":true in this line.`,
-    beginsWithLog &&
-      !hasInitial &&
-      `This is the first call of ${who}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/handler-traces.md).`,
     !server.hasLoggedLog &&
       fault.kind !== "notSent" &&
       `No line shows the log of ${who}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
