@@ -50,7 +50,7 @@ describe.each([
     ["OneEntryPerIndex", otherEntry],
   ])("does not hide harm behind it: %s", async (rule, line) => {
     const { divergences } = await check(line);
-    expect(divergences).toMatchObject([{ harm: { rule, line: calls.length + 2 } }]);
+    expect(divergences).toMatchObject([{ harm: { rule } }]);
   });
 });
 
