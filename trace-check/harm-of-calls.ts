@@ -44,7 +44,8 @@ export async function findHarmInCalls(
 /** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
 async function findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
   const found: Reached[] = [];
-  for (const indexing of survey.start.seemsLate ? Indexing.listPossible() : [new Indexing()]) {
+  const isUnknown = survey.start.seemsLate && !survey.showsNumbering;
+  for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing()]) {
     const reached = await findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached.violation === null || reached.violation.call.isInitial) return null;

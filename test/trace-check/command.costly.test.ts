@@ -124,7 +124,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     await writeFile(bad, "not json\n");
     const { exitCode, stdout } = await run(join(folder, "mixed"));
     expect(exitCode).toBe(2);
-    expect(stdout).toContain(`malformed  ${bad}:1:`);
+    expect(stdout).toContain(`NO VERDICT  ${bad}:1 `);
     expect(stdout).toContain("1 input cannot be checked; 1 other trace breaks no rule");
     expect(stdout).not.toContain("PASSED");
   });
@@ -134,8 +134,8 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     await writeFile(bad, "not json\n");
     const { exitCode, stdout } = await check(["--engine", "compiled", bad]);
     expect(exitCode).toBe(2);
-    const [fault, nothing, verdict, ...rest] = stdout.split("\n");
-    expect(fault).toContain(`malformed  ${bad}:1:`);
+    const [fault, nothing, verdict, ...rest] = stdout.split(/\n(?! )/);
+    expect(fault).toContain(`NO VERDICT  ${bad}:1 `);
     expect({ nothing, verdict, rest }).toEqual({
       nothing: "",
       verdict: "NO VERDICT: 1 input cannot be checked",

@@ -70,7 +70,7 @@ export class CommandForms implements Unknown {
     if (this.#entries.has(json)) return;
 
     this.#entries.set(json, entry);
-    this.#hasMatch ||= [...this.#applied.values()].some((applied) => isOf(entry, applied));
+    this.#hasMatch ||= [...this.#applied.values()].some((applied) => hasFormOf(entry, applied));
   }
 
   #takeApplied(applied: AppliedValue & FileLocation): void {
@@ -78,10 +78,23 @@ export class CommandForms implements Unknown {
     if (isEmpty || this.isSettled || this.#applied.has(applied.json)) return;
 
     this.#applied.set(applied.json, applied);
-    this.#hasMatch = [...this.#entries.values()].some((entry) => isOf(entry, applied));
+    this.#hasMatch = [...this.#entries.values()].some((entry) => hasFormOf(entry, applied));
   }
 }
 
-function isOf(entry: LoggedEntry, applied: AppliedValue): boolean {
-  return carries(entry, applied) || isInBatch(entry, applied.json);
+function hasFormOf(entry: LoggedEntry, applied: AppliedValue): boolean {
+  return (
+    carries(entry, applied) ||
+    isInBatch(entry, applied.json) ||
+    isNearlySame(entry.command ?? "", applied.json)
+  );
+}
+
+/** No encoding changes only one character. So `x=2` beside `x=1` is a wrong command in the right form. */
+function isNearlySame(one: string, other: string): boolean {
+  if (one.length !== other.length) return false;
+
+  let position = 0;
+  while (position < one.length && one[position] === other[position]) position++;
+  return one.slice(position + 1) === other.slice(position + 1);
 }

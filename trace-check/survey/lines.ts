@@ -18,6 +18,8 @@ export class LineSurvey {
   readonly commands = new CommandForms();
   readonly slips = new InitialSlips();
   readonly start: Start;
+  /** Whether a line has the first election of a new cluster. Its empty logs show how they are counted. */
+  showsNumbering = false;
 
   constructor(header: HandlerHeader) {
     this.start = new Start(header);
@@ -29,6 +31,9 @@ export class LineSurvey {
 
   /** The lines of each server must come in their order. */
   takeCall(call: Call, indexing: Indexing): void {
+    this.showsNumbering ||= call.sent.some(
+      ({ term, lastLogTerm }) => term === 1 && lastLogTerm === 0,
+    );
     this.start.take(call);
     this.slips.take(call, indexing);
     this.commands.takeCall(call);

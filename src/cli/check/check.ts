@@ -80,8 +80,9 @@ Examples:
   lockstep check --json traces/ > result.json
   lockstep check --history cluster-42/history.jsonl
 
-The verdict is PASSED if each trace has a certificate, and FAILED if a rule is broken. It is
-UNCERTIFIED if no rule is broken and no certificate was found.
+The verdict is PASSED if each trace has a certificate, and FAILED if the logged values show harm or
+a broken rule. It is UNCERTIFIED if nothing fails and no certificate was found. A trace that does
+not say enough gets NO VERDICT, with a question.
 
 Exit codes: 0 PASSED or UNCERTIFIED; 1 a trace diverges, or the required coverage or certificate is
 missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 --engine tlc or

@@ -38,7 +38,7 @@ public final class WireCases {
 
   public static void main(String[] args) throws Exception {
     commit("passes.ndjson", "k");
-    commit("applies-another.ndjson", "other");
+    commit("applies-another.ndjson", "j");
     wrapped("votes-once.ndjson", "n1", 1);
     wrapped("votes-twice.ndjson", "n3", 1);
     threads();

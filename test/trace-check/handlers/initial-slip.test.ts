@@ -34,7 +34,7 @@ test("a lower lastApplied in the next line gets a note, and no certificate", asy
 
 test.each([
   ["a gap", 0, [["a", "c"]]],
-  ["a command that the log lacks", 0, [["x", "b"]]],
+  ["a command that the log lacks", 0, [["x"]]],
   ["a command that comes again later", 0, [["a"], ["a"]]],
 ])("%s still fails", async (_, lastApplied, lists) => {
   const { divergences } = await check(lastApplied, ...lists.map((applied) => ({ applied })));
