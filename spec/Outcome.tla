@@ -93,9 +93,11 @@ AppliedInOrder(t) ==
       t[k].applied \in Lists(t, t[k].log, from, t[k].lastApplied)
 
 \* This finds a wrong snapshot, and a command that is not deterministic.
+\* A program may never set lastApplied.  So index 0 counts only if some line has a higher one.
 OneStatePerIndex(t) ==
-  \A j, k \in {n \in Lines(t) : ~t[n].isWitness /\ t[n].lastApplied > 0} :
-    t[j].lastApplied = t[k].lastApplied => t[j].digest = t[k].digest
+  LET lines == {n \in Lines(t) : ~t[n].isWitness}
+  IN  (\E n \in lines : t[n].lastApplied > 0) =>
+        \A j, k \in lines : t[j].lastApplied = t[k].lastApplied => t[j].digest = t[k].digest
 
 -----------------------------------------------------------------------------
 (* Clients.  An id that is asked again is a retry of the same request.  So is a command that has *)

@@ -624,18 +624,23 @@ Skips(n, i) ==
       /\ \/ Before(n, Opaque("received")) = {}
          \/ \E k \in Before(n, Logged("received", {"Entries"})) : i \in (E[k].index + 1) .. End(k)
 
-\* A state machine may skip an empty entry, a change of the voters, and what no other one gets.
-MaySkip(i) ==
+EntriesOf(i) ==
   LET terms == IF Committers(i) # {} THEN Committers(i) ELSE {t \in Terms : t \in Led \/ Unchecked(t) # {}}
-  IN  \E p \in At(Log[Max({0} \cup terms)], i) : \E entry \in EntriesAt(p) : entry.voters # {} \/ entry.command = NoOp
-SkipsNoCommand ==
-  \A n, k \in Commands :
-    E[k].server # E[n].server /\ E[k].command # NoOp /\ Skips(n, E[k].index) => MaySkip(E[k].index)
+  IN  UNION {EntriesAt(p) : p \in At(Log[Max({0} \cup terms)], i)}
+
+\* A state machine may skip an empty entry and a change of the voters.  An entry that none gets may be
+\* the library's own, unless it has the `form` of an applied one: the same command but for its arguments.
+MaySkip(i) == \E entry \in EntriesOf(i) : entry.voters # {} \/ entry.command = NoOp
+IsCommand(i) ==
+  \E k \in Commands :
+    /\ E[k].command # NoOp
+    /\ E[k].index = i \/ \E a \in EntriesOf(i), b \in EntriesOf(E[k].index) : a.form = b.form
+SkipsNoCommand == \A n \in Commands : \A i \in 1 .. E[n].index : Skips(n, i) /\ IsCommand(i) => MaySkip(i)
 
 AppliedInOrder == NeverGoesBack /\ SkipsNoCommand
 
 OneStatePerIndex ==
-  \A n, k \in {j \in Applied : E[j].digest # NoDigest /\ E[j].index > 0} :
+  \A n, k \in {j \in Applied : E[j].digest # NoDigest} :
     E[n].index = E[k].index => E[n].digest = E[k].digest
 
 SnapshotHasVoters ==

@@ -19,6 +19,7 @@ import { Certifier, type Pass } from "./search/certifier.ts";
 import { LONG_TRACE, type OnStage } from "./search/feed.ts";
 import { Receipts } from "./search/safe-raft/forgetting.ts";
 import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
+import { surveyEntries } from "./survey/entries.ts";
 
 /** The headers of one execution must agree on these fields. */
 const SHARED_OPTIONS = [
@@ -74,6 +75,7 @@ export async function checkCalls(
     ...options,
     name: executionName(first, header),
     allow: [...headers.flatMap((each) => each.header.allow ?? []), ...(options.allow ?? [])],
+    learned: etcd ? undefined : await surveyEntries(sections),
     isMerged: files.length > 1,
     mayHaveReads: sections.some((it) => it.mayHaveReads),
     diagnose: diagnosisOf,
@@ -103,11 +105,9 @@ export async function checkCalls(
     memory.beforeCall();
     const passes = checker.take(call);
     if (passes) certifier?.follow(checker);
-    return passes && !hasGuessedWrongly();
+    return passes;
   });
-  // An encoder that leaves out empty lists shows that only with its first entries.
-  if (hasGuessedWrongly())
-    return await checkCalls(sections, { ...options, showsEntries: true }, pass);
+
   const { deferred } = checker.clients;
   // A report needs the state at the failing line, and that is gone when the line is known to fail.
   if (checker.failure === null && deferred.length > 0) {

@@ -8,7 +8,7 @@ import { leaveUnreadIfLower } from "./state.ts";
 
 /** @param indexes the certificate's indexes for the applied values, if the line has none */
 export function compareApplied(
-  { applied, state: { lastApplied, stateDigest } }: Line,
+  { applied, state: { lastApplied, stateDigest, snapshotIndex } }: Line,
   indexes: readonly number[],
   host: Host,
   context: Context,
@@ -32,7 +32,13 @@ export function compareApplied(
       entries.skipUncounted(index, (at) => spec.entry(host.server, at));
     }
   }
-  compareDigest(stateDigest, lastApplied, host, context);
+  // A program may load its snapshot before it sets lastApplied.
+  compareDigest(
+    stateDigest,
+    lastApplied === 0 && snapshotIndex ? undefined : lastApplied,
+    host,
+    context,
+  );
   if (lastApplied === undefined) return;
   machine.reach(lastApplied);
   leaveUnreadIfLower("lastApplied", lastApplied, spec.of("commitIndex", host.server), reader);
@@ -46,7 +52,8 @@ export function compareDigest(
 ): void {
   if (digest === undefined) return;
   const { spec, reader, entries } = context;
-  if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
+  if (index === 0 && !isWitness) entries.noteFirstDigest(digest);
+  else if (!index || isWitness) reader.leaveUnread("digests without an applied entry", digest);
   else {
     spec.claim("ClaimCommit", server, index);
     entries.compareDigest(digest, spec.entry(server, index), index);

@@ -62,6 +62,8 @@ export interface Matches {
   readonly applied?: readonly number[] | undefined;
   /** One item for each read that the line answers. */
   readonly reads?: readonly ReadAnswer[] | undefined;
+  /** The commands of new entries that only a later line logs. That line must have the same. */
+  readonly commands?: readonly (readonly [index: number, command: unknown])[] | undefined;
 }
 
 /** Names a message in a wire trace: its line, and its place in that line's `sent` or `received`. */

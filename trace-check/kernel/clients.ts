@@ -3,7 +3,7 @@
  * entries that hold a request's command, because a certificate could leave one out.
  */
 
-import type { ReadAnswer } from "./certificate.ts";
+import type { Matches, ReadAnswer } from "./certificate.ts";
 import { type Context, commandOf } from "./entries.ts";
 import type { Host } from "./host.ts";
 import { canonical, isSame, NONE } from "./json.ts";
@@ -51,6 +51,17 @@ interface EqualRequests {
   hasSurplus?: boolean;
 }
 
+/** An entry whose command is presumed until a later line logs it. */
+interface UnloggedEntry {
+  readonly entry: Value;
+  readonly index: number;
+  /** Undefined if nothing is presumed. */
+  readonly command: unknown;
+  readonly copies: readonly Copy[];
+  /** Whether it may hold a rejected command, although it is never logged or committed. */
+  readonly isSuspect: boolean;
+}
+
 /** An entry is tied to each unanswered request with its command, unless its line has one. */
 const MAX_EQUAL_REQUESTS = 100;
 
@@ -64,8 +75,8 @@ export class Clients {
   hasAnswers = false;
   readonly #requests = new Recent<string, Request>();
   readonly #byCommand = new Recent<string, EqualRequests>();
-  /** The entries that were tied to a request before any line had logged them. */
-  readonly #presumed: (readonly [entry: Value, index: number, command: unknown, Copy])[] = [];
+  /** The entries that no line had logged when they were appended. */
+  readonly #unlogged: UnloggedEntry[] = [];
   #periods = 0;
   #hasCommands = false;
   #lastNumber = 0;
@@ -132,7 +143,7 @@ export class Clients {
   }
 
   /** A line ends. Each entry that its server has appended is tied to the requests for its command. */
-  append(host: Host, { asked, answered }: Line): void {
+  append(host: Host, { asked, answered }: Line, foretold: NonNullable<Matches["commands"]>): void {
     const { spec, entries } = this.#context;
     const { server } = host;
     const appended = host.appended.splice(0);
@@ -141,23 +152,29 @@ export class Clients {
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     const rejected = new Set(answered.map(({ id, index }) => index ?? this.#requests.get(id)));
     const accepted = own.filter((it) => it.command !== undefined && !rejected.has(it));
+    const rejectsCommand = own.some((it) => it.command !== undefined && rejected.has(it));
+    const claimed = new Map(foretold);
+
     for (const [position, [index, entry]] of appended.entries()) {
       const { firstLogged } = entries.contentOf(entry);
       // A line with only the end of its log may have one entry for each command. `finish` checks it.
-      const presumed =
-        !firstLogged && accepted.length === appended.length ? accepted[position] : undefined;
-      const held = firstLogged
-        ? this.#commandsIn(firstLogged)
-        : this.#findRequested(presumed ? [presumed.command] : []);
+      const ofLine = accepted.length === appended.length ? accepted[position]?.command : undefined;
+      const command = this.#commandsOf(claimed.get(index)).length > 0 ? claimed.get(index) : ofLine;
+      const held = firstLogged ? this.#commandsIn(firstLogged) : this.#commandsOf(command);
       const commands = this.#holds(server, entry, index, spec.lastIndex(server)) ? held : [];
-      if (commands.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
-      for (const equals of commands) {
+
+      const copies = commands.map((equals) => {
         entries.use(entry, index, "isRequested");
         entries.contentOf(entry).isConfirmed = true;
         const copy = { command: commandOf(entry), owner: undefined };
-        if (presumed) this.#presumed.push([entry, index, presumed.command, copy]);
         this.#carry(host, index, copy, equals, candidatesFor(equals, own));
-      }
+        return copy;
+      });
+
+      if (firstLogged === undefined) {
+        const isSuspect = claimed.has(index) || (rejectsCommand && copies.length === 0);
+        this.#unlogged.push({ entry, index, command, copies, isSuspect });
+      } else if (copies.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
     }
   }
 
@@ -253,16 +270,7 @@ export class Clients {
   }
 
   finish(): void {
-    const { spec, entries, reader } = this.#context;
-    for (const [entry, index, command, { owner }] of this.#presumed) {
-      const { firstLogged, applied } = entries.contentOf(entry);
-      const logged = firstLogged ? listForms(firstLogged) : applied ? [applied.value] : [];
-      if (logged.some((it) => isSame(it, command))) continue;
-      need(owner === undefined, `no line shows the acknowledged command in entry ${index}`);
-      const commits = (server: number) =>
-        this.#holds(server, entry, index, spec.of("commitIndex", server));
-      this.#hasUnexplainedEntry ||= logged.length > 0 || [...reader.servers.values()].some(commits);
-    }
+    for (const each of this.#unlogged) this.#comparePresumed(each);
     const mayHaveRun = this.#hasRejectedCommand && this.#hasUnexplainedEntry;
     need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it");
     for (const [, { hasSurplus, lastRejected }] of this.#byCommand)
@@ -271,6 +279,25 @@ export class Clients {
         "a command is rejected, and has more entries than attempts",
       );
     for (const [id, request] of this.#requests) this.#drop(request, id);
+  }
+
+  /** Compares what was presumed of an entry with what later lines have logged. */
+  #comparePresumed({ entry, index, command, copies, isSuspect }: UnloggedEntry): void {
+    const { spec, entries, reader } = this.#context;
+    const { firstLogged, applied } = entries.contentOf(entry);
+    const logged = firstLogged ? listForms(firstLogged) : applied ? [applied.value] : [];
+    if (copies.length > 0 && logged.some((it) => isSame(it, command))) return;
+
+    need(
+      copies.every(({ owner }) => owner === undefined),
+      `no line shows the acknowledged command in entry ${index}`,
+    );
+    if (entries.isEmpty(entry) && this.#findRequested(logged).length === 0) return;
+
+    const commits = (server: number) =>
+      this.#holds(server, entry, index, spec.of("commitIndex", server));
+    this.#hasUnexplainedEntry ||=
+      isSuspect || logged.length > 0 || [...reader.servers.values()].some(commits);
   }
 
   /** Counts what was never compared of a request that is not kept. */
@@ -290,6 +317,13 @@ export class Clients {
     return whole.length === 0 && Array.isArray(entry.command)
       ? this.#findRequested(entry.command)
       : whole;
+  }
+
+  /** The same for a command that is only presumed. */
+  #commandsOf(command: unknown): readonly EqualRequests[] {
+    if (command === undefined) return NONE;
+    const whole = this.#findRequested([command]);
+    return whole.length === 0 && Array.isArray(command) ? this.#findRequested(command) : whole;
   }
 
   #findRequested(commands: readonly unknown[]): readonly EqualRequests[] {

@@ -67,6 +67,8 @@ export class Entries {
   #omitsCommands = false;
   /** How many entries of `numbering.uncounted` have been checked to be empty. */
   #uncounted = 0;
+  /** The digests of state machines that have applied nothing. Two are enough. */
+  readonly #firstDigests = new Set<string>();
 
   constructor(reader: Reader) {
     this.#reader = reader;
@@ -171,6 +173,12 @@ export class Entries {
     content.isConfirmed = true;
   }
 
+  /** `finish` compares these, because a program may never set lastApplied. */
+  noteFirstDigest(digest: unknown): void {
+    this.#reader.leaveUnread("digests without an applied entry", digest);
+    if (this.#firstDigests.size < 2) this.#firstDigests.add(canonical(digest));
+  }
+
   /** All state machines have the same digest after an entry. */
   compareDigest(digest: unknown, entry: Value, index: number): void {
     const content = this.contentOf(entry);
@@ -230,6 +238,10 @@ export class Entries {
   }
 
   finish(): void {
+    need(
+      this.#firstDigests.size < 2 || this.contents.every((it) => it.stateDigest === undefined),
+      "two state machines have different digests before their first entry",
+    );
     need(
       !(this.#omitsCommands && this.#logsCommands),
       "a command is applied, and its entry has none",

@@ -283,7 +283,13 @@ export class Replay {
   }
 
   /** The line ends. Every value that it logs must agree with the spec's current state. */
-  #end({ sent = NONE, commits = NONE, applied = NONE, reads = NONE }: Matches): void {
+  #end({
+    sent = NONE,
+    commits = NONE,
+    applied = NONE,
+    reads = NONE,
+    commands = NONE,
+  }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const host = this.#server(line.server);
     const { machine } = host;
@@ -307,7 +313,7 @@ export class Replay {
     const hasTermAndVote = state.currentTerm !== undefined && state.votedFor !== undefined;
     if (hasTermAndVote) host.isRecovering = false;
 
-    this.#clients.append(host, line);
+    this.#clients.append(host, line, commands);
     compareApplied(line, applied, host, this.#context);
     let served = 0;
     const nextRead = () =>

@@ -98,7 +98,7 @@ export function compareInitial(line: Line, host: Host, context: Context): number
     state.lastApplied,
   );
   context.spec.claim("ClaimCommit", host.server, lastApplied);
-  compareDigest(state.stateDigest, lastApplied, host, context);
+  compareDigest(state.stateDigest, lastApplied || undefined, host, context);
   return Math.max(commitIndex, lastApplied, snapshotIndex);
 }
 

@@ -4,6 +4,7 @@ import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
 import { fieldOf, itemsOf, termOf } from "../kernel/spec.ts";
 import { fieldsOf } from "../read/files/fields.ts";
+import { parseJson } from "../read/files/json.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import { obtain } from "../violations/wire/collections.ts";
@@ -121,8 +122,11 @@ function readOf(action: ReadAnswer["action"], { args, evidence = [] }: RecordedS
 
 const END: Move = ["end"];
 
-function endOf({ sent, commits, applied }: RecordedCall, reads: readonly ReadAnswer[]): Move {
-  if (sent.length + commits.length + applied.length + reads.length === 0) return END;
+function endOf(
+  { sent, commits, applied, learned }: RecordedCall,
+  reads: readonly ReadAnswer[],
+): Move {
+  if (sent.length + commits.length + applied.length + reads.length === 0 && !learned) return END;
   const stepOfMessage = (message: Message | null) =>
     message?.type === "Ack" && message.index === 0 ? 0 : (message?.step ?? 0);
   const matches: Matches = {
@@ -130,6 +134,7 @@ function endOf({ sent, commits, applied }: RecordedCall, reads: readonly ReadAns
     commits: commits.length > 0 ? commits.map(stepOfMessage) : undefined,
     applied: applied.length > 0 ? applied : undefined,
     reads: reads.length > 0 ? reads : undefined,
+    commands: learned?.map(([index, json]) => [index, parseJson(json)]),
   };
   return ["end", matches];
 }

@@ -83,6 +83,7 @@ function eventOf({ server, sent, received, applied }: Line): Line {
     entries: entries.map(({ term, command, configuration }: Line) => ({
       term,
       command,
+      form: /[a-z]+/i.exec(command)?.[0] ?? "",
       ...toSets(configuration),
     })),
   };

@@ -11,6 +11,7 @@ import { CausalOrder, type Wait } from "../../read/files/causal-order.ts";
 import { atLine, HEADER_LINE, invalid } from "../../read/files/traces.ts";
 import type { Call, HandlerHeader, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Indexing } from "../../read/handlers/indexing.ts";
+import type { LearnedEntries } from "../../read/handlers/learned-entries.ts";
 import { isSameMessage } from "../../read/handlers/same-message.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
 import { InvariantChecker } from "../../violations/invariants/checker.ts";
@@ -44,8 +45,8 @@ export interface AnswerCheckOptions extends ClientOptions {
    * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
    */
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
-  /** Whether an earlier pass has found a request that logs its entries. */
-  readonly showsEntries?: boolean;
+  /** What the survey has learned from later lines. */
+  readonly learned?: LearnedEntries | undefined;
   /** Whether to keep the steps, for TLC. */
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
@@ -106,7 +107,8 @@ export class CallChecker {
     const fault = faultInAllowed(allow);
     if (fault !== null) throw new FormatError("allow", ...fault);
     this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
-    this.cluster.showsEntries = options.showsEntries === true;
+    if (options.learned !== undefined) this.cluster.learned = options.learned;
+    this.cluster.showsEntries = this.cluster.learned.showsEntries;
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;

@@ -1,6 +1,6 @@
 /**
  * Maps a call to steps of SafeRaft. A line shows only the end of a call, so the steps between are
- * chosen here, always in the same order. No step is undone.
+ * chosen here, always in the same order. No step that a message rests on is undone.
  *
  * The spec checks each step. So a wrong choice here cannot hide an unsafe step, but it can accuse a
  * correct program. A logged value is checked only if some phase compares it with the spec.

@@ -11,6 +11,7 @@ import type {
   LoggedState,
 } from "../../read/handlers/call.ts";
 import { Indexing } from "../../read/handlers/indexing.ts";
+import { LearnedEntries } from "../../read/handlers/learned-entries.ts";
 import { Allowed } from "./allowed.ts";
 import { Commands } from "./commands.ts";
 import { Inbox } from "./inbox.ts";
@@ -51,6 +52,8 @@ export interface PastTerm {
   heard?: ReceivedInTerm;
   /** The moment after it began its election. */
   asCandidate?: Moment;
+  /** Whether a step has sent its RequestVote. Until then, its election can still begin later. */
+  hasAsked?: boolean;
   /**
    * By candidate. Only an allowed rule leads to a second one. Without `voteRequest`, the vote is
    * for itself.
@@ -88,6 +91,7 @@ export class Server extends ServerView {
   lastLine = 0;
   /** Whether it took steps before its first call, to follow or be the leader at the start. */
   hasJoinedStart = false;
+  hasRestarted = false;
   /** Null unless a later line may still show that a restart lost the term or the vote. */
   recovery: Recovery | null = null;
   /** Whether its last line left out commitIndex. Then it commits only when something shows it. */
@@ -244,8 +248,8 @@ export class Cluster {
    * Whether any request was logged with its entries. Then a request without that field has none.
    */
   showsEntries = false;
-  /** Whether a request without that field was taken to have entries, before any had the field. */
-  hasGuessedEntries = false;
+  /** What later lines say. It is empty for a running program. */
+  learned = new LearnedEntries();
   readonly start: Start;
   readonly #byName = new Map<string, Server>();
 

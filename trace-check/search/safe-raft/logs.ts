@@ -20,7 +20,8 @@ import { hasSet, keepsLastSet, listSets } from "../../violations/wire/quorums.ts
 import type { Cluster, Server } from "./cluster.ts";
 import { commitUpTo, firstOfOwnTerm } from "./commits.ts";
 import { mismatch } from "./faults.ts";
-import { indexOf, type Message } from "./state.ts";
+import type { Moment } from "./spec.ts";
+import { indexOf, type Message, ServerView } from "./state.ts";
 import { stepDown } from "./terms.ts";
 
 type Entries = readonly LoggedEntry[];
@@ -156,7 +157,7 @@ function unloggedEntries(server: Server, { state, sent }: Call, end: number | un
  *
  * @throws FormatError if they are too many
  */
-function countUnlogged(cluster: Cluster, count: number): void {
+export function countUnlogged(cluster: Cluster, count: number): void {
   if (count > MAX_UNLOGGED_ENTRIES) {
     const problem = `the log grows by more than ${withCommas(MAX_UNLOGGED_ENTRIES)} entries in one call`;
     throw new FormatError(
@@ -350,15 +351,41 @@ export function propose(server: Server, entry: LoggedEntry, { state }: Call): vo
   const { commands } = server.cluster;
   const idsOf = (names: readonly string[]) =>
     names.map((name) => server.cluster.idOf(name)).sort((a, b) => a - b);
-  const logged = entry.configuration;
+  const learned = entry.term === undefined ? findLearnedEntry(server) : undefined;
+  const content = learned ?? entry;
+  const logged = content.configuration;
   const middle = logged?.middleSets?.map(idsOf) ?? [];
   const next = logged && makeVoters(idsOf(logged.voters), middle, idsOf(logged.newVoters));
   const now = server.configuration();
   if (next !== undefined && !isSame(next, votersOf(now))) {
     commitUpTo(server, Math.max(state.commitIndex ?? commitBeforeChange(server), indexOf(now)));
     const sets = [next.voters, next.newVoters, middle.map(setOf)].map(setOf);
-    server.take("ChangeConfiguration", commands.add(entry), ...sets);
+    server.take("ChangeConfiguration", commands.add(content), ...sets);
     noteChange(server, now);
-  } else server.take("Propose", commands.add(entry));
+  } else server.take("Propose", commands.add(content));
+  server.cluster.spec.noteLearnedCommand(server.lastIndex, learned?.command);
   requireEntry(server, server.lastIndex, entry);
+}
+
+/** The next entry of a leader, as one of its messages has it. */
+function findLearnedEntry({ cluster, name, term, lastIndex }: Server): LoggedEntry | undefined {
+  return cluster.learned.findTerm(name, term)?.sent.get(lastIndex + 1 - cluster.indexing.shift);
+}
+
+/**
+ * Restores the log that the server had at that moment.
+ *
+ * @throws LineFails if this breaks a promise
+ */
+export function recoverLog(server: Server, moment: Moment): void {
+  const former = new ServerView(moment, server.id);
+  let kept = Math.min(server.lastIndex, former.lastIndex);
+  while (former.termAt(kept) !== server.termAt(kept)) kept--;
+  stepDown(server, kept);
+  if (kept < server.lastIndex) server.take("Drop", kept);
+  server.use(
+    "RecoverLog",
+    server.cluster.spec.sendAt(moment, "StoreLog", server.id, []) as Message,
+  );
+  server.cluster.notes.add("TruncationUndone");
 }

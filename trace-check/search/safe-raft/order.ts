@@ -66,7 +66,7 @@ export function waitOf(
   // A reply without an index may be one that its sender has not sent yet.
   // In the order of time, it waits only if the line relies on more than the reply that was found.
   // In separate files, any entry of the leader's log may have been acknowledged.
-  const claimed = isInOrder ? claimedBy(call, received, server.commitIndex) : server.lastIndex;
+  const claimed = isInOrder ? claimedBy(server, call, received) : server.lastIndex;
   return index < Math.min(server.lastIndex, claimed) ? waitAt(term) : null;
 }
 
@@ -83,7 +83,13 @@ function mayBeLaterRequest(server: Server, { state, received }: Call, request: M
 }
 
 /** The index that a leader takes a reply to acknowledge, by its matchIndex or by a new commit. */
-function claimedBy({ state }: Call, { from }: LoggedMessage, committed: number): number {
+function claimedBy(server: Server, { state }: Call, { from }: LoggedMessage): number {
   const { commitIndex = 0, matchIndex } = state;
-  return matchIndex?.get(from) ?? (commitIndex > committed ? commitIndex : 0);
+  const logged = matchIndex?.get(from);
+  if (logged !== undefined) return logged;
+
+  // A leader that waits for its disk commits in a later call than that of the deciding reply.
+  const needsReply =
+    commitIndex > server.commitIndex && !server.cluster.spec.couldCommit(server.id, commitIndex);
+  return needsReply ? commitIndex : 0;
 }

@@ -54,7 +54,9 @@ export function recordUnloggedVote(server: Server, vote: number, term: number): 
  */
 export function voteRequestOf(server: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteRequest", server.id, term);
-  const moment = server.past.get(term)?.asCandidate;
+  const past = server.past.get(term);
+  const moment = past?.asCandidate;
+  if (past !== undefined) past.hasAsked = true;
   route.ballot ??=
     server.cluster.spec.sendAt(moment, "AskForVote", server.id, [to.id]) ?? undefined;
   return route.ballot;

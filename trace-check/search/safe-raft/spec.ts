@@ -26,6 +26,8 @@ export interface RecordedCall {
   readonly sent: (Message | null)[];
   readonly commits: Message[];
   applied: readonly number[];
+  /** By index, the commands of its new entries, where the survey has learned them. As JSON. */
+  learned?: [index: number, command: string][];
 }
 
 /** Where a call begins, receives its message or ends, among the steps. */
@@ -162,6 +164,29 @@ export class SafeSpec {
   noteReceipt(message: Message): void {
     if (this.call !== null)
       this.steps?.push({ mark: "receive", call: this.call, message, time: this.#time });
+  }
+
+  /** Records the command of a new entry that the line's state does not have. */
+  noteLearnedCommand(index: number, command: string | undefined): void {
+    if (this.call === null || command === undefined) return;
+    this.call.learned ??= [];
+    this.call.learned.push([index, command]);
+  }
+
+  /**
+   * Removes the step Campaign that has led to a moment, so that the server can take it later. The
+   * server must be a follower, and must have neither asked for a vote nor led since that step.
+   */
+  withdrawCampaign({ time }: Moment, server: number): void {
+    const position =
+      this.steps?.findLastIndex(
+        (it) => it.time === time && "action" in it && it.action === "Campaign",
+      ) ?? -1;
+    if (position >= 0) this.steps?.splice(position, 1);
+
+    const { term } = new ServerView(this, server);
+    const campaigned = replaced(this.state.campaigned as FunctionValue, server - 1, term - 1);
+    this.state = Object.assign(this.#spec.copy(this.state), { campaigned });
   }
 
   /** Records that the call has passed. */

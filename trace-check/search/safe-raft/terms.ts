@@ -81,6 +81,18 @@ export function campaign(server: Server): void {
 }
 
 /**
+ * The search begins an election as soon as a server votes for itself, and a change of the log ends
+ * it. That is only the search's choice while the server has asked nobody. So it begins again here.
+ */
+export function campaignAgain(server: Server): void {
+  const { asCandidate, hasAsked } = pastOf(server);
+  if (server.role !== "Follower" || asCandidate === undefined || hasAsked || server.hasLed) return;
+
+  server.cluster.spec.withdrawCampaign(asCandidate, server.id);
+  campaign(server);
+}
+
+/**
  * Makes the server the leader of its term: by its votes, or again if it has led this term before.
  */
 export function lead(server: Server): void {
@@ -91,6 +103,7 @@ export function lead(server: Server): void {
     server.cluster.notes.add("LeaderResumes");
     return;
   }
+  campaignAgain(server);
   server.take("Lead");
   server.cluster.leaders++;
 }

@@ -16,13 +16,15 @@ import { Undecided } from "../../read/handlers/undecided.ts";
 import { Answers } from "./answers.ts";
 import type { KnownLog } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
+import { Digests } from "./digests.ts";
 import { Kept } from "./kept.ts";
+import { MissingLists } from "./missing-lists.ts";
 import { ObservedLog } from "./observed-log.ts";
 import { Sequences } from "./sequences.ts";
 import type { SharedByMachines } from "./shared-lists.ts";
 import { StateMachine } from "./state-machine.ts";
 import { UndecidedEntries } from "./undecided-entries.ts";
-import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
+import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 interface ServerRecord {
   readonly log: ObservedLog;
@@ -74,12 +76,12 @@ export class InvariantChecker {
   readonly #servers = new Map<string, ServerRecord>();
   /** By term, the first line that showed a leader. */
   readonly #leaders = new Map<number, Origin>();
-  /** By index, the first line with a digest of a state machine. */
-  readonly #digests = new Map<number, Origin & { readonly digest: string }>();
+  readonly #digests = new Digests();
   readonly #shared: SharedByMachines = {
     committed: this.#committed,
     sequences: new Sequences(),
     listsLate: false,
+    missingLists: new MissingLists(),
     gaps: new UndecidedEntries(this.#committed),
   };
 
@@ -131,6 +133,8 @@ export class InvariantChecker {
     if (write !== null && !this.#kept.isLogged(write, isWaived)) this.#undecided.add(write.id);
     const all = this.#answers.pendingViolations;
     if (this.#kept.violation !== null) all.push(this.#kept.violation);
+    if (this.#digests.violation !== null) all.push(this.#digests.violation);
+    all.push(...this.#shared.missingLists.violations);
     // If lists are logged later than lastApplied, the trace may have ended between the two.
     if (this.#shared.gaps.hasListed && !this.#shared.listsLate) {
       for (const { machine } of this.#servers.values())
@@ -211,22 +215,12 @@ export class InvariantChecker {
   /** Checks what a state machine got. Its server has then logged those entries as committed. */
   #takeApplied(machine: StateMachine, log: ObservedLog, call: Call): void {
     machine.take(call);
-    this.#requireOneState(call);
+    const atZero = this.#digests.take(call);
+    if (atZero !== null) this.pendingViolations.push(atZero);
+    if (machine.unlisted?.call === call) this.pendingViolations.push(machine.unlisted);
     if (machine.skipped?.violation.call === call)
       this.pendingViolations.push(machine.skipped.violation);
     if (call.applied?.length && !call.isInitial) log.decide(machine.listedUpTo, call);
-  }
-
-  /** Checks OneStatePerIndex. @throws Violation */
-  #requireOneState(call: Call): void {
-    const { lastApplied: index, stateDigest: digest } = call.state;
-    if (!index || digest === undefined) return;
-    const first = this.#digests.get(index);
-    const { file, line, server } = call;
-    if (first === undefined) this.#digests.set(index, { file, line, server, digest });
-    if (first === undefined || first.digest === digest) return;
-    const facts = `After entry ${index}, the state machine of ${call.server} has the digest ${valueText(digest)}. That of ${first.server} has ${valueText(first.digest)} (${lineText(first, call)}).`;
-    throw new Violation("OneStatePerIndex", call, facts, [first.digest, digest]);
   }
 
   #isLeader(name: string, term: number | undefined): boolean {

@@ -15,6 +15,7 @@ import {
   type Position,
 } from "./applied-list.ts";
 import type { Committed } from "./committed.ts";
+import type { MissingLists } from "./missing-lists.ts";
 import { isNoOp, pointAfter, type Sequences } from "./sequences.ts";
 import type { UndecidedEntries } from "./undecided-entries.ts";
 
@@ -27,6 +28,7 @@ export interface SharedByMachines {
    * list.
    */
   listsLate: boolean;
+  readonly missingLists: MissingLists;
   readonly gaps: UndecidedEntries;
 }
 

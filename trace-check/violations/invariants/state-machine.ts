@@ -36,6 +36,8 @@ export class StateMachine {
    * lastApplied passed a command, but that line's list was empty. A later list may still have it.
    */
   skipped: { readonly index: number; readonly violation: Violation } | null = null;
+  /** The same for a line without a list: see `MissingLists`. */
+  unlisted: Violation | null = null;
   /** The highest index after which its last list may have begun. */
   listedFrom = 0;
   readonly #log: KnownLog;
@@ -107,8 +109,9 @@ export class StateMachine {
     const reached = (lastApplied ?? 0) > this.#lastApplied ? lastApplied : undefined;
     // A missing list leaves the commands unknown. An empty list means that none was applied.
     if (applied === undefined) {
-      if (reached !== undefined) this.#unlistedUpTo = reached;
+      if (reached !== undefined) this.#passWithoutList(call, reached);
     } else {
+      if (applied.length === 0) this.#shared.missingLists.noteEmptyList();
       if (reached !== undefined) this.#requireWithinLog(call, reached);
       if (applied.length > 0) this.#takeList(call, applied, reached);
       else if (reached !== undefined) this.#passWithEmptyList(call, reached);
@@ -277,6 +280,11 @@ export class StateMachine {
     // Only a guessed start on disk fits, and no lastApplied confirms it.
     if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
       this.#shared.gaps.noteResumed(start);
+    if (reached !== undefined) this.#shared.missingLists.noteList(call);
+    const isLate =
+      this.#keptOnDisk === null &&
+      nextNewCommand(this.#log, this.listedFrom, this.#unlistedUpTo) !== null;
+    if (isLate) this.#shared.missingLists.noteLateList();
     // The order matters. `record` reads the new positions.
     // `#clearSkipped` reads `#keptOnDisk`, which is reset last.
     this.#clearSkipped(start);
@@ -333,6 +341,22 @@ export class StateMachine {
       shared.listsLate ||= !isLoaded && this.#keptOnDisk === null;
       this.skipped = null;
     }
+  }
+
+  /** lastApplied has grown, and the line has no list. The next list may begin there. */
+  #passWithoutList(call: Call, reached: number): void {
+    const { missingLists } = this.#shared;
+    if (missingLists.isOpen(call)) {
+      const loaded = this.#snapshots.received.filter((index) => index <= reached);
+      const index = nextNewCommand(
+        this.#log,
+        Math.max(this.#reach, this.#snapshots.own, ...loaded),
+        reached,
+      );
+      this.unlisted = index === null ? null : skippedViolation(this.#log, call, index);
+      if (this.unlisted !== null) missingLists.add(this.unlisted);
+    }
+    this.#unlistedUpTo = reached;
   }
 
   /**

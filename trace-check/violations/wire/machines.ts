@@ -1,7 +1,10 @@
 /** Compares the state machines and the snapshots of different servers. */
-import { isEmptyCommand, maySkip } from "../../read/handlers/entries.ts";
+
+import type { LoggedEntry } from "../../read/handlers/call.ts";
+import { entryJson, isEmptyCommand, maySkip } from "../../read/handlers/entries.ts";
 import type { AppliedEvent } from "../../read/wire/format.ts";
-import { byKey, firstPosition, obtain } from "./collections.ts";
+import { firstPosition, obtain } from "./collections.ts";
+import { CommandForms } from "./command-forms.ts";
 import { type Commits, commandText } from "./committed.ts";
 import type { Facts } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
@@ -13,7 +16,7 @@ const LAST = Number.MAX_SAFE_INTEGER;
 
 /** Checks OneStatePerIndex. */
 export function checkDigest(facts: Facts, { server, at, index, stateDigest }: AppliedEvent): void {
-  if (stateDigest === undefined || index === 0) return;
+  if (stateDigest === undefined) return;
   const first = obtain(facts.digests, index, () => ({ server, at, stateDigest }));
   facts.hasComparedDigests ||= first.at !== at;
   if (first.stateDigest === stateDigest) return;
@@ -24,7 +27,7 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
 /** Checks `SkipsNoCommand`, a part of AppliedInOrder. */
 export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   if (facts.jumps.length === 0) return;
-  const applied = byKey(facts.applied);
+  const commands = listCommands(facts, commits);
   for (const { after, to, evidence } of facts.jumps) {
     const { snapshots, receipts, unknown, appliedWithoutCommand } = facts.server(to.server);
     // A message of an unknown type may be a snapshot. It excuses the entries that never came.
@@ -35,22 +38,53 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
       );
     let loaded = Math.max(after, start);
     for (const { at, index } of snapshots) if (at < to.at) loaded = Math.max(loaded, index);
-    const first = firstPosition(applied, ([index]) => index > loaded);
-    const end = firstPosition(applied, ([index]) => index >= to.index);
-    for (const [index, all] of applied.slice(first, end)) {
-      const other = all.find(
-        (it) => it.server !== to.server && it.command && !isEmptyCommand(it.command.json),
-      );
-      const isListed = appliedWithoutCommand.has(index);
-      const entry = commits.entryAt(index);
-      if (other === undefined || isListed || (entry !== undefined && maySkip(entry))) continue;
-      if (mayHaveLoaded(index)) continue;
-      const text = `${to.server} applies index ${to.index} and has skipped index ${index}, where ${other.server} applies ${commandText(other.command?.json)}`;
-      const finding = { term: LAST, at: to.at, evidence: [...evidence, other.at], text };
+    const first = firstPosition(commands, ({ index }) => index > loaded);
+    const end = firstPosition(commands, ({ index }) => index >= to.index);
+    for (const { index, json, applied } of commands.slice(first, end)) {
+      if (appliedWithoutCommand.has(index) || mayHaveLoaded(index)) continue;
+      const other = applied.find(({ server }) => server !== to.server);
+      const where = other ? `where ${other.server} applies` : "whose entry has";
+      const text = `${to.server} applies index ${to.index} and has skipped index ${index}, ${where} ${commandText(json)}`;
+      const finding = {
+        term: LAST,
+        at: to.at,
+        evidence: other ? [...evidence, other.at] : evidence,
+        text,
+      };
       facts.findings.add({ rule: "AppliedInOrder", ...finding });
       break;
     }
   }
+}
+
+/** The indexes that a state machine must not skip, in rising order. */
+function listCommands(facts: Facts, commits: Commits) {
+  const indexes = new Set(facts.applied.keys());
+  const listApplied = (index: number) =>
+    (facts.applied.get(index) ?? []).filter(
+      ({ command }) => command && !isEmptyCommand(command.json),
+    );
+  let forms: CommandForms | undefined;
+  const isCommand = (entry: LoggedEntry) => {
+    forms ??= new CommandForms(
+      [...indexes].flatMap((index) => (listApplied(index)[0] && commits.entryAt(index)) ?? []),
+    );
+    return forms.isCommand(entry);
+  };
+  for (const { entries } of facts.logs.stretches.values())
+    for (const index of entries.keys()) indexes.add(index);
+
+  return [...indexes]
+    .sort((a, b) => a - b)
+    .flatMap((index) => {
+      const entry = commits.entryAt(index);
+      if (entry !== undefined && maySkip(entry)) return [];
+      const applied = listApplied(index);
+      if (applied[0] !== undefined) return { index, applied, json: applied[0].command?.json };
+      return entry !== undefined && isCommand(entry)
+        ? { index, applied, json: entryJson(entry) }
+        : [];
+    });
 }
 
 /** Checks SnapshotHasVoters. */

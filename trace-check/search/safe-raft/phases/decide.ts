@@ -8,8 +8,8 @@ import { commitThrough, commitUpTo, reachCommit } from "../commits.ts";
 import { isIdle } from "../idle-lines.ts";
 import { propose } from "../logs.ts";
 import { notePossibleVote } from "../past-terms.ts";
-import { type Message, NOBODY } from "../state.ts";
-import { campaign, lead, recordVote, voteInMessages } from "../terms.ts";
+import { type Message, NOBODY, ServerView } from "../state.ts";
+import { campaign, campaignAgain, lead, recordVote, voteInMessages } from "../terms.ts";
 
 /**
  * Takes the steps of this phase. Each step needs the one before: a candidate has voted, a leader
@@ -26,6 +26,7 @@ export function decide(
 ): void {
   vote(server, call, request);
   if (asksForVotes(server, call)) campaign(server);
+  if (asksWithPresentLog(server, call)) campaignAgain(server);
   if (leads(server, call, ownEntries)) lead(server);
   claimVotes(server, call.state);
   if (server.role === "Leader") claimMatches(server, call.state);
@@ -45,6 +46,18 @@ function vote(server: Server, call: Call, request: Message | null): void {
 
 function asksForVotes(server: Server, { sent }: Call): boolean {
   return sent.some(({ type, term }) => type === "RequestVoteRequest" && term === server.term);
+}
+
+/** Whether it asks for votes, and not with a log that it had only when its election began. */
+function asksWithPresentLog(server: Server, { sent }: Call): boolean {
+  const ask = sent.find(({ type, term }) => type === "RequestVoteRequest" && term === server.term);
+  const moment = ask && server.past.get(server.term)?.asCandidate;
+  if (ask === undefined || moment === undefined) return false;
+
+  const endsAsClaimed = (view: ServerView) =>
+    ask.lastLogIndex === view.lastIndex && ask.lastLogTerm === view.termAt(view.lastIndex);
+  // If both logs fit, the later election is better: only that one can still be won.
+  return endsAsClaimed(server) || !endsAsClaimed(new ServerView(moment, server.id));
 }
 
 /** A candidate must have received each vote that it counts. */

@@ -5,6 +5,7 @@ import { commitUpTo, learnCommits } from "../commits.ts";
 import { followLog, propose } from "../logs.ts";
 import type { Message } from "../state.ts";
 import { raiseTerm, recordVote, voteInMessages } from "../terms.ts";
+import { appendUnsentEntries, settleLog } from "../unlogged-logs.ts";
 import { passUnloggedTerms } from "../unlogged-terms.ts";
 
 /** After a restart, the state machine begins again. */
@@ -22,6 +23,10 @@ export function finishEarlierTerms(
   term: number,
 ): void {
   unapply(server, call);
+  const staysInTerm = term === server.term;
+  if (!staysInTerm || call.state.role === "Follower")
+    appendUnsentEntries(server, call, { mayResume: staysInTerm });
+  settleLog(server, call, term);
   if (term > server.term && server.role === "Leader") finishLeading(server, call, request);
   // The unlogged terms stop at that of the request, so that it can still be handled in its term.
   if (server.omitsTerm) passUnloggedTerms(server, Math.min(term, request?.term ?? term));

@@ -8,9 +8,9 @@ import type { Server } from "../cluster.ts";
 import { ReceivedInTerm } from "../cluster.ts";
 import { learnCommits } from "../commits.ts";
 import { hear } from "../hearing.ts";
-import { followLog, loggedLastIndex, propose } from "../logs.ts";
+import { followLog, loggedLastIndex, propose, recoverLog } from "../logs.ts";
 import type { Moment } from "../spec.ts";
-import { type Message, NOBODY, ServerView } from "../state.ts";
+import { NOBODY, ServerView } from "../state.ts";
 import { lead, raiseTerm, stepDown } from "../terms.ts";
 import {
   formerLog,
@@ -19,6 +19,7 @@ import {
   unloggedEntry,
   unloggedReceipts,
 } from "../unlogged-calls.ts";
+import { appendUnsentEntries, limitCommitBeforeRestart } from "../unlogged-logs.ts";
 import { lowestStoredTerm } from "../unlogged-terms.ts";
 
 /** Gives the server the term, the vote and the log that it found on its disk. @throws LineFails */
@@ -33,7 +34,10 @@ export function recover(server: Server, call: Call): void {
 function restart(server: Server, call: Call): void {
   const entry = unloggedEntry(server, call);
   if (entry !== null) explainEntry(server, call, entry);
-  if (server.role === "Leader") stepDown(server, loggedLastIndex(call.state));
+  appendUnsentEntries(server, call, { mayResume: true });
+  if (server.role === "Leader")
+    stepDown(server, loggedLastIndex(call.state) ?? limitCommitBeforeRestart(server, call));
+  server.hasRestarted = true;
   server.recovery = { term: server.term, isTermKnown: false, isVoteKnown: false };
   rollBack(server, call);
   server.heard.owed.clear();
@@ -81,24 +85,6 @@ function storeUnlogged(
   if (isOwn) lead(server);
   for (const each of own) propose(server, each, call);
   learnCommits(server);
-}
-
-/**
- * Restores the log that the server had at that moment.
- *
- * @throws LineFails if this breaks a promise
- */
-function recoverLog(server: Server, moment: Moment): void {
-  const former = new ServerView(moment, server.id);
-  let kept = Math.min(server.lastIndex, former.lastIndex);
-  while (former.termAt(kept) !== server.termAt(kept)) kept--;
-  stepDown(server, kept);
-  if (kept < server.lastIndex) server.take("Drop", kept);
-  server.use(
-    "RecoverLog",
-    server.cluster.spec.sendAt(moment, "StoreLog", server.id, []) as Message,
-  );
-  server.cluster.notes.add("TruncationUndone");
 }
 
 /**

@@ -133,7 +133,6 @@ function sendEntries({ server, logged, to, route }: Sending): Message {
   // A field that is left out is given the most that the leader may send.
   const argsOf = (leader: ServerView) => {
     const last = count === undefined ? leader.lastIndex : prevLogIndex + count;
-    cluster.hasGuessedEntries ||= count === undefined && last > prevLogIndex;
     return [to, prevLogIndex, last, leaderCommit ?? leader.commitIndex];
   };
   const moment = server.past.get(term)?.asLeader;

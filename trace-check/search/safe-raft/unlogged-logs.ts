@@ -1,0 +1,91 @@
+/**
+ * The log of a server whose lines never have it. Its messages show that log only later: an entry
+ * that it appended and never sent, or one that it lost in a crash.
+ */
+import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
+import type { LogEnd } from "../../read/handlers/learned-entries.ts";
+import type { Server } from "./cluster.ts";
+import { countUnlogged, propose, recoverLog } from "./logs.ts";
+import { ServerView } from "./state.ts";
+import { lead, stepDown } from "./terms.ts";
+import { formerLog } from "./unlogged-calls.ts";
+
+/**
+ * A server is about to leave its term, its role or its incarnation. If it has won this term, it now
+ * appends the entries of this term that its later messages name. Nobody else can have made them.
+ *
+ * @throws LineFails
+ */
+export function appendUnsentEntries(
+  server: Server,
+  call: Call,
+  { mayResume }: { mayResume: boolean },
+): void {
+  const { cluster } = server;
+  if (server.hasLoggedLog || server.role === "Follower") return;
+
+  const learned = cluster.learned.findTerm(server.name, server.term);
+  if (learned === undefined || (mayResume && learned.lastRequestLine >= call.line)) return;
+  const end = learned.end + cluster.indexing.shift;
+  if (end <= server.lastIndex) return;
+
+  const mayHaveWon = server.lastLogged.role === undefined && server.holds("MayElect");
+  if (server.role === "Candidate" && !mayHaveWon) return;
+
+  lead(server);
+  countUnlogged(cluster, end - server.lastIndex);
+  while (server.lastIndex < end) propose(server, {}, call);
+}
+
+/** The most of its log that a leader may have committed before this restart. */
+export function limitCommitBeforeRestart(server: Server, call: Call): number {
+  const { learned, indexing } = server.cluster;
+  const limit = learned.findLimit(call);
+  if (limit === undefined) return server.lastIndex;
+  return findLastWithin(server, { term: limit.term, index: limit.index + indexing.shift });
+}
+
+/**
+ * A vote, or a request for one, may be the first sign that a server lacks entries which it has not
+ * acknowledged. This gives it the log that the message needs, if it breaks no promise by that.
+ */
+export function settleLog(server: Server, { received, sent }: Call, term: number): void {
+  if (server.hasLoggedLog || !server.guesses.mayHaveOtherLog || server.role === "Leader") return;
+
+  const ask = sent.find((it) => it.type === "RequestVoteRequest" && it.term > server.shownTerm);
+  const grants = sent.some((it) => it.voteGranted && it.term === term && it.to === received?.from);
+  const end = readLogEnd(
+    ask ?? (grants && received?.type === "RequestVoteRequest" ? received : undefined),
+  );
+  if (end === undefined) return;
+
+  if (ask !== undefined && server.termAt(end.index) !== end.term) undoTruncation(server, end);
+
+  const kept = findLastWithin(server, end);
+  if (kept === server.lastIndex || kept < server.promised) return;
+  stepDown(server);
+  server.take("Drop", kept);
+}
+
+/** A crash brings back entries whose removal had not reached the disk. */
+function undoTruncation(server: Server, { index, term }: LogEnd): void {
+  const moment = server.hasRestarted ? formerLog(server, index, term) : undefined;
+  if (moment === undefined) return;
+
+  const former = new ServerView(moment, server.id);
+  if (former.termAt(server.promised) === server.termAt(server.promised)) recoverLog(server, moment);
+}
+
+function readLogEnd(request: LoggedMessage | undefined): LogEnd | undefined {
+  const { lastLogIndex: index, lastLogTerm: term } = request ?? {};
+  return index === undefined || term === undefined ? undefined : { index, term };
+}
+
+/** The length of the longest prefix of a log that is no more up to date than `end`. */
+function findLastWithin(server: Server, end: LogEnd): number {
+  for (let index = server.lastIndex; index > 0; index--) {
+    const term = server.termAt(index) as number;
+    if (term < end.term || (term === end.term && index <= end.index)) return index;
+  }
+  return 0;
+}

@@ -1,0 +1,41 @@
+/** Learns the entries of a handler trace from its lines, before the search. */
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import { atLine } from "../read/files/traces.ts";
+import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { LearnedEntries } from "../read/handlers/learned-entries.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+
+/**
+ * Reads ahead in canonical sections. It stops once the program is seen to log entries in both its
+ * state and its messages: each line then has what the search needs.
+ */
+export async function surveyEntries(sections: readonly Section[]): Promise<LearnedEntries> {
+  const learned = new LearnedEntries();
+  let logsEntries = false;
+
+  for (const section of sections) {
+    const { witnesses = [] } = readHandlerHeader(section.header.value);
+    for await (const calls of readValidCalls(section)) {
+      for (const call of calls) {
+        learned.add(call, witnesses);
+        logsEntries ||=
+          !call.isInitial && !call.isRestart && Boolean(call.state.log?.entries.length);
+      }
+      if (logsEntries && learned.showsEntries) return learned;
+    }
+  }
+  return learned;
+}
+
+/** It ends at an invalid line. The check reports that line, unless an earlier one fails. */
+async function* readValidCalls({ file, read }: Section): AsyncGenerator<readonly Call[]> {
+  const reader = new CallReader(file, new Indexing());
+  try {
+    for await (const lines of read())
+      yield lines.map(({ value, line }) => atLine(file, line, () => reader.read(value, line)));
+  } catch (error) {
+    if (!(error instanceof TraceFormatError)) throw error;
+  }
+}

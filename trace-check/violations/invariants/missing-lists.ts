@@ -1,0 +1,48 @@
+/**
+ * A line may raise lastApplied past a command, and have no list `applied`. Either its handler does
+ * not log that list, or the encoder leaves out an empty one and the command was skipped. The other
+ * lines tell which: it is a skip if the same handler has lists elsewhere, and no list is ever empty.
+ */
+import type { Call } from "../../read/handlers/call.ts";
+import type { Violation } from "./violation.ts";
+
+export class MissingLists {
+  /** False once a line has an empty list, or a list has made up for a missing one. */
+  #meansEmpty = true;
+  /** The handlers that have raised lastApplied in a line with a list. */
+  readonly #listing = new Set<string>();
+  /** The first skip of each handler. */
+  readonly #skips = new Map<string, Violation>();
+
+  /** Call it after the last line. */
+  get violations(): readonly Violation[] {
+    if (!this.#meansEmpty) return [];
+    return [...this.#listing].flatMap((handler) => this.#skips.get(handler) ?? []);
+  }
+
+  noteEmptyList(): void {
+    this.#meansEmpty = false;
+  }
+
+  /** A list has commands that an earlier lastApplied had passed. */
+  noteLateList(): void {
+    this.#meansEmpty = false;
+  }
+
+  noteList(call: Call): void {
+    if (this.#meansEmpty) this.#listing.add(nameHandler(call));
+  }
+
+  /** Whether a skip in this line could be the one to report. */
+  isOpen(call: Call): boolean {
+    return this.#meansEmpty && !this.#skips.has(nameHandler(call));
+  }
+
+  add(violation: Violation): void {
+    this.#skips.set(nameHandler(violation.call), violation);
+  }
+}
+
+function nameHandler({ received, otherReceived, asked }: Call): string {
+  return (received ?? otherReceived)?.type ?? (asked?.length ? "a client" : "a timer");
+}
