@@ -31,8 +31,8 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Other"     of: its unknown type; hasContent: it has more than that,  *)
 (*               a term and its two ends                                   *)
 (*                                                                         *)
-(* An entry has term, command, voters, newVoters and middleSets.  Its      *)
-(* voters are empty unless it is a configuration.  Indexes count from 1.   *)
+(* An entry has term, command, form, voters, newVoters and middleSets.     *)
+(* Only a configuration has any voters.  Indexes count from 1.             *)
 (* A pre-vote claims nothing, so it is not an event.  Nor is a message to  *)
 (* oneself, except a vote that is sent.                                    *)
 (***************************************************************************)
@@ -631,11 +631,12 @@ EntriesOf(i) ==
 \* A state machine may skip an empty entry and a change of the voters.  An entry that none gets may be
 \* the library's own, unless it has the `form` of an applied one: the same command but for its arguments.
 MaySkip(i) == \E entry \in EntriesOf(i) : entry.voters # {} \/ entry.command = NoOp
-IsCommand(i) ==
+IsCommand(n, i) ==
   \E k \in Commands :
     /\ E[k].command # NoOp
-    /\ E[k].index = i \/ \E a \in EntriesOf(i), b \in EntriesOf(E[k].index) : a.form = b.form
-SkipsNoCommand == \A n \in Commands : \A i \in 1 .. E[n].index : Skips(n, i) /\ IsCommand(i) => MaySkip(i)
+    /\ \/ E[k].index = i /\ E[k].server # E[n].server
+       \/ Life(n) \cap Commands # {} /\ \E a \in EntriesOf(i), b \in EntriesOf(E[k].index) : a.form = b.form
+SkipsNoCommand == \A n \in Commands : \A i \in 1 .. E[n].index : Skips(n, i) /\ IsCommand(n, i) => MaySkip(i)
 
 AppliedInOrder == NeverGoesBack /\ SkipsNoCommand
 

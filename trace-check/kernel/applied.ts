@@ -5,6 +5,7 @@ import type { Host } from "./host.ts";
 import { natural } from "./json.ts";
 import type { Line } from "./read-line.ts";
 import { leaveUnreadIfLower } from "./state.ts";
+import { reject } from "./verdict.ts";
 
 /** @param indexes the certificate's indexes for the applied values, if the line has none */
 export function compareApplied(
@@ -58,4 +59,31 @@ export function compareDigest(
     spec.claim("ClaimCommit", server, index);
     entries.compareDigest(digest, spec.entry(server, index), index);
   }
+}
+
+/** Gives a state machine the snapshots that a line of a handler trace keeps or sends. */
+export function showSnapshots({ state, sent }: Line, host: Host): void {
+  const { machine } = host;
+  if (host.isWitness) return;
+
+  if (state.snapshotIndex !== undefined) machine.keepSnapshot(state.snapshotIndex);
+  for (const { kind, index = 0 } of sent) if (kind === "Commit") machine.showSnapshot(index);
+  if (machine.notInSnapshot !== undefined) host.earlySnapshotLine ??= host.lastLine;
+}
+
+/**
+ * A snapshot has only what its state machine had applied. A trace that never logs applying says
+ * nothing about that. So this is called after the last line, and moves `place` back.
+ */
+export function requireWholeSnapshots(
+  hosts: readonly Host[],
+  place: { file: string; line: number },
+): void {
+  const early = hosts.find(({ earlySnapshotLine }) => earlySnapshotLine !== undefined);
+  if (early === undefined || !hosts.some(({ machine }) => machine.hasApplied)) return;
+
+  Object.assign(place, { file: early.file, line: early.earlySnapshotLine });
+  reject(
+    `a snapshot covers entry ${early.machine.notInSnapshot}, which its state machine had not applied`,
+  );
 }

@@ -4,66 +4,26 @@
  */
 
 import type { Matches, ReadAnswer } from "./certificate.ts";
+import {
+  type Copy,
+  candidatesFor,
+  type EqualRequests,
+  holds,
+  isCommitted,
+  isOpen,
+  isRejected,
+  listForms,
+  type Request,
+} from "./client-requests.ts";
 import { type Context, commandOf } from "./entries.ts";
 import type { Host } from "./host.ts";
 import { canonical, isSame, NONE } from "./json.ts";
-import type { Entry } from "./read-entry.ts";
 import type { Answered, Asked, Line } from "./read-line.ts";
 import type { Reads } from "./reads.ts";
 import { Recent } from "./recent.ts";
 import { itemsOf, setOf, type Value } from "./spec.ts";
+import { UnrequestedEntries } from "./unrequested.ts";
 import { need, reject } from "./verdict.ts";
-
-/** One copy of a command in an entry. It can be acknowledged to only one request. */
-interface Copy {
-  readonly command: number;
-  owner: Request | undefined;
-}
-
-/** A client's request, with all attempts that have its id. */
-interface Request {
-  /** Undefined for a read. */
-  readonly command: unknown;
-  /** Its name in the spec. A request that is retried after its rejection gets a new one. */
-  number: number;
-  attempts: number;
-  answers: number;
-  rejections: number;
-  /** For a read, by server: how many statuses that server had taken when the read first came. */
-  readonly askedAt: Map<number, number> | undefined;
-  /** For a command: the entries that may hold it, and their records in the spec. */
-  copies: readonly Copy[];
-  carriers: readonly Value[];
-  /** Where its last attempt waits for an entry: see `#nameQueue`. Undefined once it has had its turn. */
-  queue: string | undefined;
-}
-
-/** The requests that have the same command. */
-interface EqualRequests {
-  /** Undefined if there is none, because a long trace has too many commands for a set each. */
-  unanswered: Set<Request> | undefined;
-  /** The one that was answered last. The network may duplicate a forwarded request. */
-  last: Request;
-  lastRejected?: Request;
-  /** The one that was asked last. */
-  newest: Request;
-  /** Whether there are more entries than attempts. Then one may belong to a rejected request. */
-  hasSurplus?: boolean;
-}
-
-/** An entry whose command is presumed until a later line logs it. */
-interface UnloggedEntry {
-  readonly entry: Value;
-  readonly index: number;
-  /** Undefined if nothing is presumed. */
-  readonly command: unknown;
-  readonly copies: readonly Copy[];
-  /** Whether it may hold a rejected command, although it is never logged or committed. */
-  readonly isSuspect: boolean;
-}
-
-/** An entry is tied to each unanswered request with its command, unless its line has one. */
-const MAX_EQUAL_REQUESTS = 100;
 
 /** The same answer may be right for many such requests, so their ids are not compared. */
 const UNREAD_IDS = "the ids of reads and rejections";
@@ -75,14 +35,13 @@ export class Clients {
   hasAnswers = false;
   readonly #requests = new Recent<string, Request>();
   readonly #byCommand = new Recent<string, EqualRequests>();
-  /** The entries that no line had logged when they were appended. */
-  readonly #unlogged: UnloggedEntry[] = [];
+  readonly #unrequested: UnrequestedEntries;
+  /** The batches whose items all have an attempt. */
+  readonly #checkedBatches = new WeakSet<object>();
   #periods = 0;
   #hasCommands = false;
   #lastNumber = 0;
-  #hasRejectedCommand = false;
-  /** Whether an entry is neither empty nor requested. It may be a rejected command, re-encoded. */
-  #hasUnexplainedEntry = false;
+
   readonly #isOneFile: boolean;
   readonly #reads: Reads;
   readonly #context: Context;
@@ -92,6 +51,7 @@ export class Clients {
     this.#isOneFile = isOneFile;
     this.#reads = reads;
     this.#context = context;
+    this.#unrequested = new UnrequestedEntries(context);
   }
 
   /** A server receives a client's request. An id that comes again with the same request is a retry. */
@@ -117,6 +77,9 @@ export class Clients {
         attempts: 0,
         answers: 0,
         rejections: 0,
+        entriesBefore: this.#context.entries.contents.length,
+        own: NONE,
+        servers: NONE,
         askedAt,
         copies: NONE,
         carriers: NONE,
@@ -125,6 +88,7 @@ export class Clients {
     }
     this.#requests.set(id, request);
     request.attempts++;
+    if (!this.#isOneFile) request.servers = request.servers.concat(server);
     if (request.askedAt !== undefined) {
       this.#context.reader.leaveUnread(UNREAD_IDS, id);
       if (!request.askedAt.has(server)) request.askedAt.set(server, this.#reads.timeAt(server));
@@ -134,21 +98,36 @@ export class Clients {
       unanswered: undefined,
       last: request,
       newest: request,
+      attempts: 0,
+      copies: [],
     };
     this.#byCommand.set(canonical(command), equals);
     equals.newest = request;
+    equals.attempts++;
     this.#hasCommands = true;
     request.queue = this.#nameQueue(host);
     equals.unanswered = (equals.unanswered ?? new Set()).add(request);
   }
 
   /** A line ends. Each entry that its server has appended is tied to the requests for its command. */
-  append(host: Host, { asked, answered }: Line, foretold: NonNullable<Matches["commands"]>): void {
+  append(
+    host: Host,
+    { asked, answered, state }: Line,
+    foretold: NonNullable<Matches["commands"]>,
+  ): void {
     const { spec, entries } = this.#context;
     const { server } = host;
     const appended = host.appended.splice(0);
+    if (asked.length > 0 && (state.role ?? spec.of<string>("role", server)) !== "Leader")
+      for (const equals of this.#findRequested(asked.map(({ command }) => command)))
+        equals.mayBeForwarded = true;
+
     // In separate files, a certificate could put an entry before the request that led to it.
-    if (appended.length === 0 || (this.#lastNumber === 0 && this.#isOneFile)) return;
+    if (appended.length === 0 || (this.#lastNumber === 0 && this.#isOneFile)) {
+      for (const [, entry] of appended) this.#unrequested.addEarly(entry);
+      return;
+    }
+
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     const rejected = new Set(answered.map(({ id, index }) => index ?? this.#requests.get(id)));
     const accepted = own.filter((it) => it.command !== undefined && !rejected.has(it));
@@ -159,34 +138,38 @@ export class Clients {
       const { firstLogged } = entries.contentOf(entry);
       // A line with only the end of its log may have one entry for each command. `finish` checks it.
       const ofLine = accepted.length === appended.length ? accepted[position]?.command : undefined;
-      const command = this.#commandsOf(claimed.get(index)).length > 0 ? claimed.get(index) : ofLine;
-      const held = firstLogged ? this.#commandsIn(firstLogged) : this.#commandsOf(command);
-      const commands = this.#holds(server, entry, index, spec.lastIndex(server)) ? held : [];
+      const isClaimed =
+        claimed.has(index) && this.#findCommands([claimed.get(index)]).held.length > 0;
+      const command = isClaimed ? claimed.get(index) : ofLine;
+      const { held, batch } = this.#findCommands(
+        firstLogged ? listForms(firstLogged) : command === undefined ? [] : [command],
+      );
+      const commands = holds(spec, server, { entry, index }) ? held : [];
 
       const copies = commands.map((equals) => {
         entries.use(entry, index, "isRequested");
         entries.contentOf(entry).isConfirmed = true;
-        const copy = { command: commandOf(entry), owner: undefined };
-        this.#carry(host, index, copy, equals, candidatesFor(equals, own));
+        const copy = { entry, index, batch, owner: undefined };
+        this.#carry(host, copy, equals, own);
         return copy;
       });
 
       if (firstLogged === undefined) {
         const isSuspect = claimed.has(index) || (rejectsCommand && copies.length === 0);
-        this.#unlogged.push({ entry, index, command, copies, isSuspect });
-      } else if (copies.length === 0 && !entries.isEmpty(entry)) this.#hasUnexplainedEntry = true;
+        this.#unrequested.addUnlogged({ entry, index, command, copies, isSuspect });
+      } else if (copies.length === 0) this.#unrequested.add(entry);
     }
   }
 
   /** Any candidate may be acknowledged with this copy. Those that carry it must not be rejected. */
-  #carry(
-    host: Host,
-    index: number,
-    copy: Copy,
-    equals: EqualRequests,
-    candidates: readonly Request[],
-  ): void {
+  #carry(host: Host, copy: Copy, equals: EqualRequests, ofLine: readonly Request[]): void {
     const { spec } = this.#context;
+    const { index } = copy;
+    const candidates = candidatesFor(equals, ofLine);
+    // A list that has grown has room for 17 items, and most commands have one entry.
+    if (equals.copies.length === 0) equals.copies = [copy];
+    else equals.copies.push(copy);
+
     // The requests that wait at this leader come before equal ones elsewhere.
     const queue = this.#nameQueue(host);
     const waiting = candidates.filter((it) => it.queue === queue && isOpen(it));
@@ -194,7 +177,14 @@ export class Clients {
     else
       equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
     for (const request of candidates) request.copies = request.copies.concat(copy);
-    for (const request of this.#isOneFile && waiting[0] ? waiting : candidates) {
+
+    // A request whose attempts all have their entries leaves this one to the others.
+    const lacking = candidates.filter(({ own, attempts }) => own.length < attempts);
+    const [first] = lacking;
+    if (first && ofLine.includes(first)) first.own = first.own.concat([[host.server, copy]]);
+
+    const carrying = this.#isOneFile && waiting[0] ? waiting : first ? lacking : candidates;
+    for (const request of carrying) {
       const refused = setOf(isRejected(request) ? [request.number] : []);
       const after = spec.takeForClients("Carry", host.server, [request.number, index], { refused });
       request.carriers = request.carriers.concat([itemsOf(after.carriers)[0] as Value]);
@@ -204,11 +194,6 @@ export class Clients {
   /** A request waits at one server, until that server restarts or leaves its term. */
   #nameQueue({ server, incarnation }: Host): string {
     return `${server} ${incarnation} ${this.#context.spec.of("currentTerm", server)}`;
-  }
-
-  /** Whether a server has this entry among the first `end` of its log. */
-  #holds(server: number, entry: Value, index: number, end: number): boolean {
-    return index <= end && commandOf(this.#context.spec.entry(server, index)) === commandOf(entry);
   }
 
   /**
@@ -241,23 +226,56 @@ export class Clients {
     if (!isOpen(request)) equals.unanswered?.delete(request);
     if (equals.unanswered?.size === 0) equals.unanswered = undefined;
     equals.last = request;
-    if (index !== undefined) {
-      const command = commandOf(spec.entry(server, index));
-      const isFree = (it: Copy) => it.command === command && (it.owner ?? request) === request;
-      const copy =
-        request.copies.find(isFree) ?? reject(`entry ${index} was not appended for this request`);
-      copy.owner = request;
-      spec.takeForClients("AnswerCommand", server, [command, index]);
-    } else if (isRejected(request)) {
+    if (index !== undefined) this.#acknowledge(server, request, index);
+    else if (isRejected(request)) {
       spec.takeForClients("Refuse", server, [request.number], {
         carriers: setOf(request.carriers),
       });
       equals.lastRejected = request;
-      this.#hasRejectedCommand = true;
-    }
+    } else this.#rejectAttempt(server, request);
     need(
       !isRejected(request) || request.copies.every(({ owner }) => owner !== request),
       "a command is both acknowledged and rejected",
+    );
+  }
+
+  #acknowledge(server: number, request: Request, index: number): void {
+    const { spec, reader } = this.#context;
+    const command = commandOf(spec.entry(server, index));
+    const isFree = (it: Copy) =>
+      commandOf(it.entry) === command && (it.owner ?? request) === request;
+    const copy =
+      request.copies.find(isFree) ?? reject(`entry ${index} was not appended for this request`);
+    copy.owner = request;
+    spec.takeForClients("AnswerCommand", server, [command, index]);
+
+    const owned = request.copies.filter(({ owner }) => owner === request);
+    need(
+      owned.length <= request.attempts || reader.mapping.hasMark("serial", request.command),
+      "a command is acknowledged at more indexes than it has attempts",
+    );
+
+    // Otherwise the list may be one command, such as ["del", "x"].
+    if (copy.batch === undefined || this.#checkedBatches.has(copy.batch)) return;
+    const parts = this.#findRequested(copy.batch).filter((it) => it.copies.length <= it.attempts);
+    need(
+      parts.length === copy.batch.length,
+      `entry ${index} is a list, and one of its items has no request`,
+    );
+    this.#checkedBatches.add(copy.batch);
+  }
+
+  /**
+   * One attempt is rejected, and another is not. In separate files that other one may have come
+   * later. So it does not excuse an entry that this server has appended for the rejected one.
+   */
+  #rejectAttempt(server: number, { command, own, servers }: Request): void {
+    const { spec, reader } = this.#context;
+    const isOnlyAttempt = servers.filter((it) => it === server).length === 1;
+    if (this.#isOneFile || !isOnlyAttempt || reader.mapping.hasMark("serial", command)) return;
+    need(
+      !own.some(([leader, copy]) => leader === server && holds(spec, server, copy)),
+      "a server rejects a command, and keeps the entry that it has appended for it",
     );
   }
 
@@ -270,34 +288,21 @@ export class Clients {
   }
 
   finish(): void {
-    for (const each of this.#unlogged) this.#comparePresumed(each);
-    const mayHaveRun = this.#hasRejectedCommand && this.#hasUnexplainedEntry;
-    need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it");
-    for (const [, { hasSurplus, lastRejected }] of this.#byCommand)
-      need(
-        !(hasSurplus && lastRejected),
-        "a command is rejected, and has more entries than attempts",
-      );
+    const rejected = new Map<string, readonly [Request, isLast: boolean]>();
+    for (const [json, { lastRejected, newest }] of this.#byCommand)
+      if (lastRejected) rejected.set(json, [lastRejected, lastRejected === newest]);
+    this.#unrequested.finish(rejected);
+
+    for (const [, equals] of this.#byCommand) if (equals.hasSurplus) this.#checkSurplus(equals);
     for (const [id, request] of this.#requests) this.#drop(request, id);
   }
 
-  /** Compares what was presumed of an entry with what later lines have logged. */
-  #comparePresumed({ entry, index, command, copies, isSuspect }: UnloggedEntry): void {
-    const { spec, entries, reader } = this.#context;
-    const { firstLogged, applied } = entries.contentOf(entry);
-    const logged = firstLogged ? listForms(firstLogged) : applied ? [applied.value] : [];
-    if (copies.length > 0 && logged.some((it) => isSame(it, command))) return;
-
-    need(
-      copies.every(({ owner }) => owner === undefined),
-      `no line shows the acknowledged command in entry ${index}`,
-    );
-    if (entries.isEmpty(entry) && this.#findRequested(logged).length === 0) return;
-
-    const commits = (server: number) =>
-      this.#holds(server, entry, index, spec.of("commitIndex", server));
-    this.#hasUnexplainedEntry ||=
-      isSuspect || logged.length > 0 || [...reader.servers.values()].some(commits);
+  /** A command has more entries than attempts. A session drops such copies, by their serial number. */
+  #checkSurplus({ lastRejected, newest, mayBeForwarded, copies, attempts }: EqualRequests): void {
+    need(lastRejected === undefined, "a command is rejected, and has more entries than attempts");
+    if (mayBeForwarded || this.#context.reader.mapping.hasMark("serial", newest.command)) return;
+    const committed = copies.filter((copy) => isCommitted(this.#context, copy));
+    need(committed.length <= attempts, "a command is committed more often than it was requested");
   }
 
   /** Counts what was never compared of a request that is not kept. */
@@ -310,45 +315,19 @@ export class Clients {
     return false;
   }
 
-  /** The requested commands in an entry: its whole command, or else those of its batch. */
-  #commandsIn(entry: Entry): readonly EqualRequests[] {
-    if (!this.#hasCommands) return [];
-    const whole = this.#findRequested(listForms(entry));
-    return whole.length === 0 && Array.isArray(entry.command)
-      ? this.#findRequested(entry.command)
-      : whole;
-  }
-
-  /** The same for a command that is only presumed. */
-  #commandsOf(command: unknown): readonly EqualRequests[] {
-    if (command === undefined) return NONE;
-    const whole = this.#findRequested([command]);
-    return whole.length === 0 && Array.isArray(command) ? this.#findRequested(command) : whole;
+  /** The requested commands in the forms of an entry: its whole command, or else those of its batch. */
+  #findCommands(forms: readonly unknown[]): {
+    held: readonly EqualRequests[];
+    batch?: readonly unknown[];
+  } {
+    const command = forms.at(-1);
+    const held = this.#findRequested(forms);
+    if (held.length > 0 || !Array.isArray(command)) return { held };
+    return { held: this.#findRequested(command), batch: command };
   }
 
   #findRequested(commands: readonly unknown[]): readonly EqualRequests[] {
+    if (!this.#hasCommands) return NONE;
     return commands.flatMap((it) => this.#byCommand.get(canonical(it)) ?? []);
   }
-}
-
-const isOpen = ({ attempts, answers }: Request) => answers < attempts;
-
-/** Whether every attempt was rejected. Then the command must never run. */
-const isRejected = ({ attempts, rejections }: Request) => rejections >= attempts;
-
-/** The requests for which a new entry may have been appended. */
-function candidatesFor(
-  { unanswered = new Set(), last, lastRejected }: EqualRequests,
-  ofLine: readonly Request[],
-): readonly Request[] {
-  const own = ofLine.filter((request) => unanswered.has(request));
-  if (own.length > 0) return own;
-  need(unanswered.size <= MAX_EQUAL_REQUESTS, "too many unanswered requests have the same command");
-  return unanswered.size > 0 ? [...unanswered] : [lastRejected ?? last];
-}
-
-/** What a client may have requested: an entry's command, or its fields besides the term. */
-function listForms({ command, commandName = "command", others, raw }: Entry): readonly unknown[] {
-  const { term, index, ...flat } = raw;
-  return others === undefined && commandName === "command" ? [command] : [flat, command];
 }

@@ -29,6 +29,8 @@ export class Host {
   /** By peer: how many more requests it has received than it has logged replies. */
   readonly unanswered: number[] = [];
   readonly machine: StateMachine;
+  /** The first line with a snapshot that is ahead of that state machine. */
+  earlySnapshotLine: number | undefined;
   /** The entries that it has appended since its last line. */
   readonly appended: (readonly [index: number, entry: Value])[] = [];
 

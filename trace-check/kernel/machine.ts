@@ -14,6 +14,10 @@ export class StateMachine {
   logsApplied = false;
   /** Whether a list has had a command that an earlier lastApplied had passed. */
   listsLate = false;
+  /** Whether a line has logged that it applied an entry. */
+  hasApplied = false;
+  /** The first command that a snapshot of its own server covers, and that it had not applied. */
+  notInSnapshot: number | undefined;
   /** Its last lastApplied since it started. */
   #claimed = 0;
   /** It holds the entries up to this index. Undefined after a start, until a line logs it. */
@@ -28,6 +32,10 @@ export class StateMachine {
   #served = 0;
   /** The first entry that it passed before the first list, and that is not known to be empty. */
   #unlisted: number | undefined;
+  /** The highest snapshot that its server has received, or has logged. */
+  #highestSnapshot = 0;
+  /** Whether its server has restarted, and has logged no snapshotIndex since. */
+  #isSnapshotUnknown = false;
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -68,6 +76,7 @@ export class StateMachine {
   }
 
   restart(): void {
+    this.#isSnapshotUnknown = true;
     if (!this.listsLate) this.requireListed();
     this.#claimed = 0;
     this.#stored = Math.max(this.#stored, this.#lastSnapshot);
@@ -78,7 +87,30 @@ export class StateMachine {
 
   receiveSnapshot(index: number): void {
     this.#snapshots.add(index);
+    this.#highestSnapshot = Math.max(this.#highestSnapshot, index);
     this.#lastSnapshot = Math.max(this.#lastSnapshot, index);
+  }
+
+  /** A line logs snapshotIndex. The first after a restart may be from a call that was not logged. */
+  keepSnapshot(index: number): void {
+    if (this.#isSnapshotUnknown) this.#highestSnapshot = Math.max(this.#highestSnapshot, index);
+    this.#isSnapshotUnknown = false;
+    this.showSnapshot(index);
+  }
+
+  /** Its server keeps or sends a snapshot. Unless it has received that, this state machine made it. */
+  showSnapshot(end: number): void {
+    const known = Math.max(this.#stored, this.#claimed, this.#highestSnapshot);
+    this.#highestSnapshot = Math.max(this.#highestSnapshot, end);
+    if (end <= known) return;
+
+    const last = Math.min(end, this.#spec.lastIndex(this.#server));
+    for (let index = known + 1; index <= last && this.notInSnapshot === undefined; index++) {
+      const entry = this.#spec.entry(this.#server, index);
+      if (!this.#entries.contentOf(entry).firstLogged || this.#entries.isEmpty(entry)) continue;
+      if (!this.#entries.listCommands(entry).every((it) => this.#isRetry(it, index)))
+        this.notInSnapshot = index;
+    }
   }
 
   /** It has served a read from the state after this index. No later line may log less. */
@@ -102,6 +134,7 @@ export class StateMachine {
    */
   apply(index: number, values: readonly unknown[]): void {
     const [value] = values;
+    this.hasApplied = true;
     this.#spec.take("Apply", this.#server, index);
     // An index without a command may stand for a snapshot that is restored.
     const isNext = this.#position === index - 1;
@@ -147,6 +180,7 @@ export class StateMachine {
   /** A line logs `lastApplied`. The lists may be in earlier lines, or in later ones. */
   reach(index: number): void {
     const position = this.#position ?? (this.#stored === 0 ? 0 : undefined);
+    this.hasApplied ||= index > 0;
     const isRising = index >= this.#claimed;
     this.#requireServed(index);
     if (!isRising) this.requireListed();

@@ -1,7 +1,7 @@
 /** Replays the moves of a certificate in the spec, and compares each line with the result. */
 
 import { ACTIONS, type Sort } from "./actions.ts";
-import { compareApplied } from "./applied.ts";
+import { compareApplied, requireWholeSnapshots, showSnapshots } from "./applied.ts";
 import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
 import { isNextSeq } from "./decode.ts";
@@ -106,6 +106,7 @@ export class Replay {
     // If a program lists commands late, its trace may end before the last list.
     if (!this.#servers.some(({ machine }) => machine.listsLate))
       for (const { machine } of this.#servers) machine.requireListed();
+    requireWholeSnapshots(this.#servers, this.#lines.place);
     reader.finish();
     entries.finish();
     this.#network.finish();
@@ -315,6 +316,7 @@ export class Replay {
 
     this.#clients.append(host, line, commands);
     compareApplied(line, applied, host, this.#context);
+    if (this.#header.format === "handlers") showSnapshots(line, host);
     let served = 0;
     const nextRead = () =>
       reads[served++] ??

@@ -4,6 +4,7 @@ import { record, recordShape, setOf } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import type {
+  AppliedValue,
   Call,
   EntryPlace,
   HandlerHeader,
@@ -16,7 +17,7 @@ import { Allowed } from "./allowed.ts";
 import { Commands } from "./commands.ts";
 import { Inbox } from "./inbox.ts";
 import { Notes } from "./notes.ts";
-import { type Moment, SafeSpec } from "./spec.ts";
+import { type Moment, type RecordedCall, SafeSpec } from "./spec.ts";
 import { Start } from "./start.ts";
 import { configurationOf, type Message, ServerView, termOf } from "./state.ts";
 
@@ -138,9 +139,13 @@ export class Server extends ServerView {
   listedUpTo = 0;
   /** The highest index after which its last list may have begun. */
   listedFrom = 0;
+  /** Its last lists whose indexes no lastApplied has fixed, the latest first. */
+  readonly movableLists: { recorded: RecordedCall; applied: readonly AppliedValue[] }[] = [];
   /** The index of the last snapshot that it received, and of the last that replaced its log. */
   snapshotReceived = 0;
   snapshotInstalled = 0;
+  /** The line that received that last snapshot. */
+  snapshotReceivedAt = 0;
   /** The last snapshot that the server received, until its state machine loads it. */
   unloaded: Message | null = null;
 

@@ -16,6 +16,7 @@ export function hear(server: Server, message: Message, from: number): void {
   if (type === "Commit") keep(server.commits, message);
   if (isSnapshot) {
     server.snapshotReceived = message.index;
+    server.snapshotReceivedAt = server.lastLine;
     server.unloaded = message;
   }
   // `raiseTerm` hears the message again when the server enters a new term.

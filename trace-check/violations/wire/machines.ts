@@ -43,6 +43,8 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
     for (const { index, json, applied } of commands.slice(first, end)) {
       if (appliedWithoutCommand.has(index) || mayHaveLoaded(index)) continue;
       const other = applied.find(({ server }) => server !== to.server);
+      // A logger may begin late. So its own lines prove a skip only between two commands.
+      if (other === undefined && evidence.length === 0) continue;
       const where = other ? `where ${other.server} applies` : "whose entry has";
       const text = `${to.server} applies index ${to.index} and has skipped index ${index}, ${where} ${commandText(json)}`;
       const finding = {

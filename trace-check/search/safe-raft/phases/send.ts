@@ -219,7 +219,7 @@ function acknowledge(
   if (index === undefined && answered !== null)
     index = impliedIndex(server, logged, answered, hasOtherTerm);
   // A reply in a later line acknowledges everything that the server has accepted.
-  index ??= owedBy(server, logged.term, to, server.agreed) ?? 0;
+  index ??= owedBy(server, logged.term, to, server.agreed || server.snapshotReceived) ?? 0;
   const omitsIndex = logged.matchIndex === undefined;
   // Without an index, different acknowledgements look the same. `findExact` has only the highest.
   const sentBefore = omitsIndex
