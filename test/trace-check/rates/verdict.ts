@@ -1,0 +1,17 @@
+import { checkTraces, type TraceLines } from "../../../src/check.ts";
+
+export const VERDICTS = ["PASSED", "UNCERTIFIED", "FAILED", "NO VERDICT"] as const;
+
+export interface Outcome {
+  readonly verdict: (typeof VERDICTS)[number];
+  /** The broken rule, or the reason. */
+  readonly why: string;
+}
+
+export async function findVerdict(files: readonly TraceLines[]): Promise<Outcome> {
+  const { certified, passed, divergences, uncertified, malformed } = await checkTraces(files);
+  if (certified) return { verdict: "PASSED", why: "" };
+  if (passed) return { verdict: "UNCERTIFIED", why: `${uncertified[0]?.reason}` };
+  if (divergences[0]) return { verdict: "FAILED", why: `${divergences[0].property}` };
+  return { verdict: "NO VERDICT", why: `${malformed[0]?.message}` };
+}
