@@ -19,7 +19,6 @@ import { Certifier, type Pass } from "./search/certifier.ts";
 import { LONG_TRACE, type OnStage } from "./search/feed.ts";
 import { Receipts } from "./search/safe-raft/forgetting.ts";
 import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
-import { surveyEntries } from "./survey/entries.ts";
 
 /** The headers of one execution must agree on these fields. */
 const SHARED_OPTIONS = [
@@ -75,7 +74,7 @@ export async function checkCalls(
     ...options,
     name: executionName(first, header),
     allow: [...headers.flatMap((each) => each.header.allow ?? []), ...(options.allow ?? [])],
-    learned: etcd ? undefined : await surveyEntries(sections),
+
     isMerged: files.length > 1,
     mayHaveReads: sections.some((it) => it.mayHaveReads),
     diagnose: diagnosisOf,
@@ -100,7 +99,7 @@ export async function checkCalls(
       }
     }
   };
-  const hasGuessedWrongly = () => checker.cluster.hasGuessedEntries && checker.cluster.showsEntries;
+
   await mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
     const passes = checker.take(call);

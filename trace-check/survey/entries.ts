@@ -6,6 +6,7 @@ import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { LearnedEntries } from "../read/handlers/learned-entries.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
+import { isWireHeader } from "../read/wire/format.ts";
 
 /**
  * Reads ahead in canonical sections. It stops once the program is seen to log entries in both its
@@ -13,6 +14,7 @@ import { CallReader } from "../read/handlers/read-call.ts";
  */
 export async function surveyEntries(sections: readonly Section[]): Promise<LearnedEntries> {
   const learned = new LearnedEntries();
+  if (isWireHeader(sections[0]?.header.value)) return learned;
   let logsEntries = false;
 
   for (const section of sections) {

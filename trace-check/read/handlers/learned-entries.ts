@@ -32,10 +32,15 @@ export class LearnedEntries {
   /** By server, the lines of the restarts that have no such limit yet. */
   readonly #restarts = new Map<string, number[]>();
 
+  /** By voter and candidate, the last RequestVote that has arrived. */
+  readonly #asks = new Map<string, LoggedMessage>();
+
   /** Takes the next line of a server. A witness gets entries without their commands. */
   add(call: Call, witnesses: readonly string[]): void {
     const { server, line, received } = call;
     if (call.isRestart) this.#restarts.set(server, (this.#restarts.get(server) ?? []).concat(line));
+    if (received?.type === "RequestVoteRequest")
+      this.#asks.set(`${server} ${received.from}`, received);
 
     for (const message of call.sent) {
       if (message.type === "AppendEntriesRequest") {
@@ -43,8 +48,9 @@ export class LearnedEntries {
       } else if (message.type === "RequestVoteRequest") {
         this.#addEnd(server, message.lastLogTerm, message.lastLogIndex);
         this.#addLimit(server, message);
-      } else if (message.voteGranted && received?.type === "RequestVoteRequest") {
-        this.#addLimit(server, received);
+      } else if (message.voteGranted) {
+        const ask = this.#asks.get(`${server} ${message.to}`);
+        if (ask?.term === message.term) this.#addLimit(server, ask);
       }
     }
   }

@@ -123,10 +123,20 @@ export function unreadLines(result: CheckResult, isShort: boolean): readonly str
   return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
 }
 
-/** The entries that the certificates had to assume, if there are any. */
-export function assumedLines({ hiddenEntries }: CheckResult): readonly string[] {
-  if (hiddenEntries === 0) return [];
-  return [`assumed: ${counted(hiddenEntries, "entry", "entries")} that no line shows`];
+/** What the certificates had to assume, if anything. */
+export function assumedLines({
+  hiddenEntries,
+  basis,
+  certifiedTraces,
+}: CheckResult): readonly string[] {
+  const { undecided = 0, undecidedEntries = 0 } = certifiedTraces > 0 ? basis : {};
+  const all = [
+    hiddenEntries > 0 && `${counted(hiddenEntries, "entry", "entries")} that no line shows`,
+    undecided > 0 && `the safe reading of ${counted(undecided, "request")}`,
+    undecidedEntries > 0 &&
+      `that a state machine has ${counted(undecidedEntries, "entry", "entries")} which its lines leave open`,
+  ].filter(Boolean);
+  return all.length === 0 ? [] : [`assumed: ${all.join("; ")}`];
 }
 
 /**

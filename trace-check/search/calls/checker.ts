@@ -190,7 +190,6 @@ export class CallChecker {
    */
   end(): void {
     const isWaived = this.cluster.allowed.all.some(({ count }) => count > 0);
-    this.undecided.line = null;
     this.clients.end(isWaived);
     const violation = this.failure === null ? this.invariants.end({ isWaived }) : null;
     const pending = violation && this.#pendingFailures.get(violation);
@@ -272,7 +271,6 @@ export class CallChecker {
 
   /** Counts a call, whatever its verdict will be. */
   #beginCall(server: Server, call: Call): void {
-    this.undecided.line = call;
     server.lastLine = call.line;
     server.calls++;
     this.calls++;

@@ -118,6 +118,8 @@ export class Server extends ServerView {
   highestCommitRequest: Message | null = null;
   /** Snapshots, and other messages that name a committed entry that it lacks. */
   commits: Message[] = [];
+  /** The last of those that it no longer lacks. It may drop their entries, and use them again. */
+  usedCommits: Message[] = [];
   /** The last logged value of each variable. */
   lastLogged: LoggedState = {};
   /** Whether any of its lines has had `log` or lastLogIndex. */

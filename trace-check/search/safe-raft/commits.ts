@@ -5,6 +5,8 @@
 import type { Server } from "./cluster.ts";
 import { indexOf, type Message } from "./state.ts";
 
+const MAX_USED_COMMITS = 64;
+
 /** Takes the steps by which a server learns that an index is committed. @throws LineFails */
 export function reachCommit(server: Server, index: number): void {
   if (index <= server.commitIndex) return;
@@ -112,9 +114,12 @@ export function learnCommits(server: Server): void {
     server.use("LearnCommit", server.highestCommitRequest as Message, leaderCommit);
   if (server.commits.length === 0) return;
   // Keep a message only if its entry is still not committed here, and does not match the log yet.
-  server.commits = server.commits.filter(
-    (message) =>
-      message.index > server.commitIndex &&
-      !server.cluster.spec.tryStep("MatchCommit", server.id, message),
-  );
+  for (const message of server.commits.splice(0)) {
+    const isUsed =
+      message.index <= server.commitIndex ||
+      server.cluster.spec.tryStep("MatchCommit", server.id, message);
+    if (!isUsed) server.commits.push(message);
+    else if (message.index > server.promised && server.usedCommits.push(message) > MAX_USED_COMMITS)
+      server.usedCommits.shift();
+  }
 }

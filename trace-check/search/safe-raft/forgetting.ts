@@ -47,6 +47,7 @@ export function forgetOldMessages(cluster: Cluster, awaited?: Receipts): readonl
       ...heard.acksWithoutIndex.values(),
       ...server.early.map(({ message }) => message),
       ...server.commits,
+      ...server.usedCommits,
       heard.leader?.message,
       server.highestCommitRequest,
       server.unloaded,

@@ -42,7 +42,8 @@ function hearLeader(server: Server, message: Message, from: number): void {
   heard.owed.set(from, Math.max(message.last, heard.owed.get(from) ?? 0));
   if (message.type !== "Entries") return;
   if (from !== NOBODY) heard.leader ??= { message, from };
-  compareLogs(server, message);
+  if (message.last > server.agreed) compareLogs(server, message);
+  if (mayStillTake(server, message)) keep(heard.requests, message);
 }
 
 /**
@@ -51,14 +52,17 @@ function hearLeader(server: Server, message: Message, from: number): void {
  */
 function compareLogs(server: Server, request: Message): void {
   const { index: previous, last } = request;
-  if (last <= server.agreed) return;
   const end = Math.min(last, server.lastIndex);
   let index = Math.max(previous, server.agreed);
   while (index <= end && request.termAt(index) === server.termAt(index)) index++;
   // `index` is now the first conflict, or is past `end`. If it is `previous`, nothing agrees.
   if (index > previous && index - 1 > server.agreed) server.use("Agree", request, index - 1);
   if (index <= end) server.use("Release", request, index);
-  if (last > Math.max(previous, server.agreed)) keep(server.heard.requests, request);
+}
+
+/** A server may drop what it has not acknowledged, and take it again from the same request. */
+export function mayStillTake({ agreed, promised }: Server, { index, last }: Message): boolean {
+  return last > Math.max(index, Math.min(agreed, promised));
 }
 
 /** Adds an item to a list of bounded length, unless it is the last one. The oldest is dropped. */

@@ -20,6 +20,7 @@ import { hasSet, keepsLastSet, listSets } from "../../violations/wire/quorums.ts
 import type { Cluster, Server } from "./cluster.ts";
 import { commitUpTo, firstOfOwnTerm } from "./commits.ts";
 import { mismatch } from "./faults.ts";
+import { mayStillTake } from "./hearing.ts";
 import type { Moment } from "./spec.ts";
 import { indexOf, type Message, ServerView } from "./state.ts";
 import { stepDown } from "./terms.ts";
@@ -72,8 +73,8 @@ export function followLog(server: Server, call: Call, request: Message | null): 
     own = unloggedEntries(server, call, end);
   }
   if (end !== undefined) editor.drop(end);
-  const { heard, agreed } = server;
-  if (editor.hasTaken) heard.requests = heard.requests.filter(({ last }) => last > agreed);
+  const { heard } = server;
+  if (editor.hasTaken) heard.requests = heard.requests.filter((it) => mayStillTake(server, it));
   return own;
 }
 
@@ -281,6 +282,8 @@ class LogEditor {
   drop(kept: number): void {
     if (kept >= this.#server.lastIndex) return;
     this.#stepDownUnlessLoggedAsLeader();
+    const { commits, usedCommits, commitIndex } = this.#server;
+    if (kept < commitIndex) commits.push(...usedCommits.splice(0));
     this.#server.take("Drop", kept);
   }
 

@@ -175,17 +175,18 @@ export class SafeSpec {
 
   /**
    * Removes the step Campaign that has led to a moment, so that the server can take it later. The
-   * server must be a follower, and must have neither asked for a vote nor led since that step.
+   * server must have neither asked for a vote nor led since that step.
+   *
+   * @param lastCampaign no step Campaign that stays has a later term
    */
-  withdrawCampaign({ time }: Moment, server: number): void {
+  withdrawCampaign({ time }: Moment, server: number, lastCampaign: number): void {
     const position =
       this.steps?.findLastIndex(
         (it) => it.time === time && "action" in it && it.action === "Campaign",
       ) ?? -1;
     if (position >= 0) this.steps?.splice(position, 1);
 
-    const { term } = new ServerView(this, server);
-    const campaigned = replaced(this.state.campaigned as FunctionValue, server - 1, term - 1);
+    const campaigned = replaced(this.state.campaigned as FunctionValue, server - 1, lastCampaign);
     this.state = Object.assign(this.#spec.copy(this.state), { campaigned });
   }
 

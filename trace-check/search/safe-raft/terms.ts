@@ -88,7 +88,7 @@ export function campaignAgain(server: Server): void {
   const { asCandidate, hasAsked } = pastOf(server);
   if (server.role !== "Follower" || asCandidate === undefined || hasAsked || server.hasLed) return;
 
-  server.cluster.spec.withdrawCampaign(asCandidate, server.id);
+  server.cluster.spec.withdrawCampaign(asCandidate, server.id, server.term - 1);
   campaign(server);
 }
 

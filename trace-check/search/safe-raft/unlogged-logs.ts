@@ -49,14 +49,17 @@ export function limitCommitBeforeRestart(server: Server, call: Call): number {
  * A vote, or a request for one, may be the first sign that a server lacks entries which it has not
  * acknowledged. This gives it the log that the message needs, if it breaks no promise by that.
  */
-export function settleLog(server: Server, { received, sent }: Call, term: number): void {
+export function settleLog(server: Server, { sent }: Call, term: number): void {
   if (server.hasLoggedLog || !server.guesses.mayHaveOtherLog || server.role === "Leader") return;
 
-  const ask = sent.find((it) => it.type === "RequestVoteRequest" && it.term > server.shownTerm);
-  const grants = sent.some((it) => it.voteGranted && it.term === term && it.to === received?.from);
-  const end = readLogEnd(
-    ask ?? (grants && received?.type === "RequestVoteRequest" ? received : undefined),
+  // A message that waited for the disk is older than what the leader of its term has brought.
+  if (term === server.term && server.heard.leader !== null) return;
+
+  const ask = sent.find(
+    (it) => it.type === "RequestVoteRequest" && it.term === term && term > server.shownTerm,
   );
+  const vote = sent.find((it) => it.voteGranted && it.term === term);
+  const end = ask ? readLogEnd(ask) : vote && findGrantedEnd(server, vote);
   if (end === undefined) return;
 
   if (ask !== undefined && server.termAt(end.index) !== end.term) undoTruncation(server, end);
@@ -76,8 +79,23 @@ function undoTruncation(server: Server, { index, term }: LogEnd): void {
   if (former.termAt(server.promised) === server.termAt(server.promised)) recoverLog(server, moment);
 }
 
-function readLogEnd(request: LoggedMessage | undefined): LogEnd | undefined {
-  const { lastLogIndex: index, lastLogTerm: term } = request ?? {};
+/** The log of the candidate that gets this vote. Its request may be in an earlier line. */
+function findGrantedEnd(
+  { cluster, heard, early, term }: Server,
+  vote: LoggedMessage,
+): LogEnd | undefined {
+  const candidate = cluster.idOf(vote.to);
+  const ask =
+    vote.term === term
+      ? heard.voteRequests.get(candidate)
+      : early.find(
+          ({ message, from }) =>
+            from === candidate && message.type === "Ask" && message.term === vote.term,
+        )?.message;
+  return ask && { index: ask.index, term: ask.indexTerm };
+}
+
+function readLogEnd({ lastLogIndex: index, lastLogTerm: term }: LoggedMessage): LogEnd | undefined {
   return index === undefined || term === undefined ? undefined : { index, term };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Counts the entries that a state machine may have skipped, although no line fails. A trace with
- * such an entry is not certified. The kernel may reject further entries.
+ * Counts the entries that a state machine may have skipped, although no line fails. That changes no
+ * verdict. If the kernel certifies the trace, the report counts them as assumed.
  */
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, hasNoContent, maySkip } from "../../read/handlers/entries.ts";

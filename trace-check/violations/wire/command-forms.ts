@@ -13,7 +13,7 @@ const KIND = /(type|kind|op|code|tag|action|method)$/i;
 /** With such a field, a state machine can recognize a retry, and drop it. */
 const IDENTITY = /(id|seq|sequence|serial|nonce|token)_?(no|num|number)?\\?"?:/i;
 
-export class CommandForms {
+export class AppliedForms {
   readonly #forms = new Set<string>();
   readonly #commands = new Set<string>();
 

@@ -4,7 +4,7 @@ import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { entryJson, isEmptyCommand, maySkip } from "../../read/handlers/entries.ts";
 import type { AppliedEvent } from "../../read/wire/format.ts";
 import { firstPosition, obtain } from "./collections.ts";
-import { CommandForms } from "./command-forms.ts";
+import { AppliedForms } from "./command-forms.ts";
 import { type Commits, commandText } from "./committed.ts";
 import type { Facts } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
@@ -66,9 +66,9 @@ function listCommands(facts: Facts, commits: Commits) {
     (facts.applied.get(index) ?? []).filter(
       ({ command }) => command && !isEmptyCommand(command.json),
     );
-  let forms: CommandForms | undefined;
+  let forms: AppliedForms | undefined;
   const isCommand = (entry: LoggedEntry) => {
-    forms ??= new CommandForms(
+    forms ??= new AppliedForms(
       [...indexes].flatMap((index) => (listApplied(index)[0] && commits.entryAt(index)) ?? []),
     );
     return forms.isCommand(entry);

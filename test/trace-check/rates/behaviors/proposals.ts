@@ -24,6 +24,8 @@ export interface Proposal {
   readonly uses?: SpecMessage["type"];
   /** The type of a message that only suggests its arguments. */
   readonly reads?: SpecMessage["type"];
+  /** Whether no known Raft takes such a step. */
+  readonly isUnusual?: true;
   /** Null if it proposes no step here. */
   readonly choose?: (situation: Situation) => Value[] | null;
 }
@@ -32,6 +34,9 @@ const anyServer = ({ random, size }: Situation) => random.between(1, size);
 const anyPeer = ({ random, server, size }: Situation) =>
   ((server.id + random.below(size - 1)) % size) + 1;
 const anyIndex = ({ random, server }: Situation) => random.between(0, server.lastIndex);
+
+const hasLeader = (server: ServerView) =>
+  server.agreed > 0 || server.termAt(server.lastIndex) === server.term;
 
 /** Mostly the limit itself. */
 const upTo = ({ random }: Situation, limit: number) =>
@@ -55,15 +60,16 @@ function chooseEntries(it: Situation): Value[] {
 
 // biome-ignore format: one proposal a line
 export const PROPOSALS: readonly Proposal[] = [
-  { action: "RaiseTerm", weight: 0.6, choose: ({ server }) => [server.term + 1] },
+  { action: "RaiseTerm", weight: 0.15, choose: ({ server }) => [server.term + 1] },
   { action: "RaiseTerm", weight: 20, reads: "Ask", choose: ({ message }) => [message.term] },
   { action: "RaiseTerm", weight: 10, reads: "Entries", choose: ({ message }) => [message.term] },
   { action: "RecordVote", weight: 30, reads: "Ask", choose: ({ server, message }) => (message.term === server.term ? [message.from] : null) },
   { action: "RecordVote", weight: 20, choose: ({ server }) => (server.role === "Candidate" ? [server.id] : null) },
   { action: "RecordVote", weight: 0.5, choose: (it) => (it.server.term > 0 ? [anyServer(it)] : null) },
-  { action: "Campaign", weight: 4, choose: ({ server, random }) => (server.vote === 0 || random.happens(100) ? [] : null) },
+  { action: "Campaign", weight: 4, choose: ({ server, random }) => (!hasLeader(server) && (server.vote === 0 || random.happens(100)) ? [] : null) },
+  { action: "Campaign", weight: 1, isUnusual: true },
   { action: "AskForVote", weight: 40, choose: (it) => [anyPeer(it)] },
-  { action: "AskForVoteWith", weight: 0.2, choose: (it) => [anyPeer(it), anyIndex(it), it.server.termAt(anyIndex(it)) ?? 0] },
+  { action: "AskForVoteWith", weight: 0.2, isUnusual: true, choose: (it) => [anyPeer(it), anyIndex(it), it.server.termAt(anyIndex(it)) ?? 0] },
   { action: "GrantVote", weight: 40, uses: "Ask" },
   { action: "CountVote", weight: 40, uses: "Vote" },
   { action: "Lead", weight: 20 },
@@ -85,13 +91,13 @@ export const PROPOSALS: readonly Proposal[] = [
   // A state machine goes back only in a restart: see LastAppliedGrows.
   { action: "Drop", weight: 3, choose: ({ random, server }) => [random.between(Math.max(server.promised, server.lastApplied), server.lastIndex)] },
   { action: "Acknowledge", weight: 15, reads: "Entries", choose: (it) => (it.message.term === it.server.term ? [it.message.from, upTo(it, it.server.confirmed)] : null) },
-  { action: "Acknowledge", weight: 0.1, choose: (it) => [anyPeer(it), anyIndex(it)] },
+  { action: "Acknowledge", weight: 0.3, isUnusual: true, choose: (it) => [anyPeer(it), anyIndex(it)] },
   { action: "LearnCommit", weight: 10, uses: "Entries", choose: (it) => [upTo(it, Math.min(it.message.leaderCommit, it.server.agreed))] },
   { action: "Apply", weight: 8, choose: ({ random, server }) => [random.between(server.lastApplied, server.commitIndex)] },
 
-  { action: "SendSnapshot", weight: 2, choose: (it) => [anyPeer(it), upTo(it, it.server.lastApplied), it.random.happens(800)] },
+  { action: "SendSnapshot", weight: 1, choose: (it) => [anyPeer(it), upTo(it, it.server.lastApplied), it.random.happens(800)] },
   { action: "MatchCommit", weight: 5, uses: "Commit" },
   { action: "ReleaseBySnapshot", weight: 10, uses: "Commit", choose: (it) => [anyIndex(it)] },
   { action: "InstallSnapshot", weight: 10, uses: "Commit" },
-  { action: "StoreLog", weight: 1 },
+  { action: "StoreLog", weight: 0.5 },
 ];

@@ -18,9 +18,13 @@ export interface Event {
   readonly sent?: SpecMessage | undefined;
 }
 
+/** Every fourth seed gives an unusual behavior, which also has steps that no known Raft takes. */
+export const isUnusual = (seed: number) => seed % 8 < 2;
+
 export function walk(seed: number, size: number, length: number): readonly Event[] {
+  const proposals = PROPOSALS.filter((it) => isUnusual(seed) || !it.isUnusual);
   const walker = new Walker(seed, size);
-  while (walker.events.length < length) walker.tryEvent();
+  while (walker.events.length < length) walker.tryEvent(proposals);
   return walker.events;
 }
 
@@ -63,14 +67,14 @@ class Walker {
     ).state;
   }
 
-  tryEvent(): void {
+  tryEvent(proposals: readonly Proposal[]): void {
     const random = this.#random;
     const server = this.#view(random.between(1, this.#size));
-    if (random.below(150 * this.#size) === 0) this.#restart(server);
+    if (random.below(400 * this.#size) === 0) this.#restart(server);
     else
       this.#tryStep(
         server,
-        random.pickWeighted(PROPOSALS, ({ weight }) => weight),
+        random.pickWeighted(proposals, ({ weight }) => weight),
       );
   }
 

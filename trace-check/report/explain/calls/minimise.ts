@@ -68,7 +68,12 @@ async function laterStart(checker: CallChecker, failure: Failure, limit: number)
 function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
   const { name, cluster } = checker;
   const header = { ...cluster.header, servers: cluster.servers.map((server) => server.name) };
-  const options = { name, strict: failure.fault.kind === "note", diagnose: diagnosisOf };
+  const options = {
+    name,
+    strict: failure.fault.kind === "note",
+    diagnose: diagnosisOf,
+    learned: cluster.learned,
+  };
   // The diagnosis must stay the same. Otherwise a removed call could be the cause of the failure.
   const wanted = diagnosisOf(checker, failure).join();
   return (initial: readonly Call[]): Search<Call> => ({

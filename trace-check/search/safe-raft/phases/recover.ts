@@ -198,6 +198,12 @@ function revertToTerm(server: Server, term: number): void {
   let commitIndex = server.commitIndex;
   while (!server.cluster.spec.holds("WasCommittedBy", commitIndex, term)) commitIndex--;
   server.take("TakeBack", term, commitIndex);
+
+  // TakeBack counts a lost election as one of the stored term. But the search has only chosen it.
+  const lastCampaign = server.past.get(term)?.asCandidate ? term : Math.max(0, term - 1);
+  for (const [lost, { asCandidate, hasAsked }] of server.past)
+    if (lost > term && asCandidate && !hasAsked && !server.hasLed)
+      server.cluster.spec.withdrawCampaign(asCandidate, server.id, lastCampaign);
   forgetLostTerms(server);
 }
 
