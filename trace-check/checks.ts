@@ -136,13 +136,22 @@ async function orInvalid(checking: Promise<Checked>): Promise<Checked> {
 }
 
 /** The note for a finding that threads in the program may explain; null for any other. */
-function describeDoubtOfThreads({ findings: [stop] }: Checked): string | null {
-  if (stop === undefined || stop.kind === "certificate") return null;
-  if (stop.kind !== "invalid" && stop.premises.includes("allSendsLogged")) return null;
-
-  const fault =
-    stop.kind === "invalid"
-      ? stop.question.message
-      : `${stop.file}:${stop.line}: as a call, this line breaks ${stop.rule}.`;
+function describeDoubtOfThreads(checked: Checked): string | null {
+  const fault = describeFaultOfCalls(checked);
+  if (fault === null) return null;
   return `${fault} The trace has no state, so threads may explain that, and only its messages are checked. If each line is a whole call, add --strict`;
+}
+
+function describeFaultOfCalls({ findings: [stop], part, shown }: Checked): string | null {
+  if (stop === undefined) {
+    const isWaived =
+      shown &&
+      "checker" in shown &&
+      shown.checker.cluster.allowed.all.some(({ count }) => count > 0);
+    const [open] = isWaived ? [] : (part.counts.uncertified ?? []);
+    return open ? `${open.file}:${open.line}: as a call, this line has no certificate.` : null;
+  }
+  if (stop.kind === "invalid") return stop.question.message;
+  if (stop.kind === "certificate" || stop.premises.includes("allSendsLogged")) return null;
+  return `${stop.file}:${stop.line}: as a call, this line breaks ${stop.rule}.`;
 }

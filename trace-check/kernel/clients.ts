@@ -131,7 +131,7 @@ export class Clients {
     const own = asked.map(({ id }) => this.#requests.get(id) as Request);
     const rejected = new Set(answered.map(({ id, index }) => index ?? this.#requests.get(id)));
     const accepted = own.filter((it) => it.command !== undefined && !rejected.has(it));
-    const rejectsCommand = own.some((it) => it.command !== undefined && rejected.has(it));
+
     const claimed = new Map(foretold);
 
     for (const [position, [index, entry]] of appended.entries()) {
@@ -155,8 +155,13 @@ export class Clients {
       });
 
       if (firstLogged === undefined) {
-        const isSuspect = claimed.has(index) || (rejectsCommand && copies.length === 0);
-        this.#unrequested.addUnlogged({ entry, index, command, copies, isSuspect });
+        this.#unrequested.addUnlogged({
+          entry,
+          index,
+          command,
+          copies,
+          isSuspect: claimed.has(index),
+        });
       } else if (copies.length === 0) this.#unrequested.add(entry);
     }
   }
@@ -232,6 +237,7 @@ export class Clients {
         carriers: setOf(request.carriers),
       });
       equals.lastRejected = request;
+      this.#unrequested.noteRejection(server, request);
     } else this.#rejectAttempt(server, request);
     need(
       !isRejected(request) || request.copies.every(({ owner }) => owner !== request),

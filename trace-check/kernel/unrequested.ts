@@ -1,5 +1,5 @@
 /** The entries that no request is known to explain. None of them may hold a rejected command. */
-import { type Copy, isCommitted, listForms, type Request } from "./client-requests.ts";
+import { type Copy, holds, isCommitted, listForms, type Request } from "./client-requests.ts";
 import { type Context, commandOf } from "./entries.ts";
 import { canonical, isSame } from "./json.ts";
 import type { Value } from "./spec.ts";
@@ -13,7 +13,7 @@ interface UnloggedEntry {
   readonly command: unknown;
   readonly copies: readonly Copy[];
   /** Whether it may hold a rejected command, although it is never logged or committed. */
-  readonly isSuspect: boolean;
+  isSuspect: boolean;
 }
 
 export class UnrequestedEntries {
@@ -42,6 +42,13 @@ export class UnrequestedEntries {
 
   addUnlogged(unlogged: UnloggedEntry): void {
     this.#unlogged.push(unlogged);
+  }
+
+  /** A server rejects a command. An unlogged entry that it has got since the request may hold it. */
+  noteRejection(server: number, { entriesBefore }: Request): void {
+    const older = this.#unlogged.findLastIndex(({ entry }) => commandOf(entry) < entriesBefore);
+    for (const each of this.#unlogged.slice(older + 1))
+      each.isSuspect ||= each.copies.length === 0 && holds(this.#context.spec, server, each);
   }
 
   /** @param rejected for each command, its last rejected request, and whether no other has followed it */

@@ -13,7 +13,7 @@ export interface Basis {
   restarts: number;
   /** The core variables that some trace does not log. A report adds the kinds of unread values. */
   notCompared: string[];
-  /** How many requests of clients their traces cannot decide, if any. These are not certified. */
+  /** How many requests of clients their traces cannot decide, if any.  A pass assumes them safe. */
   undecided?: number;
   /** How many traces were checked by their messages alone, if any were. */
   byMessages?: number;

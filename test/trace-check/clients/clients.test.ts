@@ -26,9 +26,9 @@ test.each(UNSAFE)("%s is false in the last line: %s", async (rule, _, run) => {
   expect(verdictOf(await checkTraces(filesOf(lines)))).toBe(rule);
 });
 
-test("without ids, a reply counts as the latest one that looks the same, and is not certified", async () => {
+test("without ids, a reply counts as the latest one that looks the same, and the pass says so", async () => {
   const report = await check(withoutIds(oldReply().lines));
-  expect(standingOf(report)).toBe("uncertified 1+0");
+  expect(standingOf(report)).toBe("certified 1+0");
 });
 
 test("without ids, a read that nothing can have confirmed still fails, also in several files", async () => {

@@ -56,7 +56,7 @@ test("a state machine may get the command without its wrapper, and a mapping cer
   expect((await check(answer([PUT], command, { ...PUT, key: "y" }))).verdict).toBe("no verdict");
 });
 
-test("a missing list proves a skipped command only if the mapping says that it is empty", async () => {
+test("a missing list proves a skipped command if its handler has lists, and none is empty", async () => {
   const applying = (second: object) => [
     ...ELECTED,
     ...commit(1, { command: "a" }, {}, { applied: ["a"] }),
@@ -64,7 +64,9 @@ test("a missing list proves a skipped command only if the mapping says that it i
     ...commit(3, { command: "c" }, {}, { applied: ["c"] }),
   ];
   const entry = "line.applied=applied|[]";
-  expect(await check(applying({}))).toMatchObject({
+  expect((await check(applying({}))).verdict).toBe("applied in line 10");
+  const withEmptyList = [...applying({}), { server: "n1", applied: [] }];
+  expect(await check(withEmptyList)).toMatchObject({
     verdict: "uncertified",
     reason: expect.stringContaining(entry),
   });
@@ -74,7 +76,7 @@ test("a missing list proves a skipped command only if the mapping says that it i
 });
 
 test.each([
-  [1, "RefusedStaysOut in line 7"],
+  [1, "RefusedCannotCommit in line 5"],
   [0, "certified"],
 ])("a call that rejects a command and appends %i unlogged entries: %s", async (count, verdict) => {
   const ask = (id: number, end: number) => ({

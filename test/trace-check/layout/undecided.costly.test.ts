@@ -1,4 +1,4 @@
-/** A request that passes the rules only for want of an order is counted, and is not certified. */
+/** A request that passes the rules only for want of an order is counted. The kernel decides on it. */
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -67,14 +67,14 @@ type Case = readonly [name: string, lines: () => readonly object[], one: string,
 // biome-ignore format: one run a line
 const CASES: readonly Case[] = [
   ["a forwarded request that is repeated, and rejected twice", () => rejectedTwice().lines, "certified", "uncertified 1+0"],
-  ["a reply without an id", () => withoutIds(oldReply().lines), "uncertified 1+0", "uncertified 1+0"],
+  ["a reply without an id", () => withoutIds(oldReply().lines), "certified 1+0", "certified 1+0"],
   ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "uncertified 1+0", "uncertified 1+0"],
   ["a minority without ids", () => withoutIds(minority().answer("n1", "r", 0).lines), "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).deliver("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "uncertified 1+0"],
   ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 1+0"],
   ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).deliver("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified"],
-  ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "uncertified 1+0"],
+  ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "certified", "certified 1+0"],
   ["the same, and rejected", () => written().call("n3", asks("c2")).append("n1", "c2").reject("n3", "c2").lines, "RefusedCannotCommit", "uncertified 1+0"],
   ["a rejection, and a retry that may have come before it", () => written().write("n1", "c2").reject("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "uncertified 1+0"],
   ["a rejection, and a retry that came after it", () => written().write("n1", "c2").reject("n1", "c2").deliver("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
@@ -85,7 +85,7 @@ const CASES: readonly Case[] = [
   ["a rejection of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a rejection of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).reject("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "uncertified", "uncertified 1+0"],
   ["a rejection of an empty command that its call appended", () => written().write("n1", "c2", {}).reject("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
-  ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "uncertified 1+0", "uncertified 1+0"],
+  ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "certified 1+0", "certified 1+0"],
   ["a session that rejects the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).reject("n1", "b").lines, "certified", "certified"],
   ["a session that rejects both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").reject("n1", "a").reject("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "uncertified", "uncertified 2+0"],
@@ -108,15 +108,14 @@ test("a server may reject the last attempt without knowing that another one's en
   expect(verdictOf(await checkTraces(run((each) => each)))).toBe("RefusedCannotCommit");
 });
 
-test("the report names the first line that leaves a request undecided", async () => {
+test("the report counts a request that the certificate assumes to be safe", async () => {
   const text = withoutIds(oldReply().lines).map((line) => JSON.stringify(line));
   const { exitCode, stdout } = await withScratchFolder("lockstep-undecided-", async (folder) => {
     await writeFile(join(folder, "run.ndjson"), text.join("\n"));
     return await check(folder);
   });
   expect(exitCode).toBe(0);
-  expect(stdout).toContain("UNCERTIFIED");
-  expect(stdout).toContain(`:${text.length}: the trace shows too little to decide 1 request`);
+  expect(stdout).toMatch(/^PASSED.*assumed:? +the safe reading of 1 request/s);
 });
 
 test("a rejection that cannot be compared with a new entry is not certified", async () => {

@@ -91,7 +91,7 @@ const HABITS: readonly Habit[] = [
   ],
   [
     "only a later message shows the entry of a request",
-    "RefusedNeverRuns",
+    "RefusedStaysOut",
     (isSafe) => [
       rejects("n1", "a", { command: "x" }),
       asks("b", "y", { lastLogIndex: 1, lastLogTerm: 1 }),

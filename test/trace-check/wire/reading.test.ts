@@ -27,7 +27,9 @@ test.each(["late-request", "late-step-down", "no-log", "reply-with-old-term"])(
     const report = await checkTraces(sample(`by-handler-${name}`));
     expect(report).toMatchObject({ certified: true, coveredByProof: true, engine: "wire" });
     expect(report.notes.at(-1)).toContain("only its messages are checked");
-    expect((await checkTraces(sample(`by-handler-${name}`), { strict: true })).passed).toBe(false);
+    expect((await checkTraces(sample(`by-handler-${name}`), { strict: true })).certified).toBe(
+      false,
+    );
   },
 );
 

@@ -302,6 +302,12 @@ const MACHINES: readonly Twins[] = [
       }),
   ],
   [
+    "AppliedInOrder",
+    "all servers skip only an entry that looks like no applied command",
+    (isSafe) =>
+      and(threeApplied(entry(1, isSafe ? "barrier" : "a 2")), (it) => it.lines.splice(-2, 1)),
+  ],
+  [
     "OneStatePerIndex",
     "a snapshot restores the state at its index",
     (isSafe) =>

@@ -29,11 +29,18 @@ export function hear(server: Server, message: Message, from: number): void {
   if (type === "Entries" && message.leaderCommit > (server.highestCommitRequest?.leaderCommit ?? 0))
     server.highestCommitRequest = message;
   if (term < server.term) return;
-  if (type === "Ask") server.heard.voteRequests.set(from, message);
+  if (type === "Ask") hearCandidate(server, message, from);
   else if (type === "Vote") server.use("CountVote", message);
   else if (type === "Ack") {
     if (message.index > server.matchOf(from)) server.use("CountAck", message);
   } else if (type === "Entries" || message.count > 0) hearLeader(server, message, from);
+}
+
+/** A candidate may claim less than it has. A vote then rests on its highest claim. */
+function hearCandidate({ heard }: Server, ask: Message, from: number): void {
+  const known = heard.voteRequests.get(from) ?? ask;
+  if ((ask.indexTerm - known.indexTerm || ask.index - known.index) >= 0)
+    heard.voteRequests.set(from, ask);
 }
 
 /** Receives entries or a snapshot of the present term. The server now owes its sender a reply. */

@@ -33,7 +33,7 @@ export class AppliedForms {
 }
 
 function describeEntry({ command = "null", fields = new Map() }: LoggedEntry): string {
-  const all = [["command", command], ...fields];
+  const all: [string, string][] = [["command", command], ...fields];
   return all
     .map(([name, json]) => describeField(name, parseJson(json)))
     .sort()

@@ -2,7 +2,7 @@
 import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
 import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
-import { A, APPEND, type Case, fileOf, handlers, type Run } from "../run.ts";
+import { A, APPEND, type Case, fileOf, handlers, LAST, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };
 const READ = { id: "r", read: true };
@@ -79,10 +79,38 @@ function readsByEntry(isCommitted: boolean): Run {
  * @param isLogged whether a line shows it as empty
  */
 function appendsUnseen(isLogged: boolean): Run {
-  const run = asks(handlers().committed(), WRITE);
+  const run = asks(handlers().committed(), OTHER);
   if (!isLogged) return run.call(1, {}, ["Propose", 1]);
   return run.shows(1, { log: [A, { term: 1, command: null }] }, ["Propose", 1]);
 }
+
+const OTHER = { id: "w", command: "b" };
+
+/** n1 commits entries with these commands. */
+function commitsAll(run: Run, ...commands: unknown[]): Run {
+  const log = commands.map((command) => ({ term: 1, command }));
+  return run.shows(
+    1,
+    { log },
+    ...proposals(log.length),
+    ["Acknowledge", 1, 1, log.length],
+    ["CountAck", 1, LAST],
+    ["Commit", 1, log.length],
+  );
+}
+
+const leadsAlone = () => handlers({ voters: ["n1"] }).elected();
+
+/** n1 appends for a request of n2 without logging the entry, and the certificate names a command. */
+const foretells = (command: string) =>
+  handlers()
+    .elected()
+    .call(2, { asked: [{ id: "w", command }] })
+    .call(1, {}, ["Propose", 1])
+    .matching({ commands: [[1, command]] })
+    .call(1, { sent: APPEND }, ["SendEntries", 1, 2, 0, 1, 0])
+    .stores()
+    .commits();
 
 /** n1 appends an entry for a command without logging it, and commits it by this message. */
 const appendsFor = (command: string, sent: Fields) =>
@@ -107,10 +135,16 @@ export const CLIENTS: readonly Case[] = [
   ["a rejected command that is appended", "does not enable Carry", (ok) => (ok ? asks(rejected(), WRITE) : rejected()).sends()],
   ["a rejection beside an entry that no line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(ok), REJECTED)],
   ["a rejected command that runs as a second entry of an equal request", "more entries than attempts", (ok) => asks(rejected(), { id: "v", command: "a" }).shows(1, { log: ok ? [A] : [A, A] }, ...proposals(ok ? 1 : 2))],
-  ["an entry before its rejected request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), WRITE), REJECTED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
+  ["an entry before its rejected request, in separate files", "an entry that no request explains", (ok) => answers(asks(handlers({ execution: "e" }).committed(), OTHER), REJECTED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
   ["an answer with an entry that a later line shows to be another", "no line shows the acknowledged command", (ok) => answers(appendsFor(ok ? "a" : "b", APPEND), { id: "w", index: 1 })],
   ["a rejection beside a committed entry that no line shows", "an entry that no request explains", (ok) => answers(asks(appendsFor("a", ok ? APPEND : { ...APPEND, entries: undefined }), { id: "v", command: "b" }), { id: "v", refused: true })],
   ["both answers to a request that waits elsewhere", "both acknowledged and rejected", (ok) => answers(asks(handlers().elected().call(2, { asked: [WRITE] }), { id: "v", command: "a" }).sends().stores().commits(), { id: ok ? "v" : "w", index: 1 }, REJECTED)],
+  ["a certificate that foretells a wrong command", "no line shows the acknowledged command", (ok) => answers(foretells(ok ? "a" : "b"), { id: "w", index: 1 })],
+  ["a rejected command that has run before the first request", "an entry that no request explains", (ok) => answers(asks(handlers().committed(), ok ? OTHER : WRITE), REJECTED)],
+  ["one attempt that is committed twice", "committed more often", (ok) => commitsAll(asks(leadsAlone(), WRITE, ...(ok ? [WRITE] : [])), "a", "a")],
+  ["a forwarded attempt that is acknowledged twice", "at more indexes", (ok) => answers(commitsAll(leadsAlone().call(2, { asked: [WRITE] }), "a", "a"), { id: "w", index: 1 }, { id: "w", index: ok ? 1 : 2 })],
+  ["an answer with a list that is not a batch", "one of its items has no request", (ok) => answers(commitsAll(asks(leadsAlone(), WRITE), ok ? ["a"] : ["del", "a"]), { id: "w", index: 1 })],
+  ["a rejection that only a retry in another file could excuse", "keeps the entry", (ok) => answers(handlers({ execution: "e" }).elected().call(1, { asked: [WRITE], state: { log: [A] } }, ["Propose", 1]).call(2, { asked: [WRITE] }), REJECTED).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
   ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : rejected()).call(2, {}).call(3, {}).swapped()],
 

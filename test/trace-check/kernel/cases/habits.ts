@@ -94,6 +94,7 @@ export const HABITS: readonly Case[] = [
   ["an empty voter set", "one set is empty", (ok) => sendsSnapshot({ ...SNAPSHOT, configuration: { voterSets: [["n1", "n2", "n3"], ...(ok ? [] : [[]])] } })],
   ["a snapshot that arrives with other voters", "has other voters", (ok) => sendsSnapshot(SNAPSHOT).call(2, { received: withVoters(ok) })],
   ["a snapshot with other voters, of entries that are all logged", "has other voters", (ok) => wire({ voters: ["n1"], votersChange: true }).call(1, {}, ...CAMPAIGN, ["Lead", 1], ["Propose", 1], ["Acknowledge", 1, 1, 1], ["CountAck", 1, LAST], ["Commit", 1, 1]).call(1, ok ? {} : { sent: APPEND }, ["SendEntries", 1, 2, 0, 1, 0]).call(1, { sent: withVoters(false) }, ["SendSnapshot", 1, 2, 1, true])],
+  ["two digests before the first entry", "before their first entry", (ok) => commit("a").shows(1, { lastApplied: 0, stateDigest: 0 }).shows(1, { lastApplied: 0, stateDigest: ok ? 0 : 5 }).shows(1, { lastApplied: 1, stateDigest: 5 })],
   ["two digests at one index", "different digests", (ok) => commit("a").shows(1, { lastApplied: 1, stateDigest: 5 }).shows(1, { lastApplied: 1, stateDigest: ok ? 5 : 6 })],
   ["a digest after an entry that is not committed", "ClaimCommit", (ok) => wire().committed().call(ok ? 1 : 2, { applied: { index: 1, stateDigest: 5 } })],
 ];

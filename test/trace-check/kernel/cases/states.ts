@@ -63,9 +63,15 @@ function recordsLeader(votedFor: string): Run {
 }
 
 /** n2 learns that A is committed, and shows that its state machine has it. @param isSnapshot how */
-function catchesUp(isSnapshot: boolean): Run {
+function catchesUp(isSnapshot: boolean, lastApplied = 1): Run {
   const sent = { ...SNAPSHOT, done: isSnapshot };
-  const run = committed().call(1, { sent }, ["SendSnapshot", 1, 2, 1, isSnapshot]);
+  const run = committed().call(1, { sent, state: { lastApplied } }, [
+    "SendSnapshot",
+    1,
+    2,
+    1,
+    isSnapshot,
+  ]);
   return run.receives(2, { applied: [], state: { lastApplied: 1 } }, ["MatchCommit", 2, LAST]);
 }
 
@@ -114,6 +120,7 @@ export const STATES: readonly Case[] = [
   ["a skipped no-op that was applied before", "did not get entry 1", (ok) => applies(applies(withLog({ term: 1, command: "noop" }), { 2: "b" }), ok ? {} : { 1: "noop" }, { restarted: true })],
   ["a command that lastApplied passes before the first list", "did not get entry 1", (ok) => applies(withLog(ok ? EMPTY : A).shows(1, { lastApplied: 1 }), { 2: "b" })],
   ["a jump of the state machine without a whole snapshot", "did not get entry 1", catchesUp],
+  ["a snapshot that is ahead of its sender's state machine", "a snapshot covers entry 1", (ok) => catchesUp(true, ok ? 1 : 0)],
   ["a wire trace that applies in another order", "did not get entry", (ok) => alone(wire({ voters: ["n1"] })).call(1, { applied: (ok ? [1, 2] : [2]).map((index) => ({ index })) }).call(1, { restarted: true, applied: { index: 1 } })],
   ["an applied command without an index", "index: the field is missing", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : undefined, command: "a" } }).matching({ applied: [1] })],
   ["an applied command at the index 0", "has no entry 0", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : 0, command: "a" } })],

@@ -1,0 +1,88 @@
+/** How often the verdict is right, on runs of a Raft whose oracle knows the truth. */
+import { beforeAll, expect, test } from "vitest";
+import { isLong, isSoak, listSeeds } from "../../sample.ts";
+import { type Drawn, draw } from "./draw.ts";
+import { HARD_CASES } from "./hard-cases.ts";
+import { DESIGNS, FORMATS, NAMES, SLIPS, STYLES, type Switch } from "./switches.ts";
+import { findVerdict, type Outcome, VERDICTS } from "./verdict.ts";
+
+type Result = Omit<Drawn, "calls" | "files"> & Outcome;
+
+const results: Result[] = [];
+const hardCases = new Set<string>();
+
+const select = (fits: (result: Result) => unknown) => results.filter(fits);
+const isPlain = ({ bug, slip }: Result) => !bug && !slip;
+const summarize = ({ seed, format, bug, slip, verdict, why }: Result) =>
+  `draw(${seed}), ${format}, ${bug ?? "correct"}, ${slip ?? "no slip"}: ${verdict} ${why}`;
+
+/** The most misses that a rate allows. New seeds get three standard deviations more. */
+function countAllowed(runs: number, rate: number): number {
+  const mean = runs * (1 - rate);
+  return Math.ceil(mean + (isSoak ? 3 * Math.sqrt(mean * rate) : 0));
+}
+
+beforeAll(async () => {
+  for (const seed of listSeeds({ daily: 60, long: 250, soak: 1000 })) {
+    const drawn = draw(seed);
+    const { calls, files, ...labels } = drawn;
+    const result = { ...labels, ...(await findVerdict(files)) };
+    results.push(result);
+    for (const [name, isIn] of Object.entries(HARD_CASES))
+      if (isPlain(result) && isIn(drawn)) hardCases.add(name);
+  }
+  if (isLong) console.table(tabulate());
+});
+
+function tabulate() {
+  const table: Record<string, Record<string, number>> = {};
+  for (const { truth, slip, verdict } of results) {
+    const name = slip ? `${truth}, with a slip` : truth;
+    const row = table[name] ?? Object.fromEntries(VERDICTS.map((it) => [it, 0]));
+    table[name] = { ...row, [verdict]: (row[verdict] ?? 0) + 1 };
+  }
+  return table;
+}
+
+test("no correct run is FAILED, even with a slip in its logging", () => {
+  expect(select(({ bug, slip }) => !bug && slip)).not.toEqual([]);
+  expect(select(({ bug, verdict }) => !bug && verdict === "FAILED").map(summarize)).toEqual([]);
+});
+
+test("99 % of the correct runs without a slip are certified", () => {
+  const runs = select(isPlain);
+  const missed = runs.filter(({ verdict }) => verdict !== "PASSED").map(summarize);
+  expect(missed.length, missed.join("\n")).toBeLessThanOrEqual(countAllowed(runs.length, 0.99));
+});
+
+test("visible harm is FAILED. Behind a slip, it may be a question", () => {
+  const runs = select(({ truth }) => truth === "visible harm");
+  const missed = runs.filter(
+    ({ slip, verdict }) => verdict !== "FAILED" && !(slip && verdict === "NO VERDICT"),
+  );
+  expect(runs).not.toEqual([]);
+  expect(missed.map(summarize)).toEqual([]);
+});
+
+// In many of the others, the bug never acts.
+test("a third of the runs with a bug and no slip are FAILED", () => {
+  const runs = select(({ bug, slip }) => bug && !slip);
+  const missed = runs.filter(({ verdict }) => verdict !== "FAILED");
+  expect(missed.length).toBeLessThanOrEqual(countAllowed(runs.length, 1 / 3));
+});
+
+test("the correct runs have each hard case and each format", () => {
+  expect(hardCases).toEqual(new Set(Object.keys(HARD_CASES)));
+  expect(new Set(select(isPlain).map(({ format }) => format))).toEqual(
+    new Set(Object.keys(FORMATS)),
+  );
+});
+
+test("the runs have each design and each way of logging", () => {
+  const all = [
+    ...Object.keys({ ...DESIGNS, ...STYLES }),
+    ...NAMES,
+    ...(isLong ? SLIPS : []),
+  ] as Switch[];
+  expect(all.filter((name) => !results.some(({ on }) => on[name]))).toEqual([]);
+});
