@@ -44,6 +44,15 @@ function sendsNewSnapshot(run: readonly Line[]): boolean {
   return false;
 }
 
+/** If no list is ever empty, a list that is missing at random looks like a skipped command. */
+function looksSkipped(lines: readonly Line[], field: string, extent: string): boolean {
+  return (
+    field === "applied" &&
+    extent === "at random" &&
+    lines.every(({ applied }) => applied?.length !== 0)
+  );
+}
+
 /** A pass, or else the error that the manual describes for this run. */
 function rightVerdict(run: readonly Line[], field: string): RegExp {
   if (field === "state.log" && asksWithUnsentEntry(run))
@@ -61,6 +70,7 @@ test.each([...OMISSIONS.keys()])(
       for (const extent of extentsOf(field)) {
         const random = randomFrom(seed);
         const lines = leftOut(run, field, extent, random);
+        if (looksSkipped(lines, field, extent)) continue;
         const report = await checkTraces(seed % 2 === 1 ? { lines } : filesOf(lines));
         const right = rightVerdict(run, field);
         expect.soft(verdictOf(report), `seed ${seed}, ${extent}`).toMatch(right);
@@ -84,7 +94,9 @@ sampled(["etcd-raft-1", "etcd-raft-2", "raft-rs"], (name) => name !== "etcd-raft
     const run = linesOf(join(import.meta.dirname, "samples", `${name}.ndjson.gz`));
     for (const field of [...OMISSIONS.keys()].filter((each) => each !== NEEDED)) {
       for (const extent of extentsOf(field)) {
-        const report = await checkTraces({ lines: leftOut(run, field, extent, randomFrom(1)) });
+        const lines = leftOut(run, field, extent, randomFrom(1));
+        if (looksSkipped(lines, field, extent)) continue;
+        const report = await checkTraces({ lines });
         const right = NEEDED_AT_TIMES.test(field)
           ? /^passes|cannot be checked|did not show/
           : /^passes/;

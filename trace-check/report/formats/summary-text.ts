@@ -41,6 +41,9 @@ export function passText(result: CheckResult, options: TextOptions): string {
     seenLine(result),
     ...listUnseen(result),
     ...testedLines(result),
+    ...(!isVerbose && (result.basis.undecided || result.basis.undecidedEntries)
+      ? assumedLines(result)
+      : []),
     ...unreadLines(result, true),
   ];
   const remarks = [
