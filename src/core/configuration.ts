@@ -77,6 +77,12 @@ export function membersOf({ voters, newVoters, learners }: Configuration): reado
   return [...new Set([...voters, ...newVoters, ...learners])];
 }
 
+/** The `left` of the configuration that follows `now` and has these voters. */
+export function listLeft(now: Configuration, voters: readonly ServerId[]): readonly ServerId[] {
+  const leaving = [...now.voters, ...now.newVoters].filter((voter) => !voters.includes(voter));
+  return [...new Set([...(now.left ?? []), ...leaving])];
+}
+
 /** Whether two configurations have the same members, in any order. */
 export function isSameConfiguration(one: Configuration, other: Configuration): boolean {
   return (

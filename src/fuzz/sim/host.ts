@@ -1,5 +1,11 @@
 import {
+  beginWrite,
+  type Durable,
+  durableAtStart,
+  endWrite,
+  executableIndex,
   type Index,
+  type Output,
   type Read,
   restart as restartCore,
   type Server,
@@ -7,6 +13,7 @@ import {
   type ServerOptions,
   type SnapshotData,
   type Step,
+  takeOutput,
 } from "../../core/index.ts";
 import { KeyValueStore } from "../../server/state-machine/index.ts";
 import type { TraceEvent } from "../../trace/format.ts";
@@ -65,6 +72,7 @@ export class Host {
   /** The confirmed reads, each with the index that must be executed before it is answered. */
   readonly confirmed = new Map<Read, Index>();
   readonly #options: HostOptions;
+  #durable: Durable;
   /** The `seq` of the last event that reached the trace. */
   #tracedSeq = 0;
   #recorder: Recorder | null = null;
@@ -79,6 +87,20 @@ export class Host {
     this.machine = new KeyValueStore({ maxSessions: options.maxSessions });
     this.#newRecorder();
     this.server = createServer(this.#serverOptions());
+    this.#durable = durableAtStart(this.server);
+  }
+
+  /** Takes the output of steps that are all on the disk. A write takes no time here. */
+  takeStoredOutput(server: Server): Output {
+    this.#durable = endWrite(beginWrite(server, this.#durable));
+    return takeOutput(server);
+  }
+
+  /** Lets the state machine have the entries that are applied and durable. */
+  releaseEntries(server: Server): void {
+    // A broken core is not held back, so that the clients show its harm.
+    const isBroken = server.lastApplied > Math.min(server.commitIndex, server.log.lastIndex);
+    this.applied = isBroken ? server.lastApplied : executableIndex(server, this.#durable);
   }
 
   /** The process is killed: what is not on disk is gone. */
@@ -97,6 +119,7 @@ export class Host {
   /** The process starts again from what is on its disk. */
   restart(): void {
     this.server = restartCore(this.#serverOptions(), this.disk.read());
+    this.#durable = durableAtStart(this.server);
     const { snapshotData, snapshotIndex } = this.server;
     if (snapshotData !== null) this.install(snapshotIndex, snapshotData);
   }

@@ -16,7 +16,6 @@ import {
   type ServerId,
   type Snapshot,
   type Term,
-  takeOutput,
   transferLeadership,
 } from "../../core/index.ts";
 import { noActions, type TraceEvent } from "../../trace/format.ts";
@@ -276,7 +275,7 @@ export class World {
     for (const record of pending) {
       if (!this.#makeDurable(host, record)) return true;
     }
-    const output = takeOutput(server);
+    const output = host.takeStoredOutput(server);
     this.#failIf(checkOutput(host.id, before, pending, output));
     if (output.snapshotInstalled && output.snapshot !== null) {
       host.install(output.snapshot.lastIncludedIndex, output.snapshot.data);
@@ -286,8 +285,7 @@ export class World {
       this.sent.push(message);
       this.messages?.add(message);
     }
-    // The simulated state machine gets an entry only once the step that applied it is durable.
-    host.applied = server.lastApplied;
+    host.releaseEntries(server);
     for (const read of output.answeredReads) host.confirmed.set(read, host.applied);
     for (const read of output.droppedReads) host.readers.delete(read);
     if (!this.#executesLater) this.execution.execute(host, server, Infinity);

@@ -57,5 +57,6 @@ export function demandAskedFor(
   } else if (action === "ChangeConfiguration") {
     // The spec allows only one configuration after that of a joint phase.
     demand("only the host chooses the members", spec.holds("IsInJointPhase", [server]));
+    demand("KeepsLeft", spec.holds("KeepsLeft", [server, ...values]));
   } else if (!takesCommands(top.node)) demand("only propose appends a client's command", FALSE);
 }

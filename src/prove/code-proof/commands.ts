@@ -4,9 +4,10 @@
  */
 import { knownElements, type Methods } from "./arrays.ts";
 import { newObject, reading } from "./heap.ts";
-import { bool, int, ite, max, type Term, ZERO } from "./logic.ts";
+import { bool, FALSE, int, ite, max, serversWhere, type Term, ZERO } from "./logic.ts";
 import {
   type Commands,
+  type Members,
   merge,
   run,
   split,
@@ -15,7 +16,7 @@ import {
   unsupported,
   unsupportedUnless,
 } from "./machine.ts";
-import { listOf, serversOf } from "./tables.ts";
+import { asList, listOf, serversOf } from "./tables.ts";
 import { describe, type Opaque, opaque, UNDEFINED, type Value } from "./values.ts";
 
 /** How the command of a configuration begins. This is a released format. */
@@ -24,10 +25,10 @@ export const PREFIX = "§members ";
 /** The fields of a configuration that have its members. */
 export const SETS = ["voters", "newVoters", "learners"] as const;
 
-/** The fields of a configuration that belong to the host. */
+/** The fields of a configuration that the spec does not have. */
 export const HOST_FIELDS = ["addresses", "left"];
 
-/** The value of such a field. */
+/** The value of `addresses`. */
 export const HOST_DATA: Opaque = { kind: "opaque", what: "the host's data", isObject: true };
 
 function commands(): Commands {
@@ -83,7 +84,8 @@ export function parse(text: Value): Value {
   const members = commands().membersIn(text.command);
   const object = newObject([
     ...SETS.map((name) => [name, listOf(members[name])] as const),
-    ...HOST_FIELDS.map((name) => [name, merge(unknown("Bool"), HOST_DATA, UNDEFINED)] as const),
+    ["addresses", merge(unknown("Bool"), HOST_DATA, UNDEFINED)],
+    ["left", merge(members.hasLeft, listOf(members.left), UNDEFINED)],
   ]);
   return { ...object, isFrozen: true, isTyped: true };
 }
@@ -96,6 +98,18 @@ function requireNoObjects(value: Value): void {
   );
 }
 
+/** Whether a configuration has `left`, and the servers in it. */
+function splitLeft(value: Value): Pick<Members, "hasLeft" | "left"> {
+  const list = split(value, (each) => {
+    if (each === UNDEFINED) return listOf(serversWhere(() => FALSE));
+    return (
+      asList(each) ?? unsupported(`JSON of ${describe(each)} as left: give an array of servers`)
+    );
+  });
+  const hasLeft = split(value, (each) => bool(each !== UNDEFINED));
+  return { hasLeft: termOf("Bool", hasLeft), left: serversOf(list) };
+}
+
 /** The command of a configuration. */
 export function commandOfConfiguration(configuration: Value): Term {
   const command = split(configuration, (each) => {
@@ -104,20 +118,19 @@ export function commandOfConfiguration(configuration: Value): Term {
     const { fields } = reading(each);
     const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
     if (other !== undefined) unsupported(`the field ${other} in a configuration`);
-    for (const name of HOST_FIELDS) {
-      // `parse` gives back only these two.
-      split(fields.get(name) ?? UNDEFINED, (data) =>
-        data === HOST_DATA || data === UNDEFINED
-          ? UNDEFINED
-          : unsupported(`JSON of ${describe(data)} as ${name}: pass on what the host gave`),
-      );
-    }
+    // `parse` gives back only these two.
+    split(fields.get("addresses") ?? UNDEFINED, (data) =>
+      data === HOST_DATA || data === UNDEFINED
+        ? UNDEFINED
+        : unsupported(`JSON of ${describe(data)} as addresses: pass on what the host gave`),
+    );
     const set = (name: string) =>
       serversOf(fields.get(name) ?? unsupported(`a configuration without ${name}`));
     const members = {
       voters: set("voters"),
       newVoters: set("newVoters"),
       learners: set("learners"),
+      ...splitLeft(fields.get("left") ?? UNDEFINED),
     };
     return commands().commandOf(members);
   });

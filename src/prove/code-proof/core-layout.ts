@@ -5,7 +5,6 @@
  */
 import { ts } from "ts-morph";
 import { RefusedError } from "../../tla/engine/errors.ts";
-import { HOST_FIELDS } from "./commands.ts";
 import { declaresType, exportOf } from "./declarations.ts";
 import * as L from "./layout.ts";
 import { bool, call, string, TRUE } from "./logic.ts";
@@ -42,7 +41,7 @@ const WITH_NULL: Readonly<Record<string, L.Layout>> = {
 const RESERVED = ["isSet", "isNull", "length", "generation"];
 
 /** A field that is absent or an object, as `hostData` takes it. */
-const OPTIONAL_OBJECT = /\?: (Readonly<Record<\w+, \w+>>|readonly \w+\[\]);?$/;
+const OPTIONAL_OBJECT = /\?: Readonly<Record<\w+, \w+>>;?$/;
 
 const ADVICE =
   "use a number, a boolean, a string, a ServerId, or an array or object of these. A server may also have a Set<ServerId> or a Map<ServerId, number>";
@@ -255,7 +254,7 @@ export class Layouts {
    * server so. The contract of a host says it of the others.
    */
   #special(owner: string, { name, node }: Field): L.Layout | undefined {
-    const isOfHost = ["Configuration", "Members"].includes(owner) && HOST_FIELDS.includes(name);
+    const isOfHost = ["Configuration", "Members"].includes(owner) && name === "addresses";
     if (isOfHost && OPTIONAL_OBJECT.test(node.getText())) return S.hostData;
     switch (`${owner}.${name}`) {
       case "ServerOptions.rules":

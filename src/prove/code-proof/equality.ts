@@ -1,6 +1,6 @@
 /** `===`, and what counts as true. */
 import { current, isShared } from "./heap.ts";
-import { and, bool, eq, FALSE, forall, or, type Term, TRUE, variable } from "./logic.ts";
+import { and, bool, eq, FALSE, forall, ite, or, type Term, TRUE, variable } from "./logic.ts";
 import { nullLike, run, split, termOf, unknown, unsupported } from "./machine.ts";
 import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
 
@@ -78,17 +78,26 @@ function compareObjects(a: ObjectRef, b: ObjectRef): Term {
   if ([a, b].some((each) => !isShared(each)) && !a.isElement && !b.isElement) return FALSE;
   // They may be one and the same without our knowing. Then they have the same contents.
   // The observer may have set the `id` of a message under one of the two serials.
-  const agreements = [...a.fields]
-    .filter(([name]) => name !== "id")
-    .map(([name, part]) => agreement(part, b.fields.get(name)));
+  const agreements = [...new Set([...a.fields.keys(), ...b.fields.keys()])]
+    .filter((name) => name !== "id")
+    .map((name) => agreement(findField(a, name), findField(b, name)));
   return and(unknown("Bool"), ...agreements);
 }
 
+/** Only of a plain object that the code has made is it known which fields it lacks. */
+function findField({ fields, isTyped, isPartial, of }: ObjectRef, name: string): Value | undefined {
+  return fields.get(name) ?? (isTyped || isPartial || of ? undefined : UNDEFINED);
+}
+
 /** Something that holds if the two are the same value. */
-function agreement(a: Value, b: Value | undefined): Term {
+function agreement(a: Value | undefined, b: Value | undefined): Term {
   // TRUE claims nothing, and is the safe answer in doubt. A result that is too strong would hide
   // the paths on which the two objects are the same one, and could prove wrong code.
-  if (b === undefined) return TRUE;
+  if (a === undefined || b === undefined) return TRUE;
+  if (a.kind === "either")
+    return ite(a.condition, agreement(a.whenTrue, b), agreement(a.whenFalse, b));
+  if (b.kind === "either") return agreement(b, a);
+  if ([a, b].includes(UNDEFINED) && (a.kind === "list" || b.kind === "list")) return FALSE;
   if (a.kind === "term" && b.kind === "term" && a.sort === b.sort) return eq(a, b);
   if (a.kind === "list" && b.kind === "list" && a.term && b.term) return eq(a.term, b.term);
   // Two arrays of servers must have the same members, and an empty array has none. For any other

@@ -77,6 +77,26 @@ export function executeLemmas(subject: Subject): Execution {
   return finish(TRUE);
 }
 
+/** An output that asks for no write hides no change, which durable.ts relies on. No code runs. */
+export function executeWrites(subject: Subject): Execution {
+  const { spec, program } = subject;
+  begin();
+  run.place = "Code.tla";
+  const contracts = new Contracts(subject);
+  const layout = layoutsOf(program).server;
+  assumeConstants(spec);
+  const servers = Object.entries({ server: "v", after: "w" }).map(([name, state]) => {
+    const server = new Memory(program).view(layout, contracts.any(layout, name), name);
+    assumeRepresents(spec, server, spec.anyState(state));
+    return server;
+  });
+
+  assume(...conjuncts(spec.holds("TellsHost", servers)));
+  for (const name of ["NothingIsUnstored", "StoredEntriesStay"])
+    demand(name, spec.holds(name, servers));
+  return finish(TRUE);
+}
+
 /** What `propose` ensures makes its receipt true, which `positionIn` relies on. No code runs. */
 export function executeReceipts(subject: Subject): Execution {
   const { spec, program } = subject;

@@ -152,6 +152,7 @@ export const TRUSTED: readonly string[] = [
   "memory and the depth of the stack suffice, and JSON.parse undoes JSON.stringify",
   "the layouts that no type gives, in special-layouts.ts, and the reasons in dead-branches.ts why no call takes a branch",
   "the five facts at the end of Code.tla, about sizes of sets and about Configurations",
+  "that the proofs of the spec also hold of commands with the further field `left`: see LeftIn in Code.tla",
   "that functions end: a call that never returns, or that overflows the stack, is not covered",
   "the induction from single calls to whole runs of a cluster, also over the steps that a crash takes back",
   "the four functions of src/server/host/pages.ts: a page of bytes gives back the entries that were last packed into it, and `pack` changes no page but the spare one that it gets",

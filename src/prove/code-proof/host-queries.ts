@@ -19,6 +19,8 @@ export interface Query {
 
 const SERVER = "server: Server";
 const AT_INDEX = "server: Server, index: Index";
+const WITH_DURABLE = "server: Server, durable: Durable";
+const STILL_STORED = "StillStored(server, durable.index)";
 
 function exactly(given: string, call: string, returns: string, value: string): Query {
   return { given, call, returns, ensures: [`result === ${value}`] };
@@ -122,6 +124,12 @@ export const HOST_QUERIES: Readonly<Record<string, Query>> = {
     returns: "readonly ServerId[]",
     ensures: ["AreMembersOf(configuration, result)"],
   },
+  listLeft: {
+    given: "now: Configuration, voters: readonly ServerId[]",
+    call: "listLeft(now, voters)",
+    returns: "readonly ServerId[]",
+    ensures: ["HaveLeft(now, voters, result)"],
+  },
   isSameSet: exactly(
     "one: readonly ServerId[], other: readonly ServerId[]",
     "isSameSet(one, other)",
@@ -144,4 +152,62 @@ export const HOST_QUERIES: Readonly<Record<string, Query>> = {
       "result === null || AnswersItsCommand(receipt, commands, index, entry, result ?? -1)",
     ],
   },
+  durableAtStart: {
+    given: SERVER,
+    call: "durableAtStart(server)",
+    returns: "Durable",
+    ensures: [
+      "IsWriteOf(result) && HasWritten(result)",
+      "result.committed === server.commitIndex && result.ledTerm === -1",
+    ],
+  },
+  noteLeads: {
+    given: WITH_DURABLE,
+    call: "noteLeads(server, durable)",
+    returns: "Durable",
+    ensures: [
+      "IsUpdate(durable, result, durable.index, durable.committed, server.currentTerm)",
+      "SameWrite(durable, result)",
+    ],
+  },
+  mustStore: exactly(SERVER, "mustStore(server)", "boolean", "MustStore(server)"),
+  storesOnlyUncommitted: exactly(
+    WITH_DURABLE,
+    "storesOnlyUncommitted(server, durable)",
+    "boolean",
+    `(!server.output.voteChanged && server.output.snapshot === null && server.commitIndex <= ${STILL_STORED})`,
+  ),
+  beginWrite: {
+    given: WITH_DURABLE,
+    call: "beginWrite(server, durable)",
+    returns: "Durable",
+    ensures: [
+      `IsUpdate(durable, result, ${STILL_STORED}, durable.committed, durable.ledTerm)`,
+      "IsWriteOf(result)",
+    ],
+  },
+  endWrite: {
+    given: "durable: Durable",
+    call: "endWrite(durable)",
+    returns: "Durable",
+    ensures: [
+      "SameWrite(durable, result) && HasWritten(result) && result.ledTerm === durable.ledTerm",
+      "result.committed === Max(durable.committed, durable.write.commitIndex)",
+    ],
+  },
+  noteCommits: {
+    given: WITH_DURABLE,
+    call: "noteCommits(server, durable)",
+    returns: "Durable",
+    ensures: [
+      "IsUpdate(durable, result, durable.index, NeedNotWait(server, durable) ? server.commitIndex : durable.committed, durable.ledTerm)",
+      "SameWrite(durable, result)",
+    ],
+  },
+  executableIndex: exactly(
+    WITH_DURABLE,
+    "executableIndex(server, durable)",
+    "Index",
+    `Min(Min(server.lastApplied, durable.committed), ${STILL_STORED})`,
+  ),
 };

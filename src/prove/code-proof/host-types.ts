@@ -68,6 +68,14 @@ const CLOSED: Readonly<Record<string, Fields>> = {
 const OPEN: Readonly<Record<string, Fields>> = {
   Members: { voters: SERVERS, learners: `${SERVERS} | undefined`, ...OF_HOST },
   Receipt: { first: "number", count: "number", term: "number" },
+  Written: { term: "number", lastIndex: "number", commitIndex: "number" },
+  Durable: {
+    term: "number",
+    index: "number",
+    committed: "number",
+    ledTerm: "number",
+    write: "Written",
+  },
   PersistentState: {
     currentTerm: "number",
     votedFor: "ServerId | null",

@@ -28,6 +28,8 @@ export interface Term extends T.Term {
   readonly search?: Range & { readonly holds: Term; readonly direction: Direction };
   /** The count of the `i` at which `holds`, or with an argument k the k-th of them, from 1. */
   readonly selects?: Range & { readonly holds: Term };
+  /** The command of a configuration with these parts. */
+  readonly members?: Readonly<Record<string, Term>>;
   /** The execution leaves its value open: the proof holds for each. */
   readonly isOpen?: boolean;
   /** How large this unknown can be, if its name does not say that: see exact.ts. */

@@ -16,8 +16,10 @@ export interface Obligation {
   readonly goal: Term;
 }
 
-/** The sets of servers in a configuration. */
-export type Members = Readonly<Record<"voters" | "newVoters" | "learners", Term>>;
+/** The sets of servers in a configuration, and whether it has `left`. */
+export type Members = Readonly<
+  Record<"voters" | "newVoters" | "learners" | "hasLeft" | "left", Term>
+>;
 
 /** What the commands of configurations mean. `Code.tla` defines it. */
 export interface Commands {

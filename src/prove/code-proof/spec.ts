@@ -16,6 +16,7 @@ import {
 import { canonical, digest } from "../prover/terms.ts";
 import { Translator } from "../prover/translator.ts";
 import * as V from "../prover/values.ts";
+import { SETS } from "./commands.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { and, call, FALSE, implies, or, type Term, TRUE } from "./logic.ts";
 import { type Commands, type Members, unsupported } from "./machine.ts";
@@ -33,6 +34,31 @@ interface ActionCall {
 }
 
 const MOST_KEPT = 500;
+
+type Left = Pick<Members, "hasLeft" | "left">;
+
+/** The `left` in the text of a command, as two more fields of it. */
+function readLeft(command: Term): Left {
+  return {
+    hasLeft: call("Cmd.hasLeft", "Bool", [command]),
+    left: call("Cmd.left", "Servers", [command]),
+  };
+}
+
+/** As the layout of an optional array shows it. */
+function viewLeft({ hasLeft, left }: Left): V.Value {
+  return V.record([
+    ["isSet", hasLeft],
+    ["value", V.servers(left)],
+  ]);
+}
+
+/** The constant `LeftIn` of Code.tla. */
+const LEFT_IN: V.Value = {
+  kind: "function",
+  domain: V.COMMAND,
+  at: (command) => viewLeft(readLeft(command)),
+};
 
 export class Spec {
   readonly syntax: Syntax;
@@ -52,6 +78,7 @@ export class Spec {
     // Members may change. A cluster with fixed members is one in which nobody changes them.
     for (const { id, name } of tree.declarations.values()) {
       if (name === "MembersChange") values.set(id, TRUE);
+      if (name === "LeftIn") values.set(id, LEFT_IN);
     }
     values.set(this.syntax.definition("GoesByApplied").id, FALSE);
     this.assumptions = assumptions.map((each) => this.#translator.truth(each, {}));
@@ -232,18 +259,27 @@ export class Spec {
     membersIn: (command) => {
       const record = V.as("record", this.value("MembersIn", [command]));
       const set = (name: string) => V.termOf(V.as("set", V.fieldOf(record, name).value));
-      return { voters: set("voters"), newVoters: set("newVoters"), learners: set("learners") };
+      return {
+        voters: set("voters"),
+        newVoters: set("newVoters"),
+        learners: set("learners"),
+        ...readLeft(command),
+      };
     },
     commandOf: (members: Members) => {
-      const sets = Object.entries(members);
-      const record = V.record(sets.map(([name, term]) => [name, V.servers(term)]));
-      const name = `command-${digest(sets.map(([, term]) => canonical(term)).join())}`;
-      if (sets.some(([, term]) => term.free.length > 0))
+      const parts = Object.values(members);
+      if (parts.some((term) => term.free.length > 0))
         unsupported("a configuration's command in a loop");
-      // Each record in Configurations is a command, so this assumes nothing.
-      const command: Term = call(name, "Cmd", [], () => [
-        implies(this.holds("IsWellFormed", [record]), this.holds("IsCommandOf", [command, record])),
+      const record = V.record([
+        ...SETS.map((name) => [name, V.servers(members[name])] as const),
+        ["left", viewLeft(members)],
       ]);
+      const name = `command-${digest(parts.map((term) => canonical(term)).join())}`;
+      // Each record in Configurations has a text with any `left`, so this assumes nothing.
+      const facts = (): Term[] => [
+        implies(this.holds("IsWellFormed", [record]), this.holds("IsCommandOf", [command, record])),
+      ];
+      const command: Term = { ...call(name, "Cmd", [], facts), members };
       return command;
     },
   };

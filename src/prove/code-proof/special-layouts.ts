@@ -12,7 +12,7 @@ import { NULL, opaque, UNDEFINED, type Value } from "./values.ts";
 /** Just this value. */
 export const literal = (value: Value): Layout => exactly(() => value);
 
-/** The `addresses` or the `left` of a configuration. The core may only pass them on. */
+/** The `addresses` of a configuration. The core may only pass them on. */
 export const hostData = optional(literal(HOST_DATA));
 
 /**

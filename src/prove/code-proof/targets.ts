@@ -5,7 +5,7 @@ import { executeAction, INIT, NO_ACTION } from "./actions.ts";
 import { isSummarized, type Subject } from "./contracts.ts";
 import { layoutsOf } from "./core-layout.ts";
 import type { Execution } from "./execution.ts";
-import { executeLemmas, executeReceipts, executeSummarized } from "./helpers.ts";
+import { executeLemmas, executeReceipts, executeSummarized, executeWrites } from "./helpers.ts";
 import { executeHostWrites, executeLostSteps } from "./host-freedoms.ts";
 import { HOST_QUERIES } from "./host-queries.ts";
 import { run, UnsupportedCode } from "./machine.ts";
@@ -39,6 +39,7 @@ export function targetsOf(subject: Subject): Target[] {
     lemma("HostWrites", () => [executeHostWrites(subject)]),
     lemma("LostSteps", () => executeLostSteps(subject)),
     lemma("Receipts", () => [executeReceipts(subject)]),
+    lemma("Writes", () => [executeWrites(subject)]),
   ];
   for (const [name, node] of program.functions) {
     const action = actionOf(node);

@@ -123,7 +123,8 @@ export class Dice {
     const newVoters = this.random.happens(400) ? this.voters() : [];
     const staying = newVoters.length > 0 ? newVoters : voters;
     const learners = this.some().filter((each) => !staying.includes(each));
-    return { voters, newVoters, learners, ...(this.random.happens(100) && { left: [] }) };
+    const left = this.cluster.servers.filter((each) => !staying.includes(each));
+    return { voters, newVoters, learners, ...(this.random.happens(300) && { left }) };
   }
 
   /** These entries and at most `most` more, whose terms do not fall and stay up to `lastTerm`. */
@@ -308,6 +309,13 @@ export function withArguments(
     "Command | null": () => random.pick([null, "x", "", commandOf(configuration)]),
     "readonly ServerId[]": () => dice.some(),
     Receipt: () => ({ first: index(), count: random.between(1, 3), term }),
+    Durable: () => ({
+      term,
+      index: index(),
+      committed: index(),
+      ledTerm: term - random.below(2),
+      write: { term: currentTerm, lastIndex: index(), commitIndex: index() },
+    }),
     SnapshotData: () => "new state",
     Entry: () => log.at(-1) ?? { term, command: null },
     "readonly Entry[]": () => other,
@@ -317,8 +325,12 @@ export function withArguments(
         ? { ...configuration, voters: configuration.newVoters, newVoters: [] }
         : dice.configuration(configuration.voters),
     Members: () => {
-      const { voters, learners } = dice.configuration(dice.isTrue() ? configuration.voters : []);
-      return { voters, ...optional({ learners, addresses: {}, left: [] }) };
+      const {
+        voters,
+        learners,
+        left = [],
+      } = dice.configuration(dice.isTrue() ? configuration.voters : []);
+      return { voters, ...optional({ learners, addresses: {}, left }) };
     },
     ServerOptions: () => ({
       id,

@@ -6,7 +6,7 @@
 import { hasMembers, membersIn } from "./world.ts";
 
 /** What the spec has only for its proofs, and what only the host reads. */
-const UNSEEN = ["committedBefore", "addresses", "left", "id", "observer"];
+const UNSEEN = ["committedBefore", "addresses", "id", "observer"];
 
 /** The fields that stand first. The others follow by the alphabet. */
 const FIRST = ["from", "to", "term", "prevLogIndex", "prevLogTerm", "round", "voters", "newVoters"];

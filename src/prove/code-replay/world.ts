@@ -10,7 +10,7 @@
  * The names of operators, such as `member` or `both`, are those of prover/values.ts.
  */
 import { PREFIX } from "../code-proof/commands.ts";
-import { type Sort, type Term, TRUE, variable, visitSubterms } from "../code-proof/logic.ts";
+import { type Sort, type Term, TRUE, variable } from "../code-proof/logic.ts";
 import { argument, conjuncts } from "../prover/terms.ts";
 import type * as V from "../prover/values.ts";
 
@@ -30,7 +30,7 @@ const LOWEST = -3;
 /** A quantifier over numbers is about indexes, and no log here leaves this range. */
 const NUMBERS = Array.from({ length: 20 }, (_, index) => LOWEST + index);
 
-const SETS = ["voters", "newVoters", "learners"];
+const SETS = ["voters", "newVoters", "learners", "left"];
 
 const OF_NUMBERS: Readonly<Record<string, (a: number, b: number) => Datum>> = {
   "=": (a, b) => a === b,
@@ -77,7 +77,8 @@ export class World {
     }
     if (sort === "Cmd" && hasMembers(real)) {
       // Two texts may stand for one command of the spec.
-      return this.#commandOf(SETS.map((name) => this.datumOf("Servers", membersIn(real)[name])));
+      const lists = SETS.map((name) => membersIn(real)[name]);
+      return this.#commandOf(lists.map((list) => list && this.datumOf("Servers", list)));
     }
     return real as Datum;
   }
@@ -86,9 +87,12 @@ export class World {
     return server === null ? 0 : 1 << this.servers.indexOf(server as string);
   }
 
-  #commandOf(sets: readonly Datum[]): string {
+  /** The sets are in the order of `SETS`. Only `left` may be absent. */
+  #commandOf(sets: readonly (Datum | undefined)[]): string {
     const lists = sets.map((bits) =>
-      this.servers.filter((server) => Number(bits) & this.#bitOf(server)),
+      bits === undefined
+        ? undefined
+        : this.servers.filter((server) => Number(bits) & this.#bitOf(server)),
     );
     return (
       PREFIX + JSON.stringify(Object.fromEntries(SETS.map((name, index) => [name, lists[index]])))
@@ -218,7 +222,7 @@ export class World {
 
   /** The value of an operator or a symbol that evaluates all its arguments. */
   #applied(term: Term): Datum {
-    const { op, args, selects } = term;
+    const { op, args, selects, members } = term;
     const data = args.map((each) => this.value(each));
     const [a = null, b] = data;
     if (selects) {
@@ -232,14 +236,17 @@ export class World {
     if (Object.hasOwn(OF_NUMBERS, op)) return OF_NUMBERS[op]?.(a as number, b as number) ?? null;
     if (op === "member") return (this.#bitOf(a) & Number(b)) !== 0;
     if (op === "isRecord") return hasMembers(a);
+    if (op === `${FIELD_OF_COMMAND}hasLeft`) return hasMembers(a) && "left" in membersIn(a);
     if (op.startsWith(FIELD_OF_COMMAND)) {
       return hasMembers(a)
-        ? this.datumOf("Servers", membersIn(a)[op.slice(FIELD_OF_COMMAND.length)])
+        ? this.datumOf("Servers", membersIn(a)[op.slice(FIELD_OF_COMMAND.length)] ?? [])
         : 0;
     }
-    // `commandOf` in code-proof/spec.ts makes these names.
-    if (op.startsWith("command-"))
-      return this.#commandOf(setsOf(term).map((datum) => this.value(datum)));
+    if (members) {
+      const hasLeft = this.holds(members.hasLeft ?? TRUE);
+      const sets = SETS.map((name) => (name !== "left" || hasLeft ? members[name] : undefined));
+      return this.#commandOf(sets.map((set) => set && this.value(set)));
+    }
     // What is left is an unknown. Null is a value, so `??` would be wrong here.
     const found = this.#symbols.get(op)?.get(data[0]);
     return found === undefined ? this.unknown(term, data) : found;
@@ -316,17 +323,4 @@ export function hasMembers(command: unknown): command is string {
 /** The configuration in such a command. */
 export function membersIn(command: string): Record<string, string[]> {
   return JSON.parse(command.slice(PREFIX.length));
-}
-
-const setsByCommand = new WeakMap<Term, Term[]>();
-
-/** The symbol for the command of a configuration has its three sets only in its facts. */
-function setsOf(command: Term): Term[] {
-  const sets = setsByCommand.get(command) ?? [];
-  visitSubterms(sets.length > 0 ? [] : [command], ({ op, args: [field, set] }) => {
-    if (op !== "=" || !set || field?.args[0]?.op !== command.op) return;
-    sets[SETS.indexOf(field.op.slice(FIELD_OF_COMMAND.length))] = set;
-  });
-  setsByCommand.set(command, sets);
-  return sets;
 }

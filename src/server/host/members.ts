@@ -2,6 +2,7 @@ import {
   type Configuration,
   type Index,
   isJoint,
+  listLeft,
   type Message,
   membersOf,
   type Server,
@@ -203,14 +204,8 @@ export class Members {
       calls.electionTimeout(core);
       return { refusal: `the leader begins a new term, to forget what ${returning} had before` };
     }
-    const { voters: before, left = [] } = core.configuration;
-    const leaving = before.filter((voter) => !voters.includes(voter));
-    const index = calls.changeMembers(core, {
-      voters,
-      learners,
-      addresses,
-      left: [...new Set([...left, ...leaving])],
-    });
+    const left = listLeft(core.configuration, voters);
+    const index = calls.changeMembers(core, { voters, learners, addresses, left });
     return { refusal: index === null ? "another change is under way" : null };
   }
 

@@ -1,5 +1,18 @@
 import { performance } from "node:perf_hooks";
-import type { Index, Output, Server, Snapshot, Term } from "../../core/index.ts";
+import {
+  beginWrite,
+  type Durable,
+  durableAtStart,
+  endWrite,
+  executableIndex,
+  type Index,
+  mustStore,
+  noteCommits,
+  noteLeads,
+  type Server,
+  type Snapshot,
+  storesOnlyUncommitted,
+} from "../../core/index.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import { baseOf, type Snapshots } from "../storage/snapshots.ts";
 import type { Batch, Storage } from "../storage/storage.ts";
@@ -28,30 +41,24 @@ interface PersistenceOptions {
   onFailure(error: unknown): void;
 }
 
-/** Persists the core's output one batch at a time, and only then sends its messages. */
+/**
+ * Persists the core's output one batch at a time, and only then sends its messages. The core's
+ * `durable.ts` decides what must wait for a batch.
+ */
 export class Persistence {
   readonly #options: PersistenceOptions;
   /** Null until the server starts. */
   #outbox: Sending | null = null;
   /** The batch that is being made durable; null for none. */
   #persisting: Promise<void> | null = null;
-  /** The durable log equals the log in memory up to this index. */
-  #durableIndex: Index;
-  /** The term that is durable. */
-  #durableTerm: Term;
-  /** The last term that this server has led since its start; -1 for none. */
-  #ledTerm: Term = -1;
-  /** The entries up to here stay committed, whatever steps a crash takes back. */
-  #committed: Index;
+  #durable: Durable;
   /** When the last batch began. */
   #beganAt = 0;
   #isClosed = false;
 
   constructor(options: PersistenceOptions) {
     this.#options = options;
-    this.#durableIndex = options.core.log.lastIndex;
-    this.#durableTerm = options.core.currentTerm;
-    this.#committed = options.core.commitIndex;
+    this.#durable = durableAtStart(options.core);
   }
 
   start(outbox: Sending): void {
@@ -70,37 +77,14 @@ export class Persistence {
 
   /** The server has become the leader. */
   noteLeads(): void {
-    this.#ledTerm = this.#options.core.currentTerm;
+    this.#durable = noteLeads(this.#options.core, this.#durable);
   }
 
-  /**
-   * The last index that may go to the state machine: it stays committed after a crash, and its
-   * entry in memory is also durable here. Reading it also brings `#committed` up to date.
-   */
+  /** The last index that may go to the state machine. */
   get executable(): Index {
-    const { commitIndex, lastApplied, output } = this.#options.core;
-    const { logChangedFrom } = output;
-    // Steps that are in no batch yet may have replaced entries that `#durableIndex` still counts.
-    const unchanged = logChangedFrom === 0 ? this.#durableIndex : logChangedFrom - 1;
-    const durable = Math.min(unchanged, this.#durableIndex);
-    if (this.#staysCommitted(durable)) this.#committed = commitIndex;
-    return Math.min(lastApplied, this.#committed, durable);
-  }
-
-  /**
-   * Whether the commit index need not wait for the batch of its step: rule 6 in
-   * docs/host-contract.md.
-   */
-  #staysCommitted(durable: Index): boolean {
-    const { role, currentTerm, commitIndex, log } = this.#options.core;
-    // Another leader has set it, or this server did in a term whose steps are all durable by now.
-    // The role alone is not enough: a leader that has just stepped down may have commits that are
-    // not durable.
-    if (role !== "Leader" && this.#ledTerm < this.#durableTerm) return true;
-    // This server may have counted for it. Then the term, the entries and the members of that count
-    // must be durable.
-    const counted = Math.max(commitIndex, log.configurations.at(-1)?.index ?? 0);
-    return currentTerm === this.#durableTerm && counted <= durable;
+    const { core } = this.#options;
+    this.#durable = noteCommits(core, this.#durable);
+    return executableIndex(core, this.#durable);
   }
 
   /**
@@ -110,22 +94,22 @@ export class Persistence {
    */
   flush(isTraceDue: boolean): void {
     const { core, trace, onFailure } = this.#options;
-    const mustPersist = this.#mustPersist;
-    if (!mustPersist && core.output.messages.length === 0 && !isTraceDue) return;
-    const output = calls.takeOutput(core);
-    if (mustPersist) {
-      this.#persisting = this.#persist(output);
+    if (mustStore(core)) {
+      this.#persisting = this.#persist();
       this.#persisting.catch(onFailure);
       return;
     }
+
+    if (core.output.messages.length === 0 && !isTraceDue) return;
+    const output = calls.takeOutput(core);
     this.#outbox?.send(output.messages, trace?.writeVolatile(trace.take()) ?? null);
   }
 
   /** Traces the last steps, unless they changed something that must be persisted first. */
   async traceTheRest(): Promise<void> {
     await this.idle();
-    const { trace } = this.#options;
-    if (trace === null || this.isWriting || this.#mustPersist) return;
+    const { core, trace } = this.#options;
+    if (trace === null || this.isWriting || mustStore(core)) return;
     await trace.writeVolatile(trace.take());
   }
 
@@ -140,25 +124,20 @@ export class Persistence {
     this.#outbox?.close();
   }
 
-  get #mustPersist(): boolean {
-    const { voteChanged, snapshot, logChangedFrom } = this.#options.core.output;
-    return voteChanged || snapshot !== null || logChangedFrom > 0;
-  }
-
   /**
-   * Writes one output as a batch. Its messages are sent when the batch is durable. Only a leader's
+   * Writes the output as a batch. Its messages are sent when the batch is durable. Only a leader's
    * offers of entries may leave earlier, by `sendEarly`.
    */
-  async #persist(output: Output): Promise<void> {
+  async #persist(): Promise<void> {
     const { core, storage, trace, counters, compaction, onDurable } = this.#options;
-    const { currentTerm, votedFor, commitIndex, log } = core;
+    const onlyOffersEntries = this.#onlyOffersEntries;
+    this.#durable = beginWrite(core, this.#durable);
+    const output = calls.takeOutput(core);
+
+    const { currentTerm, votedFor, log } = core;
     const { logChangedFrom, snapshot } = output;
-    const { lastIndex } = log;
-    // `takeOutput` has cleared the core's `logChangedFrom`. Without this line, `executable` would
-    // take the replaced entries for durable during the write.
-    if (logChangedFrom > 0) this.#durableIndex = Math.min(this.#durableIndex, logChangedFrom - 1);
     const base = snapshot === null ? null : baseOf(snapshot);
-    const entries = logChangedFrom === 0 ? [] : log.slice(logChangedFrom, lastIndex);
+    const entries = logChangedFrom === 0 ? [] : log.slice(logChangedFrom, log.lastIndex);
     const events = trace?.take({ from: logChangedFrom, entries }) ?? null;
     const batch: Batch = {
       currentTerm,
@@ -176,10 +155,7 @@ export class Persistence {
       // So that they are not sent again after the write.
       messages = [];
     };
-    const persisted = storage.persist(
-      batch,
-      this.#onlyOffersEntries(output) ? sendEarly : undefined,
-    );
+    const persisted = storage.persist(batch, onlyOffersEntries ? sendEarly : undefined);
     // Prepares the trace while the disk works.
     const writable = events === null ? null : (trace?.writable(events) ?? null);
     await persisted;
@@ -188,11 +164,8 @@ export class Persistence {
     this.#options.onFlushed?.(milliseconds);
     this.#persisting = null;
     if (this.#isClosed) return;
-    // These values are from before the `await`s. The core has moved on, and its later steps are not
-    // durable.
-    this.#durableIndex = lastIndex;
-    this.#durableTerm = currentTerm;
-    this.#committed = Math.max(this.#committed, commitIndex);
+
+    this.#durable = endWrite(this.#durable);
     if (base !== null) compaction.cleanUp(base);
     const traced = writable === null ? null : trace?.writeRecorded(writable);
     this.#outbox?.send(messages, traced ?? null);
@@ -204,14 +177,14 @@ export class Persistence {
    * not for the flush mark (see the README). Clients still wait for the mark, because `executable`
    * does.
    */
-  #onlyOffersEntries({ voteChanged, snapshot, messages }: Output): boolean {
+  get #onlyOffersEntries(): boolean {
     const { core, trace } = this.#options;
     // A traced message waits for its line in the trace, which is written after the whole batch.
-    if (trace !== null || voteChanged || snapshot !== null) return false;
+    if (trace !== null) return false;
+    const { messages } = core.output;
     const areRequests = messages.every(({ type }) => type === "AppendEntriesRequest");
-    // A request carries the commit index. Above `#durableIndex`, that would acknowledge entries of
-    // this batch.
-    return areRequests && messages.length > 0 && core.commitIndex <= this.#durableIndex;
+    // A request carries the commit index, which must not acknowledge entries of this batch.
+    return areRequests && messages.length > 0 && storesOnlyUncommitted(core, this.#durable);
   }
 
   /** A long snapshot was already saved while it arrived. */

@@ -4,6 +4,7 @@ import {
   commandOf,
   configurationIn,
   type Index,
+  listLeft,
   membersOf,
   type ServerId,
   type Term,
@@ -132,8 +133,7 @@ async function rewrite(files: Files, folder: string, found: Found, segmentBytes:
  * `recover`, if `inspect` has left that out.
  */
 function batchOf(found: Found): Batch {
-  const { id, configuration, before, members, lastIndex, lastTerm, currentTerm } = found;
-  const left = before.filter((voter) => !members.includes(voter));
+  const { id, configuration, members, lastIndex, lastTerm, currentTerm } = found;
   const known = Object.entries(configuration.addresses ?? {});
   const command = commandOf({
     // Equal logs get an equal entry, in whatever order the members were named.
@@ -141,7 +141,7 @@ function batchOf(found: Found): Batch {
     newVoters: [],
     learners: [],
     addresses: Object.fromEntries(known.filter(([server]) => members.includes(server))),
-    left: [...new Set([...(configuration.left ?? []), ...left])],
+    left: listLeft(configuration, members),
   });
   const term = lastTerm + RECOVERY_TERMS;
   return {

@@ -4,7 +4,7 @@ import { at } from "./defects.ts";
 
 const RECEIVE = "calls.receive(this.#core, message);";
 const STORED = "{ currentTerm, votedFor, snapshot, log: entries }";
-const EXECUTABLE = "Math.min(lastApplied, this.#committed, durable)";
+const EXECUTABLE = "executableIndex(core, this.#durable)";
 
 export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Replacement[]]>> = {
   "a server is created again": [1, at("start-server", "if (opened.isNew) return", "return")],
@@ -80,11 +80,15 @@ export const BROKEN_HOSTS: Readonly<Record<string, readonly [rule: number, ...Re
   ],
   "an entry is executed before it is durable": [
     6,
-    at("host/persistence", EXECUTABLE, "lastApplied"),
+    at("host/persistence", EXECUTABLE, "core.lastApplied"),
   ],
   "a commit does not wait for the term and the members that it counts": [
     6,
-    at("host/persistence", EXECUTABLE, "Math.min(lastApplied, durable)"),
+    at(
+      "host/persistence",
+      EXECUTABLE,
+      "executableIndex(core, { ...this.#durable, committed: Infinity })",
+    ),
   ],
   "an entry is left out": [
     6,

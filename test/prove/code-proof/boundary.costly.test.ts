@@ -6,6 +6,7 @@ import { packageFolder } from "../../../src/support/environment.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { WRONG_CHANGES, type WrongChange } from "../../mutants/proof/boundary.ts";
 import { WRONG_DEFAULTS } from "../../mutants/proof/defaults.ts";
+import { WRONG_FOR_HOSTS } from "../../mutants/proof/for-hosts.ts";
 import { WRONG_INSIDE } from "../../mutants/proof/inside.ts";
 import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
 import { WRONG_UNSEEN } from "../../mutants/proof/unseen.ts";
@@ -19,6 +20,7 @@ const CHANGES = [
   ...WRONG_SHORTCUTS,
   ...WRONG_INSIDE,
   ...WRONG_UNSEEN,
+  ...WRONG_FOR_HOSTS,
 ];
 
 const coreWith = ({ planted }: WrongChange) =>
@@ -28,9 +30,9 @@ test("each wrong change still fits the core", () => {
   expect(CHANGES.map(coreWith)).toHaveLength(CHANGES.length);
 });
 
-// `.ci/run` has a few that are rejected before z3 starts. subset.test.ts has each rule of the
-// subset.
-sampled(CHANGES, ({ name }) => /^(FieldOfEntry|Declared|Foreign)/.test(name))(
+// `.ci/run` has a few that are rejected before z3 starts, and one that z3 rejects at once.
+// subset.test.ts has each rule of the subset.
+sampled(CHANGES, ({ name }) => /^(FieldOfEntry|Declared|Foreign|LeftForgetsEarlier)/.test(name))(
   "$name is not proved",
   { timeout: 1_200_000 },
   async (change) => {

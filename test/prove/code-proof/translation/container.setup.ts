@@ -138,4 +138,4 @@ export function compareAll(
 }
 
 /** These are about Code.tla alone, so there is no real run to compare them with. */
-export const LEMMAS = ["Represents", "HostWrites", "LostSteps", "Receipts"];
+export const LEMMAS = ["Represents", "HostWrites", "LostSteps", "Receipts", "Writes"];

@@ -13,7 +13,8 @@ import { chooseCount, SEED_OFFSET } from "../../../sample.ts";
 import { Comparison } from "./comparison.ts";
 import { CORE, subjectOf } from "./tools.ts";
 
-const IMPORTS = `import { type Configuration, commandOf, configurationIn, isJoint, isOfMembers, isSameSet, membersOf, type ServerId } from "./configuration.ts";
+const IMPORTS = `import { type Configuration, commandOf, configurationIn, isJoint, isOfMembers, isSameSet, listLeft, membersOf, type ServerId } from "./configuration.ts";
+import { beginWrite, type Durable, durableAtStart, endWrite, executableIndex, mustStore, noteCommits, noteLeads, storesOnlyUncommitted } from "./durable.ts";
 import { type Command, countWithin, type Entry, type Index } from "./entries.ts";
 import { canRead } from "./reads.ts";
 import { positionIn, type Receipt } from "./receipts.ts";
