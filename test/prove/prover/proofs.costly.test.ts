@@ -56,6 +56,7 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
     "OneLog \\in Seq(Entry) /\\ OtherLog \\in Seq(Entry)",
     "Earlier \\subseteq Nat /\\ Sent \\subseteq Nat",
   ],
+  RoundTrip: [...OF_RAFT, "Chief \\in Server /\\ Fast \\subseteq Server /\\ Chief \\in Fast"],
   SafeRaft: OF_SAFE_RAFT,
   ServerAvailability: OF_AVAILABILITY,
 };

@@ -1,0 +1,33 @@
+/** The theorem of one round trip needs its assumptions, and does not prove a smaller bound. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { prove } from "../../../src/prove/prover/prove.ts";
+import { specFile } from "../../../src/tla/setup/spec-folders.ts";
+import { treeOf, writeModules, Z3 } from "./tools.ts";
+
+const readBody = (name: string) =>
+  readFileSync(specFile(`${name}.tla`), "utf8").replaceAll(/^(-+ MODULE .*|={4,})$/gm, "");
+
+test.each([
+  ["age[index] <= 2", "age[index] <= 1", "OneRoundTrip:Tick"],
+  ["== IsTrueMajority(Fast)", "== TRUE", "MajorityHasOldEntries:"],
+  [" /\\ IsInOrder(m)", "", "RequestsAreAccepted:Arrive"],
+  [" /\\ IsOnTime", "", "ResponseIsDue:Tick"],
+  [" /\\ LeaderIsPrompt", "", "RequestIsDue:Tick"],
+])("an obligation fails if '%s' becomes '%s'", { timeout: 600_000 }, async (find, by, lost) => {
+  expect(readBody("RaftRoundTrip")).toContain(find);
+  const folder = writeModules({
+    RaftRoundTrip: readBody("RaftRoundTrip").replace(find, by),
+    RoundTripProof: readBody("RoundTripProof"),
+  });
+
+  const tree = await treeOf(join(folder, "RoundTripProof.tla"));
+  const { notProved } = await prove(tree, {
+    ...Z3,
+    only: new RegExp(`^${lost}`),
+    attempts: 1,
+    stopsEarly: true,
+  });
+  expect(notProved).not.toEqual([]);
+});
