@@ -12,6 +12,7 @@ import {
 } from "./bench/benchmark.ts";
 import { checkBenchmark } from "./bench/check.ts";
 import { coreBenchmark } from "./bench/core.ts";
+import { electionsBenchmark } from "./bench/elections.ts";
 import { exploreBenchmark } from "./bench/explore.ts";
 import { hourBenchmark } from "./bench/hour.ts";
 import { longBenchmark } from "./bench/long.ts";
@@ -71,6 +72,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   },
   wireBenchmark,
   longBenchmark,
+  electionsBenchmark,
 ];
 
 const DEFAULT_RUNS = 5;
@@ -89,9 +91,10 @@ const OPTIONS = {
     members measures before it replaces a server (10)`,
   "megabytes N": "the size of the state that members copies to the new server (1000, at most 4000)",
   "samples FILE": "write the samples of hour, one every ten seconds, as CSV",
+  "curves FILE": "draw the curves of elections, as SVG",
   "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
-  small: `a hundredth of the work of core, sim, check, explore and restart: it shows that they run,
-    and the figures mean nothing`,
+  small: `a hundredth of the work of core, sim, check, explore, restart and elections: it shows
+    that they run, and the figures mean nothing`,
   list: "list the benchmarks, and run none",
   ...JSON_OPTION,
 };
@@ -113,6 +116,7 @@ Examples:
   lockstep bench
   lockstep bench core --runs 3 --json
   lockstep bench hour --samples hour.csv
+  lockstep bench elections --curves elections.svg
 
 Exit codes: 0 everything was measured, whatever the figures; 2 bad usage; 3 a benchmark lacks
 something that it needs.
@@ -132,6 +136,7 @@ export const benchCommand: Command = {
       megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
       isSmall: values.small,
       samplesFile: values.samples,
+      curvesFile: values.curves,
       examplesFolder: values.examples,
     };
     const benchmarks = select(positionals, values.list);

@@ -35,6 +35,8 @@ export interface BenchSettings {
   readonly megabytes: number | undefined;
   /** A CSV file for the samples that are taken during the run. */
   readonly samplesFile: string | undefined;
+  /** An SVG file for the curves of `elections`. */
+  readonly curvesFile?: string | undefined;
   /** A clone of the public examples of TLA+. */
   readonly examplesFolder?: string | undefined;
 }

@@ -2,12 +2,12 @@ import type { Server, ServerId } from "../../core/index.ts";
 import { hasMajority } from "../majority.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { LogEnd, Transport } from "../transport/transport.ts";
-import type { HeardPeers } from "./heard-peers.ts";
+import type { Clock, HeardPeers } from "./heard-peers.ts";
 
 interface PreVoteOptions {
   readonly core: Server;
   readonly heard: HeardPeers;
-  readonly counters: HostCounters;
+  readonly counters: Pick<HostCounters, "preVotes">;
   readonly electionTimeoutMs: number;
   /** Begins the election. */
   onWinnable(): void;
@@ -20,17 +20,19 @@ interface PreVoteOptions {
  */
 export class PreVote {
   readonly #options: PreVoteOptions;
-  #transport: Transport | null = null;
+  readonly #clock: Clock;
+  #transport: Partial<Transport> | null = null;
   /** The servers that would vote for this one; null while it is not asking. */
   #votes: Set<ServerId> | null = null;
   /** Until then a candidate may expect the votes that it was promised. */
   #waitsUntil = 0;
 
-  constructor(options: PreVoteOptions) {
+  constructor(options: PreVoteOptions, clock: Clock = performance) {
     this.#options = options;
+    this.#clock = clock;
   }
 
-  start(transport: Transport): void {
+  start(transport: Partial<Transport>): void {
     this.#transport = transport;
   }
 
@@ -82,7 +84,7 @@ export class PreVote {
     const { role, knownLeader, log } = core;
     if (role === "Leader") return false;
     if (knownLeader !== null && heard.hears(knownLeader, electionTimeoutMs)) return false;
-    if (role === "Candidate" && performance.now() < this.#waitsUntil) return false;
+    if (role === "Candidate" && this.#clock.now() < this.#waitsUntil) return false;
     const isUpToDate =
       lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
     // Gives way: the server with the larger id ends its own pre-vote.
@@ -100,7 +102,7 @@ export class PreVote {
     const isMajority = hasMajority(core, (voter) => votes?.has(voter) === true);
     if (votes === null || !isMajority) return;
     this.#votes = null;
-    this.#waitsUntil = performance.now() + electionTimeoutMs / 2;
+    this.#waitsUntil = this.#clock.now() + electionTimeoutMs / 2;
     onWinnable();
   }
 }

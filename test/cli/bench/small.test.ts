@@ -5,7 +5,7 @@ import { benchCommand } from "../../../src/cli/bench.ts";
 import { sampled } from "../../sample.ts";
 import { run } from "../../tla/model-check/run-here.ts";
 
-const QUICK = ["core"];
+const QUICK = ["core", "elections"];
 /** Most of these start JVMs or clusters. */
 const SLOW = [
   "sim",

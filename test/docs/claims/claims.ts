@@ -21,6 +21,8 @@ export interface Claim {
   /** For another claim: the model that checks it, or why none can. */
   readonly model?: string;
   readonly onlyTested?: string;
+  /** For a claim about time: the anchor of its section in docs/measurements.md. */
+  readonly measured?: string;
   /** Why it is outside of the specification, where it is. */
   readonly outside?: string;
 }

@@ -15,7 +15,7 @@ const END = "<!-- end of claims -->";
 /** The claims as a table. Code and tests are named without links: the package has neither. */
 export function claimsTable(rows: readonly Row[]): string {
   return [
-    "| claim | § | in the specification | theorem or model | in the code | shown by |",
+    "| claim | § | in the specification | theorem, model or measurement | in the code | shown by |",
     "|---|---|---|---|---|---|",
     ...rows.map(({ claim, spec, code, tests }) => {
       const operators = spec.map(({ operator, module }) => `[\`${operator}\`](${module}.tla)`);
@@ -32,7 +32,13 @@ export function claimsTable(rows: readonly Row[]): string {
   ].join("\n");
 }
 
-function evidenceOf({ proof, theorems = [], ofCode, model, onlyTested }: Row["claim"]): string {
+function evidenceOf(claim: Row["claim"]): string {
+  if (claim.measured === undefined) return describeProof(claim);
+  const measured = `[measured](../docs/measurements.md#${claim.measured})`;
+  return claim.proof === undefined ? measured : `${describeProof(claim)}; ${measured}`;
+}
+
+function describeProof({ proof, theorems = [], ofCode, model, onlyTested }: Row["claim"]): string {
   const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(", ");
   if (proof !== undefined) return `[${proof}](proofs/${proof}Proof.tla): ${listed(theorems)}`;
   if (ofCode !== undefined) return `[Code](proofs/CodeLemmas.tla): ${listed(ofCode)}`;
@@ -41,11 +47,12 @@ function evidenceOf({ proof, theorems = [], ofCode, model, onlyTested }: Row["cl
 }
 
 /** A function, with its file below src/, and with what `lockstep prove Code` adds to the claim. */
-function placeOf({ symbol, file }: Tagged, { proof = "" }: Row["claim"]): string {
+function placeOf({ symbol, file }: Tagged, { proof = "", measured }: Row["claim"]): string {
   const path = relative("src", file);
   const named = (mark: string) => `\`${symbol}\` (${path}, ${mark})`;
   // The proof of the code says nothing about progress.
-  if (!path.startsWith("core/") || proof.endsWith("Availability")) return named("only tested");
+  const isAboutProgress = proof.endsWith("Availability") || measured !== undefined;
+  if (!path.startsWith("core/") || isAboutProgress) return named("only tested");
   const hasContract = Object.hasOwn(HOST_CALLS, symbol) || Object.hasOwn(HOST_QUERIES, symbol);
   return named(`[proved${hasContract ? "" : " inside its callers"}](../docs/code-proof.md)`);
 }

@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { describeTime, summarize } from "../../../src/fuzz/sim/elections/curves.ts";
+import { runTrials } from "../../../src/fuzz/sim/elections/trial.ts";
 import { MANUAL } from "../../../src/support/page.mjs";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { PAGE_FILES } from "../../docs/book/book.ts";
@@ -47,6 +49,29 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
     const chapters = page.getByRole("navigation", { name: "Chapters" });
     await chapters.getByRole("link", { name: "12. From spec to code" }).click();
     await page.getByRole("group", { name: "Exercise 12" }).getByText("mystery").waitFor();
+  });
+
+  test("the sliders of chapter 3 run elections on the core, and redraw the curve", async () => {
+    const page = await chromium.open("#book=03-terms.md");
+    const figure = page.locator(".elections");
+    const move = (name: string, value: number) =>
+      figure.getByRole("slider", { name }).fill(`${value}`);
+    const readCurve = async () =>
+      decodeURIComponent((await figure.getByRole("img").getAttribute("src")) ?? "").match(
+        /d="[^"]+" fill="none"/,
+      )?.[0];
+
+    await move("Random extra time", 0);
+    await figure.getByText("The median is over 10 s").waitFor();
+    const flat = await readCurve();
+
+    await move("Shortest timeout", 50);
+    await move("Delay", 2);
+    await move("Random extra time", 30);
+    const { median, longest } = summarize(runTrials({ timeouts: [50, 80], delay: 2 }));
+    const figures = `The median is ${describeTime(median)}. The longest is ${describeTime(longest)}.`;
+    await figure.getByText(`Trials: 1,000. ${figures}`).waitFor();
+    expect(await readCurve()).not.toBe(flat);
   });
 
   test("the manual has a sidebar, and a search that leads to a section", async () => {

@@ -22,6 +22,7 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
       for (const address of [
         "#home",
         "#book=01-copies.md",
+        "#book=03-terms.md",
         "#book=06-figure-8.md",
         "#manual=docs/lab.md",
       ]) {

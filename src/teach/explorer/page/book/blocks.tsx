@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { openFiles } from "../files.ts";
 import type { Files } from "../lazy/load.ts";
 import { Code } from "./code.tsx";
+import { ELECTIONS_FIGURE, Elections } from "./elections.tsx";
 import { Figure } from "./figure.tsx";
 import { addressOf, isOfManual, packagePathOf, pathFromBook } from "./links.ts";
 import { anchorOf, type Block, spansOf } from "./markdown.ts";
@@ -109,6 +110,7 @@ function BlockView({ block, file, files }: BlockProps) {
       if (block.text.startsWith("> ")) return <blockquote>{line(block.text.slice(2))}</blockquote>;
       return <p>{line(block.text)}</p>;
     case "figure": {
+      if (block.file === ELECTIONS_FIGURE) return <Elections caption={block.caption} />;
       const svg = files[pathFromBook(packagePathOf(block.file, file))] ?? "";
       return <Figure svg={svg} caption={block.caption} />;
     }
