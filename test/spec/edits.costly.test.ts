@@ -86,7 +86,7 @@ describe("the spec as it is", () => {
 
 describe("a new action is reported, also after the edit is accepted", () => {
   test.each([
-    ["Raft", ["Plain", "RefinesSafe", "RaftProof", "RefinementProof"]],
+    ["Raft", ["Plain", "RefinesSafe", "RaftProof", "RefinementProof", "RoundTripProof"]],
     // A refinement shows that Raft takes only steps of SafeRaft. One more such step does no harm.
     [
       "SafeRaft",

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { branchesOf } from "../../../src/prove/prover/branches.ts";
 import { discharge } from "../../../src/prove/prover/discharge.ts";
+import { DEFINED } from "../../../src/prove/prover/kinds.ts";
 import { obligationsOf } from "../../../src/prove/prover/obligations.ts";
 import { outlineOf } from "../../../src/prove/prover/outline.ts";
 import { proofNames, prove } from "../../../src/prove/prover/prove.ts";
@@ -120,8 +121,14 @@ sampled(proofNames(), (name) => name === "Raft")(
     }
     const hypotheses = new Set<Term>();
     // The stages hold only in the end, when most actions are over: see availability.costly.test.ts.
-    for (const { given } of obligationsOf(translator, { ...outline, premise: undefined })) {
-      for (const f of given) if (f.free.length === 0) hypotheses.add(f);
+    for (const { given, lemma, action } of obligationsOf(translator, {
+      ...outline,
+      premise: undefined,
+    })) {
+      // The last hypothesis of a step is its guard. The guards of two actions may exclude each other.
+      const hasGuard = guards.has(action) && lemma !== DEFINED;
+      for (const f of hasGuard ? given.slice(0, -1) : given)
+        if (f.free.length === 0) hypotheses.add(f);
     }
     // Together with the guard of an action, they would make all its obligations trivial.
     const contradictions = [...guards]

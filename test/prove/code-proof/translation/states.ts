@@ -90,7 +90,7 @@ export function spoilt(original: Scene, random: Random): Scene {
       else if (typeof old === "boolean") set(() => !old);
       else if (key === "role") set(() => random.pick(["Follower", "Candidate", "Leader"]));
       else if (scene.servers.includes(old) || key === "successor") set(server);
-      else if (/^(servers|peers|voters|newVoters|learners)$/.test(key)) {
+      else if (/^(servers|peers|voters|newVoters|learners|left)$/.test(key)) {
         set(() => scene.servers.filter(() => random.happens(500)));
         set(() => []);
       } else if (key === "voterSets" || key === "snapshotData") set(() => null);
