@@ -10,8 +10,6 @@ import type { Engine, Verdict } from "./search/steps/engine.ts";
 
 export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;
-  /** The file that `mapping` comes from, for the command in a question. */
-  readonly mappingFile?: string | undefined;
   /** By default those of the package, which are read only if a trace needs them. */
   readonly words?: Words;
   /** Whether to count how often each rule applied, and how often it did not. */

@@ -18,7 +18,6 @@ import { type MalformedTrace, malformedBy } from "./read/files/traces.ts";
 import { groupOf } from "./read/handlers/groups.ts";
 import { decodeEvent } from "./read/steps/event-records.ts";
 import { Names } from "./read/steps/names.ts";
-import { checkExecution } from "./reading.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
 import { explainCall } from "./report/explain/calls/explain-call.ts";
 import { explain } from "./report/explain/explain.ts";
@@ -30,6 +29,7 @@ import { countsOf, runOf } from "./search/calls/summary.ts";
 import { emptyRuleCounts } from "./search/steps/coverage.ts";
 import { EngineError, type Verdict } from "./search/steps/engine.ts";
 import { checkLoadedTrace } from "./search/steps/watch.ts";
+import { checkExecution } from "./stages.ts";
 import { stepCounter } from "./step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "./steps.ts";
 import { inThreads } from "./threads.ts";
@@ -162,6 +162,7 @@ class Check {
       allow,
       read: entries,
       mapping,
+      mappingFile,
       onProposal,
       onCanonical,
       skipsCertificates,
@@ -175,6 +176,7 @@ class Check {
       allow,
       read: entries,
       mapping,
+      mappingFile,
       rules: this.#rules,
     }));
     // A thread always certifies, and sends back only counts.

@@ -10,9 +10,10 @@ import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
 import { fieldNamed } from "./read/lenient/spelling.ts";
 import { readHeaderEntries } from "./read/mapping/canonical.ts";
 import { isWireHeader } from "./read/wire/format.ts";
-import { checkExecution, type MappingOptions } from "./reading.ts";
 import { countsOf } from "./search/calls/summary.ts";
+import { checkExecution } from "./stages.ts";
 import { checkSteps } from "./steps.ts";
+import type { MappingOptions } from "./survey/names/survey.ts";
 
 /** How traces are read and checked. */
 export interface ConformanceOptions extends MappingOptions {

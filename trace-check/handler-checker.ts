@@ -7,7 +7,6 @@ import type { Basis } from "./read/basis.ts";
 import { atLine, HEADER_LINE } from "./read/files/traces.ts";
 import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
-import { CanonicalLines } from "./read/mapping/canonical.ts";
 import { accuseCall } from "./report/explain/calls/accusation.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
@@ -20,6 +19,7 @@ import { basisOf, notesAtEnd } from "./search/calls/summary.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Difference } from "./search/safe-raft/notes.ts";
 import { LineSurvey } from "./survey/lines.ts";
+import { RunningNames } from "./survey/names/running.ts";
 import { type Decision, decide } from "./verdict/decide.ts";
 import { type Accusation, weigh } from "./verdict/findings.ts";
 
@@ -37,13 +37,15 @@ export class HandlerChecker {
   call: Call | null = null;
   failure: LineFailure | null = null;
   readonly #checker: CallChecker;
-  readonly #lines: CanonicalLines;
+  readonly #names: RunningNames;
   readonly #reader: CallReader;
   /** The lines that were read and not checked. */
   readonly #waiting: Call[] = [];
   readonly #survey: LineSurvey;
   /** The call at which the search has stopped. */
   #accusation: Accusation | null = null;
+  /** Whether it rests on a field that no line has had. Any later line may have it, so it waits. */
+  #awaitsField = false;
   #line = HEADER_LINE;
 
   /** @param header the first line, parsed @throws TraceFormatError */
@@ -56,12 +58,12 @@ export class HandlerChecker {
     }: { name?: string; strict?: boolean; allow?: readonly string[] } = {},
   ) {
     requireAllowable(allow);
-    this.#lines = new CanonicalLines({ file: name, header: { value: header, line: HEADER_LINE } });
+    this.#names = new RunningNames(name, { value: header, line: HEADER_LINE });
     this.#checker = atLine(
       name,
       HEADER_LINE,
       () =>
-        new CallChecker(readHandlerHeader(this.#lines.header.value), {
+        new CallChecker(readHandlerHeader(this.#names.lines.header.value), {
           name,
           strict,
           allow,
@@ -88,7 +90,7 @@ export class HandlerChecker {
     if (this.failure !== null) return;
     const { name, indexing } = this.#checker;
     const line = ++this.#line;
-    const canonical = this.#lines.read({ value, line }).value;
+    const canonical = this.#names.read({ value, line });
     const call = atLine(name, line, () => this.#reader.read(canonical, line));
     this.#survey.takeCall(call, indexing);
     this.#waiting.push(call);
@@ -101,9 +103,9 @@ export class HandlerChecker {
     for (const call of this.#waiting.splice(0))
       if (checker.failure === null && checker.admit(call)) checker.take(call);
 
-    const decision = this.#decide();
+    const decision = this.#awaitsField ? null : this.#decide();
     const { commands } = this.#survey;
-    const mayBeSettled = commands.differ && !commands.isSettled;
+    const mayBeSettled = this.#awaitsField || (commands.differ && !commands.isSettled);
     if (decision?.verdict === "NO VERDICT" && !mayBeSettled) throw decision.question;
     return this.failure;
   }
@@ -111,10 +113,14 @@ export class HandlerChecker {
   /** Applies the table to the lines so far, and keeps a failure. Null if nothing was found. */
   #decide(): Decision | null {
     const checker = this.#checker;
-    if (checker.failure === null) return null;
+    if (checker.failure === null || this.failure !== null) return null;
     this.#accusation ??= accuseCall(checker, checker.failure);
 
-    const decision = decide([weigh(this.#accusation, this.#survey.unknowns)]);
+    const byLines = weigh(this.#accusation, this.#survey.unknowns);
+    const byNames = weigh(byLines, this.#names.listUnknowns());
+    this.#awaitsField = byNames !== byLines;
+
+    const decision = decide([byNames]);
     if (decision.verdict === "FAILED") {
       const { line, rule, text: message } = decision.first;
       this.failure ??= { line, rule, message };
@@ -169,7 +175,7 @@ export class HandlerChecker {
   end(): readonly string[] {
     this.finish();
     return notesAtEnd(this.#checker.name, this.#checker, [
-      ...this.#lines.notices,
+      ...this.#names.lines.notices,
       ...this.#reader.notices,
     ]);
   }

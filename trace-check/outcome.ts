@@ -36,6 +36,8 @@ export async function report(decision: Decision<Found>, checked: Checked): Promi
 
 /** It names lines and no values, because the values may be the checker's own defaults. */
 function withStake(question: TraceFormatError, open: Accusation): Question {
+  if (question instanceof Question && question.atStake !== undefined) return question;
+
   const rule = open.premises.includes("allSendsLogged") ? "WasSent" : open.rule;
   const lines = open
     .listEvidence()

@@ -1,29 +1,48 @@
 /** Gives a question what a user needs to answer it: its line as it is logged, and one command. */
 import { truncate } from "../src/support/text.ts";
 import { TraceFormatError } from "../src/trace/error.ts";
-import type { CheckOptions } from "./check-options.ts";
 import type { Section } from "./read/files/sections.ts";
 import type { MalformedTrace } from "./read/files/traces.ts";
 import { quoteWord } from "./report/explain/text.ts";
+import type { MappingOptions } from "./survey/names/survey.ts";
 import { Question } from "./verdict/question.ts";
 
 const MAX_LINE_LENGTH = 300;
+
+/** The options that change a verdict. */
+export interface CommandOptions extends MappingOptions {
+  readonly from?: string | undefined;
+  readonly strict?: boolean | undefined;
+  readonly allow?: readonly string[] | undefined;
+}
 
 /** @param sections of the execution that has no verdict */
 export async function completeQuestion(
   error: unknown,
   sections: readonly Section[],
-  options: CheckOptions,
+  options: CommandOptions,
 ): Promise<Partial<MalformedTrace>> {
   if (!(error instanceof TraceFormatError)) return {};
 
-  const { atStake, options: added = [] } = error instanceof Question ? error : {};
+  const question: Partial<Question> = error instanceof Question ? error : {};
+  const { atStake } = question;
   const logged = await findLine(sections, error);
   return {
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
-    command: writeCommand(sections, options, added),
+    command: writeCommand(sections, options, question),
   };
+}
+
+/** A question as the reason of UNCERTIFIED. */
+export function writeInOneLine(
+  question: Question,
+  sections: readonly Section[],
+  options: CommandOptions,
+) {
+  const { file, line, problem, remedy } = question;
+  const command = writeCommand(sections, options, question);
+  return { file, line, reason: `${problem}. ${remedy}, then run: ${command}` };
 }
 
 async function findLine(sections: readonly Section[], { file, line }: TraceFormatError) {
@@ -43,15 +62,15 @@ async function findLine(sections: readonly Section[], { file, line }: TraceForma
 /** The check of this execution, with the options that change its verdict. */
 function writeCommand(
   sections: readonly Section[],
-  { from, strict, allow = [], read = [], mapping, mappingFile = "FILE" }: CheckOptions,
-  added: readonly string[],
+  { from, strict, allow = [], read = [], mapping, mappingFile = "FILE" }: CommandOptions,
+  { options: added = [], corrections }: Partial<Question>,
 ): string {
   const words = [
     ...(from === undefined ? [] : ["--from", from]),
     ...(strict ? ["--strict"] : []),
     ...allow.flatMap((rule) => ["--allow", rule]),
-    ...(mapping === undefined ? [] : ["--mapping", mappingFile]),
-    ...read.flatMap((entry) => ["--read", entry]),
+    ...(mapping === undefined || added.includes("--mapping") ? [] : ["--mapping", mappingFile]),
+    ...read.flatMap((entry) => ["--read", corrections?.get(entry) ?? entry]),
     ...added,
     ...new Set(sections.map(({ file }) => file)),
   ];

@@ -1,44 +1,80 @@
 /**
  * The one way from the files of an execution to its verdict: read, survey, check, decide, report.
- * Each stage runs once. `verdict/decide.ts` has the table.
+ * `verdict/decide.ts` has the table.
  */
-import { type ChecksOptions, checkHarm, checkRules } from "./checks.ts";
+import { leaveUncertified } from "./certifying.ts";
+import { type Checked, type ChecksOptions, checkHarm, checkRules } from "./checks.ts";
 import { type Outcome, report } from "./outcome.ts";
+import { type CommandOptions, writeInOneLine } from "./questions.ts";
 import type { Section } from "./read/files/sections.ts";
 import { surveyEntries } from "./survey/entries.ts";
 import { surveyLines } from "./survey/lines.ts";
+import { surveyNames } from "./survey/names/survey.ts";
 import { decide } from "./verdict/decide.ts";
 import { weigh } from "./verdict/findings.ts";
 
 /**
  * Checks a handler trace or a wire trace.
  *
- * @param sections canonical ones
  * @throws TraceFormatError with the question, for NO VERDICT
  */
-export async function checkCanonical(
-  sections: readonly Section[],
-  options: ChecksOptions,
+export async function checkExecution(
+  logged: readonly Section[],
+  options: ChecksOptions & CommandOptions,
 ): Promise<Outcome> {
-  // Survey: what the lines leave open. A server may have run before its first line, or the applied
-  // commands may have another form than the entries. The format of etcd's raft leaves neither open.
+  // The survey tries mappings. The check of the one that it chooses is not made again.
+  const tried = new WeakMap<readonly Section[], Checked>();
+  const probe = async (sections: readonly Section[]) => {
+    const checked = await checkLines(sections, options);
+    tried.set(sections, checked);
+    return { findings: checked.findings, stuck: checked.part.counts.uncertified?.[0] };
+  };
+
+  // Survey the names. The user's entries and the known spellings count as logged. Other names are
+  // guessed, or stay unread. An accusation rests on an unknown if
+  // - only a guess by name shows it. One that only a guess by values shows is a note;
+  // - it goes away with the guesses, or needs a guessed message or a guessed field of one;
+  // - it needs a field that no message of its kind has, beside an unread name;
+  // - it needs a misspelled entry.
+  // Harm needs few names: two leaders of one term need no vote and no log.
+  const names = await surveyNames(logged, options, probe);
+  const { sections, unconfirmed } = names;
+
+  // Check. No certificate is sought if it would need a guess, or if an unread value may show a
+  // fault. That is the usual case for a wire trace in its own names: without the guesses its fields
+  // would count as 0, so it is read with those by name. If it then breaks no rule, nothing is found.
+  const checked = unconfirmed
+    ? await checkLines(sections, { ...options, skipsCertificates: true })
+    : (tried.get(sections) ?? (await checkLines(sections, options)));
+
+  // Decide. An accusation that rests on an unknown is only a question.
+  const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
+  const decision = decide([...names.findings, ...findings]);
+
+  // Report.
+  const part = unconfirmed
+    ? leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options))
+    : checked.part;
+  return await report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
+}
+
+/** Surveys and checks canonical lines. */
+async function checkLines(sections: readonly Section[], options: ChecksOptions): Promise<Checked> {
+  // What the lines leave open. A server may have run before its first line, or the applied commands
+  // may have another form than the entries. The format of etcd's raft leaves neither open.
   const survey = options.from === undefined ? await surveyLines(sections) : null;
   const unknowns = survey?.unknowns ?? [];
   // A line without `log` may append an entry that only a later line shows.
   const learned = survey === null ? undefined : await surveyEntries(sections);
 
-  // Check. The rules end at the first line that breaks one, and need a trace without invalid lines.
-  // If none is broken, the search looks for a certificate, and the kernel checks it. A rule that
+  // The rules end at the first line that breaks one, and need a trace without invalid lines. If
+  // none is broken, the search looks for a certificate, and the kernel checks it. A rule that
   // `--allow` waives is no finding, but leaves the trace without a certificate.
   const checked = await checkRules(sections, { ...options, learned });
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
   const harm = await checkHarm(sections, survey, checked);
 
-  // Decide. An accusation that rests on an unknown is only a question.
   const findings = [...checked.findings, ...harm].map((finding) => weigh(finding, unknowns));
-  const decision = decide(findings);
-
-  const notes = [...(survey?.slips.notes ?? []), ...checked.notes];
-  return await report(decision, { ...checked, notes });
+  return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
 }

@@ -14,11 +14,19 @@ export interface Source {
   readonly fallback?: unknown;
   /** Whether it takes only a part of each item of the list at its path. */
   readonly isPartial?: true;
+  /** Whether it is `!a` or `!a=word`. */
+  readonly isNegated?: boolean;
+  /** The word of `a=word`. */
+  readonly word?: string | undefined;
+  /** The number of `a+1` or `a-1`. */
+  readonly offset?: number | undefined;
 }
 
 /** Which messages an entry is for: `NAME`, then any of `/TAG`, ` {KEY,KEY}` and ` after KIND`. */
 export interface Selector {
   readonly text: string;
+  /** The text up to the last tag. */
+  readonly label: string;
   readonly name: string;
   readonly tags: readonly string[];
   readonly keys: string | undefined;
@@ -78,6 +86,7 @@ export function parseRule(text: string): Rule | undefined {
   const hasPlace = names.length > 1 && [...Object.keys(PLACES), "message"].includes(`${names[0]}`);
   const place = hasPlace ? (names.shift() as Place) : "message";
   const isField = listTargets(place).includes(names.join("."));
+
   const forName = (place: Place, field: string, value: string): Rule => {
     const source = { paths: [], read: () => value };
     return { text, selector: parseSelector(left), place, field, right: value, source };
@@ -87,6 +96,7 @@ export function parseRule(text: string): Rule | undefined {
   if (isKind(right) && !(isField && (right === "PreVote" || names[0] === "ignore")))
     return forName("message", "kind", right);
   if (!isField) return ROLES.includes(right) ? forName("state", "word", right) : undefined;
+
   const [field = "", inner] = names;
   const selector = colon < 0 ? undefined : parseSelector(left.slice(0, colon));
   if (selector && field === "type") return undefined;
@@ -99,7 +109,7 @@ export function parseRule(text: string): Rule | undefined {
 function parseSelector(text: string): Selector {
   const [, names = "", keys, after] = /^(.*?)(?: \{(.*)\})?(?: after (\w+))?$/s.exec(text) ?? [];
   const [name = "", ...tags] = names.split("/").map(unescapeName);
-  return { text, name, tags, keys, after };
+  return { text, label: names, name, tags, keys, after };
 }
 
 /** Parses `a.b`, `a+1`, `a-1`, `a|0`, `a|[]`, `a.*.b`, `!a`, `a=word`, `true` or `false`. */
@@ -108,6 +118,7 @@ export function parseSource(text: string): Source {
   if (text === REST || text === REQUEST_TERM) return { paths: [], read: () => undefined };
   const [, list, item] = /^([^=!]+?)\.\*\.(.+)$/s.exec(text) ?? [];
   if (list && item) return parseItems(parsePath(list), parsePath(item));
+
   // The path is the shortest start that leaves only these endings.
   const [, not, name = "", offset, ifMissing, word] =
     /^(!)?(.*?)(?:([+-]\d+)?(?:\|(-?\d+|\[\]))?|=(.*))$/s.exec(text) ?? [];
@@ -121,11 +132,13 @@ export function parseSource(text: string): Source {
     if (Array.isArray(value)) return value.slice(Number(offset));
     return /^-?\d+$/.test(String(value)) ? Number(value) + Number(offset) : value;
   };
+
   if (word !== undefined || isNegated)
-    return { paths: [path], read, fallback: (word === "null") !== isNegated };
+    return { paths: [path], read, isNegated, word, fallback: (word === "null") !== isNegated };
   return {
     paths: [path],
     read,
+    offset: offset === undefined ? undefined : Number(offset),
     fallback: ifMissing === "[]" ? [] : ifMissing && Number(ifMissing),
   };
 }

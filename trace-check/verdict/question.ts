@@ -10,6 +10,8 @@ interface QuestionParts {
   readonly remedy: string;
   /** The options of `lockstep check` that give the likely answer, word by word. */
   readonly options?: readonly string[];
+  /** By a misspelled entry of `--read`: the entry that takes its place in the command. */
+  readonly corrections?: ReadonlyMap<string, string> | undefined;
   /** What is broken if nothing is missing, in sentences. */
   readonly atStake?: string;
 }
@@ -17,11 +19,13 @@ interface QuestionParts {
 /** What the user must say or log, before a trace can get a verdict. */
 export class Question extends TraceFormatError {
   readonly options: readonly string[];
+  readonly corrections: QuestionParts["corrections"];
   readonly atStake: string | undefined;
 
   constructor({ file, line }: FileLocation, parts: QuestionParts) {
     super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy));
     this.options = parts.options ?? [];
+    this.corrections = parts.corrections;
     this.atStake = parts.atStake;
   }
 }

@@ -117,8 +117,9 @@ export function openMappingWriters(
       }
     }
   };
-  const hooks: Pick<CheckOptions, "onProposal" | "onCanonical"> = {
-    onProposal: proposalFile === undefined ? undefined : (it) => proposals.add(it, it.remarks),
+  const hooks: Pick<CheckOptions, "proposalFile" | "onProposal" | "onCanonical"> = {
+    proposalFile,
+    onProposal: proposalFile === undefined ? undefined : (it) => proposals.add(it),
     onCanonical: canonicalFile === undefined ? undefined : writeCanonical,
   };
   /** Writes the mapping, and returns the lines that say where the files are. */

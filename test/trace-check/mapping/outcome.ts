@@ -20,7 +20,7 @@ export async function check(lines: readonly unknown[] | string, mapping?: readon
   const result = await checkPaths([source], {
     engine: createFileEngine(1),
     mapping,
-    onProposal: mapping ? undefined : (it) => file.add(it, it.remarks),
+    onProposal: mapping ? undefined : (it) => file.add(it),
     onCanonical: async (sections) => {
       try {
         for (const section of sections)

@@ -154,7 +154,7 @@ test("a type can be ignored, and a flag can mark a pre-vote", async () => {
         ? { ...it, type: "Polled" }
         : it;
   const lines = rewritten(script.lines, asPoll);
-  expect(verdictOf(await checkTraces({ lines }))).toContain("--read Poll=PreVote");
+  expect((await checkTraces({ lines })).malformed[0]?.command).toContain("--read Poll=PreVote");
   expect(verdictOf(await checkTraces({ lines }, { read: ["preVote=false"] }))).toBe("VoteIsFree");
   for (const read of [["preVote=dry"], ["Poll=ignore", "Polled=ignore"]])
     expect((await checkTraces({ lines }, { read: await confirmed(lines, read) })).certified).toBe(

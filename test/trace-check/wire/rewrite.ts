@@ -13,9 +13,7 @@ export const rewritten = (lines: readonly Line[], rewrite: Rewrite): Line[] =>
 /** These entries, or those of the command that the report proposes. */
 export async function confirmed(lines: readonly Line[], read: string[] = []): Promise<string[]> {
   const { uncertified, malformed } = await checkTraces({ lines }, { read });
-  const command = (uncertified[0]?.reason ?? malformed[0]?.message)?.split(
-    "run: lockstep check",
-  )[1];
+  const command = uncertified[0]?.reason.split("then run: ")[1] ?? malformed[0]?.command;
   if (command === undefined) return read;
   return [...command.matchAll(/--read (?:'([^']+)'|(\S+))/g)].map(
     ([, quoted, word]) => `${quoted ?? word}`,

@@ -7,6 +7,7 @@ import { type DecodedHeader, decodeHeader } from "../../kernel/decode-header.ts"
 import { decodeAt, listOf } from "../../kernel/forms.ts";
 import { Interpreter } from "../../kernel/interpreter.ts";
 import { Mapping } from "../../kernel/mapping.ts";
+import type { Rule } from "../../kernel/notation.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
@@ -21,7 +22,7 @@ export type OpenMapping = Mapping & { readonly speller: KnownSpellings };
 
 export function openMapping(
   header: unknown,
-  stated: readonly string[],
+  stated: readonly (Rule | string)[],
   options: SpellingOptions = {},
 ) {
   // Only a wire trace numbers each server's lines.
@@ -98,6 +99,12 @@ export class CanonicalLines {
     return lines;
   }
 
+  /** Whether a name so far was unknown, or may have another meaning than it has got. */
+  get hasUnclearNames(): boolean {
+    const { speller } = this.#mapping;
+    return speller instanceof KnownSpellings && (speller.unknown.size > 0 || speller.isUnsure);
+  }
+
   get notices(): readonly string[] {
     const { speller } = this.#mapping;
     return speller instanceof KnownSpellings ? speller.listNotices(this.#file) : [];
@@ -125,7 +132,14 @@ export async function mapSections(
   };
   for (const section of sections) {
     const notices = new Set(section.notices);
+    // A check needs the initial states before any other line. So their error comes first.
+    let invalidStart: TraceFormatError | undefined;
+    const keep: OnLineError = (error) => {
+      invalidStart ??= error;
+    };
+
     const read: Section["read"] = async function* (onError) {
+      if (invalidStart !== undefined && onError === undefined) throw invalidStart;
       const lines = new CanonicalLines(section, mapping);
       try {
         for await (const batch of section.read(onError)) yield lines.readAll(batch, onError);
@@ -136,8 +150,8 @@ export async function mapSections(
     };
     const lines = new CanonicalLines(section, mapping);
     // The first look at a file finds initial states and reads only under the format's names.
-    const initial = isStated("initial") ? [] : section.initial.map((it) => lines.read(it));
-    for await (const batch of isStated("initial") ? read() : [])
+    const initial = isStated("initial") ? [] : [...lines.readAll(section.initial, keep)];
+    for await (const batch of isStated("initial") ? read(keep) : [])
       initial.push(...batch.filter(({ value }) => fieldsOf(value).initial === true));
     const mayHaveReads = section.mayHaveReads || isStated("read");
     mapped.push({

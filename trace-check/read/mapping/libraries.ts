@@ -10,7 +10,7 @@ import { readPath } from "../../kernel/notation.ts";
  * An entry that ends in "?" is not needed to recognise the row. One that begins with "a/" is only
  * for messages that have the field a.
  */
-type Row = readonly [
+export type Row = readonly [
   types: string,
   kind: MessageKind | "entry" | "state" | "applied",
   entries?: string,

@@ -1,13 +1,15 @@
 /** Converts what release 0.6.0 has written or proposed into entries of a mapping. */
 
 import { listFields } from "../../kernel/canonical.ts";
-import { Mapping, type Speller } from "../../kernel/mapping.ts";
-import { NO_TYPE, parseRule, writeKeys, writePath } from "../../kernel/notation.ts";
+import { Mapping, requireRule, type Speller } from "../../kernel/mapping.ts";
+import { NO_TYPE, type Rule, writeKeys, writePath } from "../../kernel/notation.ts";
 import type { ReadAs } from "../../kernel/verdict.ts";
 import { normalizeName } from "../lenient/spelling.ts";
+import { listSightings, takeCensus } from "./census.ts";
 import { spellMark } from "./marks.ts";
-import { KnownSpellings, writePrefix, writeType } from "./spellings.ts";
-import { listFieldsIn, listLeaves, type Sample, survey } from "./survey.ts";
+import type { Sample } from "./sample.ts";
+import { KnownSpellings, writeLabel, writePrefix, writeType } from "./spellings.ts";
+import { listValuesIn } from "./values.ts";
 
 /** A row of `translations` in a certificate of format 1. */
 export interface Translation {
@@ -61,31 +63,30 @@ export function convertTables(
 }
 
 /** Whether an entry names a type as `Vote/reply` or as `Ok/Vote/reply`. */
-export function namesReply(entry: string): boolean {
-  return parseRule(entry)?.selector?.tags.at(-1) === "reply";
+export function namesReply({ selector }: Rule): boolean {
+  return selector?.tags.at(-1) === "reply";
 }
 
 /** Gives such an entry the kind of its request, or the keys of each reply in the sample. */
-export function convertReplyNames(entries: readonly string[], sample: Sample): readonly string[] {
-  const { groups } = survey(
-    sample,
-    entries.filter((it) => !namesReply(it)),
-  );
-  const messages = groups.flatMap(({ kind, sightings }) => (kind ? sightings : []));
+export function convertReplyNames(entries: readonly Rule[], sample: Sample): readonly Rule[] {
+  const others = entries.filter((it) => !namesReply(it));
+  const messages = listSightings(takeCensus(sample, others), "message");
   const hasPlace = (logged: object) =>
-    [...listLeaves(listFieldsIn(logged)).keys()].some((it) =>
-      /(prev?|last|log).*term|entries/i.test(it),
-    );
+    listValuesIn(logged).some(([path]) => /(prev?|last|log).*term|entries/i.test(path));
+
   return entries.flatMap((entry) => {
-    const selector = namesReply(entry) ? parseRule(entry)?.selector : undefined;
-    if (selector === undefined) return entry;
-    const [head, rest] = [selector.text.replace(/\/reply$/, ""), entry.slice(selector.text.length)];
-    const selectors = messages.flatMap(({ name, logged, plan: { kind = "", scope = "" } }) => {
-      const request = `/${scope.replace(/ \{.*/, "")}`;
-      if (kind.endsWith("Request") && head.endsWith(request))
-        return `${head.slice(0, -request.length)} after ${kind}`;
+    const { selector, text } = entry;
+    if (selector === undefined || !namesReply(entry)) return entry;
+
+    const head = selector.label.slice(0, -"/reply".length);
+    const selectors = messages.flatMap(({ name, logged, plan }) => {
+      const request = `/${writeLabel(plan)}`;
+      if (plan.kind?.endsWith("Request") && head.endsWith(request))
+        return `${head.slice(0, -request.length)} after ${plan.kind}`;
       return name === selector.name && !hasPlace(logged) ? `${head} {${writeKeys(logged)}}` : [];
     });
-    return [entry, ...[...new Set(selectors)].map((it) => it + rest)];
+
+    const rest = text.slice(selector.text.length);
+    return [entry, ...[...new Set(selectors)].map((it) => requireRule(it + rest))];
   });
 }

@@ -3,24 +3,19 @@
 import { withArticle } from "../../../src/support/counted.ts";
 import { closestName } from "../../../src/support/suggest.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { isKind, listFields, type MessageKind, type Place, ROLES } from "../../kernel/canonical.ts";
+import { listFields, type Place, ROLES } from "../../kernel/canonical.ts";
 import { type Fields, nameOf } from "../../kernel/json.ts";
-import { MAX_NAMES, type Plan, type Speller } from "../../kernel/mapping.ts";
-import {
-  escapeName,
-  NO_TYPE,
-  type Path,
-  parsePath,
-  readPath,
-  writeKeys,
-  writePath,
-} from "../../kernel/notation.ts";
+import { MAX_NAMES, type Speller } from "../../kernel/mapping.ts";
+import { escapeName, NO_TYPE, type Path, writeKeys, writePath } from "../../kernel/notation.ts";
+import type { Plan, Subject } from "../../kernel/plan.ts";
 import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
-import { STATE_DIGEST, splitName } from "./guess.ts";
-import { LIBRARIES, type Library } from "./libraries.ts";
+import { LIBRARIES } from "./libraries.ts";
+import { LibraryNames } from "./library-names.ts";
 import { spellMark } from "./marks.ts";
+import { remember } from "./remember.ts";
+import { STATE_DIGEST, splitName } from "./words.ts";
 
 /** By place and field: other names, in lower case and without punctuation. */
 const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
@@ -66,7 +61,15 @@ export interface SpellingOptions {
   readonly withoutLibraries?: boolean | undefined;
 }
 
-export const writeType = (name: string) => escapeName(name, /[\p{Cc}#%/={]| (?=after )/gu);
+/** A logged type or role, as an entry writes it. */
+export const writeType = remember((name: string) =>
+  escapeName(name, /[\p{Cc}#%/={]| (?=after )/gu),
+);
+
+/** The type and the tags of some messages, without the further conditions of their selector. */
+export function writeLabel({ selector, kind }: Pick<Subject, "selector" | "kind">): string {
+  return selector?.label ?? kind ?? "";
+}
 
 /** The beginning of an entry for this place or type. */
 export function writePrefix(place: Place, scope?: string): string {
@@ -76,9 +79,7 @@ export function writePrefix(place: Place, scope?: string): string {
 export class KnownSpellings implements Speller {
   /** The entries that ignore a name only because it is not known. */
   readonly unknown = new Set<string>();
-  /** The libraries whose names were read, and whether one of those is in a state. */
-  readonly libraries = new Set<string>();
-  readsStateOfLibrary = false;
+  readonly libraries: LibraryNames;
   /** Whether an entry has fields of its own, or a type is known only by its fields. */
   isUnsure = false;
   readonly #servers: readonly string[];
@@ -90,6 +91,7 @@ export class KnownSpellings implements Speller {
   constructor(servers: unknown, options: SpellingOptions) {
     this.#servers = Array.isArray(servers) ? servers.map(nameOf) : [];
     this.#options = options;
+    this.libraries = new LibraryNames(options.withoutLibraries ? [] : LIBRARIES);
   }
 
   /** What was ignored so far, and what was read without a known name. */
@@ -104,7 +106,7 @@ export class KnownSpellings implements Speller {
       ),
       // These have no file name, so that a report on many files shows them once.
       ...(this.#hasUnknownTypes ? [HOW_TO_NAME_MESSAGES] : []),
-      ...[...this.libraries].map((name) => `read with the names of ${name}`),
+      ...[...this.libraries.used].map(({ name }) => `read with the names of ${name}`),
     ];
   }
 
@@ -112,7 +114,7 @@ export class KnownSpellings implements Speller {
 
   spellTypeField(message: Fields): readonly string[] {
     const isOfLibrary = (key: string) =>
-      normalizeName(key) === "msgtype" && this.#findRow(message, undefined, nameOf(message[key]));
+      normalizeName(key) === "msgtype" && this.libraries.findRow(message, nameOf(message[key]));
     const key = Object.keys(message).find((it) => normalizeName(it) === "type" || isOfLibrary(it));
     return key === undefined || key === "type" ? [] : [`type=${escapeName(key)}`];
   }
@@ -129,8 +131,10 @@ export class KnownSpellings implements Speller {
     const letters = normalizeName(name);
     if (/pre(request)?vote/.test(letters)) return [`${type}=PreVote`];
     if (TIMEOUT_NOW.test(letters)) return [`${type}=ignore`];
-    const row = this.#findRow(message, undefined, name);
-    if (row) return [`${type}=${row.kind}`, ...row.entries.map((it) => `${type}:${it}`)];
+
+    const row = this.libraries.findRow(message, name);
+    if (row) return [`${type}=${row.kind}`, ...row.entries.map((it) => `${type}:${it.text}`)];
+
     const refine = (kind: string) =>
       kind === "AppendEntriesResponse" && letters.includes("snap")
         ? "InstallSnapshotResponse"
@@ -173,47 +177,45 @@ export class KnownSpellings implements Speller {
   }
 
   spellField(plan: Plan, path: Path, object: Fields): readonly string[] {
-    const { place, kind, scope, keepsRest } = plan;
-    const prefix = writePrefix(place, scope);
+    const { place, scope, keepsRest } = plan;
     const [key = ""] = path;
-    const row = this.#findRow(object, kind ?? place, scope ?? "");
-    if (row?.keys.has(key) && !(keepsRest && plan.root.inner.has(key)))
-      return row.entries.map((it) =>
-        it.replace(/^(?:(\w+)\/)?/, (_, tag) =>
-          tag ? prefix.replace(/ \{| after |:$/, `/${tag}$&`) : prefix,
-        ),
-      );
+    const ofLibrary = this.#spellFieldOfLibrary(plan, key, object);
+    if (ofLibrary !== undefined) return ofLibrary;
+
     const field = path.length === 1 ? this.#findField(plan, key, object) : undefined;
-    const name = [kind ?? (place === "line" ? [] : place), path].flat().join(".");
-    const entry = `${prefix}${field ?? "ignore"}=${writePath(path)}`;
-    // A second name may contradict the first.
-    if (field && Object.hasOwn(object, field) && nameOf(object[field]) !== nameOf(object[key]))
-      note(this.#ignored, name);
-    if (field !== undefined) return [entry];
+    const entry = `${writePrefix(place, scope)}${field ?? "ignore"}=${writePath(path)}`;
+    if (field !== undefined) {
+      // A second name may contradict the first.
+      if (Object.hasOwn(object, field) && nameOf(object[field]) !== nameOf(object[key]))
+        note(this.#ignored, nameField(plan, path));
+      return [entry];
+    }
+
     // `--read entry.command` says that nothing else of an entry is compared.
     if (place === "entry" && !keepsRest && this.#options.mode !== "strict")
       return this.#ignoreUnknown(entry);
-    this.isUnsure ||= place === "entry" || place === "configuration";
-    if (keepsRest)
-      return place === "entry"
-        ? [...spellPayload(path, object), ...this.#spellEntryOfLibrary(object)]
-        : [];
 
-    if (place !== "header") this.#requireNoMistake(plan, path, object, name);
-    return this.#ignoreUnknown(entry, name);
+    this.isUnsure ||= place === "entry" || place === "configuration";
+    if (keepsRest && place === "entry")
+      return [...spellPayload(path, object), ...this.libraries.spellEntry(object)];
+    if (keepsRest) return [];
+
+    if (place !== "header" && this.#options.mode === "strict")
+      throw describeUnmapped(plan, path, object);
+    if (place !== "header" && this.#options.mode === undefined)
+      requireNoMisspelling(plan, path, object);
+    return this.#ignoreUnknown(entry, nameField(plan, path));
   }
 
-  /** Entries have common names, so only the messages can show whose they are. */
-  #spellEntryOfLibrary(entry: Fields): readonly string[] {
-    return LIBRARIES.flatMap(({ name, entries: [fields, texts] = ["", ""] }) => {
-      const names = splitWords(`term index configuration ${fields}`).map(normalizeName);
-      const isOwn =
-        this.libraries.has(name) &&
-        Object.keys(entry).every((key) => names.includes(normalizeName(key)));
-      // An empty entry may leave out its data. Go writes that name with a capital, as it does Term.
-      const whole = { ...entry, ...("Term" in entry ? { Data: 0, Cmd: 0 } : { data: 0, cmd: 0 }) };
-      return isOwn ? splitWords(texts).map((it) => `entry.${respell(it, whole).text}`) : [];
-    });
+  #spellFieldOfLibrary(plan: Plan, key: string, object: Fields): readonly string[] | undefined {
+    const { place, kind, scope = "", keepsRest, root } = plan;
+    const row = this.libraries.findRow(object, scope, kind ?? place);
+    if (!row?.entries.some((it) => it.key === key) || (keepsRest && root.inner.has(key)))
+      return undefined;
+
+    const label = writeLabel(plan);
+    const addTag = (tag: string) => `${label}/${tag}${scope.slice(label.length)}`;
+    return row.entries.map(({ tag, text }) => writePrefix(place, tag ? addTag(tag) : scope) + text);
   }
 
   /** The field that a key stands for, or "ignore". */
@@ -221,10 +223,12 @@ export class KnownSpellings implements Speller {
     const letters = normalizeName(key);
     const fields = listFields(place, kind).filter((it) => it !== "type" && it !== "$types");
     const has = (name: string) => fieldNamed(object, name) !== undefined;
+
     // hashicorp/raft has the name of the sender there.
     if (key === "ID" && has("protocolversion")) return "ignore";
     if (letters === "commit" && kind === "AppendEntriesRequest" && !has("committerm"))
       return undefined;
+
     const same = fields.find((field) => normalizeName(field) === letters);
     if (same !== undefined) {
       const isTwice = Object.keys(object).some((it) => it !== key && normalizeName(it) === letters);
@@ -234,49 +238,18 @@ export class KnownSpellings implements Speller {
       if (place === "entry" && (same in object || key.toLowerCase() !== same)) return undefined;
       return same;
     }
+
     if (kind !== undefined && CALLER.test(letters) && !keepsRest) {
       const isSender = this.#servers.includes(nameOf(object[key])) || !(has("from") || has("to"));
       return kind.endsWith("Request") && isSender ? "from" : "ignore";
     }
     if (place === "applied" && has("index") && Object.keys(object).length === 2)
       return STATE_DIGEST.test(splitName(key)) ? undefined : "command";
+
     const [field] =
       Object.entries(ALIASES[place] ?? {}).find(([, all]) => all.split(" ").includes(letters)) ??
       [];
     return field === "ignore" || fields.includes(`${field}`) ? field : undefined;
-  }
-
-  /** @throws FormatError if a name is missing in the user's mapping, or looks misspelled */
-  #requireNoMistake({ place, kind, scope, rules }: Plan, path: Path, object: Fields, name: string) {
-    const { mode } = this.#options;
-    const logged = path.join(".");
-    if (mode === "strict") {
-      const prefix = writePrefix(place, scope?.replace(/ \{.*/, ""));
-      const idle = rules.filter(
-        ({ text, source }) => text !== "" && source.read(object) === undefined,
-      );
-      const hint =
-        idle.length === 0
-          ? ""
-          : `. Or correct ${idle.map(({ text }) => text).join(" or ")}, which finds nothing here`;
-      const remedy = `Add ${prefix}FIELD=${writePath(path)} or ${prefix}ignore=${writePath(path)} to it${hint}`;
-      throw new FormatError(name, "the mapping does not say what this field is", remedy);
-    }
-    const meant = closestName(
-      logged,
-      listFields(place, kind).filter((it) => !NEVER_SUGGESTED.test(it)),
-    );
-    // A similar name is a mistake only if the known field is missing. Otherwise it is another field.
-    const isThere = (field: string) =>
-      rules.some((it) => it.field === field && it.source.read(object) !== undefined) ||
-      Object.keys(object).some((key) =>
-        [field.toLowerCase(), ...(ALIASES[place]?.[field]?.split(" ") ?? [])].includes(
-          normalizeName(key),
-        ),
-      );
-    if (mode === "lenient" || meant === null || isThere(meant)) return;
-    const what = kind === undefined ? `the ${place}` : withArticle(kind);
-    throw new FormatError(name, `${what} has no such field`, `Did you mean ${meant}?`);
   }
 
   #ignoreUnknown(entry: string, name?: string): readonly string[] {
@@ -284,62 +257,52 @@ export class KnownSpellings implements Speller {
     if (name !== undefined) note(this.#ignored, name);
     return [entry];
   }
-
-  /** The row of a library that fits an object, in the object's own spelling. */
-  #findRow(object: Fields, wanted: string | undefined, type: string) {
-    for (const library of this.#options.withoutLibraries ? [] : LIBRARIES) {
-      for (const [types, kind, texts = ""] of library.rows) {
-        const isNamed = splitWords(types).some((it) => normalizeName(it) === normalizeName(type));
-        if ((wanted ?? kind) !== kind || !(types === "" ? wanted : isNamed)) continue;
-        const read = splitWords(texts).map((text) => respell(text, object));
-        if (!this.#isOfLibrary(library, type, read, object)) continue;
-        this.libraries.add(library.name);
-        this.readsStateOfLibrary ||= kind === "state";
-        const own = isKind(kind) ? listFields("message", kind) : listFields(kind);
-        const ignored = splitWords(texts && library.ignored)
-          .filter((name) => !own.includes(name))
-          .map((name) => respell(`ignore=${name}`, object))
-          .filter(
-            ({ value, key }) => value !== undefined && (kind !== "entry" || key === read[0]?.key),
-          );
-        const all = [
-          ...read,
-          ...ignored.filter(({ key }) =>
-            read.every((it) => it.key !== key || it.text.includes(".")),
-          ),
-        ];
-        const keys = new Set(all.map(({ key }) => key));
-        return { kind: kind as MessageKind, entries: all.map(({ text }) => text), keys };
-      }
-    }
-    return undefined;
-  }
-
-  #isOfLibrary(
-    library: Library,
-    type: string,
-    read: readonly Respelled[],
-    object: Fields,
-  ): boolean {
-    const has = (name: string) => fieldNamed(object, normalizeName(name)) !== undefined;
-    // Its logger has given it the format's names already.
-    const isRenamed = ({ field, key }: Respelled) =>
-      (has(field) && normalizeName(field) !== normalizeName(key)) ||
-      (field === "voteGranted" && has("granted"));
-    if (read.some(isRenamed)) return false;
-    const isKnown = library.signs !== undefined && this.libraries.has(library.name);
-    if (/^\d+$/.test(type) && library.signsOfNumbers)
-      return splitWords(library.signsOfNumbers).every(has);
-    const isWhole =
-      read.every(({ value, isOptional }) => value !== undefined || isOptional) &&
-      read.some(({ value }) => value !== null);
-    const mayOmit =
-      (isKnown && type.startsWith("Msg")) || splitWords(library.signs ?? "").some(has);
-    return isWhole || mayOmit;
-  }
 }
 
-const splitWords = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
+/** What a report calls a field. */
+function nameField({ place, kind }: Plan, path: Path): string {
+  return (place === "line" ? path : [kind ?? place, ...path]).join(".");
+}
+
+/** The error for a name that the user's whole mapping lacks. */
+function describeUnmapped(plan: Plan, path: Path, object: Fields): FormatError {
+  const idle = plan.rules
+    .filter(({ text, source }) => text !== "" && source.read(object) === undefined)
+    .map(({ text }) => text);
+  const hint =
+    idle.length === 0 ? "" : `. Or correct ${idle.join(" or ")}, which finds nothing here`;
+
+  const prefix = writePrefix(
+    plan.place,
+    plan.selector?.keys === undefined ? plan.scope : writeLabel(plan),
+  );
+  const remedy = `Add ${prefix}FIELD=${writePath(path)} or ${prefix}ignore=${writePath(path)} to it${hint}`;
+  return new FormatError(
+    nameField(plan, path),
+    "the mapping does not say what this field is",
+    remedy,
+  );
+}
+
+/** A similar name is a mistake only if the known field is missing. @throws FormatError */
+function requireNoMisspelling(plan: Plan, path: Path, object: Fields): void {
+  const { place, kind, rules } = plan;
+  const fields = listFields(place, kind).filter((it) => !NEVER_SUGGESTED.test(it));
+  const meant = closestName(path.join("."), fields);
+  if (meant === null) return;
+
+  const spellings = [meant.toLowerCase(), ...(ALIASES[place]?.[meant]?.split(" ") ?? [])];
+  if (Object.keys(object).some((key) => spellings.includes(normalizeName(key)))) return;
+  if (rules.some(({ field, source }) => field === meant && source.read(object) !== undefined))
+    return;
+
+  const what = kind === undefined ? `the ${place}` : withArticle(kind);
+  throw new FormatError(
+    nameField(plan, path),
+    `${what} has no such field`,
+    `Did you mean ${meant}?`,
+  );
+}
 
 /** One "…" stands for all names past the limit. */
 function note(names: Set<string>, name: string): void {
@@ -354,19 +317,4 @@ function spellPayload(path: Path, entry: Fields): readonly string[] {
   );
   const isPayload = PAYLOADS.includes(normalizeName(`${path}`)) || `${others}` === `${path}`;
   return isPayload ? [`entry.payload=${writePath(path)}`] : [];
-}
-
-type Respelled = ReturnType<typeof respell>;
-
-/** An entry of a library, with its path as the object spells it. */
-function respell(entry: string, object: Fields) {
-  const [, field = "", not, names = "", ending, optional] =
-    /^([\w./]+)=(!?)([\w.]+)(.*?)(\?)?$/.exec(entry) ?? [];
-  const path: string[] = [];
-  for (const name of parsePath(names)) {
-    const keys = Object.keys(readPath(object, path) ?? {});
-    path.push(keys.find((key) => normalizeName(key) === normalizeName(name)) ?? name);
-  }
-  const text = `${field}=${not}${writePath(path)}${ending}`;
-  return { field, key: `${path[0]}`, value: readPath(object, path), text, isOptional: !!optional };
 }

@@ -1,7 +1,22 @@
 /** Writes a mapping and a canonical trace as text. */
-import { EXACT_NUMBER } from "../../kernel/json.ts";
+import { truncate } from "../../../src/support/text.ts";
+import { EXACT_NUMBER, isObject } from "../../kernel/json.ts";
+import { canonicalJson } from "../files/json.ts";
 import type { Section } from "../files/sections.ts";
-import { listUnknown, type Proposal } from "./propose.ts";
+import { type Census, hasUnknownType } from "./census.ts";
+import { type Guess, makeGuess } from "./guess/guess.ts";
+import type { Proposal } from "./guess/propose.ts";
+import { listFieldsIn } from "./values.ts";
+
+const MAX_EXAMPLE_LENGTH = 100;
+
+/** A proposal, with what its trials have shown. */
+export interface ReviewedProposal extends Proposal {
+  /** Why the trace does not pass with it, as a clause. */
+  readonly failure: string | null;
+  /** The same for each possible entry that was tried, by its text. */
+  readonly remarks: ReadonlyMap<string, string>;
+}
 
 const HEADINGS = {
   trial: "This proposal does not pass. The cause is a fault of your Raft, or a line below.",
@@ -16,45 +31,42 @@ const HEADINGS = {
 export class MappingFile {
   traces = 0;
   readonly #lines = new Map<string, readonly [part: keyof typeof HEADINGS, text: string]>();
+  /** The entries that would ignore a type which another trace has explained. */
+  readonly #outdated = new Set<string>();
 
-  /** @param remarks by a possible entry: what a trial with it has shown */
-  add(
-    {
-      guesses,
-      possible,
-      survey,
-      trial,
-    }: Proposal & { trial?: { verdict: string; finding: string } },
-    remarks: ReadonlyMap<string, string>,
-  ): void {
+  add({ guesses, possible, census, failure, remarks }: ReviewedProposal): void {
     this.traces++;
-    const { statedTexts, known, speller } = survey.mapping;
-    const put = (part: keyof typeof HEADINGS, entry: string, text = entry) =>
-      this.#lines.has(entry) || this.#lines.set(entry, [part, text]);
-    for (const { entry, sample } of guesses)
-      put("guessed", entry, `${entry}  # guess, as in ${sample}`);
-    for (const text of statedTexts) put("stated", text);
-    const fails = trial?.verdict === "failed" || trial?.verdict === "invalid";
-    if (fails) put("trial", "# trial", `# With it, ${trial.finding.replace(/\s/g, " ")}.`);
-    for (const { entry, sample } of listUnknown(survey))
-      put("unknown", entry, `${entry}  # as in ${sample}`);
-    for (const { entry } of possible)
-      if (remarks.has(entry))
-        put("unknown", `# ${entry}`, `# Not proposed: with ${entry}, ${remarks.get(entry)}`);
-    for (const entry of known.keys())
-      if (!speller.unknown.has(entry) && !/^Other:|=seq$/.test(entry)) put("known", `# ${entry}`);
+    const { statedTexts, known, speller } = census.mapping;
+    if (failure !== null)
+      this.#put("trial", "# trial", `# With it, ${failure.replace(/\s/g, " ")}.`);
+
+    for (const guess of guesses) {
+      this.#put("guessed", guess.text, `${guess.text}  # guess, as in ${writeExample(guess)}`);
+      if (guess.field === "kind") this.#outdated.add(`${guess.selector?.text}=ignore`);
+    }
+    for (const text of statedTexts) this.#put("stated", text);
+
+    for (const it of ignoreUnknown(census))
+      this.#put("unknown", it.text, `${it.text}  # as in ${writeExample(it)}`);
+    for (const { text } of possible)
+      if (remarks.has(text))
+        this.#put("unknown", `# ${text}`, `# Not proposed: with ${text}, ${remarks.get(text)}`);
+
+    for (const { text, selector, right } of known.values()) {
+      const isOurs = selector?.text === "Other" || right === "seq";
+      if (!speller.unknown.has(text) && !isOurs) this.#put("known", `# ${text}`);
+    }
+  }
+
+  #put(part: keyof typeof HEADINGS, entry: string, text = entry): void {
+    if (!this.#lines.has(entry)) this.#lines.set(entry, [part, text]);
   }
 
   /** @param present the entries that the file has already */
   write(present?: readonly string[]): string {
-    const types = new Set(
-      [...this.#lines].flatMap(([entry, [part]]) =>
-        part === "guessed" ? entry.replace(/=.*/, "=ignore") : [],
-      ),
-    );
     const parts = Object.entries(HEADINGS).flatMap(([part, heading]) => {
       const lines = [...this.#lines].filter(
-        ([entry, [it]]) => it === part && !present?.includes(entry) && !types.has(entry),
+        ([entry, [it]]) => it === part && !present?.includes(entry) && !this.#outdated.has(entry),
       );
       if (lines.length === 0 || (present && part === "known")) return [];
       return `\n# ${heading}\n${lines.map(([, [, text]]) => `${text}\n`).join("")}`;
@@ -62,6 +74,27 @@ export class MappingFile {
     const title = "# A mapping for lockstep check --mapping. docs/mapping.md has the notation.\n";
     return (present ? "" : title) + parts.join("");
   }
+}
+
+function writeExample({ example }: Guess): string {
+  return truncate(canonicalJson(example), MAX_EXAMPLE_LENGTH);
+}
+
+/** For each name that is still unknown, an entry that ignores it. */
+function ignoreUnknown(census: Census): readonly Guess[] {
+  return census.groups.flatMap(({ kind, prefix, sightings }) => {
+    const other = sightings.find((it) => hasUnknownType(it, census));
+    if (other !== undefined) return makeGuess(`${prefix.slice(0, -1)}=ignore`, other.logged);
+
+    // Another run may have a rejection inside an object of a reply. That must not be ignored too.
+    const open = ([path, value]: [string, unknown]): (readonly [string, unknown])[] =>
+      kind?.endsWith("Response") && isObject(value) && Object.keys(value).length > 0
+        ? listFieldsIn(value).map(([key, it]) => [`${path}.${key}`, it])
+        : [[path, value]];
+
+    const fields = new Map(sightings.flatMap(({ unknown }) => [...unknown].flatMap(open)));
+    return [...fields].map(([path, value]) => makeGuess(`${prefix}ignore=${path}`, value));
+  });
 }
 
 /** The header and the lines of a section as NDJSON, in batches. @throws TraceFormatError */

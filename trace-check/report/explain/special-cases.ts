@@ -152,10 +152,13 @@ function wrongPrevious({ trace, position, event }: StepContext, { name }: Findin
  *
  * @param fits whether the entries are those of the sender's log after an index
  */
-export function entriesAfter(index: number, fits: (index: number) => boolean) {
+export function entriesAfter(logged: number | undefined, fits: (index: number) => boolean) {
+  const index = logged ?? 0;
   const intended = [index, index + 1, index - 1].find((other) => other >= 0 && fits(other));
   if (intended === undefined || intended === index) return null;
-  const facts = `The message has the prevLogIndex ${index}, and the entries are those after index ${intended}.`;
+
+  const has = logged === undefined ? "no prevLogIndex" : `the prevLogIndex ${logged}`;
+  const facts = `The message has ${has}, and the entries are those after index ${intended}.`;
   return [facts, `It should send these entries with a prevLogIndex of ${intended}.`] as const;
 }
 

@@ -138,9 +138,10 @@ function eventText(event: WireEvent): string {
   const { message } = event;
   const { lastLogIndex, lastLogTerm, leaderCommit, type } = message;
   const peer = event.kind === "sent" ? `to ${message.to}` : `from ${message.from}`;
-  const log =
-    type === "RequestVoteRequest" &&
-    `, last entry ${lastLogIndex ?? 0} of term ${lastLogTerm ?? 0}`;
+  const index = lastLogIndex === undefined ? "" : ` ${lastLogIndex}`;
+  const term = lastLogTerm === undefined ? "" : ` of term ${lastLogTerm}`;
+  const end = index + term === "" ? ", no last entry" : `, last entry${index}${term}`;
+  const log = type === "RequestVoteRequest" && end;
   const commit = leaderCommit !== undefined && `, commit index ${leaderCommit}`;
   return `${server} ${event.kind} ${messageText(message)} ${peer}${log || commit || ""}`;
 }

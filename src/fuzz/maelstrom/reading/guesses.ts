@@ -1,5 +1,5 @@
 /** Asks the proposer of `lockstep check` about the names that a run cannot read. */
-import { parseRule, propose, type Rule, writePath } from "../../../../trace-check/index.ts";
+import { propose, requireRule, writePath } from "../../../../trace-check/index.ts";
 import type { LearnedType } from "./message-type.ts";
 
 /** An entry of a mapping that may end a problem. */
@@ -18,12 +18,10 @@ export function guessNames(type: LearnedType, more: readonly string[]): readonly
   const open = [...type.doubts.keys(), ...more];
   const isUnknown = type.meaning === "unknown";
   if (!isUnknown && (open.length === 0 || type.kind === null)) return [];
-  const sample = [{ header: HEADER, lines: type.samples.map((sent) => ({ sent })) }];
+  const lines = type.samples.map((sent, line) => ({ value: { sent }, line }));
+  const sample = [{ file: type.name, header: HEADER, lines }];
   const guess = (stated: readonly string[]) =>
-    propose(sample, [...SETTLED, ...type.listEntries(open), ...stated], {
-      accepted: [],
-      refuted: new Set(),
-    }).guesses.map(({ entry }) => parseRule(entry) as Rule);
+    propose(sample, [...SETTLED, ...type.listEntries(open), ...stated].map(requireRule)).guesses;
   const rules = guess([]);
   return rules.flatMap((rule) => {
     const { place, field, right, source, text } = rule;

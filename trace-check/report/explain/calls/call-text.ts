@@ -19,11 +19,11 @@ export function messageText(message: LoggedMessage): string {
     case "RequestVoteResponse":
       if (message.voteGranted === undefined) return `a reply ${inTerm}`;
       return `${message.voteGranted ? "a vote" : "a vote rejection"} ${inTerm}`;
-    case "AppendEntriesRequest": {
-      const after = prevLogIndex ?? 0;
-      if (entries.length > 0) return `${entriesText(after + 1, after + entries.length)} ${inTerm}`;
-      return `a heartbeat${prevLogIndex === undefined ? "" : ` after index ${after}`} ${inTerm}`;
-    }
+    case "AppendEntriesRequest":
+      if (prevLogIndex === undefined)
+        return `${entries.length > 0 ? counted(entries.length, "entry", "entries") : "a heartbeat"} ${inTerm}`;
+      if (entries.length === 0) return `a heartbeat after index ${prevLogIndex} ${inTerm}`;
+      return `${entriesText(prevLogIndex + 1, prevLogIndex + entries.length)} ${inTerm}`;
     case "AppendEntriesResponse":
       if (matchIndex !== undefined) return `an acknowledgement of index ${matchIndex} ${inTerm}`;
       if (message.success === undefined) return `a reply ${inTerm}`;

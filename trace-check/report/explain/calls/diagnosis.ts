@@ -123,7 +123,9 @@ function diagnoseMismatch(
   if (expected === null) return [name, unasked, "send its vote to the candidate that asked"];
   const known = sentAfterLeading(context, message, part) ?? shiftedEntries(context, message, name);
   if (known !== null) return known;
-  const where = part === "prevLogTerm" ? ` at index ${message.prevLogIndex ?? 0}` : "";
+  const place =
+    message.prevLogIndex === undefined ? "the start of its log" : `index ${message.prevLogIndex}`;
+  const where = part === "prevLogTerm" ? ` at ${place}` : "";
   const facts = `In the ${message.type} to ${message.to}, ${part} is ${wrong}. ${who} has ${right}${where}.`;
   return [name, facts, `send ${part} ${right}`];
 }
@@ -146,7 +148,7 @@ function sentAfterLeading(
  */
 function shiftedEntries(
   { server, cluster }: CallContext,
-  { prevLogIndex = 0, entries = [] }: LoggedMessage,
+  { prevLogIndex, entries = [] }: LoggedMessage,
   name: string,
 ): Diagnosis | null {
   if (entries.length === 0) return null;

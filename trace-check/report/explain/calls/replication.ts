@@ -31,7 +31,11 @@ export function wronglyAccepted(context: CallContext): Diagnosis | null {
   const own = before.termAt(prevLogIndex);
   const ended = `The request follows on index ${prevLogIndex}, and ${who}'s log ended at index ${before.lastIndex}.`;
   if (own === undefined) return ["PreviousEntryExists", ended, "reject the request"];
-  const facts = `${who}'s entry ${prevLogIndex} is of term ${own}, and prevLogTerm is ${prevLogTerm}.`;
+  const previous =
+    call.received?.prevLogIndex === undefined
+      ? "The request has no prevLogIndex, so no entry comes before it"
+      : `${who}'s entry ${prevLogIndex} is of term ${own}`;
+  const facts = `${previous}, and prevLogTerm is ${prevLogTerm}.`;
   // A request that does not show its prevLogTerm counts as matching.
   return own === (prevLogTerm ?? own) ? null : ["PreviousTermMatches", facts, "reject the request"];
 }

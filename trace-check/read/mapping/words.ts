@@ -1,27 +1,5 @@
-/** What the proposer makes: an entry of a mapping, and how much speaks for it. */
-import { truncate } from "../../../src/support/text.ts";
-import { canonicalJson } from "../files/json.ts";
-
-export interface Guess {
-  readonly entry: string;
-  /** A value that the entry reads. */
-  readonly sample: string;
-  /**
-   * `name`: its name and its values fit. `values`: a needed field is missing, and these values fit
-   * it. `none`: nothing rules it out, so only a trial can speak for it.
-   */
-  readonly evidence: "name" | "values" | "none";
-}
-
-const MAX_SAMPLE_LENGTH = 100;
-
-export function makeGuess(
-  entry: string,
-  value: unknown,
-  evidence: Guess["evidence"] = "name",
-): Guess {
-  return { entry, sample: truncate(canonicalJson(value), MAX_SAMPLE_LENGTH), evidence };
-}
+/** The words in a program's names. */
+import { remember } from "./remember.ts";
 
 /** Words that mean the same in a name. */
 const SYNONYMS = Object.entries({
@@ -47,21 +25,22 @@ const SYNONYMS = Object.entries({
   "": "raft|msg|message|rpc|proto|my|m|is|has|s",
 }).map(([word, others]) => [new RegExp(`^(${others})$`), word] as const);
 
+/** These are also found in a name without any separator, such as `prevlogterm`. */
+const JOINED_WORDS =
+  /(last|pre(?=vot)|prev(?:ious)?|log(?!s|g|i)|term(?!i|ark)|index|idx|commit(?:t?ed|s)?|vote[drs]*|append(?:ed)?|entries|request|response|reply|leader|snapshot)/g;
+
 /** A name as plain words, such as "prev log index" for `PreLogIdx`. */
-export function splitName(name: string): string {
+export const splitName = remember((name: string): string => {
   const spaced = name
     .replace(/%../g, " ")
-    .replace(/([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])/g, "$1$3 $2$4");
-  const joined =
-    /(last|pre(?=vot)|prev(?:ious)?|log(?!s|g|i)|term(?!i|ark)|index|idx|commit(?:t?ed|s)?|vote[drs]*|append(?:ed)?|entries|request|response|reply|leader|snapshot)/g;
-  const words =
-    spaced
-      .toLowerCase()
-      .replace(joined, " $1 ")
-      .match(/[a-z]+|\d+/g) ?? [];
+    .replace(/([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])/g, "$1$3 $2$4")
+    .toLowerCase()
+    .replace(JOINED_WORDS, " $1 ");
+  const words = spaced.match(/[a-z]+|\d+/g) ?? [];
+
   const plain = words.map((word) => SYNONYMS.find(([others]) => others.test(word))?.[1] ?? word);
   return plain.filter((word) => word !== "").join(" ");
-}
+});
 
 export const POSITIVE =
   /\b(ok|okay|suc+e\w*|grant\w*|accept\w*|agree\w*|approve\w*|ack\w*|matched|fits|yes|true|voted|appended)\b/;
@@ -71,6 +50,12 @@ export const NEGATIVE =
 export const STATE_DIGEST =
   /\b(state|machine|fsm|r?sm|kv|store|db|app|application|applied) ?(hash|digest|checksum|crc|sha|md|fingerprint)( \d+)?$/;
 
-export const isNumber = (value: unknown) =>
-  Number.isInteger(value) || (typeof value === "string" && /^\d+$/.test(value));
-export const isMissing = (value: unknown) => value === undefined || value === null;
+/** Whether a value is a word that rejects, such as "DENIED". */
+export function saysNo(value: unknown): boolean {
+  return typeof value === "string" && NEGATIVE.test(splitName(value));
+}
+
+/** Whether a value is a word that agrees. "not_ok" does not. */
+export function saysYes(value: unknown): boolean {
+  return typeof value === "string" && POSITIVE.test(splitName(value)) && !saysNo(value);
+}

@@ -1,0 +1,42 @@
+/** What the guesser makes: an entry of a mapping, and how much speaks for it. */
+import { requireRule } from "../../../kernel/mapping.ts";
+import type { Rule } from "../../../kernel/notation.ts";
+import { remember } from "../remember.ts";
+
+export type Evidence =
+  /** Its name and its values fit. */
+  | "name"
+  /** A needed field is missing, and these values fit it. */
+  | "values"
+  /** Nothing rules it out, so only a trial can speak for it. */
+  | "none";
+
+export interface Guess extends Rule {
+  /** A value that the entry reads. */
+  readonly example: unknown;
+  readonly evidence: Evidence;
+}
+
+const parseOnce = remember(requireRule);
+
+/** @param entry in the notation of a mapping, as the user will confirm it */
+export function makeGuess(entry: string, example: unknown, evidence: Evidence = "name"): Guess {
+  return { ...parseOnce(entry), example, evidence };
+}
+
+/** Whether more than a trial speaks for a guess. */
+export function hasEvidence({ evidence }: Guess): boolean {
+  return evidence !== "none";
+}
+
+const REPLIES = ["RequestVoteResponse", "AppendEntriesResponse", "InstallSnapshotResponse"];
+
+/** Whether an entry says that a type is a reply. */
+export function makesReply({ field, right }: Rule): boolean {
+  return field === "kind" && REPLIES.includes(right);
+}
+
+/** Whether a field says yes or no to a request. */
+export function isAnswer(field: string): boolean {
+  return field === "success" || field === "voteGranted";
+}

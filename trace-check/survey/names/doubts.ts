@@ -1,0 +1,23 @@
+/** What the survey of names gives to the later stages. */
+import type { InvalidInput, Unknown } from "../../verdict/findings.ts";
+import type { Question } from "../../verdict/question.ts";
+
+export interface Doubts {
+  /** An accusation that rests on one of these is only a question. */
+  readonly unknowns: readonly Unknown[];
+  /** Why the trace cannot be read with the user's mapping. */
+  readonly findings: readonly InvalidInput[];
+  /** A name that could excuse a fault. No certificate is sought until the user has answered. */
+  readonly unconfirmed: Question | null;
+  readonly notes: readonly string[];
+}
+
+/** The question of an earlier part comes first. */
+export function combine(parts: readonly Partial<Doubts>[]): Doubts {
+  return {
+    unknowns: parts.flatMap(({ unknowns = [] }) => unknowns),
+    findings: parts.flatMap(({ findings = [] }) => findings),
+    unconfirmed: parts.find(({ unconfirmed }) => unconfirmed)?.unconfirmed ?? null,
+    notes: parts.flatMap(({ notes = [] }) => notes),
+  };
+}

@@ -1,0 +1,101 @@
+/** What it can do to a check if an entry is missing or wrong. */
+import type { Rule } from "../../kernel/notation.ts";
+import { REQUEST_TERM } from "../../kernel/notation.ts";
+import { type Census, hasKind } from "../../read/mapping/census.ts";
+import { type Guess, makesReply } from "../../read/mapping/guess/guess.ts";
+import type { Accusation } from "../../verdict/findings.ts";
+
+/** The messages that every run needs. */
+export const BASIC_KINDS: readonly string[] = [
+  "RequestVoteRequest",
+  "RequestVoteResponse",
+  "AppendEntriesRequest",
+  "AppendEntriesResponse",
+];
+
+/** Whether an entry only adds a value to compare, as `state.commitIndex=commit` does. */
+export function onlyAdds({ place, field }: Rule): boolean {
+  switch (place) {
+    case "state":
+      return !["snapshotIndex", "snapshotTerm", "word"].includes(field);
+    case "line":
+      return ["applied", "asked", "answered"].includes(field);
+    case "message":
+      return field === "matchIndex" || field === "configuration";
+    case "entry":
+      return field === "payload";
+    default:
+      return ["applied", "asked", "answered"].includes(place);
+  }
+}
+
+/** Whether an entry takes messages out of the check. */
+export function makesPreVote({ field, right }: Rule): boolean {
+  return field === "preVote" || (field === "kind" && right === "PreVote");
+}
+
+/** Whether a correct trace breaks rules without this entry, even if all its other values are read. */
+export function mayExplainFailure(rule: Rule): boolean {
+  if (rule.field === "kind") return !makesReply(rule);
+  return ["restarted", "snapshotIndex", "preVote"].includes(rule.field);
+}
+
+/** Whether a guess was chosen by its name, or else cannot supply a vote or an entry. */
+export function isWellFounded({ evidence, field, right }: Guess): boolean {
+  return (
+    evidence === "name" ||
+    ["matchIndex", "id", "stateDigest"].includes(field) ||
+    right === REQUEST_TERM
+  );
+}
+
+/** Whether a fault may stay unseen without this entry. In a wire trace, a missing field has a meaning. */
+export function mayShowFault(rule: Rule, census: Census): boolean {
+  const { place, field, right } = rule;
+  if (!census.isWire) return false;
+
+  // An unread reply may be a second vote. An unread acknowledgement matters only if all are.
+  if (field === "kind")
+    return right === "RequestVoteResponse" || (makesReply(rule) && !hasKind(census, right));
+  return place === "applied" || (place === "message" && !["id", "preVote", "done"].includes(field));
+}
+
+/** These say whose a line is. */
+const READ_BY_ALL = ["group", "server", "type"];
+
+/** By harm that two lines show: the fields that it is read from. */
+const READ_BY: Readonly<Record<string, readonly string[]>> = {
+  OneLeaderPerTerm: ["term", "currentTerm", "role", "word"],
+  OneStatePerIndex: ["index", "lastApplied", "stateDigest"],
+};
+
+/** Any other harm compares entries. These fields of messages say which index an entry has. */
+const PLACING = [
+  "term",
+  "entries",
+  "prevLogIndex",
+  "prevLogTerm",
+  "leaderCommit",
+  "lastIncludedIndex",
+  "lastIncludedTerm",
+];
+
+/** Whether an accusation may depend on how a field is read. A broken rule may depend on any. */
+export function bearsOn(
+  { place, field, right }: Pick<Rule, "place" | "field"> & { readonly right?: string },
+  { kind, rule, call }: Accusation,
+): boolean {
+  if (kind === "rule" || READ_BY_ALL.includes(field)) return true;
+
+  const fields = READ_BY[rule];
+  if (fields !== undefined) return fields.includes(field);
+  if (place !== "message") return true;
+
+  // Among calls, a missing field or message claims nothing. But a snapshot moves a state machine.
+  const isAmongCalls = call !== undefined;
+  if (field === "kind")
+    return (
+      right === "InstallSnapshotRequest" || (right === "AppendEntriesRequest" && !isAmongCalls)
+    );
+  return !isAmongCalls && PLACING.includes(field);
+}

@@ -1,0 +1,49 @@
+/** A proposal ignores what it has not understood. So an `ignore` in a file supports no failure. */
+import { isIgnoring } from "../../kernel/mapping.ts";
+import type { Rule } from "../../kernel/notation.ts";
+import type { Sample } from "../../read/mapping/sample.ts";
+import { writePrefix } from "../../read/mapping/spellings.ts";
+import type { Accusation } from "../../verdict/findings.ts";
+import { Question } from "../../verdict/question.ts";
+import { locate, nameSome, writeOptions } from "./ask.ts";
+import type { Doubts } from "./doubts.ts";
+import { mayExplainFailure } from "./effects.ts";
+import { stands } from "./reading.ts";
+import { findProposal } from "./refine.ts";
+import { isBetter, type Trials } from "./trial.ts";
+
+/** @param ofFile the entries of `--mapping` */
+export async function doubtIgnores(
+  sample: Sample,
+  trials: Trials,
+  ofFile: readonly Rule[],
+): Promise<Partial<Doubts>> {
+  const { plain, stated } = trials;
+  const binding = stated.filter((rule) => !ofFile.includes(rule) || !mayBeProposed(rule));
+  if (plain.result !== "failed" || binding.length === stated.length) return {};
+
+  const proposal = await findProposal(sample, binding, trials, mayExplainFailure);
+  const { guesses, trial, census } = proposal;
+  const explaining = guesses.filter(mayExplainFailure);
+  if (explaining[0] === undefined || !isBetter(trial, plain)) return {};
+
+  const entries = guesses.map(({ text }) => text);
+  const question = new Question(locate(explaining[0], census), {
+    problem: `the mapping ignores a name that may explain a failure. With ${nameSome(entries)}, ${trial.clause}`,
+    remedy: `If that is right, write it in place of the ignore. If not, write ${explaining.map(writeDenial).join(" and ")} in the mapping`,
+    options: writeOptions(entries),
+  });
+  return { unknowns: [{ askAbout: (it: Accusation) => (stands(it, proposal) ? null : question) }] };
+}
+
+/** A proposal never writes `TYPE=Other`, and it ignores a field of entries only as a guess. */
+function mayBeProposed(rule: Rule): boolean {
+  return isIgnoring(rule) && rule.place !== "entry" && rule.text !== writeDenial(rule);
+}
+
+/** `a=a` says that a field has no other name. */
+function writeDenial({ place, field, selector }: Rule): string {
+  return field === "kind"
+    ? `${selector?.text}=Other`
+    : `${writePrefix(place, selector?.text)}${field}=${field}`;
+}

@@ -1,0 +1,93 @@
+/** Improves the guesser's proposal by trials, one change at a time. */
+import type { Rule } from "../../kernel/notation.ts";
+import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";
+import { type Lessons, type Proposal, propose } from "../../read/mapping/guess/propose.ts";
+import type { Sample } from "../../read/mapping/sample.ts";
+import type { ReviewedProposal } from "../../read/mapping/write.ts";
+import { mayExplainFailure, mayShowFault } from "./effects.ts";
+import { isBetter, passes, type Trial, type Trials } from "./trial.ts";
+
+const MAX_CHANGES = 12;
+
+export interface TriedProposal extends ReviewedProposal {
+  readonly trial: Trial;
+  /** The possible entries that may show a fault, and that no trial has cleared. */
+  readonly suspects: readonly Guess[];
+}
+
+/**
+ * A guess by name always stays, because a failure with it may be a real fault. A guess by values
+ * may give way to another path. An entry without evidence is taken only if it helps.
+ *
+ * @param matters guesses get a trial only if this holds for one of them
+ */
+export async function findProposal(
+  sample: Sample,
+  stated: readonly Rule[],
+  trials: Trials,
+  matters: (guess: Guess) => boolean = () => true,
+): Promise<TriedProposal> {
+  let lessons: Lessons = trials.spelling;
+  let best = propose(sample, stated, lessons);
+  let trial = best.guesses.some(matters)
+    ? await trials.run([...best.guesses, ...stated])
+    : trials.plain;
+
+  const tried = new Set<string>();
+  const remarks = new Map<string, string>();
+  while (tried.size < MAX_CHANGES) {
+    const change = listChanges(best, trial).find(({ text }) => !tried.has(text));
+    if (change === undefined) break;
+    tried.add(change.text);
+
+    const next = learn(lessons, change);
+    const other = propose(sample, stated, next);
+    // A trace would get further if less of it were read. But a state need not have a snapshot.
+    if (other.guesses.length < best.guesses.length && change.place !== "state") continue;
+
+    const entries = [...other.guesses, ...stated];
+    const otherTrial = other.guesses.some(matters)
+      ? await trials.challenge(trial, entries)
+      : trials.plain;
+    if (isBetter(otherTrial, trial)) [lessons, best, trial] = [next, other, otherTrial];
+    else if (otherTrial.result !== "certified") remarks.set(change.text, otherTrial.clause);
+  }
+
+  const suspects = listSuspects(best).filter(({ text }) => remarks.has(text) || !tried.has(text));
+  return { ...best, trial, remarks, suspects, failure: passes(trial) ? null : trial.clause };
+}
+
+/** An entry without evidence is added. A guess by values is taken away. */
+function learn(lessons: Lessons, change: Guess): Lessons {
+  const { accepted = [], refuted = [] } = lessons;
+  if (change.evidence === "none") return { ...lessons, accepted: [...accepted, change] };
+  return { ...lessons, refuted: [...refuted, change.text] };
+}
+
+function listSuspects({ possible, census }: Proposal): readonly Guess[] {
+  return possible.filter((guess) => mayShowFault(guess, census));
+}
+
+/** The likeliest come first. */
+function listChanges(proposal: Proposal, trial: Trial): readonly Guess[] {
+  if (trial.result === "certified") return listSuspects(proposal);
+  const { guesses, possible } = proposal;
+
+  // `ack` may also be the next index that the follower expects.
+  const acknowledgesTooMuch = trial.accusations[0]?.rule === "AcknowledgedIndex";
+  const shifted = guesses
+    .filter((guess) => acknowledgesTooMuch && isNamedAck(guess))
+    .map(({ text, example }) => makeGuess(`${text}-1`, example, "none"));
+
+  // With another path for an answer or a digest, a faulty Raft may pass. So a pass says nothing.
+  const weak = guesses.filter(
+    ({ evidence, field }) =>
+      evidence === "values" && !isAnswer(field) && !["stateDigest", "word"].includes(field),
+  );
+  return [...possible.filter(mayExplainFailure), ...shifted, ...possible, ...weak];
+}
+
+function isNamedAck({ field, source }: Guess): boolean {
+  const isAck = source.paths.flat().some((name) => name.toLowerCase().includes("ack"));
+  return field === "matchIndex" && isAck && source.offset === undefined;
+}

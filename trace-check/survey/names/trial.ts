@@ -1,0 +1,167 @@
+/** A trial shows how far a trace gets with one mapping. It gives no verdict. */
+import type { Rule } from "../../kernel/notation.ts";
+import type { ParsedLine, Section } from "../../read/files/sections.ts";
+import type { FileLocation } from "../../read/files/traces.ts";
+import { mapSections, type OpenMapping, openMapping } from "../../read/mapping/canonical.ts";
+import type { SpellingOptions } from "../../read/mapping/spellings.ts";
+import { decide } from "../../verdict/decide.ts";
+import { type Accusation, type Finding, isAccusation } from "../../verdict/findings.ts";
+
+/** An alternative is first tried on so many lines of each long file. */
+const FIRST_LINES = 2000;
+
+/** Checks canonical sections. */
+export type Probe = (sections: readonly Section[]) => Promise<Probed>;
+
+export interface Probed {
+  readonly findings: readonly Finding[];
+  /** Where the search for a certificate has ended without one. */
+  readonly stuck: (FileLocation & { readonly reason: string }) | undefined;
+}
+
+/** The worst comes first. An open trial ends with a question. */
+const RESULTS = ["open", "failed", "uncertified", "certified"] as const;
+
+interface Ending {
+  readonly result: (typeof RESULTS)[number];
+  /** The line that has stopped it; 0 for none. */
+  readonly line: number;
+  /** The same as a clause, for a report. */
+  readonly clause: string;
+}
+
+export interface Trial extends Ending {
+  readonly mapping: OpenMapping;
+  readonly sections: readonly Section[];
+  readonly findings: readonly Finding[];
+  readonly accusations: readonly Accusation[];
+}
+
+/** The trials of one execution. */
+export interface Trials {
+  /** The user's entries. */
+  readonly stated: readonly Rule[];
+  readonly spelling: SpellingOptions;
+  /** The trial with those entries and the known spellings, and without a guess. */
+  readonly plain: Trial;
+  run(entries: readonly Rule[]): Promise<Trial>;
+  /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
+  challenge(rival: Trial, entries: readonly Rule[]): Promise<Trial>;
+}
+
+/** Makes the first trial. @throws TraceFormatError if a header is invalid */
+export async function tryKnownNames(
+  logged: readonly Section[],
+  stated: readonly Rule[],
+  mode: SpellingOptions["mode"],
+  probe: Probe,
+): Promise<Trials> {
+  const usual = await openTrials(logged, stated, { mode }, probe);
+  const { result, mapping } = usual.plain;
+  const { used, readsState } = mapping.speller.libraries;
+  if (used.size === 0 || result === "certified" || (result === "failed" && !readsState))
+    return usual;
+
+  // A program may use a library's names for something else.
+  const other = await openTrials(logged, stated, { mode, withoutLibraries: true }, probe);
+  return other.plain.result === "certified" ? other : usual;
+}
+
+async function openTrials(
+  logged: readonly Section[],
+  stated: readonly Rule[],
+  spelling: SpellingOptions,
+  probe: Probe,
+): Promise<Trials> {
+  const tryOn = async (
+    lines: readonly Section[],
+    entries: readonly Rule[],
+    options: SpellingOptions,
+  ) => {
+    const mapping = openMapping(lines[0]?.header.value, entries, options);
+    const sections = await mapSections(lines, mapping);
+    const probed = await probe(sections);
+
+    const { findings } = probed;
+    return {
+      mapping,
+      sections,
+      findings,
+      accusations: findings.filter(isAccusation),
+      ...findEnding(probed),
+    };
+  };
+
+  const lenient: SpellingOptions = { ...spelling, mode: "lenient" };
+  const run = (entries: readonly Rule[]) => tryOn(logged, entries, lenient);
+
+  let head: Promise<readonly Section[] | null> | undefined;
+  const challenge = async (rival: Trial, entries: readonly Rule[]) => {
+    if (rival.result !== "failed" || rival.line > FIRST_LINES) return await run(entries);
+    head ??= takeHead(logged);
+    const lines = await head;
+    if (lines === null) return await run(entries);
+
+    const trial = await tryOn(lines, entries, lenient);
+    if (trial.result !== "failed" || trial.line > rival.line) return await run(entries);
+
+    // A cut can break a rule too. It has not, if the rival gets as far as without it.
+    const control = await tryOn(lines, [...rival.mapping.stated].reverse(), lenient);
+    return control.line === rival.line ? trial : await run(entries);
+  };
+  return { stated, spelling, plain: await tryOn(logged, stated, spelling), run, challenge };
+}
+
+/** The first lines of each file. Null if the files have too few more to gain by it. */
+async function takeHead(logged: readonly Section[]): Promise<readonly Section[] | null> {
+  const head: Section[] = [];
+  let isLong = false;
+  for (const section of logged) {
+    let lines: readonly ParsedLine[] = [];
+    for await (const batch of section.read(() => {})) {
+      lines = lines.concat(batch);
+      if (lines.length > 2 * FIRST_LINES) break;
+    }
+
+    isLong ||= lines.length > 2 * FIRST_LINES;
+    const read = async function* () {
+      yield lines.slice(0, FIRST_LINES);
+    };
+    head.push({ ...section, read });
+  }
+  return isLong ? head : null;
+}
+
+function findEnding({ findings, stuck }: Probed): Ending {
+  const decision = decide(findings);
+  if (decision.verdict === "FAILED") {
+    const { file, line, rule } = decision.first;
+    return { result: "failed", line, clause: `${file}:${line} would break ${rule}` };
+  }
+  if (decision.verdict === "NO VERDICT") {
+    const { file, line, field, problem } = decision.question;
+    return {
+      result: "open",
+      line,
+      clause: `${file}:${line} cannot be checked (${field && `${field}: `}${problem})`,
+    };
+  }
+
+  if (stuck === undefined) return { result: "certified", line: 0, clause: "the trace would pass" };
+  return {
+    result: "uncertified",
+    line: stuck.line,
+    clause: `no rule is broken, but ${stuck.reason}`,
+  };
+}
+
+/** Whether a trial has read all lines, and has found nothing. */
+export function passes({ result }: Trial): boolean {
+  return result === "certified" || result === "uncertified";
+}
+
+/** Whether one trial gets further than another. To turn a question into a failure does not count. */
+export function isBetter(one: Trial, other: Trial): boolean {
+  if (one.result === other.result) return one.line > other.line;
+  return passes(one) && RESULTS.indexOf(one.result) > RESULTS.indexOf(other.result);
+}

@@ -1,0 +1,122 @@
+/**
+ * Looks for an entry of the user that names the wrong value. A real fault can look the same, such as
+ * a commit index that is one too high. So this gives only a note.
+ */
+import { findValueType } from "../../kernel/canonical.ts";
+import { requireRule } from "../../kernel/mapping.ts";
+import { type Rule, writePath } from "../../kernel/notation.ts";
+import type { Census, Sighting } from "../../read/mapping/census.ts";
+import { isPlausible } from "../../read/mapping/guess/candidates.ts";
+import { isAnswer } from "../../read/mapping/guess/guess.ts";
+import { isNumber, listValuesIn } from "../../read/mapping/values.ts";
+import { saysNo, saysYes } from "../../read/mapping/words.ts";
+import { listUses } from "./ask.ts";
+import type { Doubts } from "./doubts.ts";
+import type { Trials } from "./trial.ts";
+
+/** These bound the cost. A trial counts up to the line of the failure. */
+const MAX_TRIALS = 60;
+const MAX_LINES = 100_000;
+
+/** For some entries: the entries that take their place. */
+type Change = ReadonlyMap<Rule, Rule>;
+
+/** An entry for a number, and the objects in which it finds one. */
+interface Used {
+  readonly rule: Rule;
+  readonly objects: readonly Sighting[];
+}
+
+/** The note for a trace that fails with the user's entries, if it speaks against one. */
+export async function doubtNumbers(
+  census: Census,
+  { plain, stated, challenge }: Trials,
+): Promise<Partial<Doubts>> {
+  if (plain.result !== "failed") return {};
+
+  const numbers = listNumbers(census);
+  const odd = numbers.filter(hasOddValues);
+  const ordered = [...new Set([...odd, ...numbers])];
+  const changes = [
+    ...stated.flatMap(listNegations),
+    ...ordered.flatMap(listOtherPaths),
+    ...ordered.flatMap(listSwaps),
+    ...ordered.flatMap(listShifts),
+  ];
+
+  for (const change of changes.slice(0, Math.min(MAX_TRIALS, Math.ceil(MAX_LINES / plain.line)))) {
+    const entries = stated.map((rule) => change.get(rule) ?? rule);
+    if ((await challenge(plain, entries)).result !== "certified") continue;
+
+    const note = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
+    return { notes: [note] };
+  }
+
+  const note = `compare ${name(odd.map(({ rule }) => rule))} with your code: many values do not fit the fields beside them`;
+  return { notes: odd.length === 0 ? [] : [note] };
+}
+
+function name(rules: Iterable<Rule>): string {
+  return Array.from(rules, ({ text }) => text).join(" and ");
+}
+
+function isForNumber({ place, field }: Rule): boolean {
+  return findValueType(place, field) === "number";
+}
+
+function listNumbers(census: Census): readonly Used[] {
+  return [...census.mapping.stated].filter(isForNumber).flatMap((rule) => {
+    const objects = listUses(rule, census).filter(({ logged }) =>
+      isNumber(rule.source.read(logged)),
+    );
+    return rule.right === rule.field || objects.length === 0 ? [] : { rule, objects };
+  });
+}
+
+function hasOddValues({ rule: { place, field }, objects }: Used): boolean {
+  if (place === "entry" || field === "matchIndex") return false;
+  return !isPlausible(field, { values: objects.map(({ read }) => [read[field], read]) });
+}
+
+function replaceSource(rule: Rule, source: string): Change {
+  return new Map([[rule, requireRule(rule.text.slice(0, -rule.right.length) + source)]]);
+}
+
+/** A flag whose name says the opposite, as in `success=!ok`. */
+function listNegations(rule: Rule): readonly Change[] {
+  const { paths, word, isNegated } = rule.source;
+  const meaning = word ?? paths.flat().join(".");
+  if (!isAnswer(rule.field) || !(isNegated ? saysYes(meaning) : saysNo(meaning))) return [];
+
+  return [replaceSource(rule, isNegated ? rule.right.slice(1) : `!${rule.right}`)];
+}
+
+/** A field that is always 0 claims nothing, so a pass with it would say nothing. */
+function listOtherPaths({ rule, objects }: Used): readonly Change[] {
+  const read = objects[0]?.plan.rules.flatMap(({ source }) => source.paths.map(writePath)) ?? [];
+  const unread = objects
+    .flatMap(({ logged }) => listValuesIn(logged))
+    .flatMap(([path, it]) => (isNumber(it) && Number(it) > 0 && !read.includes(path) ? path : []));
+
+  return [...new Set(unread)].map((path) =>
+    replaceSource(rule, /next/i.test(path) ? `${path}-1` : path),
+  );
+}
+
+function listSwaps({ rule, objects }: Used): readonly Change[] {
+  // The order of the texts gives each pair once.
+  const partners =
+    objects[0]?.plan.rules.filter((it) => isForNumber(it) && it.text > rule.text) ?? [];
+  return partners.map(
+    (it) => new Map([...replaceSource(rule, it.right), ...replaceSource(it, rule.right)]),
+  );
+}
+
+function listShifts({ rule }: Used): readonly Change[] {
+  if (rule.field === "term" || rule.field.endsWith("Term")) return [];
+
+  const path = rule.source.paths.map(writePath).join();
+  return [path, `${path}-1`, `${path}+1`]
+    .filter((it) => it !== rule.right)
+    .map((it) => replaceSource(rule, it));
+}
