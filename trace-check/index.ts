@@ -92,5 +92,6 @@ export { locateTlcInstallation, type TlcInstallation } from "./search/tlc/instal
 export { checkSteps, loadSteps, openSteps } from "./steps.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./threads.ts";
+export { Question } from "./verdict/question.ts";
 export { type Verified, verifyFiles } from "./verify-files.ts";
 export { checkForViewer, recordingOfChecked } from "./viewer.ts";

@@ -23,6 +23,7 @@ const WITH_OUTPUT = [
   "README.md",
   "ARCHITECTURE.md",
   "docs/checking-traces.md",
+  "docs/mapping.md",
   "docs/one-write.md",
   "docs/your-own-raft.md",
 ];

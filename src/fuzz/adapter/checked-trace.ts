@@ -6,6 +6,7 @@ import {
   HandlerChecker,
   HarmChecker,
   type LineFailure,
+  Question,
   readWords,
 } from "../../../trace-check/index.ts";
 import { TraceFormatError } from "../../trace/error.ts";
@@ -25,6 +26,9 @@ interface Manner {
   readonly checksLate?: boolean | undefined;
   readonly seeksHarm?: boolean | undefined;
 }
+
+/** A whole run breaks a rule, but perhaps only because its answers do not say enough. */
+export class OpenQuestion extends AdapterError {}
 
 /** The handler trace of one run, and its checker. */
 export class RunTrace {
@@ -144,6 +148,8 @@ function asAdapterError<Result>(read: () => Result): Result {
     return read();
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
+    if (error instanceof Question)
+      throw new OpenQuestion(`The run has no verdict: ${error.problem}. ${error.remedy}.`);
     throw new AdapterError(
       `The answer cannot be read: ${error.message.replace(LOCATION_PREFIX, "")}`,
     );

@@ -1,5 +1,6 @@
 /** A failure of another Raft, for the shrinker. */
 import type { Failure, Patience, Trial } from "../sim/driver/failure.ts";
+import { OpenQuestion } from "./checked-trace.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";
@@ -43,18 +44,29 @@ export function failureOf(
       cost: costOf(world, secondsOfAHang),
     };
   };
+  const found = trialOf(first, "full");
+
+  // A shorter run may lack the one message that has a field. It then shows no failure.
+  const unlessOpen = (error: unknown): Trial => {
+    if (!(error instanceof OpenQuestion)) throw error;
+    return { ...found, failsAlike: false };
+  };
   return {
-    found: trialOf(first, "full"),
+    found,
     // Many Rafts do not support one or two servers.
     minServers: Math.min(3, first.parameters.servers),
     hasSettings: subject.offers.seed === true,
     play: async (schedule, script, patience) =>
-      trialOf(await replay(subject, schedule, script, limits[patience]), patience),
+      await replay(subject, schedule, script, limits[patience]).then(
+        (world) => trialOf(world, patience),
+        unlessOpen,
+      ),
     explore: async (plan, patience) => {
       const { parameters, adapter, moves } = plan.start;
       const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
       const short = { hasDown, limits: limits[patience] };
-      return trialOf((await runPlan(subject, { ...plan, start }, short)).world, patience);
+      const run = runPlan(subject, { ...plan, start }, short);
+      return await run.then(({ world }) => trialOf(world, patience), unlessOpen);
     },
   };
 }

@@ -108,7 +108,7 @@ function askAboutField(
   );
   return new Question(first, {
     problem: `no ${kind} has ${field}, and the check does not know ${nameSome(listPaths(sightings))}`,
-    remedy: `Log ${field}, or map it with ${field}=PATH. Ignore an unknown name only if it says nothing about that`,
+    remedy: `Log ${field} under that name. lockstep check can also map it with ${field}=PATH, or ignore a name that says nothing about it`,
     options: writeOptions(ignores),
   });
 }
