@@ -49,7 +49,7 @@ const NEVER_SUGGESTED = /^(group|seq|stateDigest|commit|commitTerm|preVote|done|
 
 /** A report names at most this many fields. */
 const MAX_NOTICED = 50;
-export const HOW_TO_NAME_MESSAGES =
+const HOW_TO_NAME_MESSAGES =
   "a message of an unknown type shows what happened before what, which is evidence for reads. " +
   "It carries no entries and acknowledges none. If it carries entries, " +
   "log it as AppendEntriesRequest. If it says how much of the log its sender has, as a Fetch does, " +

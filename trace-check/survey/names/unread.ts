@@ -12,12 +12,13 @@ import {
   type Sighting,
 } from "../../read/mapping/census.ts";
 import { isStated } from "../../read/mapping/guess/fields.ts";
-import { HOW_TO_NAME_MESSAGES, writeType } from "../../read/mapping/spellings.ts";
+import { writeType } from "../../read/mapping/spellings.ts";
 import { listLeaves, measure } from "../../read/mapping/values.ts";
+import { splitName } from "../../read/mapping/words.ts";
 import type { Accusation, Unknown } from "../../verdict/findings.ts";
 import { Question } from "../../verdict/question.ts";
 import { nameSome, writeOptions } from "./ask.ts";
-import { BASIC_KINDS, bearsOn } from "./effects.ts";
+import { bearsOn } from "./effects.ts";
 
 const ABOUT_LOG_END = ["LogIsUpToDate", "LastTermsDiffer", "LogIsAtLeastAsLong", "ClaimsOwnLog"];
 const ONLY_ABOUT_VOTES = `VoteIsFree VoteInLargerTerm VoteIsOfThisTerm VoteIsGranted VoteIsRecorded
@@ -29,6 +30,14 @@ const COUNTING_VOTERS = [
   "SnapshotHasVoters",
   "LeaderIsConfirmed",
 ];
+
+/** What the messages do that every run needs. */
+const PURPOSES: Partial<Record<MessageKind, string>> = {
+  RequestVoteRequest: "asks for a vote",
+  RequestVoteResponse: "grants a vote",
+  AppendEntriesRequest: "carries entries",
+  AppendEntriesResponse: "says how much of the log its sender has, as a Fetch does",
+};
 
 type Concerns = (accusation: Accusation) => boolean;
 
@@ -87,7 +96,7 @@ function askAboutField(
   accusation: Accusation,
 ): Question | null {
   if (!concerns(accusation) || !bearsOn({ place: "message", field }, accusation)) return null;
-  if (!hasKind(census, kind)) return BASIC_KINDS.includes(kind) ? askAboutKind(census, kind) : null;
+  if (!hasKind(census, kind)) return kind in PURPOSES ? askAboutKind(census, kind) : null;
 
   const groups = census.groups.filter((group) => group.kind === kind);
   const sightings = groups.flatMap((group) => group.sightings);
@@ -114,14 +123,18 @@ function askAboutField(
 }
 
 function askAboutKind(census: Census, kind: MessageKind): Question | null {
-  const others = listSightings(census, "message").filter((it) => hasUnknownType(it, census));
+  // The messages of ReadIndex have no kind, but their purpose is known.
+  const isForReads = ({ name }: Sighting) => splitName(name).includes("read index");
+  const others = listSightings(census, "message").filter(
+    (it) => hasUnknownType(it, census) && !isForReads(it),
+  );
   const [first] = others;
   if (first === undefined) return null;
 
   const types = [...new Set(others.map(({ name }) => writeType(name)))];
   return new Question(first, {
     problem: `no message was read as ${kind}, and the check does not know ${nameSome(types)}`,
-    remedy: `Map that message with TYPE=${kind}, and ignore the others. Note that ${HOW_TO_NAME_MESSAGES}`,
+    remedy: `If a message ${PURPOSES[kind]}, log it as ${kind}, or map it with TYPE=${kind}. Ignore the other types`,
     options: writeOptions(types.map((type) => `${type}=ignore`)),
   });
 }

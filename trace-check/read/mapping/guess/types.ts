@@ -14,7 +14,7 @@ const TAG = /^(type|kind|tag|method|name|class|op|action|cmd|command|variant|t|)
 const MAX_TAGS = 2;
 
 /** A message, and what it seems to be. */
-interface Judged {
+interface Classified {
   readonly message: Sighting;
   readonly kind: MessageKind | undefined;
 }
@@ -93,18 +93,18 @@ function listTags({ logged, name }: Sighting): readonly string[] {
 
 /** The entries for the messages of one type that have the same tags. */
 function guessLabel(label: string, all: readonly Sighting[], context: Context): readonly Guess[] {
-  const judge = (message: Sighting): Judged => {
+  const classify = (message: Sighting): Classified => {
     const guessed = isOpen(message, context)
       ? guessKind(message, label, !context.hasPreVoteFlag)
       : undefined;
     return { message, kind: guessed ?? message.plan.kind };
   };
   // The sample may lack the request of a reply.
-  const judged = all
-    .map(judge)
+  const classified = all
+    .map(classify)
     .filter((it) => it.kind !== "Other" || it.message.request !== undefined);
 
-  return [...separateKinds(label, judged, context)].flatMap(([selector, some]) => {
+  return [...separateKinds(label, classified, context)].flatMap(([selector, some]) => {
     const changed = some.find(({ message, kind }) => kind !== message.plan.kind);
     if (changed === undefined) return [];
 
@@ -132,11 +132,11 @@ function isOpen(message: Sighting, { settled }: Context): boolean {
 /** Groups messages by the simplest selectors that keep their kinds apart. Empty if none do. */
 function separateKinds(
   label: string,
-  all: readonly Judged[],
+  all: readonly Classified[],
   { labels }: Context,
-): ReadonlyMap<string, readonly Judged[]> {
-  const keys = ({ message }: Judged) => ` {${writeKeys(message.logged)}}`;
-  const after = ({ message }: Judged) => (message.request ? ` after ${message.request}` : "");
+): ReadonlyMap<string, readonly Classified[]> {
+  const keys = ({ message }: Classified) => ` {${writeKeys(message.logged)}}`;
+  const after = ({ message }: Classified) => (message.request ? ` after ${message.request}` : "");
 
   // The bare name of a wrapper would also select the messages that have a tag.
   const isWrapper = labels.some((it) => it.startsWith(`${label}/`));
@@ -144,10 +144,11 @@ function separateKinds(
     ...(isWrapper ? [] : [() => ""]),
     keys,
     ...(all.every(after) ? [after] : []),
-    (it: Judged) => keys(it) + after(it),
+    (it: Classified) => keys(it) + after(it),
   ];
 
-  const haveOneKind = (some: readonly Judged[]) => some.every(({ kind }) => kind === some[0]?.kind);
+  const haveOneKind = (some: readonly Classified[]) =>
+    some.every(({ kind }) => kind === some[0]?.kind);
   for (const writeCondition of conditions) {
     const groups = groupBy(all, (it) => label + writeCondition(it));
     if ([...groups.values()].every(haveOneKind)) return groups;
@@ -157,7 +158,7 @@ function separateKinds(
 
 function weighKind(
   label: string,
-  { message, kind }: Judged,
+  { message, kind }: Classified,
   all: readonly Sighting[],
   { certain }: Context,
 ): Evidence {
