@@ -40,11 +40,18 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
     "UNCERTIFIED",
     "no certificate:",
   ],
+  "npx lockstep check --read AppendEntries:leaderCommit=decided docs/examples/own-names.ndjson": [
+    "FAILED",
+    "what",
+  ],
   "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|check \S*votes-twice/;
+const FINDS_BUG = /--forget|check \S*votes-twice|=decided/;
+
+/** These ask a question, and end with 2. */
+const ASKS = /check \S*own-names/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;
@@ -92,7 +99,7 @@ describe.each(WITH_OUTPUT)("every command that %s shows prints what it says", (p
     { timeout: 600_000 },
     async (command, block) => {
       const { lines, exitCode } = await outputOf(command);
-      expect(exitCode).toBe(FINDS_BUG.test(command) ? 1 : 0);
+      expect(exitCode).toBe(ASKS.test(command) ? 2 : Number(FINDS_BUG.test(command)));
       if (IS_UPDATING) {
         replaceOutput(page, command, partOf(command, lines));
         return;

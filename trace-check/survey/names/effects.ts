@@ -5,14 +5,6 @@ import { type Census, hasKind } from "../../read/mapping/census.ts";
 import { type Guess, makesReply } from "../../read/mapping/guess/guess.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 
-/** The messages that every run needs. */
-export const BASIC_KINDS: readonly string[] = [
-  "RequestVoteRequest",
-  "RequestVoteResponse",
-  "AppendEntriesRequest",
-  "AppendEntriesResponse",
-];
-
 /** Whether an entry only adds a value to compare, as `state.commitIndex=commit` does. */
 export function onlyAdds({ place, field }: Rule): boolean {
   switch (place) {

@@ -3,9 +3,17 @@ import { type Guess, isAnswer } from "../../read/mapping/guess/guess.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { askToConfirm, listUses } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
-import { BASIC_KINDS, bearsOn, isWellFounded, makesPreVote, onlyAdds } from "./effects.ts";
+import { bearsOn, isWellFounded, makesPreVote, onlyAdds } from "./effects.ts";
 import type { TriedProposal } from "./refine.ts";
 import { passes, type Trial, type Trials } from "./trial.ts";
+
+/** The messages that every run needs. */
+const BASIC_KINDS: readonly string[] = [
+  "RequestVoteRequest",
+  "RequestVoteResponse",
+  "AppendEntriesRequest",
+  "AppendEntriesResponse",
+];
 
 interface Reading extends Partial<Doubts> {
   /** Its sections are checked. */

@@ -131,10 +131,13 @@ function askAboutKind(census: Census, kind: MessageKind): Question | null {
   const [first] = others;
   if (first === undefined) return null;
 
+  const advice = Object.entries(PURPOSES)
+    .filter(([each]) => !hasKind(census, each))
+    .map(([each, purpose]) => `If a message ${purpose}, log it as ${each}.`);
   const types = [...new Set(others.map(({ name }) => writeType(name)))];
   return new Question(first, {
     problem: `no message was read as ${kind}, and the check does not know ${nameSome(types)}`,
-    remedy: `If a message ${PURPOSES[kind]}, log it as ${kind}, or map it with TYPE=${kind}. Ignore the other types`,
+    remedy: `${advice.join(" ")} Or map it with TYPE=KIND. Ignore the other types`,
     options: writeOptions(types.map((type) => `${type}=ignore`)),
   });
 }
