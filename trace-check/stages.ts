@@ -10,6 +10,7 @@ import type { Section } from "./read/files/sections.ts";
 import { surveyEntries } from "./survey/entries.ts";
 import { surveyLines } from "./survey/lines.ts";
 import { surveyNames } from "./survey/names/survey.ts";
+import type { Effort, Probe } from "./survey/names/trial.ts";
 import { decide } from "./verdict/decide.ts";
 import { weigh } from "./verdict/findings.ts";
 
@@ -24,9 +25,9 @@ export async function checkExecution(
 ): Promise<Outcome> {
   // The survey tries mappings. The check of the one that it chooses is not made again.
   const tried = new WeakMap<readonly Section[], Checked>();
-  const probe = async (sections: readonly Section[]) => {
-    const checked = await checkLines(sections, options);
-    tried.set(sections, checked);
+  const probe: Probe = async (sections, effort) => {
+    const checked = await checkLines(sections, { ...options, ...effort });
+    if (!effort.skipsHarm) tried.set(sections, checked);
     return { findings: checked.findings, stuck: checked.part.counts.uncertified?.[0] };
   };
 
@@ -59,7 +60,10 @@ export async function checkExecution(
 }
 
 /** Surveys and checks canonical lines. */
-async function checkLines(sections: readonly Section[], options: ChecksOptions): Promise<Checked> {
+async function checkLines(
+  sections: readonly Section[],
+  options: ChecksOptions & Effort,
+): Promise<Checked> {
   // What the lines leave open. A server may have run before its first line, or the applied commands
   // may have another form than the entries. The format of etcd's raft leaves neither open.
   const survey = options.from === undefined ? await surveyLines(sections) : null;
@@ -73,7 +77,7 @@ async function checkLines(sections: readonly Section[], options: ChecksOptions):
   const checked = await checkRules(sections, { ...options, learned });
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
-  const harm = await checkHarm(sections, survey, checked);
+  const harm = options.skipsHarm ? [] : await checkHarm(sections, survey, checked);
 
   const findings = [...checked.findings, ...harm].map((finding) => weigh(finding, unknowns));
   return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };

@@ -1,9 +1,10 @@
 /** What rests on a guess or on an unread name is a question. All else gets its verdict. */
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { checkRules } from "../../../trace-check/checks.ts";
 import { HandlerChecker } from "../../../trace-check/index.ts";
 import { sectionsOf } from "../../../trace-check/read/files/sections.ts";
-import { checkExecution } from "../../../trace-check/stages.ts";
+import { surveyNames } from "../../../trace-check/survey/names/survey.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { append, committed, HEADER, LOG, leading, standingOf } from "../handlers/lines.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
@@ -124,7 +125,7 @@ describe("in a long trace", () => {
   });
 });
 
-test("a trace in known names is read once by the survey of lines, and once by the check", async () => {
+test("a trace in known names costs one trial, whose sections the check gets, and no sample", async () => {
   const content = Buffer.from(
     [HEADER, ...committed].map((it) => `${JSON.stringify(it)}\n`).join(""),
   );
@@ -137,8 +138,14 @@ test("a trace in known names is read once by the survey of lines, and once by th
     },
   }));
 
-  expect((await checkExecution(sections, {})).part.counts.certifiedTraces).toBe(1);
-  expect(readings).toBe(2);
+  const tried: unknown[] = [];
+  const names = await surveyNames(sections, {}, async (canonical) => {
+    tried.push(canonical);
+    return { ...(await checkRules(canonical, {})), stuck: undefined };
+  });
+
+  expect(tried).toEqual([names.sections]);
+  expect(readings).toBe(1);
 });
 
 test("a trace of the same shape does not change a verdict", async () => {

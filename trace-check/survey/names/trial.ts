@@ -10,8 +10,13 @@ import { type Accusation, type Finding, isAccusation } from "../../verdict/findi
 /** An alternative is first tried on so many lines of each long file. */
 const FIRST_LINES = 2000;
 
+export interface Effort {
+  /** Whether to end at the first broken rule. Such a trial can only show that a trace passes. */
+  readonly skipsHarm?: boolean;
+}
+
 /** Checks canonical sections. */
-export type Probe = (sections: readonly Section[]) => Promise<Probed>;
+export type Probe = (sections: readonly Section[], effort: Effort) => Promise<Probed>;
 
 export interface Probed {
   readonly findings: readonly Finding[];
@@ -46,7 +51,7 @@ export interface Trials {
   readonly plain: Trial;
   run(entries: readonly Rule[]): Promise<Trial>;
   /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
-  challenge(rival: Trial, entries: readonly Rule[]): Promise<Trial>;
+  challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Promise<Trial>;
 }
 
 /** Makes the first trial. @throws TraceFormatError if a header is invalid */
@@ -77,10 +82,11 @@ async function openTrials(
     lines: readonly Section[],
     entries: readonly Rule[],
     options: SpellingOptions,
+    effort: Effort = {},
   ) => {
     const mapping = openMapping(lines[0]?.header.value, entries, options);
     const sections = await mapSections(lines, mapping);
-    const probed = await probe(sections);
+    const probed = await probe(sections, effort);
 
     const { findings } = probed;
     return {
@@ -93,21 +99,22 @@ async function openTrials(
   };
 
   const lenient: SpellingOptions = { ...spelling, mode: "lenient" };
-  const run = (entries: readonly Rule[]) => tryOn(logged, entries, lenient);
+  const run = (entries: readonly Rule[], effort?: Effort) =>
+    tryOn(logged, entries, lenient, effort);
 
   let head: Promise<readonly Section[] | null> | undefined;
-  const challenge = async (rival: Trial, entries: readonly Rule[]) => {
-    if (rival.result !== "failed" || rival.line > FIRST_LINES) return await run(entries);
+  const challenge = async (rival: Trial, entries: readonly Rule[], effort?: Effort) => {
+    if (rival.result !== "failed" || rival.line > FIRST_LINES) return await run(entries, effort);
     head ??= takeHead(logged);
     const lines = await head;
-    if (lines === null) return await run(entries);
+    if (lines === null) return await run(entries, effort);
 
-    const trial = await tryOn(lines, entries, lenient);
-    if (trial.result !== "failed" || trial.line > rival.line) return await run(entries);
+    const trial = await tryOn(lines, entries, lenient, effort);
+    if (trial.result !== "failed" || trial.line > rival.line) return await run(entries, effort);
 
     // A cut can break a rule too. It has not, if the rival gets as far as without it.
-    const control = await tryOn(lines, [...rival.mapping.stated].reverse(), lenient);
-    return control.line === rival.line ? trial : await run(entries);
+    const control = await tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
+    return control.line === rival.line ? trial : await run(entries, effort);
   };
   return { stated, spelling, plain: await tryOn(logged, stated, spelling), run, challenge };
 }

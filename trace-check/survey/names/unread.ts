@@ -137,7 +137,7 @@ function askAboutKind(census: Census, kind: MessageKind): Question | null {
   const types = [...new Set(others.map(({ name }) => writeType(name)))];
   return new Question(first, {
     problem: `no message was read as ${kind}, and the check does not know ${nameSome(types)}`,
-    remedy: `${advice.join(" ")} Or map it with TYPE=KIND. Ignore the other types`,
+    remedy: `${advice.join(" ")} Or map it as in TYPE=${kind}. Ignore the other types`,
     options: writeOptions(types.map((type) => `${type}=ignore`)),
   });
 }

@@ -46,7 +46,7 @@ export async function doubtNumbers(
 
   for (const change of changes.slice(0, Math.min(MAX_TRIALS, Math.ceil(MAX_LINES / plain.line)))) {
     const entries = stated.map((rule) => change.get(rule) ?? rule);
-    if ((await challenge(plain, entries)).result !== "certified") continue;
+    if ((await challenge(plain, entries, { skipsHarm: true })).result !== "certified") continue;
 
     const note = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
     return { notes: [note] };
