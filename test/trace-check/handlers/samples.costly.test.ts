@@ -52,7 +52,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 };
 
 const MALFORMED: Readonly<Record<string, RegExp>> = {
-  "other-names": /would break IsMajority/,
+  "other-names": /would break OneLeaderPerTerm/,
   "split-brain": /the same servers/,
   "id-hides-sender-and-term": /there is no call of n3/,
   "huge-lastLogIndex": /:5: .* more than 100,000 entries/,
