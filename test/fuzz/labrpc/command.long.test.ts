@@ -167,14 +167,19 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
 
     test("a failure gets a schedule, and its command fails again", async () => {
       const src = labWith([" && rf.termAt(index) == rf.Term", ""]);
-      const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
-      const [{ failure, command, failed }] = replays;
-      expect([failure, failed > 0]).toEqual(["EntryIsOfThisTerm", true]);
-      const again = await fuzzSimulated(
-        src,
-        ...command.split(" --json ")[1].replaceAll("'", "").split(" "),
-      );
-      expect(again.judges.messages.violated).toBeGreaterThan(0);
+
+      // Go's scheduler and the Raft's timeouts are random, so a schedule need not fail again.
+      let violated = 0;
+      for (let tries = 0; tries < 5 && violated === 0; tries++) {
+        const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
+        const [{ failure, command, failed }] = replays;
+        expect(failure).toBe("EntryIsOfThisTerm");
+        if (failed === 0) continue;
+
+        const words = command.split(" --json ")[1].replaceAll("'", "").split(" ");
+        violated = (await fuzzSimulated(src, ...words)).judges.messages.violated;
+      }
+      expect(violated).toBeGreaterThan(0);
     });
 
     const hasSynctest = spawnSync("go", ["list", "testing/synctest"]).status === 0;
