@@ -16,24 +16,34 @@ export async function surveyEntries(sections: readonly Section[]): Promise<Learn
   const learned = new LearnedEntries();
   if (isWireHeader(sections[0]?.header.value)) return learned;
   let logsEntries = false;
+  const indexing = new Indexing();
+  const isResumed = sections.some(({ initial }) => initial.length > 0);
 
   for (const section of sections) {
     const { witnesses = [] } = readHandlerHeader(section.header.value);
-    for await (const calls of readValidCalls(section)) {
+    for await (const calls of readValidCalls(section, indexing)) {
       for (const call of calls) {
         learned.add(call, witnesses);
         logsEntries ||=
           !call.isInitial && !call.isRestart && Boolean(call.state.log?.entries.length);
       }
-      if (logsEntries && learned.showsEntries) return learned;
+
+      // A resumed run may show only late that its commits count from 0, as its entries do.
+      const { positions, progress } = indexing.shifts;
+      learned.countsCommitsFromZero = isResumed && progress === 1;
+      const isNumberingOpen = isResumed && positions > progress;
+      if (logsEntries && learned.showsEntries && !isNumberingOpen) return learned;
     }
   }
   return learned;
 }
 
 /** It ends at an invalid line. The check reports that line, unless an earlier one fails. */
-async function* readValidCalls({ file, read }: Section): AsyncGenerator<readonly Call[]> {
-  const reader = new CallReader(file, new Indexing());
+async function* readValidCalls(
+  { file, read }: Section,
+  indexing: Indexing,
+): AsyncGenerator<readonly Call[]> {
+  const reader = new CallReader(file, indexing);
   try {
     for await (const lines of read())
       yield lines.map(({ value, line }) => atLine(file, line, () => reader.read(value, line)));

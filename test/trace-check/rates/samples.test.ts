@@ -64,3 +64,55 @@ test("a repeated command with an id may be a retry that all servers drop", async
     "UNCERTIFIED",
   );
 });
+
+test.each([
+  ["commit-by-an-unsent-change", "NO VERDICT"],
+  ["wire-begins-late", "NO VERDICT"],
+  ["resumed-from-zero", "PASSED"],
+])("a generated correct run is not accused: %s", async (name, verdict) => {
+  const lines = linesOf(join(import.meta.dirname, "samples", `${name}.ndjson.gz`));
+  expect(await findVerdict([{ lines }])).toMatchObject({ verdict });
+});
+
+test("a leader may commit with a change of the voters that it sends only later", async () => {
+  const append = (index: number, entry: object) => ({
+    type: "AppendEntries",
+    from: "n1",
+    to: "n3",
+    term: 1,
+    prevLogIndex: index - 1,
+    prevLogTerm: Math.min(1, index - 1),
+    entries: [{ term: 1, ...entry }],
+    leaderCommit: 0,
+  });
+  const replicate = (to: string, index: number) => {
+    const request = { ...append(index, { command: `c${index}` }), to };
+    const reply = {
+      type: "AppendEntriesReply",
+      from: to,
+      to: "n1",
+      term: 1,
+      success: true,
+      matchIndex: index,
+    };
+    return [
+      { server: "n1", sent: [request] },
+      { server: to, received: request, sent: [reply] },
+      { server: "n1", received: reply },
+    ];
+  };
+  const withChange =
+    (voters: string[]): Edit =>
+    ([header, ...calls]) => [
+      { ...header, voters: ["n1", "n2"] },
+      ...calls.slice(0, 3),
+      ...replicate("n2", 1),
+      ...replicate("n3", 1),
+      ...replicate("n3", 2),
+      { server: "n1", applied: ["c1", "c2"] },
+      { server: "n1", sent: [append(3, { command: null, configuration: { voters } })] },
+    ];
+
+  expect(await check("unsent-entry", withChange(["n1", "n2", "n3"]))).toBe("PASSED");
+  expect(await check("unsent-entry", withChange(["n1", "n2"]))).toBe("NO VERDICT");
+});

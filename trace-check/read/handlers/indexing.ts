@@ -59,6 +59,11 @@ export class Indexing {
     ];
   }
 
+  /** The survey has found a commit index of -1 in a later line. */
+  countCommitsFromZero(): void {
+    this.#findMinusOne({ commitIndex: -1 });
+  }
+
   /** Looks for a -1 in a state, a message or an answer. */
   #findMinusOne(fields: object | null): void {
     for (const name in fields) {

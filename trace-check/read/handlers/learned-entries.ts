@@ -25,6 +25,8 @@ export interface TermEntries {
 export class LearnedEntries {
   /** Whether any request has the field `entries`. Then a request without it has none. */
   showsEntries = false;
+  /** Whether a trace with initial states has a commit index of -1, in any line. */
+  countsCommitsFromZero = false;
   /** By term and server. */
   readonly #terms = new Map<string, TermEntries>();
   /** By server and line: after a restart, the first log that it claims or votes for. */

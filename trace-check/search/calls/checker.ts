@@ -112,6 +112,7 @@ export class CallChecker {
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
+    if (options.learned?.countsCommitsFromZero) this.indexing.countCommitsFromZero();
     this.invariants = new InvariantChecker(header, this.indexing, this.undecided);
     this.order = new CausalOrder({
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,

@@ -7,6 +7,7 @@ import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
 import { loggedLastIndex } from "./logs.ts";
+import { voterSets } from "./state.ts";
 
 /** After a call has passed, records what its missing fields leave unknown. */
 export function noteGuesses(server: Server, { state, received, sent, isRestart }: Call): void {
@@ -46,6 +47,16 @@ const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 /** These fail if a server leads, and no line has logged that. */
 const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
 
+/** These fail if a leader commits with a voter that an unsent change has added. */
+const COMMIT_SUBJECTS = ["MayCommit", "MayApply", "AnswerIsCommitted"];
+
+function hearsNonVoter(server: Server): boolean {
+  const voters = [server.id, ...voterSets(server.configuration()).flat()];
+  return server.matches.some(
+    (match, position) => match > server.commitIndex && !voters.includes(position + 1),
+  );
+}
+
 /** A sole voter asks nobody for a vote. */
 function mayLeadUnseen(
   { cluster: { header }, name, role, lastLogged }: Server,
@@ -82,6 +93,9 @@ export function requireNoGuess({
   // failure into invalid input. One that is too narrow accuses a correct program.
   const claimsMore = sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
   if (server.guesses.mayHaveAppended && claimsMore) unknownLog(server, "appended as a leader");
+
+  if (server.guesses.mayHaveAppended && COMMIT_SUBJECTS.includes(subject) && hearsNonVoter(server))
+    unknownLog(server, "appended as a leader");
 
   const showsChange = loggedLastIndex(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
   if (server.guesses.mayHaveOtherLog && (showsChange || LOG_END_SUBJECTS.includes(subject))) {

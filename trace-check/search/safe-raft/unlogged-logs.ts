@@ -5,6 +5,7 @@
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
 import type { LogEnd } from "../../read/handlers/learned-entries.ts";
 import type { Server } from "./cluster.ts";
+import { firstOfOwnTerm } from "./commits.ts";
 import { countUnlogged, propose, recoverLog } from "./logs.ts";
 import { ServerView } from "./state.ts";
 import { lead, stepDown } from "./terms.ts";
@@ -35,6 +36,39 @@ export function appendUnsentEntries(
   lead(server);
   countUnlogged(cluster, end - server.lastIndex);
   while (server.lastIndex < end) propose(server, {}, call);
+}
+
+/**
+ * A leader counts by a change of the voters before it has sent that change. If a commit of this
+ * line lacks its quorum, this appends the entries up to the next change that a later line sends.
+ *
+ * @throws LineFails
+ */
+export function appendUnsentChange(server: Server, call: Call): void {
+  const { cluster, name, term, lastIndex } = server;
+  if (server.hasLoggedLog || server.role !== "Leader") return;
+
+  const { state, sent, answered = [] } = call;
+  const shown = [
+    state.commitIndex,
+    server.listedUpTo,
+    ...sent.map((it) => it.leaderCommit),
+    ...answered.map((it) => it.index),
+  ];
+  const committed = shown.reduce<number>((most, index) => Math.max(most, index ?? 0), 0);
+  if (committed <= server.commitIndex || committed > lastIndex) return;
+  const isOnAll = server.matches.every(
+    (match, position) => match >= committed || position + 1 === server.id,
+  );
+  if (isOnAll || cluster.spec.couldCommit(server.id, firstOfOwnTerm(server, committed))) return;
+
+  for (const [logged, { configuration }] of cluster.learned.findTerm(name, term)?.sent ?? []) {
+    const index = logged + cluster.indexing.shift;
+    if (configuration === undefined || index <= lastIndex || cluster.header.goesByApplied) continue;
+    countUnlogged(cluster, index - lastIndex);
+    while (server.lastIndex < index) propose(server, {}, call);
+    return;
+  }
 }
 
 /** The most of its log that a leader may have committed before this restart. */

@@ -28,7 +28,11 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
 export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   if (facts.jumps.length === 0) return;
   const commands = listCommands(facts, commits);
+  // Without the first election, the trace may also lack the first applied commands.
+  const mayBeginLate =
+    facts.header.voters.length > 1 && !facts.longestCandidate.has(facts.firstTerm);
   for (const { after, to, evidence } of facts.jumps) {
+    if (mayBeginLate && evidence.length === 0) continue;
     const { snapshots, receipts, unknown, appliedWithoutCommand } = facts.server(to.server);
     // A message of an unknown type may be a snapshot. It excuses the entries that never came.
     const mayHaveLoaded = (index: number) =>

@@ -10,6 +10,7 @@ import { propose } from "../logs.ts";
 import { notePossibleVote } from "../past-terms.ts";
 import { type Message, NOBODY, ServerView } from "../state.ts";
 import { campaign, campaignAgain, lead, recordVote, voteInMessages } from "../terms.ts";
+import { appendUnsentChange } from "../unlogged-logs.ts";
 
 /**
  * Takes the steps of this phase. Each step needs the one before: a candidate has voted, a leader
@@ -31,6 +32,7 @@ export function decide(
   claimVotes(server, call.state);
   if (server.role === "Leader") claimMatches(server, call.state);
   for (const entry of ownEntries) propose(server, entry, call);
+  appendUnsentChange(server, call);
   claimCommit(server, call);
 }
 
