@@ -10,6 +10,9 @@ inputs:
   mapping:
     description: The file that says what the names in your traces mean. lockstep check --write-mapping proposes one.
     default: ""
+  late-start:
+    description: Whether the cluster may have run before the first line of the traces.
+    default: "false"
   exec:
     description: The command that starts your adapter. With it, the action fuzzes your Raft.
     default: ""
@@ -57,6 +60,7 @@ runs:
       env:
         LOCKSTEP_TRACES: ${{ inputs.traces }}
         LOCKSTEP_MAPPING: ${{ inputs.mapping }}
+        LOCKSTEP_LATE_START: ${{ inputs.late-start }}
         LOCKSTEP_EXEC: ${{ inputs.exec }}
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}
         LOCKSTEP_LABRPC: ${{ inputs.labrpc }}

@@ -27,14 +27,19 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Vote"                                                                *)
 (*   "Ack"       matchIndex, or -1                                         *)
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
-(*   "Refusal"   of: "Vote" or "Ack"                                       *)
+(*   "Refusal"   of: "Vote" or "Ack"; logEnd: its sender's last index, or  *)
+(*               -1 if it does not say that                                *)
+(*   "PreVote"   logEnd                                                    *)
 (*   "Other"     of: its unknown type; hasContent: it has more than that,  *)
 (*               a term and its two ends                                   *)
 (*                                                                         *)
 (* An entry has term, command, form, voters, newVoters and middleSets.     *)
 (* Only a configuration has any voters.  Indexes count from 1.             *)
-(* A pre-vote claims nothing, so it is not an event.  Nor is a message to  *)
-(* oneself, except a vote that is sent.                                    *)
+(* The reply to a pre-vote is not an event.  Nor is a message to oneself,  *)
+(* except a vote that is sent.                                             *)
+(*                                                                         *)
+(* The events begin with the cluster, and have no gap.  Where lines are    *)
+(* missing, the checker drops each accusation that they could explain.     *)
 (***************************************************************************)
 CONSTANT Trace
 
@@ -329,12 +334,21 @@ IsReplaced(n, t, p) ==
 Named(k)     == Point(E[k].index, E[k].indexTerm)
 IsFounded(n) == \E k \in Answers[n] : E[k].type = "Snapshot" \/ MayHaveHad(n, Named(k))
 
+\* Without an id, only its matchIndex says what a reply accepts.  The first wrong one of a term counts.
+AcksBefore(n) == Before(n, SurelyIn(E[n].term, SentAcks))
+Unheld(n) ==
+  IF E[n].ids # {} \/ E[n].matchIndex <= Start \/ \E k \in AcksBefore(n) : Promised(k) >= E[n].matchIndex THEN {}
+  ELSE {p \in At(Log[E[n].term], E[n].matchIndex) : ~MayHaveHad(n, p) /\ ~MayHaveWritten(E[n].server, p.term)}
+AcknowledgesUnheld(n) == Unheld(n) # {} /\ \A k \in AcksBefore(n) : Unheld(k) = {}
+WasOffered(n) == \E p \in Unheld(n), k \in Before(n, Logged("received", {"Entries"})) : Carries(k, p)
+
 PreviousTermMatches ==
   \A n \in SentAcks :
-    (/\ TakesEntries(n) /\ Cardinality(TermsOf(n)) = 1
-     /\ \A k \in Answers[n] : E[k].index \in (Start + 1) .. Promised(n))
-    => \E k \in Answers[n] : \/ MayHaveHad(n, Named(k)) /\ ~IsReplaced(n, E[k].term, Named(k))
-                             \/ MayHaveWritten(E[n].server, E[k].indexTerm)
+    /\ ~(AcknowledgesUnheld(n) /\ WasOffered(n))
+    /\ (/\ TakesEntries(n) /\ Cardinality(TermsOf(n)) = 1
+        /\ \A k \in Answers[n] : E[k].index \in (Start + 1) .. Promised(n))
+       => \E k \in Answers[n] : \/ MayHaveHad(n, Named(k)) /\ ~IsReplaced(n, E[k].term, Named(k))
+                                \/ MayHaveWritten(E[n].server, E[k].indexTerm)
 
 \* If a first candidate claims more than the servers began with, lastLogIndex may be a length.
 Excess   == IF \E n \in FirstCandidates : E[n].index > Start THEN 1 ELSE 0
@@ -439,11 +453,13 @@ IsCommitted ==
   /\ \A n \in Logged("sent", {"Snapshot"}) : E[n].commit <= CommittedBy(E[n].term)
 
 \* A follower may answer with its commit index.  This term must not count: the answer commits in it.
-AcknowledgedIndex ==
+WasCompared ==
   \A t \in Terms : \A n \in SurelyIn(t, SentAcks) :
     \/ Promised(n) <= CommittedBy(t - 1) \/ E[n].server \in Loners
     \/ \E k \in InTerm(t, Before(n, Logged("received", OfLeader))) : Promised(n) <= End(k)
     \/ \E k \in Before(n, Logged("received", {"Commit"})) : Promised(n) <= E[k].commit
+
+AcknowledgedIndex == WasCompared /\ \A n \in SentAcks : AcknowledgesUnheld(n) => WasOffered(n)
 
 -----------------------------------------------------------------------------
 (* Changes of the voters (section 6, and chapter 4 of Ongaro's dissertation with its correction of 2015) *)
@@ -521,7 +537,33 @@ KeepsConflictingTail(n) ==
      IN  \A k \in Answers[j] : /\ E[n].term > Max({E[j].term, ShownBefore(k)})
                                /\ Claim(n).index > E[k].index /\ E[n].indexTerm \in 1 .. (E[k].indexTerm - 1)
 
-KeepsPromise  == \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n) /\ ~KeepsConflictingTail(n)
+\* The requests that a rejection answers.  Without an id, that is the last one.
+Rejected(n) ==
+  LET all == {k \in Before(n, Logged("received", OfLeader)) : E[k].from = E[n].to}
+  IN  {k \in all : IF E[n].ids = {} THEN k = Max(all) ELSE E[k].ids \cap E[n].ids # {}}
+
+\* The rejection of a stale request need not look at the log.  A log that a snapshot has emptied may end at 0.
+ShowsLogEnd(n) ==
+  /\ E[n].logEnd > 0 \/ (E[n].logEnd = 0 /\ Snapshots(n) = {})
+  /\ E[n].type = "Refusal" => Rejected(n) # {} /\ \A k \in Rejected(n) : E[k].term = E[n].term /\ E[k].type = "Entries"
+
+\* The server has looked at its log for n after its acknowledgement j of term t, although threads may
+\* send n late.  A pre-vote may have the term that its sender would begin.
+LooksAfter(n, j, t) ==
+  \/ t < E[n].term - (IF E[n].type = "PreVote" THEN 1 ELSE 0)
+  \/ \E k \in Before(n, Events) : E[k].kind = "restarted" /\ j < k
+  \/ E[n].type = "Refusal" /\ E[n].ids # {} /\ j < Min(Rejected(n))
+
+\* Its log ends below an entry that it has acknowledged, and that the leader of that term has called committed.
+LosesCommitted(n) ==
+  /\ ShowsLogEnd(n)
+  /\ \E t \in Led : \E j \in Before(n, SurelyIn(t, SentAcks)) :
+       LooksAfter(n, j, t) /\ Max({E[n].logEnd, Start}) < Min({Promised(j), Claimed(t)})
+
+KeepsPromise ==
+  /\ \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n) /\ ~KeepsConflictingTail(n)
+  /\ \A n \in Logged("sent", {"PreVote", "Refusal"}) : ~LosesCommitted(n)
+
 LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E k \in Answers[n] : IsUpToDate(n, k)
 
 -----------------------------------------------------------------------------

@@ -28,6 +28,7 @@ const SHARED_OPTIONS = [
   "goesByApplied",
   "commitQuorum",
   "reads",
+  "lateStart",
 ] as const;
 
 /** Decodes the calls of a section. @throws TraceFormatError */
@@ -62,7 +63,8 @@ export async function checkCalls(
   pass?: Pass,
 ): Promise<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
   const certifier = pass && new Certifier(sections, pass);
-  const fed = certifier?.feed.sections ?? sections;
+  const logged = certifier?.feed.sections ?? sections;
+  const fed = options.past?.adapt(logged) ?? logged;
   const first = sections[0] as Section;
   // A file of etcd's raft has no header. `decodeEtcd` makes one, and also decodes the calls.
   const etcd = options.from && (await decodeEtcd(sections, fed));

@@ -61,6 +61,7 @@ const EVENTS_PER_BATCH = 100_000;
 
 const ALLOW_NEEDS_CALLS = "--allow does not apply to step traces";
 const MAPPING_IS_UNUSED = "--read and --mapping apply only to wire traces and handler traces";
+const LATE_START_IS_UNUSED = "--late-start applies only to wire traces and handler traces";
 const TLC_NEEDS_VERIFY =
   "TLC has not checked the wire traces. For that, add --certificate FILE, and run lockstep verify --engine tlc";
 
@@ -158,6 +159,7 @@ class Check {
   ): Promise<void> {
     const {
       from,
+      lateStart,
       strict,
       allow,
       read: entries,
@@ -172,6 +174,7 @@ class Check {
       files,
       execution,
       from,
+      lateStart,
       strict,
       allow,
       read: entries,
@@ -204,7 +207,9 @@ class Check {
   }
 
   #noteUnusedOptions(format: ReturnType<typeof formatOf>): void {
-    const { allow, read, mapping, from } = this.#options;
+    const { allow, read, mapping, from, lateStart } = this.#options;
+    if ((format === "steps" || from) && lateStart)
+      this.tally.add({ notes: [LATE_START_IS_UNUSED] });
     if ((format === "steps" || from) && (read?.length || mapping))
       this.tally.add({ notes: [MAPPING_IS_UNUSED] });
     if (format === "steps" && allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });

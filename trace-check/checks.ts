@@ -1,4 +1,5 @@
 /** The third stage: the checks for harm and for rules, the search and the kernel. They only find. */
+
 import { TraceFormatError } from "../src/trace/error.ts";
 import { checkCalls } from "./calls.ts";
 import {
@@ -7,38 +8,20 @@ import {
   checkAndCertifyCalls,
   NOT_SOUGHT,
 } from "./certifying.ts";
+import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { findHarmInCalls } from "./harm-of-calls.ts";
+import { checkLateCalls } from "./late-calls.ts";
 import type { Section } from "./read/files/sections.ts";
 import { readHandlerHeader } from "./read/handlers/call.ts";
 import { executionName } from "./read/handlers/groups.ts";
+import { beginsLate } from "./read/late-start.ts";
 import { isWireHeader } from "./read/wire/format.ts";
 import { showsState } from "./read/wire/stateless.ts";
 import { accuseCall, accuseOfHarm } from "./report/explain/calls/accusation.ts";
 import { explainHarm } from "./report/explain/calls/explain-harm.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
 import type { LineSurvey } from "./survey/lines.ts";
-import { type Accusation, type Finding, isAccusation } from "./verdict/findings.ts";
-import { type Counted, checkWire, findHarmInMessages, type WireOptions } from "./wire.ts";
-
-export type ChecksOptions = WireOptions & Parameters<typeof checkAndCertifyCalls>[1];
-
-/** What a report shows. An engine may still have to confirm the steps of a checker of calls. */
-export type Shown = { readonly ready: Counted } | { readonly checker: CallChecker };
-
-/** An accusation that can explain itself. */
-export interface Found extends Accusation {
-  show(): Promise<Shown>;
-}
-
-/** What the checks have found, and what a report needs besides. */
-export interface Checked {
-  /** Of the broken rules it has only the first, because the others may be its consequences. */
-  readonly findings: readonly Finding<Found>[];
-  readonly part: CertifiedPart;
-  readonly notes: readonly string[];
-  /** For the report of a trace that does not fail. Null if the trace is invalid. */
-  readonly shown: Shown | null;
-}
+import { type Finding, isAccusation } from "./verdict/findings.ts";
+import { checkWire, findHarmInMessages } from "./wire.ts";
 
 /** An error in one of these says that the lines may be of several runs, which cannot be compared. */
 const FIELDS_OF_ONE_RUN = ["execution", "initial", "server", "servers"];
@@ -56,6 +39,10 @@ export async function checkRules(
   if (isWireHeader(sections[0]?.header.value))
     return await orInvalid(checkAsMessages(sections, options));
 
+  const late =
+    (await needsPast(sections, options)) && (await orInvalid(checkLateCalls(sections, options)));
+  if (late) return late;
+
   const asCalls = await orInvalid(checkAsCalls(sections, options));
   const doubt = describeDoubtOfThreads(asCalls);
   const areWholeCalls = async () => options.from || options.strict || (await showsState(sections));
@@ -65,7 +52,8 @@ export async function checkRules(
   const asMessages = await orInvalid(checkAsMessages(sections, options));
   const [first] = asMessages.findings;
   if (first?.kind === "invalid") return asCalls;
-  if (first && isAccusation(first)) return first.doubt === null ? asMessages : asCalls;
+  if (first && isAccusation(first))
+    return first.doubt === null && !first.premises.includes("emptyStart") ? asMessages : asCalls;
   return { ...asMessages, notes: [...asMessages.notes, doubt] };
 }
 
@@ -76,17 +64,17 @@ export async function checkRules(
 export async function checkHarm(
   sections: readonly Section[],
   survey: LineSurvey | null,
-  { findings, shown }: Checked,
+  { findings, shown, forHarm }: Checked,
 ): Promise<readonly Found[]> {
   const [first] = sections;
   const [stop] = findings;
-  if (!first || survey === null || stop === undefined || stop.kind === "certificate") return [];
-  if (stop.kind === "invalid" && FIELDS_OF_ONE_RUN.includes(stop.question.field)) return [];
+  if (!first || survey === null || !(stop || forHarm) || stop?.kind === "certificate") return [];
+  if (stop?.kind === "invalid" && FIELDS_OF_ONE_RUN.includes(stop.question.field)) return [];
   // The rules for messages read to the end of a valid trace.
-  if (shown !== null && "ready" in shown) return [];
+  if (shown !== null && "ready" in shown && !forHarm) return [];
   if (isWireHeader(first.header.value)) return await findHarmInMessages(sections);
 
-  const violation = await findHarmInCalls(sections, survey);
+  const violation = await findHarmInCalls(forHarm ?? sections, survey);
   if (violation === null) return [];
   const header = readHandlerHeader(first.header.value);
   const name = executionName(first, header);
@@ -95,6 +83,17 @@ export async function checkHarm(
     return { ready: { name, counts: { allowed: [] }, checked } };
   };
   return [{ ...accuseOfHarm(violation), show }];
+}
+
+/** Whether a trace begins late. If each server has an initial state, only messages can be missing. */
+async function needsPast(sections: readonly Section[], options: ChecksOptions): Promise<boolean> {
+  if (!beginsLate(sections)) return false;
+  const { servers } = readHandlerHeader(sections[0]?.header.value);
+  if (sections.flatMap(({ initial }) => initial).length < servers.length) return true;
+
+  const [stop] = (await orInvalid(checkAsCalls(sections, options))).findings;
+  if (stop?.kind === "invalid") return stop.question.field === "state.snapshotIndex";
+  return stop === undefined || (isAccusation(stop) && stop.premises.includes("allSendsLogged"));
 }
 
 async function checkAsCalls(
@@ -117,8 +116,15 @@ async function checkAsMessages(
 ): Promise<Checked> {
   const wire = await checkWire(sections, options);
   const part = options.skipsCertificates ? NOT_SOUGHT : await certifyMessages(wire);
+  const advice =
+    part.counts.uncertified && options.lateQuestion ? [options.lateQuestion.message] : [];
   const findings = [...wire.accusations, ...listCertificate(part)];
-  return { findings, part, notes: wire.counts.notes ?? [], shown: { ready: wire } };
+  return {
+    findings,
+    part,
+    notes: [...advice, ...(wire.counts.notes ?? [])],
+    shown: { ready: wire },
+  };
 }
 
 function listCertificate({ counts }: CertifiedPart): Finding<Found>[] {
@@ -126,7 +132,7 @@ function listCertificate({ counts }: CertifiedPart): Finding<Found>[] {
 }
 
 /** Invalid input is a finding like any other. */
-async function orInvalid(checking: Promise<Checked>): Promise<Checked> {
+async function orInvalid<Result>(checking: Promise<Result>): Promise<Result | Checked> {
   try {
     return await checking;
   } catch (question) {

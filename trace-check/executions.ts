@@ -7,6 +7,7 @@ import type { Source } from "./read/files/source.ts";
 import { invalid } from "./read/files/traces.ts";
 import { isHandlerHeader } from "./read/handlers/call.ts";
 import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
+import { markLateStart } from "./read/late-start.ts";
 import { fieldNamed } from "./read/lenient/spelling.ts";
 import { readHeaderEntries } from "./read/mapping/canonical.ts";
 import { isWireHeader } from "./read/wire/format.ts";
@@ -21,6 +22,8 @@ export interface ConformanceOptions extends MappingOptions {
   readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean | undefined;
+  /** Whether the cluster may have run before the first line of each trace. */
+  readonly lateStart?: boolean | undefined;
   /** Rules of SafeRaft that may be false. They are counted, and the check goes on. */
   readonly allow?: readonly string[] | undefined;
 }
@@ -51,7 +54,7 @@ export function hasCalls(sections: readonly Section[], options: ConformanceOptio
 /** The sections of a file, split so that each has one Raft group. @throws TraceFormatError */
 export async function groupSectionsOf(
   source: Source,
-  { from, mapping = [], read = [] }: ConformanceOptions,
+  { from, mapping = [], read = [], lateStart }: ConformanceOptions,
 ): Promise<readonly Section[]> {
   const sections: (readonly Section[])[] = [];
   for (const section of await sectionsOf(source)) {
@@ -67,7 +70,7 @@ export async function groupSectionsOf(
         : [section],
     );
   }
-  return sections.flat();
+  return lateStart ? markLateStart(sections.flat()) : sections.flat();
 }
 
 function isEtcdTrace(firstLine: unknown): boolean {
@@ -106,7 +109,11 @@ export async function validSteps(sections: readonly Section[], rules: readonly s
 export async function validCounts(task: Task) {
   // Only the main thread notes that --allow and --read do not apply to steps.
   const takesSteps =
-    task.from === undefined && !task.allow?.length && !task.read?.length && !task.mapping;
+    task.from === undefined &&
+    !task.lateStart &&
+    !task.allow?.length &&
+    !task.read?.length &&
+    !task.mapping;
   const sources = task.files.map((file) => ({ file }));
   const isAlone = takesSteps && task.execution === null;
   const counts = isAlone ? await checkExactSteps(sources, { rules: task.rules }) : null;

@@ -42,6 +42,7 @@ export {
   joinAllowed,
   proofWarning,
 } from "./report/formats/allowed.ts";
+export { describeAssumed } from "./report/formats/assumed.ts";
 export {
   type CertificateCounts,
   type UncertifiedTrace,

@@ -29,6 +29,8 @@ export interface CheckTracesOptions {
   readonly engine?: "compiled" | "tlc";
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean;
+  /** Whether the cluster may have run before the first line. The report's `assumed` names the start. */
+  readonly lateStart?: boolean;
   /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
   /** Single entries of a mapping, such as `leaderCommit=decided`. */
@@ -52,6 +54,7 @@ export async function checkTraces(
   {
     engine = "compiled",
     strict = false,
+    lateStart = false,
     allow = [],
     read = [],
     mapping,
@@ -77,6 +80,7 @@ export async function checkTraces(
     words: readWords(),
     countRules: coverage,
     strict,
+    lateStart,
     allow,
     read,
     mapping: entries,

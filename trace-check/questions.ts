@@ -13,6 +13,7 @@ const MAX_LINE_LENGTH = 300;
 export interface CommandOptions extends MappingOptions {
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
+  readonly lateStart?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
 }
 
@@ -62,12 +63,13 @@ async function findLine(sections: readonly Section[], { file, line }: TraceForma
 /** The check of this execution, with the options that change its verdict. */
 function writeCommand(
   sections: readonly Section[],
-  { from, strict, allow = [], read = [], mapping, mappingFile = "FILE" }: CommandOptions,
+  { from, strict, lateStart, allow = [], read = [], mapping, mappingFile = "FILE" }: CommandOptions,
   { options: added = [], corrections }: Partial<Question>,
 ): string {
   const words = [
     ...(from === undefined ? [] : ["--from", from]),
     ...(strict ? ["--strict"] : []),
+    ...(lateStart ? ["--late-start"] : []),
     ...allow.flatMap((rule) => ["--allow", rule]),
     ...(mapping === undefined || added.includes("--mapping") ? [] : ["--mapping", mappingFile]),
     ...read.flatMap((entry) => ["--read", corrections?.get(entry) ?? entry]),

@@ -3,7 +3,8 @@
  * `verdict/decide.ts` has the table.
  */
 import { leaveUncertified } from "./certifying.ts";
-import { type Checked, type ChecksOptions, checkHarm, checkRules } from "./checks.ts";
+import type { Checked, ChecksOptions } from "./checked.ts";
+import { checkHarm, checkRules } from "./checks.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { type CommandOptions, writeInOneLine } from "./questions.ts";
 import type { Section } from "./read/files/sections.ts";
@@ -74,7 +75,11 @@ async function checkLines(
   // The rules end at the first line that breaks one, and need a trace without invalid lines. If
   // none is broken, the search looks for a certificate, and the kernel checks it. A rule that
   // `--allow` waives is no finding, but leaves the trace without a certificate.
-  const checked = await checkRules(sections, { ...options, learned });
+  const checked = await checkRules(sections, {
+    ...options,
+    learned,
+    lateQuestion: survey?.wireStart.question,
+  });
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
   const harm = options.skipsHarm ? [] : await checkHarm(sections, survey, checked);

@@ -15,6 +15,7 @@ import { type Section, sectionsOf } from "./read/files/sections.ts";
 import type { Source } from "./read/files/source.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
 import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
+import { markLateStart } from "./read/late-start.ts";
 import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
 import { readCertificates } from "./search/certificate-file.ts";
 import { byFile, createKernel, finishKernel, readAllLines, rejectAtHeader } from "./search/feed.ts";
@@ -46,6 +47,7 @@ export async function verifyFiles(
   traces: readonly Source[],
   certificates: Source,
   tlc?: Engine,
+  { lateStart = false } = {},
 ): Promise<readonly Verified[]> {
   let executions = await findExecutions(traces);
   if (executions.length === 0)
@@ -69,7 +71,10 @@ export async function verifyFiles(
   for (const each of all)
     byLength.set(linesIn(each), [...(byLength.get(linesIn(each)) ?? []), each]);
   const verdicts: Verified[] = [];
-  for (const execution of executions) {
+  for (const found of executions) {
+    const execution = lateStart
+      ? { ...found, sections: [...markLateStart(found.sections)] }
+      : found;
     const candidates = byLength.get(execution.ends.at(-1) ?? 0) ?? (all.length === 1 ? all : []);
     verdicts.push({ trace: nameOf(execution), ...(await bestVerdict(execution, candidates, tlc)) });
   }

@@ -1,9 +1,12 @@
+import { counted } from "../src/support/counted.ts";
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
-import type { WireEvent } from "./read/wire/format.ts";
+import { LATE_START } from "./read/late-start.ts";
+import type { Gap, WireEvent } from "./read/wire/format.ts";
 import type { WireReader } from "./read/wire/read.ts";
 import { faultInAllowed } from "./search/calls/allowable.ts";
+import { Question } from "./verdict/question.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import { uncountedEntries } from "./violations/wire/uncounted.ts";
 
@@ -68,11 +71,21 @@ async function checkEvents(
   if (fault !== null) invalid(atHeader, "allow", ...fault);
   const checker = new WireChecker(reader.header);
   const all: WireEvent[] = [];
+  const gaps: Gap[] = [];
+  const takeGap = (gap: Gap) => {
+    if (!gap.isFirst) {
+      gaps.push(gap);
+      checker.takeGap(gap);
+    } else if (!reader.header.lateStart && !reader.skipsInvalid) {
+      const problem = `the lines of ${gap.server} begin with ${gap.count + 1}, so its first ones are missing`;
+      throw new Question(gap, { field: "seq", problem, ...LATE_START });
+    }
+  };
   await reader.read((event) => {
     checker.take(event);
     if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
     if (keepsEvents) all.push(event);
-  });
+  }, takeGap);
   const notes = sections.flatMap(({ notices }) => [...notices]);
   if (checker.messages === 0) {
     const remedy = [
@@ -87,5 +100,24 @@ async function checkEvents(
     const problem = "changes of the voters cannot be checked with other quorums than majorities";
     invalid(atHeader, "commitQuorum", problem, "Leave it out, or keep the voters as they are");
   }
-  return { checker, ...ending, notes, all };
+  return {
+    checker,
+    ...ending,
+    notes: [...describeGaps(gaps), ...notes],
+    all,
+    hasGaps: gaps.length > 0,
+  };
+}
+
+const MAX_NAMED_GAPS = 20;
+
+function describeGaps(gaps: readonly Gap[]): readonly string[] {
+  const named = gaps
+    .slice(0, MAX_NAMED_GAPS)
+    .map(
+      ({ file, line, server, count }) =>
+        `${file}:${line}: a gap in seq: ${server} has lost ${counted(count, "line")} before this one`,
+    );
+  const more = gaps.length - named.length;
+  return more === 0 ? named : [...named, `seq shows ${counted(more, "more gap")}`];
 }

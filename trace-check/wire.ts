@@ -1,8 +1,10 @@
 /** Reads and checks the wire trace of one execution. */
+
 import { TraceFormatError } from "../src/trace/error.ts";
 import type { Section } from "./read/files/sections.ts";
 import type { LoadedTrace } from "./read/files/traces.ts";
 import { executionName, groupOf } from "./read/handlers/groups.ts";
+import { markLateStart } from "./read/late-start.ts";
 import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
 
 import { WireReader } from "./read/wire/read.ts";
@@ -20,14 +22,18 @@ import type { CheckResult } from "./report/formats/result.ts";
 import type { Certification } from "./search/feed.ts";
 import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { Verdict } from "./search/steps/engine.ts";
-import { WireCertifier, type WireCertifierOptions } from "./search/wire/certifier.ts";
+import {
+  type RulesReading,
+  WireCertifier,
+  type WireCertifierOptions,
+} from "./search/wire/certifier.ts";
 import type { Accusation } from "./verdict/findings.ts";
 import { Question } from "./verdict/question.ts";
 import { WireChecker } from "./violations/wire/checker.ts";
 import type { Findings, WireFinding } from "./violations/wire/findings.ts";
-import { appointmentIn } from "./violations/wire/gaps.ts";
+import { appointmentIn, restsOnAbsence } from "./violations/wire/gaps.ts";
 import type { Ended } from "./violations/wire/leaders.ts";
-import { HARMS, UNSENT_CHANGE } from "./violations/wire/rules.ts";
+import { HARMS, LATE_VOTERS, MAY_BE_LOST, UNSENT_CHANGE } from "./violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {
@@ -35,6 +41,8 @@ export interface WireOptions extends WireCertifierOptions {
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
+  /** The survey's question, if the trace seems to begin late and does not say so. */
+  readonly lateQuestion?: Question | null | undefined;
   /** The program's names of fields, if the trace has the format's in their place. */
   readonly fieldNames?: FieldNames | undefined;
   /** Whether a report needs all events, also of a valid trace. */
@@ -86,10 +94,28 @@ export async function checkWire(
 ): Promise<WireResult> {
   const certifier = new WireCertifier(sections, options);
   const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
-  const result = await applyRules(sections, reader, options);
+  const { lateQuestion } = options;
+  const { reading, ...result } = await applyRules(sections, reader, options).catch((error) => {
+    // The request of a reply may lie before the first line.
+    throw lateQuestion && error instanceof TraceFormatError && error.field.endsWith(".id")
+      ? lateQuestion
+      : error;
+  });
 
-  const { uncounted } = reader;
-  return { ...result, certify: () => certifier.certify({ uncounted }) };
+  // What a past cannot explain needs no answer.
+  const mayHavePast = result.accusations.some(({ premises }) => premises.includes("emptyStart"));
+  const inAnyCase = mayHavePast ? await accuseAsLate(sections, options) : [];
+  return {
+    ...result,
+    accusations: [...result.accusations, ...inAnyCase],
+    certify: () => certifier.certify(reading),
+  };
+}
+
+async function accuseAsLate(sections: readonly Section[], options: WireOptions) {
+  const late = markLateStart(sections);
+  return (await applyRules(late, new WireReader(late), { ...options, lateQuestion: null }))
+    .accusations;
 }
 
 /** The harm in those lines of an invalid trace that can be read. */
@@ -97,7 +123,7 @@ export async function findHarmInMessages(
   sections: readonly Section[],
 ): Promise<readonly WireAccusation[]> {
   try {
-    const reader = new WireReader(sections, { skipsInvalid: true });
+    const reader = new WireReader(markLateStart(sections), { skipsInvalid: true });
     const { accusations } = await applyRules(sections, reader, {});
     return accusations.filter(({ rule }) => HARM_OF_TWO_LINES.includes(rule));
   } catch (error) {
@@ -111,7 +137,7 @@ async function applyRules(
   sections: readonly Section[],
   reader: WireReader,
   options: WireOptions,
-): Promise<Omit<WireResult, "certify">> {
+): Promise<Omit<WireResult, "certify"> & { readonly reading: RulesReading }> {
   const first = sections[0] as Section;
   const read = { ...(await checkBestReading(sections, reader, options)), first, reader, options };
   const { checker, basis, notes } = read;
@@ -128,6 +154,20 @@ async function applyRules(
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, reader.header);
 
+  const reading = {
+    uncounted: reader.uncounted,
+    start: read.ended.start,
+    hasGaps: read.hasGaps,
+    hasExcusedReceipt: checker.facts.hasExcusedReceipt,
+  };
+  const listPremises = (finding: WireFinding): Accusation["premises"] => {
+    if (finding.isWrongCommand) return ["commandsAsInEntries"];
+    const mayRestOnStart =
+      options.lateQuestion &&
+      !checker.gaps.askAboutDesign(read.ended, finding, eventAt(finding.at));
+    return mayRestOnStart ? ["emptyStart"] : [];
+  };
+
   const accusations = accused.map(
     (finding): WireAccusation => ({
       kind: isHarm(finding) ? "harm" : "rule",
@@ -135,17 +175,17 @@ async function applyRules(
       line: eventAt(finding.at).line,
       rule: finding.rule,
       text: `${finding.text}.`,
-      premises: finding.isWrongCommand ? ["commandsAsInEntries"] : [],
+      premises: listPremises(finding),
       doubt: findDoubt(read, finding, allow, eventAt),
       listEvidence: () => finding.evidence.map(eventAt),
       show: async () => ({ ready: { name, counts, checked: await show(read, finding, eventAt) } }),
     }),
   );
-  if (accusations.length > 0 || !options.needsEvents) return { name, counts, accusations };
+  if (accusations.length > 0 || !options.needsEvents) return { name, counts, accusations, reading };
 
   const { loaded } = pictureOf(name, reader.header, read.all);
   const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-  return { name, counts, accusations, checked: { loaded, verdict, explanation: null } };
+  return { name, counts, accusations, reading, checked: { loaded, verdict, explanation: null } };
 }
 
 /** Reads these events again. The result finds only them. */
@@ -168,16 +208,20 @@ async function show(read: Read, finding: WireFinding, eventAt: (at: At) => WireE
     executionName(first, header),
     header,
     options.needsEvents ? all : drawn,
+    finding.at,
   );
 
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
+    ...(header.lateStart && finding.lacksMajority ? [LATE_VOTERS] : []),
   ];
+  const mayBeLost = restsOnAbsence(finding) && !reader.isNumbered && !header.isByHandler;
+  const lastHints = mayBeLost ? [MAY_BE_LOST] : [];
   const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
   const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
-  return explained(whole, picture, drawn, { first, header, hints, fieldNames });
+  return explained(whole, picture, drawn, { first, header, hints, lastHints, fieldNames });
 }
 
 /**
@@ -203,15 +247,9 @@ function findDoubt(
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
 ): TraceFormatError | null {
-  const errorFor = (each: WireFinding) => {
-    try {
-      gaps.requireNoDoubt(ended, each, eventAt(each.at));
-      return null;
-    } catch (error) {
-      if (error instanceof TraceFormatError) return error;
-      throw error;
-    }
-  };
+  const errorFor = (each: WireFinding) =>
+    gaps.askAboutDesign(ended, each, eventAt(each.at)) ??
+    gaps.askAboutLogging(ended, each, eventAt(each.at));
   const error = errorFor(finding);
   if (error === null) return null;
   const doubtful = facts.findings.firsts.filter(errorFor).map(({ rule }) => rule);
@@ -219,7 +257,7 @@ function findDoubt(
   const flags = rules.filter((it) => !allow.includes(it)).map((rule) => `--allow ${rule}`);
   if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) return error;
   const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
-  return new Question(error, { ...error, remedy });
+  return new Question(error, { field: error.field, problem: error.problem, remedy });
 }
 
 /** The program's own name of each field of a message. */
@@ -259,8 +297,15 @@ function explained(
     first,
     header,
     hints,
+    lastHints,
     fieldNames,
-  }: { first: Section; header: WireHeader; hints: readonly string[]; fieldNames: FieldNames },
+  }: {
+    first: Section;
+    header: WireHeader;
+    hints: readonly string[];
+    lastHints: readonly string[];
+    fieldNames: FieldNames;
+  },
 ): NonNullable<WireResult["checked"]> {
   const { loaded, divergence, explanation } = explainFinding(
     finding,
@@ -274,7 +319,7 @@ function explained(
     verdict: { trace: loaded.trace.name, eventsChecked: picture.events.length, divergence },
     explanation: {
       ...explanation,
-      hints: [...hints, ...explanation.hints],
+      hints: [...hints, ...explanation.hints, ...lastHints],
       ...(group !== undefined && { group }),
       replay: header.replay ?? null,
     },

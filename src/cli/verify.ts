@@ -1,6 +1,12 @@
 /** `lockstep verify`: runs the kernel alone, on traces and their certificates. */
 
-import { listTraces, printable, type Verified, verifyFiles } from "../../trace-check/index.ts";
+import {
+  describeAssumed,
+  listTraces,
+  printable,
+  type Verified,
+  verifyFiles,
+} from "../../trace-check/index.ts";
 import { TraceFormatError } from "../trace/error.ts";
 import { engineNamed } from "./check/engine.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
@@ -13,6 +19,8 @@ import { copyStandardInput } from "./standard-input.ts";
 const OPTIONS = {
   "engine compiled|tlc": `who takes the steps: the compiled spec (the default), or TLC as well, so
     that Lockstep's compiler need not be trusted. TLC needs Java`,
+  "late-start":
+    "accept a certificate that assumes a past, as lockstep check --late-start writes it",
   verbose: "also list the unread values",
   json: "one JSON document: certified, engine, traces[]",
 };
@@ -52,7 +60,9 @@ export const verifyCommand: Command = {
     const { sources, malformed } = await listTraces(paths.slice(0, -1));
     if (malformed[0] !== undefined) throw badInput(printable(malformed[0].message));
     const tlc = engine === "tlc" ? engineNamed("tlc", 1, io) : undefined;
-    const traces = await verifyFiles(sources, { file: certificate }, tlc).catch((error) => {
+    const traces = await verifyFiles(sources, { file: certificate }, tlc, {
+      lateStart: values["late-start"],
+    }).catch((error) => {
       throw error instanceof TraceFormatError ? badInput(printable(error.message)) : error;
     });
     const certified = traces.length > 0 && traces.every(({ isCertified }) => isCertified);
@@ -78,11 +88,12 @@ function linesOf(
     const { file, line, reason } = verdict;
     return [`${styled(io, "yellow", "UNCERTIFIED")}  ${printable(`${file}:${line}  ${reason}`)}`];
   }
-  const { trace, steps, values, unread, readAs } = verdict;
+  const { trace, steps, values, unread, readAs, assumed } = verdict;
   const count = withCommas(unread.reduce((sum, each) => sum + each.count, 0));
   const taken = `${counted(steps, "step")} of SafeRaft${engine === "tlc" ? ", confirmed by TLC" : ""}`;
   // The certificate chooses what these names mean, so the reader must always see them.
   const details = [
+    ...(assumed ? describeAssumed(assumed) : []).map((it) => `  assumed: ${it}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
     ...(isVerbose ? unread : []).map(
       (each) => `  unread: ${withCommas(each.count)} in ${each.kind}`,

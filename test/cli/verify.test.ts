@@ -116,3 +116,16 @@ test("check says that it has not given a wire trace to TLC", async () => {
   expect((await check(wire, "--engine", "tlc")).stdout).toContain(note);
   expect((await check(wire)).stdout).not.toContain(note);
 });
+
+test("a certificate that assumes a past needs --late-start again", async () => {
+  const late = join(import.meta.dirname, "../../docs/examples/wire-begins-late.ndjson");
+  const own = await certificateOf("late", "--late-start", late);
+  expect(await verify(late, own)).toEqual({
+    exitCode: 1,
+    text: expect.stringContaining("needs --late-start"),
+  });
+  expect(await verify("--late-start", late, own)).toEqual({
+    exitCode: 0,
+    text: expect.stringContaining("assumed: a safe start"),
+  });
+});

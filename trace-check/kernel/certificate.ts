@@ -4,6 +4,7 @@
  * when it uses it. Servers are numbered from 1, in the order of the header, and 0 is no server.
  */
 import type { Mapping } from "./mapping.ts";
+import type { OmittedRuns } from "./omitted.ts";
 
 /** How the trace numbers its log. Each shift is added, so that the first entry has the index 1. */
 export interface Numbering {
@@ -17,6 +18,8 @@ export interface Numbering {
   readonly hasPlaceholder: boolean;
   /** In a wire trace: the empty entries that the indexes of `applied` do not count, ascending. */
   readonly uncounted?: readonly number[] | undefined;
+  /** The old entries that no line names, and that the behavior leaves out. */
+  readonly omitted?: OmittedRuns | undefined;
 }
 
 /** The terms of a log, run-length encoded. */
@@ -31,6 +34,8 @@ export interface Start {
   readonly committed: Runs;
   readonly firstTerm: number;
   readonly leader: number;
+  /** Only in a start that is assumed for a trace which begins late: its voters. */
+  readonly voters?: readonly number[] | undefined;
 }
 
 /**
@@ -77,6 +82,8 @@ export type Move =
    * what other lines have sent, and sends what another line receives.
    */
   | readonly ["lost", server: number, received: readonly MessageName[], sent: MessageName]
+  /** A made-up line begins: before the first line of a late trace, or at a gap in `seq`. */
+  | readonly ["assume", server: number, received: readonly object[], sent: readonly object[]]
   /** In a handler trace: the step that has sent the line's message, if no line logs it alike. */
   | readonly ["receive", step: number]
   /** That line ends: its sent messages, state, applied commands and answers are checked now. */

@@ -196,6 +196,11 @@ export class Clients {
     }
   }
 
+  /** Whether a line has had a request with this id. */
+  knows(id: string): boolean {
+    return this.#requests.get(id) !== undefined;
+  }
+
   /** A request waits at one server, until that server restarts or leaves its term. */
   #nameQueue({ server, incarnation }: Host): string {
     return `${server} ${incarnation} ${this.#context.spec.of("currentTerm", server)}`;

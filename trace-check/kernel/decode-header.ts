@@ -33,6 +33,7 @@ const headerForm = form.objectOf(
     ),
     allow: form.listOf("the rules", String),
     startIndex: form.integerFrom(-1),
+    lateStart: form.boolean,
     votersChange: form.boolean,
     server: form.member,
     execution: String,

@@ -259,3 +259,8 @@ export function isNextSeq(
 ): boolean {
   return seq === undefined || last === undefined || seq === last + 1 || (isStart && seq <= 1);
 }
+
+/** How many lines `seq` shows to be lost after a server's last one. */
+export function countLostLines(seq: number | undefined, last: number | undefined): number {
+  return seq === undefined || last === undefined ? 0 : Math.max(0, seq - last - 1);
+}

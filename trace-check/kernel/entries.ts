@@ -89,6 +89,7 @@ export class Entries {
    * @param isAtWitness a witness gets and stores only the term
    */
   compare(logged: Entry, entry: Value, index: number, isAtWitness: boolean): void {
+    this.#reader.omitted.requireSingle(index);
     needSame("the term of an entry", logged.term, termOf(entry));
     needSame("the index of an entry", logged.index ?? index, index);
     if (isAtWitness) {
@@ -205,6 +206,7 @@ export class Entries {
   /** Notes that a state machine or a client treats this entry as a command. */
   use(entry: Value, index: number, how: "isApplied" | "isRequested"): void {
     const content = this.contentOf(entry);
+    this.#reader.omitted.requireSingle(index);
     content[how] = true;
     if (content.isSkipped) this.skip(entry, index);
   }

@@ -30,6 +30,8 @@ export interface Header {
   readonly commitQuorum: number;
   /** How many entries the servers of a wire trace begin with, if the header has that. */
   readonly startIndex: number | undefined;
+  /** Whether the cluster may have run before the first line. */
+  readonly lateStart: boolean;
   /** Whether the voters may change by an entry that is not logged. */
   readonly votersChange: boolean;
 }
@@ -53,7 +55,7 @@ export function readHeader(
   need(new Set(shared).size === 1, "the headers of the execution differ");
   // No step confirms a setting. A read needs evidence whatever `reads` is, `execution` only joins
   // the files, and the other settings decide which steps the spec allows.
-  for (const { format, version, servers, server, startIndex, ...settings } of all)
+  for (const { format, version, servers, server, startIndex, lateStart, ...settings } of all)
     reader.leaveUnread("settings in the header", settings);
 
   const isEtcd = first.format === undefined;
@@ -72,6 +74,7 @@ export function readHeader(
     goesByApplied: isEtcd || first.goesByApplied === true,
     commitQuorum: first.commitQuorum ?? 0,
     startIndex: reader.position(first.startIndex),
+    lateStart: first.lateStart === true,
     votersChange: format === "wire" && first.votersChange === true,
   };
 }

@@ -36,6 +36,8 @@ export class StateMachine {
   #highestSnapshot = 0;
   /** Whether its server has restarted, and has logged no snapshotIndex since. */
   #isSnapshotUnknown = false;
+  /** Whether missing lines may have taken it to any index. */
+  #isAnywhere = false;
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -83,6 +85,14 @@ export class StateMachine {
     this.#position = undefined;
     this.#lastSnapshot = 0;
     this.#served = 0;
+  }
+
+  /** Lines of its server are missing here. The next index that it shows says where it is. */
+  loseTrack(): void {
+    this.#position = undefined;
+    this.#stored = Math.max(this.#stored, this.#spec.committed());
+    this.#isAnywhere = true;
+    this.#isSnapshotUnknown = true;
   }
 
   receiveSnapshot(index: number): void {
@@ -237,10 +247,11 @@ export class StateMachine {
   /** Whether it may be at this index without a step. A snapshot serves only once. */
   #mayHold(index: number): boolean {
     const isThere = this.#position === undefined ? index <= this.#stored : index === this.#position;
-    return isThere || this.#snapshots.delete(index);
+    return isThere || this.#isAnywhere || this.#snapshots.delete(index);
   }
 
   #moveTo(index: number): void {
+    this.#isAnywhere = false;
     this.#position = index;
     this.#stored = Math.max(this.#stored, index);
   }

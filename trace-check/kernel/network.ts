@@ -253,7 +253,7 @@ export class Network {
       needSame("the term of a message", logged.term, message.term);
     else if (logged.term !== message.term)
       this.#context.reader.leaveUnread("the term of a late message", logged.term);
-    if (logged.count !== undefined) this.#logsEntries = true;
+    if (logged.count !== undefined) this.#logsEntries ||= logged.values !== 0;
     else if (message.type === "Entries" && message.count > 0) this.#omitsEntries = true;
     this.#compareClaim(logged, message);
   }

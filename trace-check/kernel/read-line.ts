@@ -141,7 +141,7 @@ function readLog(
   const { logFrom, hasPlaceholder } = reader.numbering;
   const isPart = isPartOfLog(log);
   const from = isPart
-    ? natural(log[0] + logFrom, "from")
+    ? natural(reader.omitted.read(log[0]) + logFrom, "from")
     : snapshotIndex + (hasPlaceholder ? 0 : 1);
   const entries = (isPart ? log[1] : log).map((it) => readEntry(it, reader));
   // A placeholder has the term 0, or stands at the end of the snapshot.

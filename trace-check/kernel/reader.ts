@@ -5,6 +5,7 @@ import type { Numbering } from "./certificate.ts";
 import { type Ignored, Interpreter } from "./interpreter.ts";
 import { countValues, type Fields, hasOnly, NONE, natural } from "./json.ts";
 import { MAX_NAMES, type Mapping } from "./mapping.ts";
+import { Omitted } from "./omitted.ts";
 import { need, reject } from "./verdict.ts";
 
 type Place = keyof typeof PLACES;
@@ -21,13 +22,14 @@ export class Reader {
   /** Whether a new name is a further server, which is not a voter. */
   addsServers = false;
   readonly numbering: Numbering;
+  readonly omitted: Omitted;
   readonly unread = new Map<string, number>();
   readonly mapping: Mapping;
   readonly #hasMinusOne = { positions: false, progress: false };
 
   constructor(
     mapping: Mapping,
-    { positions, progress, logFrom, hasPlaceholder, uncounted = [] }: Numbering,
+    { positions, progress, logFrom, hasPlaceholder, uncounted = [], omitted = [] }: Numbering,
   ) {
     const isKnown = [positions, progress, Math.abs(logFrom)].every((it) => it === 0 || it === 1);
     need(isKnown && typeof logFrom === "number", "the certificate has an unknown numbering");
@@ -36,6 +38,7 @@ export class Reader {
       "the uncounted entries are not in rising order",
     );
     this.mapping = mapping;
+    this.omitted = new Omitted(omitted, positions);
     this.numbering = {
       positions,
       progress,
@@ -96,13 +99,17 @@ export class Reader {
   /** The index of an entry, counted from 1. In any numbering, -1 stands for no entry. */
   position(value: number | undefined): number | undefined {
     if (value === -1) this.#hasMinusOne.positions = true;
-    return value === -1 ? 0 : shift(value, this.numbering.positions);
+    return value === -1 ? 0 : this.#shift(value, this.numbering.positions);
   }
 
   /** How many entries are committed or applied. A -1 means that the trace counts from 0. */
   progress(value: number | undefined): number | undefined {
     if (value === -1) this.#hasMinusOne.progress = true;
-    return shift(value, this.numbering.progress);
+    return this.#shift(value, this.numbering.progress);
+  }
+
+  #shift(index: number | undefined, by: number): number | undefined {
+    return index === undefined ? undefined : natural(this.omitted.read(index) + by, "an index");
   }
 
   /** A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. */
@@ -120,6 +127,3 @@ export class Reader {
 export function indexOfApplied(number: number, uncounted: readonly number[] = []): number {
   return uncounted.reduce((index, each) => (each <= index ? index + 1 : index), number);
 }
-
-const shift = (index: number | undefined, by: number) =>
-  index === undefined ? undefined : natural(index + by, "an index");

@@ -2,9 +2,9 @@
 
 import { ACTIONS, type Sort } from "./actions.ts";
 import { compareApplied, requireWholeSnapshots, showSnapshots } from "./applied.ts";
+import { Assumptions } from "./assumed.ts";
 import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
-import { isNextSeq } from "./decode.ts";
 import { type Context, configurationOf, Entries, votersOf } from "./entries.ts";
 import { EtcdLines } from "./etcd.ts";
 import type { Header } from "./header.ts";
@@ -17,7 +17,7 @@ import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import type { IsNeeded } from "./recent.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
-import { compareInitial, entriesIn, finishStart, startOf } from "./start.ts";
+import { compareInitial, entriesIn, finishStart, readFirstVoters, startOf } from "./start.ts";
 import { compareState, noteSnapshot } from "./state.ts";
 import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
@@ -30,6 +30,7 @@ export class Replay {
   readonly #network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
+  readonly #assumptions: Assumptions;
   readonly #etcd: EtcdLines | undefined;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
   #hasBegun: boolean;
@@ -41,7 +42,8 @@ export class Replay {
   readonly #unseen = new Map(Object.entries(SUBJECTS));
 
   constructor(lines: Lines, first: Start, observer?: Observer) {
-    const { reader, header } = lines;
+    const { reader } = lines;
+    const header = readFirstVoters(first, lines.header);
     reader.addsServers = false;
     const entries = new Entries(reader);
     const start = startOf(first, header, () => entries.newCommand());
@@ -56,10 +58,17 @@ export class Replay {
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
-    this.#hasBegun = header.format === "wire";
+    this.#assumptions = new Assumptions(first, header, this.#context);
+    this.#hasBegun = header.format === "wire" || this.#assumptions.hasPast;
     entries.committedAtStart = entriesIn(first.committed);
-    if (this.#hasBegun)
-      for (const { server, machine } of this.#servers) machine.beginWith(spec.lastIndex(server));
+    need(
+      header.lateStart || reader.omitted.standIns.every((it) => it <= entries.committedAtStart),
+      "the certificate omits entries that are not from before the trace",
+    );
+    for (const host of this.#hasBegun ? this.#servers : []) {
+      host.machine.beginWith(spec.lastIndex(host.server));
+      if (this.#assumptions.hasPast) host.unchangedUpTo = Number.POSITIVE_INFINITY;
+    }
   }
 
   move(move: Move): void {
@@ -68,6 +77,8 @@ export class Replay {
     if (name === "begin") this.#begin(() => this.#read(first));
     else if (name === "lost")
       this.#begin(() => this.#lines.buildLost(this.#server(first), move[2], move[3]));
+    else if (name === "assume")
+      this.#begin(() => this.#assumptions.buildLine(this.#server(first), move[2], move[3]));
     else if (name === "receive") this.#receiveFrom(first);
     else if (name === "end") this.#end((first ?? {}) as Matches);
     else if (name === "initial") this.#takeInitialStates(list(first, "the initial lines"));
@@ -118,6 +129,7 @@ export class Replay {
       values: this.#lines.values,
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
       readAs: reader.mapping.readAs,
+      assumed: this.#assumptions.finish(),
       unseen: [...this.#unseen.keys()],
       hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
@@ -193,12 +205,8 @@ export class Replay {
   #read(position: unknown): Line {
     const line = this.#etcd?.read(...this.#takeEvent(position)) ?? this.#lines.take(position);
     const host = this.#server(line.server);
+    this.#assumptions.takeLogged(line, host);
     this.#lines.requireNext(host);
-    need(
-      isNextSeq(line.seq, host.seq, host.seq === 0 || line.isRestart),
-      "seq shows that a line is lost",
-    );
-    host.seq = line.seq;
     for (const [name, isIn] of this.#unseen)
       if (isIn(line, this.#header.format === "wire")) this.#unseen.delete(name);
     return line;
@@ -236,7 +244,7 @@ export class Replay {
       "a line begins before the start, or inside another line",
     );
     const line = read();
-    need(!line.isInitial, "an initial state comes after the start");
+    need(!line.isInitial || this.#assumptions.hasPast, "an initial state comes after the start");
     this.#lines.noteOrder();
     this.#open = line;
     const host = this.#server(line.server);
@@ -256,7 +264,7 @@ export class Replay {
         logged.to === line.server
       )
         this.#unmatched = logged;
-      else reject("no earlier line sends this message");
+      else this.#assumptions.requireOld(logged);
     }
     for (const asked of line.asked) this.#clients.ask(host, asked);
   }
@@ -296,7 +304,8 @@ export class Replay {
     const { machine } = host;
     const { state } = line;
     this.#open = undefined;
-    need(this.#unmatched === undefined, "no earlier line sends this message");
+    if (this.#unmatched !== undefined) this.#assumptions.requireOld(this.#unmatched);
+    this.#unmatched = undefined;
     let claims = 0;
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
@@ -324,6 +333,10 @@ export class Replay {
     const claimed = machine.isBehind ? undefined : state.lastApplied;
     const appliedUpTo = host.isWitness ? 0 : (claimed ?? machine.limit);
     for (const answered of line.answered) {
+      if (this.#assumptions.hasPast && !this.#clients.knows(answered.id)) {
+        this.#context.reader.leaveUnread("answers to requests from before the trace", answered);
+        continue;
+      }
       const servedBefore = served;
       this.#clients.answer(line.server, answered, appliedUpTo, nextRead);
       if (served > servedBefore) machine.serve(answered.index as number);

@@ -12,14 +12,16 @@ import { compareState } from "./state.ts";
 import { need } from "./verdict.ts";
 
 /**
- * The most entries in a log at the start of a certified trace, with those of its snapshot.
+ * The most entries in a log at the start of a certified trace, with those of its snapshot. In a
+ * wire trace, and with `--late-start`, those that no line names do not count.
  * @limit traces
  */
 export const MAX_CERTIFIED_START = 100_000;
 
 /**
  * Builds the start. The initial lines of a handler trace are compared with it later. A wire trace
- * has no such lines: its servers are new, and each has all of the first entries or none.
+ * has no such lines: its servers are new, and each has all of the first entries or none. An
+ * assumed start need only satisfy IsStart.
  *
  * @param newCommand gives the command of an entry that the start has
  */
@@ -66,8 +68,15 @@ export function startOf(start: Start, header: Header, newCommand: () => number):
     firstTerm: natural(start.firstTerm, "a term"),
     leader: server(start.leader),
   });
-  if (header.format === "wire") requireNewCluster(start, header);
+  if (header.format === "wire" && start.voters === undefined) requireNewCluster(start, header);
   return value;
+}
+
+/** The header with the voters of the start. Only the user can allow an assumed start. */
+export function readFirstVoters({ voters }: Start, header: Header): Header {
+  if (voters === undefined) return header;
+  need(header.lateStart, "the certificate assumes a past, and that needs --late-start");
+  return { ...header, voters: list(voters, "the voters").map((it) => natural(it, "a server")) };
 }
 
 /** How many entries these runs have. */

@@ -1,5 +1,17 @@
 /** The kernel's verdict. Every check either holds or throws, and a throw means "not certified". */
 
+/** What a certificate takes for granted. */
+export interface Assumed {
+  /** The cluster before the first line of a trace that begins late. */
+  readonly start?: {
+    readonly committed: number;
+    readonly voters: readonly string[];
+    readonly leaders: readonly (readonly [server: string, term: number])[];
+  };
+  /** How many lines are lost at gaps in `seq`. */
+  readonly lostLines: number;
+}
+
 /** Values of a trace that the kernel did not compare. */
 export interface Unread {
   readonly kind: string;
@@ -27,6 +39,7 @@ export interface Certified {
   readonly unseen: readonly string[];
   /** How many entries of the behavior are not logged in any line. */
   readonly hiddenEntries: number;
+  readonly assumed?: Assumed | undefined;
 }
 
 /** This certificate does not explain the trace. Another one may, so the trace may be correct. */

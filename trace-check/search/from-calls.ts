@@ -17,7 +17,7 @@ export function describeStart(
   checker: CallChecker,
   [first]: readonly Section[],
 ): Omit<Certificate, "moves"> {
-  const { cluster, indexing } = checker;
+  const { cluster, indexing, past } = checker;
   const isEtcd = fieldsOf(first?.header.value).format === undefined;
   const names = cluster.servers.map(({ name }) => name);
   return {
@@ -25,8 +25,11 @@ export function describeStart(
     otherServers: isEtcd ? names : names.slice(cluster.header.servers.length),
     voters: isEtcd ? cluster.header.voters : undefined,
     numbering: indexing.shifts,
-
     start: startOf(cluster.spec.start),
+    ...(past && {
+      numbering: { ...indexing.shifts, omitted: past.omitted },
+      start: past.start,
+    }),
   };
 }
 
@@ -39,6 +42,11 @@ export class MoveWriter {
   #steps = 0;
   #hasBegun = false;
   #reads: ReadAnswer[] = [];
+
+  /** After an assumed start, an initial state is a line like any other. */
+  skipInitial(): void {
+    this.#hasBegun = true;
+  }
 
   addLines(file: string, lines: readonly ParsedLine[], first: number): void {
     const positions = obtain(this.#positions, file, () => new Map());
@@ -70,6 +78,7 @@ export class MoveWriter {
     for (const each of steps) {
       if (!("mark" in each)) this.#writeStep(each, moves);
       else if (each.mark === "receive") moves.push(["receive", each.message?.step ?? 0]);
+      else if (each.mark === "begin" && each.call.assumption) moves.push(each.call.assumption);
       else if (each.mark === "begin") {
         if (!this.#hasBegun) moves.push(["initial", initial.map((it) => this.#find(it))]);
         this.#hasBegun = true;

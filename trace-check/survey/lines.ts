@@ -1,14 +1,17 @@
 /** What the canonical lines of an execution tell, and what they leave open. */
+
 import { FormatError } from "../../src/trace/error.ts";
+import type { DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
-import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handlers/call.ts";
+import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import { isWireHeader } from "../read/wire/format.ts";
+import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
 import { Start } from "./start.ts";
+import { WireStart } from "./wire-start.ts";
 
 /** The survey reads this many lines of a file. It reads on while a server or an answer is missing. */
 const FIRST_LINES = 2000;
@@ -18,15 +21,17 @@ export class LineSurvey {
   readonly commands = new CommandForms();
   readonly slips = new InitialSlips();
   readonly start: Start;
+  readonly wireStart: WireStart;
   /** Whether a line has the first election of a new cluster. Its empty logs show how they are counted. */
   showsNumbering = false;
 
   constructor(header: HandlerHeader) {
     this.start = new Start(header);
+    this.wireStart = new WireStart(header);
   }
 
   get unknowns(): readonly Unknown[] {
-    return [this.start, this.slips, this.commands];
+    return [this.start, this.wireStart, this.slips, this.commands];
   }
 
   /** The lines of each server must come in their order. */
@@ -42,7 +47,7 @@ export class LineSurvey {
 
 /** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
 export async function surveyLines(sections: readonly Section[]): Promise<LineSurvey> {
-  const header = readHandlerHeader(sections[0]?.header.value);
+  const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
   const survey = new LineSurvey(header);
   const indexing = new Indexing();
@@ -57,6 +62,7 @@ export async function surveyLines(sections: readonly Section[]): Promise<LineSur
   for (const { file, read } of sections) {
     const reader = new CallReader(file, indexing);
     const take = (value: unknown, line: number) => {
+      survey.wireStart.take(value as DecodedWireLine, { file, line });
       if (isWire) commands.takeWireLine(value, { file, line });
       else survey.takeCall(reader.read(value, line), indexing);
     };

@@ -1,5 +1,7 @@
 /** Whether a handler trace shows how its servers began. */
+
 import type { Call, HandlerHeader, LoggedMessage } from "../read/handlers/call.ts";
+import { LATE_START } from "../read/late-start.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -26,11 +28,13 @@ interface Beginning {
 /** The search lets a server begin empty. That is only a default, and the lines may speak against it. */
 export class Start implements Unknown {
   readonly #voters: readonly string[];
+  readonly #isLate: boolean;
   readonly #servers = new Map<string, Beginning>();
   /** A sign that the whole cluster has run before, and the term in which it shows. */
   #past: (SignOfPast & { readonly term: number }) | null = null;
 
-  constructor({ voters }: HandlerHeader) {
+  constructor({ voters, lateStart = false }: HandlerHeader) {
+    this.#isLate = lateStart;
     this.#voters = voters;
   }
 
@@ -41,6 +45,7 @@ export class Start implements Unknown {
 
   /** Whether some server has run before its first line. */
   get seemsLate(): boolean {
+    if (this.#isLate && [...this.#servers.values()].some(({ isShown }) => !isShown)) return true;
     return this.#pastOfCluster !== null || [...this.#servers.values()].some(({ past }) => past);
   }
 
@@ -55,14 +60,14 @@ export class Start implements Unknown {
   }
 
   askAbout(accusation: Accusation): Question | null {
-    if (!accusation.premises.includes("emptyStart")) return null;
+    if (this.#isLate || !accusation.premises.includes("emptyStart")) return null;
     const past = this.#findPastBehind(accusation) ?? this.#pastOfCluster;
     if (past === null) return null;
 
     return new Question(past.call, {
       problem: `the trace seems to begin in the middle of a run: ${past.clause}`,
-      remedy:
-        'Log from the first start of the cluster. If a server begins with a term, a log or a snapshot, log that first, in a line with "initial":true',
+      remedy: `${LATE_START.remedy}. Or log the state of each server first, in a line with "initial":true`,
+      options: LATE_START.options,
     });
   }
 

@@ -21,6 +21,7 @@ export interface Inputs {
   readonly traces: readonly string[];
   /** The file for `--mapping`. Empty for none. */
   readonly mapping: string;
+  readonly lateStart: boolean;
   /** The commands of `fuzz --exec` and `fuzz --maelstrom`. Each is empty if it is not given. */
   readonly exec: string;
   readonly maelstrom: string;
@@ -47,6 +48,7 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     job: FUZZ_JOBS.find((job) => targets[job] !== "") ?? "check",
     traces: listed("TRACES", /\r?\n/),
     mapping: input("MAPPING"),
+    lateStart: input("LATE_START").toLowerCase() === "true",
     ...targets,
     options: listed("OPTIONS", /\s+/),
     minimises: input("MINIMISE") === "true",
@@ -66,7 +68,16 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
   );
   const required = inputs.requiresCertificate ? ["--require-certificate"] : [];
   const mapping = inputs.mapping === "" ? [] : [`--mapping=${inputs.mapping}`];
-  return [...command, ...mapping, ...required, ...inputs.options, "--format=github", ...reports];
+  const late = inputs.lateStart ? ["--late-start"] : [];
+  return [
+    ...command,
+    ...mapping,
+    ...late,
+    ...required,
+    ...inputs.options,
+    "--format=github",
+    ...reports,
+  ];
 }
 
 function checkArguments(inputs: Inputs, sarifFile: string): readonly string[] {

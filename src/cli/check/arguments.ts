@@ -38,6 +38,8 @@ export const CHECK_OPTIONS = {
   "engine compiled|tlc|both": `the spec compiled to JavaScript (the default); TLC, the TLA+ model
     checker, which needs Java and is much slower; or both, which must agree`,
   "from etcd-raft": "read the traces that etcd-io/raft writes when it is built with_tla",
+  "late-start": `the cluster may have run before the first line of a wire trace or a handler trace. A
+    pass names the start that it assumes`,
   strict: "fail also where a handler trace differs safely from the paper",
   "allow RULE...": `count where RULE is false in a wire trace or a handler trace, and continue. The
     proof then does not cover the verdict. The invariant check always runs`,
@@ -94,7 +96,7 @@ export function parseCheckArguments(args: readonly string[]) {
   requireNonEmpty("--certificate", values.certificate);
   const from = values.from === undefined ? null : oneOf("--from", values.from, SOURCES);
   const { format, fileReports } = reportOptions(values, FORMATS);
-  const [unsupported] = given(values, ["lint", "resume", ...MAPPING_OPTIONS]);
+  const [unsupported] = given(values, ["lint", "resume", "late-start", ...MAPPING_OPTIONS]);
   if (from !== null && unsupported !== undefined) {
     throw badInput(
       `--${unsupported} reads only Lockstep's own formats, but --from names another one: leave one out.`,
@@ -111,6 +113,7 @@ export function parseCheckArguments(args: readonly string[]) {
     paths: positionals.map(resolveDash),
     engine: oneOf("--engine", values.engine ?? "compiled", ENGINES),
     strict: values.strict,
+    lateStart: values["late-start"],
     allow: allowOption(values.allow),
     read,
     ...parseMappingOptions(values, fileReports),
@@ -155,6 +158,7 @@ function requireCompatibleWithLint(
     "certificate",
     "coverage",
     "strict",
+    "late-start",
     "allow",
     "read",
     ...MAPPING_OPTIONS,

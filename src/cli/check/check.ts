@@ -194,9 +194,10 @@ async function checkFiles(
   io: CommandIo,
   reportFiles: ReportFiles,
 ): Promise<ResumedResult> {
-  const { countRules, strict, allow, read, mapping, engine } = options;
+  const { countRules, strict, lateStart, allow, read, mapping, engine } = options;
   const check: CheckOptions = {
     strict,
+    lateStart,
     allow,
     read,
     mapping,
@@ -238,6 +239,7 @@ async function checkFiles(
     spec:
       specDigest() +
       (strict ? " strict" : "") +
+      (lateStart ? " --late-start" : "") +
       allowText(allow.toSorted()) +
       read.map((text) => ` --read ${text}`).join("") +
       (mapping ? ` --mapping ${mapping.join(" ")}` : ""),

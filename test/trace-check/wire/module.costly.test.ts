@@ -59,7 +59,7 @@ function eventOf({ server, sent, received, applied }: Line): Line {
     };
   if (!message) return { server, kind: "restarted" };
   const { from = server, to = server, term, id = [], entries = [], matchIndex = -1 } = message;
-  const type = TYPES[message.type] ?? "Other";
+  const type = message.preVote ? "PreVote" : (TYPES[message.type] ?? "Other");
   const isRejection = (message.success ?? message.voteGranted) === false;
   return {
     server,
@@ -79,6 +79,7 @@ function eventOf({ server, sent, received, applied }: Line): Line {
       0,
     commit: message.leaderCommit ?? message.lastIncludedIndex ?? message.commit ?? 0,
     matchIndex,
+    logEnd: message.lastLogIndex ?? -1,
     ...toSets(message.configuration),
     entries: entries.map(({ term, command, configuration }: Line) => ({
       term,

@@ -166,7 +166,11 @@ const unmarkedChange = new Script("1234")
   .commit(1, 1, [1, 1]);
 
 test.each<[string, readonly Line[], RegExp]>([
-  ["a lost line", withSeq(run(true)).toSpliced(5, 1), /n1 should go on with 3, and has 4/],
+  [
+    "a repeated line",
+    withSeq(run(true)).flatMap((line, at) => (at === 5 ? [line, line] : [line])),
+    /n1 should go on with 4, and has 3/,
+  ],
   [
     "a positive reply without its request",
     run(true).toSpliced(2, 1),

@@ -1,7 +1,9 @@
 /** More twins: for what a server has, claims and applies. */
+
 import { change, EMPTY, entry, Script } from "./script.ts";
 import { and, begun, overtaken, TWINS, type Twins } from "./twins.ts";
 import { IN_ONE_FILE } from "./twins-in-one-file.ts";
+import { LOSSES } from "./twins-of-losses.ts";
 
 /** n2 has replaced entry 1 of term 1 by that of term 2, and n1 leads term 3 with the old one. */
 const replaced = () =>
@@ -336,4 +338,11 @@ const MACHINES: readonly Twins[] = [
   ],
 ];
 
-export const ALL_TWINS = [...TWINS, ...HOLDINGS, ...MACHINES, ...APPLYING, ...IN_ONE_FILE];
+export const ALL_TWINS = [
+  ...TWINS,
+  ...HOLDINGS,
+  ...MACHINES,
+  ...APPLYING,
+  ...IN_ONE_FILE,
+  ...LOSSES,
+];

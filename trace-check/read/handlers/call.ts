@@ -189,6 +189,8 @@ export interface HandlerHeader {
   readonly commitQuorum: number | null;
   /** "lease" if reads rest on clocks. By default a read needs a quorum. */
   readonly reads?: "quorum" | "lease";
+  /** Whether the cluster may have run before the first line. */
+  readonly lateStart?: boolean;
   /** Rules that may be false. They are counted, and the proof does not cover the verdict. */
   readonly allow?: readonly string[];
   /** The server whose file this is; null if the lines name it. */
@@ -214,6 +216,7 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
     servers,
     voters,
     ...(witnesses.length > 0 && { witnesses }),
+    ...(header.lateStart && { lateStart: true }),
     goesByApplied: header.goesByApplied ?? false,
     commitQuorum: header.commitQuorum ?? null,
     reads: header.reads ?? "quorum",

@@ -14,8 +14,11 @@ import { readEntry, toConfiguration } from "./read-entry.ts";
 export class MessageReader {
   readonly #file: string;
   readonly #ignored = new Set<string>();
+  readonly #readsPreVotes: boolean;
 
-  constructor(file: string) {
+  /** @param readsPreVotes whether the caller reads the end of a log from them */
+  constructor(file: string, readsPreVotes = false) {
+    this.#readsPreVotes = readsPreVotes;
     this.#file = file;
   }
 
@@ -34,7 +37,7 @@ export class MessageReader {
     if (fields.type === "Other") return readOther(fields);
     const { from = server, to = server, success } = fields;
     if (isOutsideRaft(fields)) {
-      this.ignore("pre-votes");
+      if (!this.#readsPreVotes) this.ignore("pre-votes");
       // A pre-vote claims nothing, unless it names a committed entry. Nobody should adopt its term.
       if (fields.commitTerm === undefined || !fields[end === "to" ? "from" : "to"])
         return readOther(fields);

@@ -12,6 +12,7 @@ import {
   type OtherMessage,
   readHandlerHeader,
 } from "../handlers/call.ts";
+import type { LogEnd } from "./log-end.ts";
 
 /** Below every index. A program may give its first entry the index 0. */
 export const NO_INDEX = -1;
@@ -36,15 +37,19 @@ export interface EventPlace extends FileLocation {
 export interface MessageEvent extends EventPlace {
   readonly kind: "sent" | "received";
   readonly message: LoggedMessage;
+  /** Only in a sent rejection. */
+  readonly logEnd?: LogEnd | undefined;
 }
 
-/** A pre-vote, or a message that Raft does not have. It claims nothing. */
+/** A pre-vote, or a message that Raft does not have. It promises nothing. */
 export interface OtherEvent extends EventPlace {
   readonly kind: "other";
   readonly isSent: boolean;
   readonly message: OtherMessage;
   /** Whether it has more than its type, its term and its two ends. */
   readonly hasContent: boolean;
+  /** Only in a sent pre-vote. */
+  readonly logEnd?: LogEnd | undefined;
 }
 
 export interface AppliedEvent extends EventPlace {
@@ -56,6 +61,13 @@ export interface AppliedEvent extends EventPlace {
   readonly command: AppliedValue | undefined;
   /** Of the state machine after this index, as canonical JSON. */
   readonly stateDigest: string | undefined;
+}
+
+/** Lines of a server that `seq` shows to be lost. Its place is that of the next event. */
+export interface Gap extends EventPlace {
+  readonly count: number;
+  /** Whether the server has no line before it. */
+  readonly isFirst: boolean;
 }
 
 /** One thing that a line logs. */
@@ -73,6 +85,8 @@ export function isWireHeader(value: unknown): boolean {
 /** Adds the defaults to the decoded header of a wire trace, or of a handler trace. */
 export function readWireHeader(value: unknown): WireHeader {
   const isByHandler = !isWireHeader(value);
-  const { startIndex = null, votersChange = false } = isByHandler ? {} : (value as DecodedHeader);
+  const header = value as DecodedHeader;
+  const { startIndex = null, votersChange = false } =
+    isByHandler && !header.lateStart ? {} : header;
   return { ...readHandlerHeader(value), startIndex, votersChange, isByHandler };
 }

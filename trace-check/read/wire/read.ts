@@ -1,7 +1,12 @@
 /** Reads the lines of a wire trace as events. */
 
 import { FormatError } from "../../../src/trace/error.ts";
-import { type DecodedMessage, type DecodedWireLine, isNextSeq } from "../../kernel/decode.ts";
+import {
+  countLostLines,
+  type DecodedMessage,
+  type DecodedWireLine,
+  isNextSeq,
+} from "../../kernel/decode.ts";
 import { decodeAt, oneOrMany } from "../../kernel/forms.ts";
 import { toList } from "../../kernel/json.ts";
 import { indexOfApplied } from "../../kernel/reader.ts";
@@ -13,7 +18,14 @@ import { atLine } from "../files/traces.ts";
 import type { OtherMessage } from "../handlers/call.ts";
 import { readApplied } from "../handlers/read-entry.ts";
 import { MessageReader, readOther } from "../handlers/read-message.ts";
-import { type EventPlace, readWireHeader, type WireEvent, type WireHeader } from "./format.ts";
+import {
+  type EventPlace,
+  type Gap,
+  readWireHeader,
+  type WireEvent,
+  type WireHeader,
+} from "./format.ts";
+import { LogEndReader } from "./log-end.ts";
 
 /** The lines of one server so far. */
 interface Writer {
@@ -29,13 +41,15 @@ export class WireReader {
   readonly allow: readonly string[];
   /** The empty entries that the indexes of `applied` do not count. */
   uncounted: readonly number[] = [];
+  /** Whether each line so far has had a `seq`, so that none is lost unnoticed. */
+  isNumbered = true;
   readonly #sections: readonly Section[];
 
-  readonly #skipsInvalid: boolean;
+  readonly skipsInvalid: boolean;
 
-  /** With `skipsInvalid`, lines may be lost or invalid. @throws TraceFormatError */
+  /** With `skipsInvalid`, invalid lines are left out. @throws TraceFormatError */
   constructor(sections: readonly Section[], { skipsInvalid = false } = {}) {
-    this.#skipsInvalid = skipsInvalid;
+    this.skipsInvalid = skipsInvalid;
     const headers = sections.map(({ file, header: { value, line } }) => ({
       file,
       line,
@@ -48,6 +62,7 @@ export class WireReader {
       "goesByApplied",
       "commitQuorum",
       "startIndex",
+      "lateStart",
       "votersChange",
     ]);
     this.#sections = sections;
@@ -60,15 +75,19 @@ export class WireReader {
    *
    * @throws TraceFormatError also for a FormatError of `take`
    */
-  async read(take: (event: WireEvent) => void): Promise<void> {
+  async read(take: (event: WireEvent) => void, onGap?: (gap: Gap) => void): Promise<void> {
     const writers = new Map<string, Writer>();
     let count = 0;
     for (const { file, read, notices } of this.#sections) {
-      const messages = new MessageReader(file);
+      const messages = new MessageReader(file, true);
+      const ends = new LogEndReader();
       // A line with several things has them in this order: restart, receipts, sends, applied entries.
       const readLine = (fields: DecodedWireLine, line: number) => {
         const { server } = fields;
-        requireNoLoss(fields, file, writers, this.#skipsInvalid);
+        this.isNumbered &&= fields.seq !== undefined;
+        const isFirst = !writers.has(server);
+        const lost = followSeq(fields, file, writers);
+        if (lost > 0) onGap?.({ at: count, file, line, server, count: lost, isFirst });
         if (fields.restarted) take({ kind: "restarted", at: count++, file, line, server });
         for (const kind of ["received", "sent"] as const) {
           const takeMessage = (it: unknown) =>
@@ -78,6 +97,7 @@ export class WireReader {
                 kind,
                 { at: count++, file, line, server },
                 messages,
+                ends,
               ),
             );
           if (fields[kind]) decodeAt(kind, oneOrMany(takeMessage), fields[kind]);
@@ -96,7 +116,7 @@ export class WireReader {
           });
       };
       try {
-        for await (const lines of read(this.#skipsInvalid ? () => {} : undefined))
+        for await (const lines of read(this.skipsInvalid ? () => {} : undefined))
           for (const { value, line } of lines)
             atLine(file, line, () => readLine(value as DecodedWireLine, line));
       } finally {
@@ -112,45 +132,47 @@ function readMessage(
   kind: "sent" | "received",
   { at, file, line, server }: EventPlace,
   messages: MessageReader,
+  ends: LogEndReader,
 ): WireEvent {
   const isSent = kind === "sent";
   const end = isSent ? "from" : "to";
   const message = messages.read(fields, server, end);
+  const logEnd = isSent ? ends.read(fields) : undefined;
   if ("isOther" in message || message.type === "PreVote") {
     const other = readOther(fields);
     const read = { message: other, hasContent: hasContent(fields, other) };
-    return { kind: "other", at, file, line, server, isSent, ...read };
+    return { kind: "other", at, file, line, server, isSent, logEnd, ...read };
   }
-  if (message[end] === server) return { kind, at, file, line, server, message };
+  if (message[end] === server) return { kind, at, file, line, server, message, logEnd };
   const problem = `${server} logs it as ${kind}, but the message names ${message[end]}`;
   throw new FormatError(end, problem, "Log each message at the server that sends or gets it");
 }
 
 /**
- * A server's lines must be in one file, and their `seq` must have no gap. A lost line would make
- * a correct server look wrong.
+ * A server's lines must be in one file, and in their order.
  *
+ * @returns how many lines are lost before this one
  * @throws FormatError
  */
-function requireNoLoss(
+function followSeq(
   { server, seq, restarted }: DecodedWireLine,
   file: string,
   writers: Map<string, Writer>,
-  mayHaveGaps: boolean,
-): void {
+): number {
   const writer = writers.get(server) ?? { file, seq: 0 };
   if (writer.file !== file) {
     const problem = `${writer.file} has lines of ${server} too, so their order is not known`;
     throw new FormatError("server", problem, "Join the files of a server, the oldest first");
   }
-  const isGap = (seq ?? 0) > (writer.seq ?? 0);
-  if (!(isGap && mayHaveGaps) && !isNextSeq(seq, writer.seq, restarted || !writers.has(server))) {
+  const lost = countLostLines(seq, writer.seq);
+  if (lost === 0 && !isNextSeq(seq, writer.seq, restarted || !writers.has(server))) {
     const problem = `${server} should go on with ${(writer.seq ?? 0) + 1}, and has ${seq}: a line is lost or out of order`;
     const remedy = 'Log every line of a server in order, and "restarted" when it starts again';
     throw new FormatError("seq", problem, remedy);
   }
   writer.seq = seq;
   writers.set(server, writer);
+  return lost;
 }
 
 /** Whether a message has more than its type, its term and its two ends. */

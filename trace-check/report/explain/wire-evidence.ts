@@ -129,6 +129,8 @@ function inCausalOrder(
 function eventText(event: WireEvent): string {
   const { server } = event;
   if (event.kind === "restarted") return `${server} restarted`;
+  if (event.kind === "other" && event.logEnd)
+    return `${server} sent a pre-vote of term ${event.logEnd.term}, last entry ${event.logEnd.index}`;
   if (event.kind === "other") return `${server} logged another message`;
   if (event.kind === "applied") {
     const command = event.command ? `${truncate(event.command.json, MAX_COMMAND_LENGTH)} at ` : "";
@@ -184,13 +186,18 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 
-/** Converts events to steps, for diagrams. These steps are never checked. */
-export function pictureOf(name: string, header: WireHeader, all: readonly WireEvent[]): Picture {
+/** Converts events to steps, for diagrams. These steps are never checked. A pre-vote is drawn only if it fails. */
+export function pictureOf(
+  name: string,
+  header: WireHeader,
+  all: readonly WireEvent[],
+  failing?: At,
+): Picture {
   const sends = new Map<string, WireEvent>();
   for (const event of all) if (event.kind === "sent") obtain(sends, keyOf(event), () => event);
   const sendOf = (it: WireEvent) => (it.kind === "received" ? sends.get(keyOf(it)) : undefined);
   const events = inCausalOrder(
-    all.filter(({ kind }) => kind !== "other"),
+    all.filter((event) => event.kind !== "other" || event.at === failing),
     sendOf,
   );
   const steps = events.map((event) => {
@@ -200,7 +207,7 @@ export function pictureOf(name: string, header: WireHeader, all: readonly WireEv
     const step = {
       server: event.server,
       seq: event.line,
-      action: actionOf(event),
+      action: actionOf(event) ?? "Timeout",
       sent,
       changed: shownBy(event),
     };

@@ -14,7 +14,7 @@ export interface UncertifiedTrace {
   readonly reason: string;
 }
 
-/** The last five fields are about the certified traces only. */
+/** The fields from `values` on are about the certified traces only. */
 export interface CertificateCounts {
   /** How many traces have a certificate that was accepted. */
   readonly certifiedTraces: number;
@@ -29,6 +29,8 @@ export interface CertificateCounts {
   readonly unseen?: readonly string[];
   /** How many entries the certificates need that no line shows. */
   readonly hiddenEntries: number;
+  /** The start of each late trace, and the lines that are lost. Left out if there are none. */
+  readonly assumed?: readonly string[];
 }
 
 /** Adds up the counts of traces. A trace that brings none is not certified. */
@@ -38,6 +40,7 @@ export class CertificateTally {
   #unseen: readonly string[] | undefined;
   #hiddenEntries = 0;
   readonly #uncertified: UncertifiedTrace[] = [];
+  readonly #assumed: string[] = [];
   readonly #unread = new Map<string, number>();
   readonly #readAs = new Map<string, ReadAs>();
 
@@ -46,6 +49,7 @@ export class CertificateTally {
     this.#unseen = part.unseen?.filter((it) => this.#unseen?.includes(it) ?? true) ?? this.#unseen;
     this.#values += part.values ?? 0;
     this.#hiddenEntries += part.hiddenEntries ?? 0;
+    for (const each of part.assumed ?? []) this.#assumed.push(each);
     for (const each of part.uncertified ?? []) this.#uncertified.push(each);
     for (const { kind, count } of part.unread ?? [])
       this.#unread.set(kind, (this.#unread.get(kind) ?? 0) + count);
@@ -63,6 +67,7 @@ export class CertificateTally {
       readAs: [...this.#readAs.values()],
       ...(this.#unseen && { unseen: this.#unseen }),
       hiddenEntries: this.#hiddenEntries,
+      ...(this.#assumed.length > 0 && { assumed: this.#assumed }),
     };
   }
 }

@@ -5,6 +5,7 @@ import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import {
   assumedLines,
+  listAssumptions,
   listUnseen,
   meaningLines,
   PLAIN,
@@ -38,6 +39,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...meaningLines(result),
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
+    ...fitted(listAssumptions(result), isVerbose ? Number.POSITIVE_INFINITY : MAX_UNCERTIFIED),
     seenLine(result),
     ...listUnseen(result),
     ...testedLines(result),

@@ -123,6 +123,11 @@ export function unreadLines(result: CheckResult, isShort: boolean): readonly str
   return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
 }
 
+/** The starts and the lost lines that the certificates assume. */
+export function listAssumptions({ assumed = [] }: CheckResult): readonly string[] {
+  return assumed.map((it) => printable(`assumed: ${it}`));
+}
+
 /** What the certificates had to assume, if anything. */
 export function assumedLines({
   hiddenEntries,
@@ -155,6 +160,7 @@ export function runLines(result: CheckResult): readonly string[] {
     ...listUnseen(result),
     ...testedLines(result),
     ...unreadLines(result, false),
+    ...listAssumptions(result),
     ...assumedLines(result),
     ...allowedLines(result.allowed).map(printable),
     ...littleSeen(result),

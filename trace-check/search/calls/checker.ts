@@ -31,6 +31,7 @@ import { continueLeadership } from "../safe-raft/start-leader.ts";
 import type { ServerView } from "../safe-raft/state.ts";
 import { addAnswers, emptyRuleCounts, type RuleCounts } from "../steps/coverage.ts";
 import { faultInAllowed } from "./allowable.ts";
+import type { AssumedPast } from "./assumed-past.ts";
 import { type CheckedCall, History } from "./history.ts";
 
 export interface AnswerCheckOptions extends ClientOptions {
@@ -47,6 +48,8 @@ export interface AnswerCheckOptions extends ClientOptions {
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** What the survey has learned from later lines. */
   readonly learned?: LearnedEntries | undefined;
+  /** What is assumed before the first line of a trace that begins late. */
+  readonly past?: AssumedPast | undefined;
   /** Whether to keep the steps, for TLC. */
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
@@ -68,6 +71,7 @@ export class CallChecker {
   readonly rules: RuleCounts | null;
   readonly cluster: Cluster;
   readonly clients: Clients;
+  readonly past: AssumedPast | undefined;
   /** The invariant check. */
   readonly invariants: InvariantChecker;
   readonly undecided = new Undecided();
@@ -106,7 +110,10 @@ export class CallChecker {
     const allow = [...(header.allow ?? []), ...(options.allow ?? [])];
     const fault = faultInAllowed(allow);
     if (fault !== null) throw new FormatError("allow", ...fault);
-    this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
+    this.past = options.past;
+    const voters = this.past?.voters ?? header.voters;
+    this.cluster = new Cluster({ ...header, voters, allow }, options.recordsSteps === true);
+    this.past?.play(this.cluster);
     if (options.learned !== undefined) this.cluster.learned = options.learned;
     this.cluster.showsEntries = this.cluster.learned.showsEntries;
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
@@ -244,11 +251,20 @@ export class CallChecker {
     this.#beginCall(server, call);
     // The invariant check goes first, because the mapping needs to know how far the lists of
     // applied commands reach. Its violation is thrown later: a false rule explains the harm better.
-    const violation = this.invariants.take(call, this.#isInOrder);
+    // After a late start, only a lastApplied shows where such lists begin.
+    const isPlaced = this.past === undefined || server.lastLogged.lastApplied !== undefined;
+    const violation = this.invariants.take(
+      isPlaced ? call : { ...call, applied: undefined },
+      this.#isInOrder,
+    );
     // With 0, the mapping applies no entry for a list in a call that has a violation.
     if (call.applied !== undefined)
       server.listedUpTo = violation ? 0 : this.invariants.listedUpTo(server.name);
     if (call.applied?.length) server.listedFrom = this.invariants.listedFrom(server.name);
+    if (!isPlaced && call.applied?.length) {
+      server.listedUpTo = call.state.lastApplied ?? call.state.commitIndex ?? 0;
+      server.listedFrom = Math.max(0, server.listedUpTo - call.applied.length);
+    }
     this.#current = { call, server, before };
     try {
       this.cluster.spec.beginCall(call);

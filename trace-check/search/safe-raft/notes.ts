@@ -101,6 +101,11 @@ export class Notes {
     this.#inCurrentLine.add(kind);
   }
 
+  /** A made-up line says nothing about the program. */
+  forgetLine(): void {
+    this.#inCurrentLine.clear();
+  }
+
   /** Counts the notes of a line, and returns the first. */
   endLine({
     file,

@@ -3,6 +3,7 @@
 import { replaced, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { CompiledSpec, State } from "../../../src/tla/engine/spec.ts";
 import type { FunctionValue, SetValue, Value } from "../../../src/tla/engine/values.ts";
+import type { Move } from "../../kernel/certificate.ts";
 import { compile, constants, nameOperator } from "../../kernel/spec.ts";
 import type { Allowed } from "./allowed.ts";
 import { compressStart } from "./compressed-start.ts";
@@ -28,6 +29,8 @@ export interface RecordedCall {
   applied: readonly number[];
   /** By index, the commands of its new entries, where the survey has learned them. As JSON. */
   learned?: [index: number, command: string][];
+  /** If the call is made up: the move that begins it. */
+  assumption?: Move;
 }
 
 /** Where a call begins, receives its message or ends, among the steps. */

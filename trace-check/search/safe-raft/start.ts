@@ -6,9 +6,11 @@ import type { Value } from "../../../src/tla/engine/values.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import type { InitialState } from "../../../src/trace/format.ts";
 import { checkInitialStates, initiallyCommitted } from "../../../src/trace/initial.ts";
+import type { Start as ProposedStart, Runs } from "../../kernel/certificate.ts";
 import { atLine } from "../../read/files/traces.ts";
 import type { Call, HandlerHeader, LoggedEntry } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
+import { obtain } from "../../violations/wire/collections.ts";
 import { type Commands, IN_SNAPSHOT } from "./commands.ts";
 import { requireSettledVoters } from "./start-voters.ts";
 import { termOf } from "./state.ts";
@@ -37,6 +39,8 @@ export class Start {
   readonly #leaders = new Map<number, string>();
   #committed: readonly Value[] = [];
   #firstTerm = 1;
+  /** The start of a trace that begins late. It takes the place of all initial states. */
+  #assumed: Value | undefined;
   /** The server that still leads the first term. Null if the trace must begin with an election. */
   leader: string | null = null;
   /** The lines that gave the states. */
@@ -75,6 +79,21 @@ export class Start {
     const upToDate = calls.filter(({ server }) => this.#hasCommitted(server));
     requireSettledVoters(upToDate, this.calls, this.#committed.length, this.#header.voters);
     if (!isFixed) this.#chooseFirstTerm(begun);
+  }
+
+  /** @param describe gives what is known of an entry */
+  assume(start: ProposedStart, describe: (index: number, term: number) => LoggedEntry): void {
+    const entries = new Map<string, Value>();
+    const findEntry = (term: number, position: number) =>
+      obtain(entries, `${position} ${term}`, () =>
+        record(ENTRY, [term, this.#commands.add(describe(position + 1, term)), this.configuration]),
+      );
+    const expand = (runs: Runs) =>
+      tuple(runs.flatMap(([term, count]) => new Array<number>(count).fill(term)).map(findEntry));
+
+    const { currentTerm, votedFor, log, commitIndex, committed, firstTerm, leader } = start;
+    const byServer = [currentTerm, votedFor, log.map(expand), commitIndex].map((it) => tuple(it));
+    this.#assumed = record(START, [...byServer, expand(committed), firstTerm, leader]);
   }
 
   /** The entries of an initial state as values of the spec, with those of its snapshot. */
@@ -183,6 +202,7 @@ export class Start {
    * 0 is nobody.
    */
   value(servers: readonly string[]): Value {
+    if (this.#assumed !== undefined) return this.#assumed;
     const none: InitialState = { currentTerm: 0, log: [1, []] };
     const each = (read: (state: InitialState, name: string) => Value) =>
       tuple(servers.map((name) => read(this.#states.get(name) ?? none, name)));
@@ -267,7 +287,11 @@ function initialState({ received, sent, state }: Call): InitialState {
   }
   if (snapshotIndex > MAX_INITIAL_INDEX) {
     const problem = `an initial snapshot may have at most ${withCommas(MAX_INITIAL_INDEX)} entries`;
-    throw new FormatError("state.snapshotIndex", problem, "Trace a younger cluster");
+    throw new FormatError(
+      "state.snapshotIndex",
+      problem,
+      "Add --late-start, which takes any index",
+    );
   }
   const entries = log.entries.map((it) => ({ term: it.term ?? 0, command: entryJson(it) }));
   const indexes = {

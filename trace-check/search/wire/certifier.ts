@@ -3,6 +3,8 @@ import { withCommas } from "../../../src/support/counted.ts";
 import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
 import type { Numbering, Reading, Start } from "../../kernel/certificate.ts";
+import { shorten } from "../../kernel/omitted.ts";
+import { MAX_CERTIFIED_START } from "../../kernel/start.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
@@ -14,11 +16,18 @@ import {
   type OnStage,
   rejectAtHeader,
 } from "../feed.ts";
-import { searchWire } from "./search.ts";
+import { findOmitted, listPasts, type Missing, searchCompleted } from "../past/for-wire.ts";
 import { Stuck } from "./stuck.ts";
 
 /** How the rules have read a trace. Its indexes are as the trace numbers them. */
-export type RulesReading = Pick<Numbering, "uncounted">;
+export interface RulesReading extends Pick<Numbering, "uncounted"> {
+  /** The last entry that all servers begin with. */
+  readonly start?: number;
+  /** Whether `seq` shows lost lines. */
+  readonly hasGaps?: boolean;
+  /** Whether they have put the send of some receipt into missing lines. */
+  readonly hasExcusedReceipt?: boolean;
+}
 
 export interface WireCertifierOptions {
   readonly onStage?: OnStage | undefined;
@@ -45,6 +54,8 @@ export class WireCertifier {
   #reading: Reading = { isWire: true, otherServers: [], numbering: FROM_ONE };
   #kernel!: Kernel;
   #feed!: Feed;
+  /** Whether the kernel has taken moves. Another search then needs a new one. */
+  #isUsed = false;
 
   constructor(sections: readonly Section[], options: WireCertifierOptions = {}) {
     this.#source = sections;
@@ -53,25 +64,45 @@ export class WireCertifier {
   }
 
   /** The verdict of the first numbering that is certified, or of the one that gets furthest. */
-  async certify({ uncounted = [] }: RulesReading = {}): Promise<Certification> {
+  async certify({
+    uncounted = [],
+    start = 0,
+    hasGaps = false,
+    hasExcusedReceipt = false,
+  }: RulesReading = {}): Promise<Certification> {
     try {
       if (!this.#feed.isComplete) await this.#readAgain();
       // A log that counts from 0 is empty at -1.
       const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
-      const numberings = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
-      let isFresh = true;
+      const shifts = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
+      const omitted = this.#findOmitted(start);
+      const numberings = shifts.map((each) => {
+        const shifted = uncounted.map((index) => shorten(index, omitted) + each.positions);
+        const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
+        return omitted.length > 0 ? { ...numbering, omitted } : numbering;
+      });
+
       // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
       for (let window = this.#options.period ?? WINDOW; ; window *= 32) {
         const isLast = window >= this.#feed.count;
         let furthest: NotCertified | undefined;
-        for (const each of numberings) {
-          const shifted = uncounted.map((index) => index + each.positions);
-          const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
-          if (!isFresh || numbering !== FROM_ONE) await this.#readAgain({ numbering });
-          isFresh = false;
-          const { verdict, certificate } = this.#search(isLast ? Number.POSITIVE_INFINITY : window);
-          if (verdict.isCertified) return { verdict, certificate };
-          if (furthest === undefined || verdict.line > furthest.line) furthest = verdict;
+        let hadPast = false;
+        for (const numbering of numberings) {
+          if (this.#isUsed || numbering !== this.#reading.numbering)
+            await this.#readAgain({ numbering });
+          for (const past of this.#listPasts()) {
+            if (this.#isUsed) await this.#readAgain();
+            const { verdict, certificate } = this.#search(isLast ? Infinity : window, {
+              past,
+              hasGaps,
+              hasExcusedReceipt,
+            });
+            if (verdict.isCertified) return { verdict, certificate };
+            // That a late trace is not one of new servers explains nothing.
+            if (furthest === undefined || (verdict.line > furthest.line && (past || !hadPast)))
+              furthest = verdict;
+            hadPast ||= past !== undefined;
+          }
         }
         if (isLast) return { verdict: furthest as NotCertified, certificate: null };
       }
@@ -81,7 +112,21 @@ export class WireCertifier {
     }
   }
 
+  #findOmitted(start: number) {
+    const { lines } = this.#kernel;
+    if (lines?.header.lateStart) return findOmitted(lines, Number.POSITIVE_INFINITY);
+    return lines && start > MAX_CERTIFIED_START ? findOmitted(lines, start + 1) : [];
+  }
+
+  /** Undefined stands for new servers. */
+  *#listPasts(): Generator<Missing["past"]> {
+    const { lines, rejection } = this.#kernel;
+    if (rejection === undefined && lines.header.lateStart) yield* listPasts(lines);
+    yield undefined;
+  }
+
   #prepare(): readonly Section[] {
+    this.#isUsed = false;
     this.#kernel = createKernel(this.#source, this.#reading);
     this.#feed = new Feed(
       this.#source,
@@ -96,7 +141,7 @@ export class WireCertifier {
     for (const section of this.#prepare()) for await (const _ of section.read());
   }
 
-  #search(window: number): Certification {
+  #search(window: number, missing: Missing): Certification {
     const [kernel, feed] = [this.#kernel, this.#feed];
     const { lines, rejection } = kernel;
     if (rejection !== undefined) return { verdict: rejection, certificate: null };
@@ -109,7 +154,8 @@ export class WireCertifier {
     let start!: Start;
     let done = 0;
     try {
-      for (const part of searchWire(lines, window)) {
+      for (const part of searchCompleted(lines, missing, window)) {
+        this.#isUsed = true;
         start = part.start;
         kernel.begin(start);
         kernel.forget((step) => part.needed.has(step));
@@ -133,7 +179,8 @@ export class WireCertifier {
     const otherServers = [...lines.reader.servers.keys()].slice(lines.header.listed);
     // The moves were not kept. The same search finds them again.
     function* findMoves() {
-      for (const { moves } of searchWire(lines, window)) for (const some of moves) yield* some;
+      for (const { moves } of searchCompleted(lines, missing, window))
+        for (const some of moves) yield* some;
     }
     const moves = { [Symbol.iterator]: () => feed.renumber(findMoves()) };
     const certificate = { ...this.#reading, otherServers, start, moves };

@@ -69,6 +69,7 @@ export function tryToLead(server: Server, base: Entry): boolean {
     if (!state.log.has(state.lastLed.log)) server.fail("Resume", "HasWholeLog");
     server.drop(state.lastLed.log.index);
     server.take("Resume");
+    state.lastLed = undefined;
   } else {
     campaign(server, base);
     if (state.role !== "Candidate") server.fail("Lead", "IsCandidate");

@@ -1,4 +1,5 @@
 /** Who has led each term, and with which log. The messages nearly always leave only one answer. */
+import type { Runs, Start } from "../../kernel/certificate.ts";
 import type { Header } from "../../kernel/header.ts";
 import { reject } from "../../kernel/verdict.ts";
 import { Entry, type Leadership } from "./log-tree.ts";
@@ -16,6 +17,8 @@ export class History {
   readonly header: Header;
   /** The entries from before the trace. */
   readonly start: Entry;
+  /** By server, from 0: its log in a proposed start. */
+  readonly firstLogs: readonly Entry[];
   /** By term. */
   readonly leaderships = new Map<number, Leadership>();
   /** The log of the last leader. It has all entries that were committed up to its term. */
@@ -24,22 +27,29 @@ export class History {
   readonly longestLog: number;
   readonly #mentions: Mentions;
   readonly #inOrder: Leadership[] = [];
+  /** By term: the last of its entries in a proposed start. */
+  readonly #tips = new Map<number, Entry>();
   #entriesLeft: number;
 
   /** @throws Rejection if the logs are too long */
-  constructor(header: Header, all: Mentions) {
+  constructor(header: Header, all: Mentions, proposed?: Start) {
     this.header = header;
     this.#mentions = all;
     const terms = [...this.#mentions.terms].sort(([a], [b]) => a - b);
     const logged = terms.reduce((sum, [, { logged }]) => sum + logged.size, 0);
     this.longestLog = MAX_UNSENT_ENTRIES + all.lines + logged;
     this.#entriesLeft = this.longestLog;
-    this.start = this.#startOf(terms);
+    const sorted = [...new Set(header.voters)].sort((a, b) => a - b);
+    const empty = new Entry({ voters: sorted, newVoters: [], index: 0, previous: undefined }, 0);
+    this.start = proposed ? this.#build(empty, proposed.committed) : this.#startOf(empty, terms);
+    this.firstLogs = proposed?.log.map((runs) => this.#build(empty, runs)) ?? [];
     let trunk = this.start;
     for (const [term, mentions] of terms) {
+      if (proposed !== undefined && term < proposed.firstTerm) continue;
+      const base = term === proposed?.firstTerm ? this.firstLogs[proposed.leader - 1] : undefined;
       const isOfStart = mentions.highest > 0 && mentions.highest <= this.start.index;
       const isLed = term > 0 && mentions.leader > 0 && (!isOfStart || mentions.claims.size > 0);
-      if (isLed) trunk = this.#lead(term, mentions).last;
+      if (isLed || base) trunk = this.#lead(term, mentions, base).last;
     }
     this.trunk = trunk;
     const committed = trunk.upTo(this.#mentions.committed);
@@ -48,7 +58,8 @@ export class History {
 
   /** The log that ends with this entry. Undefined if no leader can have written it. */
   find(index: number, term: number): Entry | undefined {
-    const log = index <= this.start.index ? this.start : this.leaderships.get(term)?.last;
+    const led = index <= this.start.index ? undefined : this.leaderships.get(term)?.last;
+    const log = led ?? this.#tips.get(term) ?? this.start;
     const entry = log?.upTo(index);
     return entry?.index === index && entry.term === term ? entry : undefined;
   }
@@ -62,12 +73,21 @@ export class History {
     return last;
   }
 
-  #startOf(terms: readonly (readonly [number, TermMentions])[]): Entry {
-    const { voters, startIndex } = this.header;
-    const sorted = [...new Set(voters)].sort((a, b) => a - b);
-    let log = new Entry({ voters: sorted, newVoters: [], index: 0, previous: undefined }, 0);
+  #build(empty: Entry, runs: Runs): Entry {
+    let log = empty;
+    for (const [term, count] of runs) {
+      const tip = this.#extend(this.#tips.get(term) ?? log, log.index + count, term);
+      this.#tips.set(term, tip);
+      log = tip.upTo(log.index + count);
+    }
+    return log;
+  }
+
+  #startOf(empty: Entry, terms: readonly (readonly [number, TermMentions])[]): Entry {
+    const { startIndex } = this.header;
+    let log = empty;
     // A single voter may have written the entries of earlier terms itself, without a message.
-    const firstTerm = sorted.length === 1 ? 1 : this.#mentions.firstTerm;
+    const firstTerm = empty.configuration.voters.length === 1 ? 1 : this.#mentions.firstTerm;
     for (const [term, { lowest, highest }] of terms) {
       if (startIndex === undefined ? term < firstTerm : lowest <= startIndex)
         log = this.#extend(log, Math.min(highest, startIndex ?? highest), term);
@@ -75,10 +95,10 @@ export class History {
     return this.#extend(log, startIndex ?? 0, log.term);
   }
 
-  #lead(term: number, mentions: TermMentions): Leadership {
+  #lead(term: number, mentions: TermMentions, first: Entry | undefined): Leadership {
     const { leader, claims, before, highest } = mentions;
     const point = claims.get(leader) ?? before;
-    const base = (point && this.find(...point)) ?? this.#guessBase(mentions);
+    const base = first ?? (point && this.find(...point)) ?? this.#guessBase(mentions);
     const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
     this.leaderships.set(term, leadership);
     this.#inOrder.push(leadership);

@@ -17,6 +17,7 @@ import { Rejection } from "../../kernel/verdict.ts";
 import { Agenda } from "./agenda.ts";
 import type { Send } from "./copies.ts";
 import { explainServer } from "./explain-server.ts";
+import { listFirstStates } from "./first-state.ts";
 import { forgetLines, listSources } from "./forgetting.ts";
 import { History } from "./history.ts";
 import type { Mentions } from "./mentions.ts";
@@ -38,8 +39,16 @@ export interface Part {
   readonly needed: ReadonlySet<number>;
 }
 
-/** @param window how many lines a part usually has @throws Stuck */
-export function* searchWire({ header, packed }: Lines, window: number): Generator<Part> {
+/**
+ * @param window how many lines a part usually has
+ * @param proposed the first state, if the servers are not new
+ * @throws Stuck
+ */
+export function* searchWire(
+  { header, packed }: Pick<Lines, "header" | "packed">,
+  window: number,
+  proposed?: Start,
+): Generator<Part> {
   const trace = new Trace(packed);
   const order = new CausalOrder(trace, window);
   const lookahead = Math.ceil(window / 2);
@@ -49,7 +58,8 @@ export function* searchWire({ header, packed }: Lines, window: number): Generato
   const writer = new MoveWriter();
   try {
     const cluster = firstThatWorks(listStarts(header, mentions), (startIndex) => {
-      const guess = new Cluster(new History({ ...header, startIndex }, mentions), lines, window);
+      const history = new History({ ...header, startIndex }, mentions, proposed);
+      const guess = new Cluster(history, lines, window, proposed);
       guess.explain(lines, getWindow());
       return guess;
     });
@@ -116,7 +126,7 @@ class Cluster {
   /** How many lines each has in the present window. */
   #counts: number[] = [];
 
-  constructor(history: History, lines: readonly Line[], window: number) {
+  constructor(history: History, lines: readonly Line[], window: number, proposed?: Start) {
     const { header, start } = history;
     this.#history = history;
     this.#window = window;
@@ -125,12 +135,13 @@ class Cluster {
       (_, at) => new Agenda(at + 1, history, window),
     );
     for (const line of lines) this.add(line);
-    this.states = this.#agendas.map(({ decisions }) => {
+    const beginNew = ({ decisions }: Agenda) => {
       // A server that joins has none of the entries from before the trace.
       const joins = decisions.some(({ claim }) => claim && (claim.index ?? 0) < start.index);
       return new State(joins ? start.upTo(0) : start);
-    });
-    this.start = describeStart(start, this.states);
+    };
+    this.states = proposed ? listFirstStates(proposed, history) : this.#agendas.map(beginNew);
+    this.start = proposed ?? describeStart(start, this.states);
   }
 
   add(line: Line): void {

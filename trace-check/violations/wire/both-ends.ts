@@ -117,6 +117,7 @@ export function reachOf(
   term: number,
 ): number {
   const sender = facts.server(from);
+  if (sender.missing.hides(term)) return Number.POSITIVE_INFINITY;
   // A logger may leave out all replies that a server sends.
   if (!sender.replyTypes.has("AppendEntriesResponse") || !isWholeAt(facts, sender, leader, at))
     return Number.POSITIVE_INFINITY;
@@ -147,6 +148,10 @@ export function checkReceipts(facts: Facts, receiver: WireServer): void {
 function accuse(link: Link, at: At, evidence: readonly At[], what: string, why: string): void {
   const { facts, sender, receiver, term } = link;
   if (!isWholeAt(facts, sender, receiver, at)) return;
+  if (sender.missing.hides(term)) {
+    facts.hasExcusedReceipt = true;
+    return;
+  }
   const text = `${receiver.name} receives from ${sender.name} in term ${term} ${what}, but ${sender.name} ${why}`;
   facts.findings.add({ rule: "WasSent", term, at, evidence, text });
 }

@@ -20,7 +20,13 @@ import type { Basis } from "../../read/basis.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
 import { maySkip } from "../../read/handlers/entries.ts";
 import { KeptValue } from "../../read/handlers/read-entry.ts";
-import type { AppliedEvent, OtherEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
+import type {
+  AppliedEvent,
+  Gap,
+  OtherEvent,
+  WireEvent,
+  WireHeader,
+} from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder } from "./applying.ts";
 import { checkReceipts, noteSentReply } from "./both-ends.ts";
@@ -32,8 +38,10 @@ import { Commits } from "./committed.ts";
 import { type Applied, Facts, type WireServer } from "./facts.ts";
 import { checkAcknowledgements, checkPromises } from "./followers.ts";
 import { Gaps } from "./gaps.ts";
+import { boundHiddenCommits } from "./hidden-commits.ts";
 import { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";
+import { checkLosses, collectLogEnd } from "./losses.ts";
 import { checkDigest, checkJumps, checkSnapshotVoters } from "./machines.ts";
 import { Members } from "./members.ts";
 import { testedRules } from "./tested.ts";
@@ -93,9 +101,11 @@ export class WireChecker {
     this.events++;
     if (event.kind === "received" || (event.kind === "other" && !event.isSent))
       hearNamedCommit(facts, server, event.message);
+    if (event.kind === "sent" || event.kind === "other") collectLogEnd(server, event);
     if (event.kind === "restarted") {
       this.coverage.Restart++;
       server.restarts.push(event.at);
+      server.missing.restart();
       server.applyOrder = new ApplyOrder();
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);
@@ -117,6 +127,13 @@ export class WireChecker {
       collectOwnVote(facts, server, event);
   }
 
+  /** The lost lines may have anything, also a restart. */
+  takeGap({ server: name, at }: Gap): void {
+    const server = this.facts.server(name);
+    server.missing.add(at);
+    server.applyOrder = new ApplyOrder();
+  }
+
   /** Records that a server has applied an index. `Commits` checks that at the end. */
   #apply(server: WireServer, event: AppliedEvent): void {
     const { at, index, command: logged } = event;
@@ -125,7 +142,10 @@ export class WireChecker {
     const isWitness = this.facts.header.witnesses?.includes(name);
     const isOnlyDigest = logged === undefined && event.stateDigest !== undefined;
     if (!isOnlyDigest) {
-      const jump = server.applyOrder.findJump(event, server.restarts.length > 0);
+      const jump = server.applyOrder.findJump(
+        event,
+        server.restarts.length > 0 || server.missing.isAny,
+      );
       if (jump !== undefined && !isWitness) this.facts.jumps.push(jump);
       server.applyOrder.apply(event, term, this.facts.findings);
       if (logged === undefined) server.appliedWithoutCommand.add(index);
@@ -163,7 +183,13 @@ export class WireChecker {
       obtain(holdings, name, () => new Holdings(facts, members, start, facts.server(name)));
     // `Commits` adds to the promises of leaders, so the holdings come first.
     for (const name of facts.servers.keys()) holdingsOf(name);
-    const ended = { facts, start, members, holdingsOf };
+    const ended = {
+      facts,
+      start,
+      members,
+      holdingsOf,
+      findHiddenCommit: boundHiddenCommits(facts),
+    };
     const isExact = meansIndexes(ended);
     excuseByUnknown(ended);
     const committed = new Commits(ended);
@@ -174,6 +200,7 @@ export class WireChecker {
     for (const server of facts.servers.values()) {
       checkAcknowledgements(ended, server, (term) => committed.committedBy(term));
       checkPromises(ended, server);
+      checkLosses(ended, server);
       checkClaims(ended, server, isExact);
       checkReceipts(facts, server);
     }
@@ -255,10 +282,11 @@ function startOf({ header, numbering, logs, firstTerm, longestCandidate }: Facts
   const isAlone = header.voters.length === 1;
   // `numbering` keeps its guesses below the first entry that a leader of the trace has written.
   for (const { term, low } of logs.stretches.values())
-    if (isAlone || term >= firstTerm) numbering.sawWritten(low);
+    if (isAlone || header.lateStart || term >= firstTerm) numbering.sawWritten(low);
   // The header may name the start, and a placeholder belongs to it.
   let start = Math.max(header.startIndex ?? NO_INDEX, numbering.empty);
-  if (isAlone) return start;
+  // After a late start, old entries may be uncommitted, or missing at some servers.
+  if (isAlone || header.lateStart) return start;
   // A candidate of the first term can only have entries from the start.
   start = Math.max(start, numbering.possibleStart(longestCandidate.get(firstTerm) ?? NO_INDEX));
   // The start also includes each entry of an earlier term in any leader's log.

@@ -1,6 +1,6 @@
 /**
  * Adds a positive reply to the facts: a granted vote, or an acknowledgement of entries. A rejection
- * claims nothing. A positive reply counts in the term of its request, because a thread may read the
+ * promises nothing. A positive reply counts in the term of its request, because a thread may read the
  * term of the reply at any time.
  *
  * A reply may fit several requests. Its sender is then held only to what all of them demand, and
@@ -48,7 +48,7 @@ export function collectPositiveReply(
     if (isSent && !mayGrantPreVote(server, event)) noteSentPositiveReply(server, event, []);
     return;
   }
-  gaps.notePositiveReply(event, reply.requests.length > 0);
+  gaps.notePositiveReply(event, reply.requests.length > 0 || server.missing.isAny);
   if (isSent) noteSentPositiveReply(server, event, reply.requests);
   else if (reply.term === reply.message.term)
     noteReceivedPositiveReply(server, event, reply.requests);
@@ -103,6 +103,7 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Positive
     // The id names no request of the reply's kind. That is an error, unless it names a pre-vote or
     // a message that Raft does not have.
     if (!named.every(isChecked)) return undefined;
+    if (server.missing.isAny) return pairWithMissing(server, { kind, message, at });
     const how = isSent ? `received no request from ${peer}` : `sent no request to ${peer}`;
     const problem = `${server.name} has ${how} with the id ${message.id}`;
     const remedy =
@@ -114,6 +115,20 @@ function pair(server: WireServer, { kind, message, at }: MessageEvent): Positive
   const isSure = !mayBePreVote && requests.every((it) => it.term === first.term);
   const term = isSure ? first.term : undefined;
   return { message, at, requests, term };
+}
+
+/** Its request may be in a missing line. Then it binds nobody, and its receiver may count it. */
+function pairWithMissing(
+  server: WireServer,
+  { kind, message, at }: Pick<MessageEvent, "kind" | "message" | "at">,
+): PositiveReply | undefined {
+  if (kind === "sent") return undefined;
+  const { type, from, term, matchIndex } = message;
+  if (type === "RequestVoteResponse")
+    countVote(server, { message: { ...message, id: undefined }, at, requests: [], term });
+  else if (matchIndex === undefined) server.missing.receiveAcknowledgement(from, term, undefined);
+  else return { message: { ...message, id: undefined }, at, requests: [], term: undefined };
+  return undefined;
 }
 
 /** Checks VoteIsFree. The lines of the voter and those of the candidate both show a vote. */
@@ -154,7 +169,7 @@ function countVote(server: WireServer, { message, at, requests }: PositiveReply)
 function checkAndShowTerm(
   facts: Facts,
   server: WireServer,
-  { at, requests }: PositiveReply,
+  { message, at, requests }: PositiveReply,
   term: number,
 ): void {
   const [request] = requests;
@@ -165,7 +180,18 @@ function checkAndShowTerm(
     const evidence = [shown.at, request.at];
     facts.findings.add({ rule: "KeepsShownTerm", term: shown.term, at, evidence, text });
   }
+  for (const each of server.missing.isAny ? requests : [])
+    if (isAnsweredBy(each, message)) server.missing.showTerm(term, each.at);
   if (term > (server.shown?.term ?? 0)) server.shown = { term, at };
+}
+
+/** Whether a reply is to this very request, and not to one in a missing line. */
+function isAnsweredBy(request: WireRequest, { id, matchIndex }: LoggedMessage): boolean {
+  return (
+    id !== undefined ||
+    request.kind === "vote" ||
+    (request.count > 0 && endOf(request) === matchIndex)
+  );
 }
 
 /**
@@ -207,7 +233,10 @@ function acknowledge(facts: Facts, server: WireServer, reply: PositiveReply): vo
  */
 function recordPromise(server: WireServer, term: number, claim: Claim): void {
   const tenure = server.tenure(term);
-  if (claim.index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = claim;
+  if (claim.index > (tenure.promise?.index ?? NO_INDEX)) {
+    tenure.promise = claim;
+    tenure.acknowledgements.push(claim);
+  }
   const explained = Math.max(
     tenure.compared,
     server.highestNamed,
@@ -225,6 +254,7 @@ function countAcknowledgement(server: WireServer, { message, at, requests }: Pos
   const isBare = id === undefined && matchIndex === undefined;
   const credit = (term: number, index: number, request?: At, heartbeat?: string) => {
     const tenure = server.tenure(term);
+    if (!isBare) server.missing.receiveAcknowledgement(from, term, index);
     server.acknowledged = Math.max(server.acknowledged, index);
     // Only the count of a leader is checked. A design may also send acknowledgements to followers.
     if (tenure.led === undefined) server.announcedCommit = Math.max(server.announcedCommit, index);

@@ -20,6 +20,7 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
   const isSent = event.kind === "sent";
   const request = requestOf(message, at, isSent ? undefined : server.shown);
   server.route(isSent, isSent ? message.to : message.from).add(request, message.id);
+  if (isSent) server.missing.sendRequest(message);
   facts.firstTerm = Math.min(facts.firstTerm, message.term);
   facts.lastTerm = Math.max(facts.lastTerm, message.term);
   // Any server may send a snapshot, so that shows neither a term of its own nor a leader.

@@ -86,7 +86,7 @@ export class Commits {
     const tenure = server.tenure(term);
     let highest = highestClaim(this.#ended, tenure);
     // A single voter may have committed the entry in a later term, without a message.
-    if (members.mayLeadAlone.has(server.name)) return highest;
+    if (members.mayLeadAlone.has(server.name) || server.missing.hides(term + 1)) return highest;
     for (const applied of tenure.counted) {
       const isHigher = applied.index > Math.max(start, highest?.index ?? NO_INDEX);
       if (isHigher && !applied.isEarly && applied.index <= reach) highest = applied;
@@ -108,7 +108,8 @@ export class Commits {
   /** How much may be committed when a term ends. */
   committedBy(term: number): number {
     const position = firstPosition(this.#reaches, (it) => it.term > term);
-    return this.#reaches[position - 1]?.index ?? this.#ended.start;
+    const { start, findHiddenCommit } = this.#ended;
+    return Math.max(this.#reaches[position - 1]?.index ?? start, findHiddenCommit(term));
   }
 
   /**
@@ -193,6 +194,10 @@ export class Commits {
     const [term] = this.#committers(index);
     if (term !== undefined && !isEarly) return;
     if (members.mayLeadAlone.has(server)) return;
+    // Missing lines may have the commit, and may have told the server of it.
+    const lastHidden = facts.server(server).missing.findLastTerm(at);
+    if (lastHidden >= 0 && index <= this.committedBy(lastHidden)) return;
+    if (!isEarly && index <= this.committedBy(facts.lastTerm)) return;
     const why =
       term === undefined
         ? "which no leader can have committed"
@@ -202,6 +207,22 @@ export class Commits {
     const finding = { term: count?.term ?? term ?? facts.lastTerm, at, evidence, text };
     const lacksMajority = count !== undefined || (term === undefined && this.#hasLed(server));
     facts.findings.add({ rule: "MayApply", ...finding, lacksMajority });
+  }
+
+  /**
+   * A Raft may number its commands without the empty entries, and missing lines hide how many those
+   * are. Each term adds one at most.
+   */
+  #mayBeRenumbered(command: NonNullable<Applied["command"]>, index: number): boolean {
+    const { facts } = this.#ended;
+    if (![...facts.servers.values()].some(({ missing }) => missing.isAny)) return false;
+
+    for (let later = index + 1; later <= index + facts.lastTerm; later++) {
+      const entry = this.entryAt(later);
+      if (entry === undefined) return later <= this.claimed;
+      if (carries(entry, command)) return true;
+    }
+    return false;
   }
 
   /**
@@ -221,6 +242,8 @@ export class Commits {
   #requireCommand({ server, at, command, term: shownTerm }: Applied, index: number): void {
     if (command === undefined) return;
     const { facts } = this.#ended;
+    // A leader whose lines are missing may have committed another entry.
+    if (index > this.claimed && index <= this.#ended.findHiddenCommit(facts.lastTerm)) return;
     // The first entry that contradicts the command. It is reported only if no other term's entry
     // fits.
     let other:
@@ -233,7 +256,7 @@ export class Commits {
       other ??= { term, point, shown };
     }
     // No term can have committed the index. `#requireCommitted` has checked that.
-    if (other === undefined) return;
+    if (other === undefined || this.#mayBeRenumbered(command, index)) return;
     const { term, point, shown } = other;
     const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(shown.entry.command)}`;
     // The cause of a wrong entry may lie in a later term than its commit, and should be named

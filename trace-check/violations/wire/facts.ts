@@ -1,4 +1,5 @@
 /** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
+
 import type { AppliedValue } from "../../read/handlers/call.ts";
 import type { AppliedEvent, At, MessageEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
@@ -7,6 +8,7 @@ import { obtain } from "./collections.ts";
 import { type Claim, Exchange, LineOrder, UnknownMessages } from "./exchange.ts";
 import { Findings } from "./findings.ts";
 import { type LogPoint, Logs } from "./logs.ts";
+import { MissingLines } from "./missing-lines.ts";
 import { Numbering } from "./numbering.ts";
 import { RequestRoute, type Shown, type WireRequest } from "./requests.ts";
 
@@ -66,6 +68,8 @@ export class Tenure {
   readonly ballots: Ballot[] = [];
   /** The highest index that it has acknowledged. */
   promise: Claim | undefined;
+  /** Each of its acknowledgements that is higher than all before it. */
+  readonly acknowledgements: Claim[] = [];
   /** The highest index that requests of this term have shown to it. */
   compared = NO_INDEX;
   /** The highest index that it has acknowledged beyond that. */
@@ -93,6 +97,14 @@ export interface Acceptance {
   readonly requests: readonly WireRequest[];
 }
 
+/** Where a server's log ends, by a pre-vote or a rejection that it has sent. */
+export interface ShownEnd extends Claim {
+  readonly isPreVote: boolean;
+  /** The server has looked at its log in this term or a later one, and after this event. */
+  readonly term: number;
+  readonly after: At;
+}
+
 export class WireServer {
   readonly name: string;
   /** Its first event and its last. */
@@ -102,6 +114,7 @@ export class WireServer {
   answeredAt: At | undefined;
   readonly tenures = new Map<number, Tenure>();
   readonly restarts: At[] = [];
+  readonly missing = new MissingLines();
   /** The highest index that a received message has announced as committed. */
   announcedCommit = NO_INDEX;
   readonly unknown = new UnknownMessages();
@@ -117,6 +130,7 @@ export class WireServer {
   /** Its last restart, and what it had shown before that. Undefined if it had shown no term. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
   readonly receipts: Receipt[] = [];
+  readonly logEnds: ShownEnd[] = [];
   /** The indexes of its lines `applied` that have neither a command nor a digest. */
   readonly appliedWithoutCommand = new Set<number>();
   /** The snapshots that it has received. */
@@ -196,6 +210,8 @@ export class Facts {
   readonly lineOrder = new LineOrder();
   readonly numbering = new Numbering();
   readonly servers = new Map<string, WireServer>();
+  /** Whether a receipt would break WasSent, if no lines of its sender were missing. */
+  hasExcusedReceipt = false;
   /** By term: who sends entries, and where first. */
   readonly leaders = new Map<number, { readonly server: WireServer; readonly at: At }>();
   /**
@@ -225,6 +241,10 @@ export class Facts {
   }
 
   server(name: string): WireServer {
-    return obtain(this.servers, name, () => new WireServer(name));
+    return obtain(this.servers, name, () => {
+      const server = new WireServer(name);
+      if (this.header.lateStart) server.missing.add(0);
+      return server;
+    });
   }
 }

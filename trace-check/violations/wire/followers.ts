@@ -40,7 +40,8 @@ export function checkAcknowledgements(
     // A follower may answer with its commit index. This term must not count: the answer commits in
     // it.
     if (uncompared === undefined || uncompared.index <= committedBy(term - 1)) continue;
-    if (members.mayLeadAlone.has(server.name)) continue;
+    if (members.mayLeadAlone.has(server.name) || server.missing.hides(term, uncompared.at))
+      continue;
     const text = `${server.name} acknowledges index ${uncompared.index} in term ${term}, but no request of that term has shown it that index`;
     findings.add({
       rule: "AcknowledgedIndex",
@@ -49,6 +50,34 @@ export function checkAcknowledgements(
       evidence: eventsOf(uncompared),
       text,
     });
+  }
+  checkWithoutIds(ended, server);
+}
+
+/** `AcknowledgesUnheld` of spec/Wire.tla. Without an id, only its matchIndex says what a reply accepts. */
+function checkWithoutIds(ended: Ended, server: WireServer): void {
+  const { facts, members, start } = ended;
+  if (facts.header.isByHandler || facts.findings.hasBrokenLog) return;
+  const holdings = ended.holdingsOf(server.name);
+
+  for (const [term, { acknowledgements }] of server.tenures) {
+    const lacks = ({ index, at, request }: Claim) => {
+      const point = request === undefined && index > start && facts.logs.pointAt(term, index);
+      return (
+        point && !holdings.mayHaveHad(point, at) && !members.mayHaveWritten(server.name, point.term)
+      );
+    };
+    const first = acknowledgements.find(lacks);
+    const point = first && facts.logs.pointAt(term, first.index);
+    const receipt = first && point && holdings.receiptOf(point, first.at);
+    if (!first || !point) continue;
+
+    const why = receipt
+      ? `but it could not accept the request with that entry, which follows ${nameOf(namedBy(receipt))}`
+      : "which it has never received";
+    const text = `${server.name} acknowledges ${nameOf(point)}, ${why}`;
+    const rule = receipt ? "PreviousTermMatches" : "AcknowledgedIndex";
+    facts.findings.add({ rule, term, at: first.at, evidence: receipt ? [receipt.at] : [], text });
   }
 }
 
@@ -96,7 +125,8 @@ export function checkPromises(ended: Ended, server: WireServer): void {
       const required = heard !== undefined && heard < ballot.at ? afterLeader : kept;
       if (required === undefined || isKept(ended, ballot, required)) continue;
       // A crash may take back a later term, and leave what that term's leader has done to the log.
-      const rest = termsTakenBack(server, ballot).reduce<PromisedEntry | undefined>(
+      const hidden = listHiddenLeaders(ended, server, ballot, required);
+      const rest = [...termsTakenBack(server, ballot), ...hidden].reduce<PromisedEntry | undefined>(
         cutBy,
         required,
       );
@@ -122,6 +152,18 @@ function termsTakenBack({ restarts, tenures }: WireServer, { request, at }: Ball
   return [...tenures].flatMap(([term, { heard }]) =>
     term > request.term && wasHeard(heard) ? term : [],
   );
+}
+
+/** The later terms whose leaders the server may have heard in missing lines, before a ballot. */
+function listHiddenLeaders(
+  { facts }: Ended,
+  { missing }: WireServer,
+  { request, at }: Ballot,
+  kept: PromisedEntry,
+): number[] {
+  const last = Math.min(missing.findLastTerm(at), request.term - 1);
+  const terms = last > kept.term ? [...facts.leaders.keys(), ...facts.logs.stretches.keys()] : [];
+  return terms.filter((term) => term > kept.term && term <= last);
 }
 
 /** Whether the log that a ballot claims is at least as up to date as the promised entry. */

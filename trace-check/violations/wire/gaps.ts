@@ -1,15 +1,16 @@
 /**
  * What a wire trace leaves out. If a rule may be false only because of such a gap, no server is
- * blamed. The trace is invalid then, and the error names what to log.
+ * blamed. A question names what to log.
  */
 import { withArticle } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { type FileLocation, invalid } from "../../read/files/traces.ts";
+import type { FileLocation } from "../../read/files/traces.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { entryJson, wordsOf } from "../../read/handlers/entries.ts";
 import type { MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import type { Facts, WireServer } from "./facts.ts";
+import { Question } from "../../verdict/question.ts";
+import type { Facts } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
 import type { Ended } from "./leaders.ts";
 import { type LogPoint, nameOf } from "./logs.ts";
@@ -61,6 +62,11 @@ const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
   success: COUNTING,
   leaderCommit: ["MayApply"],
 };
+
+/** Whether a finding rests on the absence of a line, so that a lost one could explain it. */
+export function restsOnAbsence({ rule, isWrongCommand }: WireFinding): boolean {
+  return !isWrongCommand && ["WasSent", "IsMajority", ...COUNTING, ...RECEIVING].includes(rule);
+}
 
 export class Gaps {
   readonly #isByHandler: boolean;
@@ -123,101 +129,106 @@ export class Gaps {
   }
 
   /**
-   * Throws if a trace logs messages of a type only as sent.
-   *
-   * @param cannot begins the error
-   * @throws TraceFormatError
-   */
-  #requireReceipts(type: string, cannot: string): void {
-    const sent = this.#sent.get(type);
-    if (sent === undefined || this.#received.has(type)) return;
-    const problem = `${cannot}: no line logs ${withArticle(type)} as received`;
-    invalid(sent, "", problem, "Log each message at the server that gets it too");
-  }
-
-  /**
-   * A rule may be false only because the trace leaves something out. Then this throws, and blames
-   * no server.
+   * The question, if a rule may be false only because this design does not show what it needs.
    *
    * @param where the event that breaks the rule
-   * @throws TraceFormatError
    */
-  requireNoDoubt(ended: Ended, { rule, term }: WireFinding, where: FileLocation): void {
-    const cannot = `${rule} cannot be checked`;
+  askAboutDesign(
+    { facts }: Ended,
+    { rule, term }: WireFinding,
+    where: FileLocation,
+  ): Question | null {
     for (const [field, first] of this.#neverLogged) {
       if (!RESTING_ON[field]?.includes(rule)) continue;
       const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
       const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
-      const problem = `${cannot}: no message has this field${nor}`;
-      invalid(first, field, problem, nor === "" ? "Log it" : "Log them");
+      const remedy = nor === "" ? "Log it" : "Log them";
+      return ask(rule, first, { field, problem: `no message has this field${nor}`, remedy });
     }
-    const { facts } = ended;
+
+    const problem = rule === "IsMajority" && term === facts.firstTerm && appointmentIn(facts, term);
+    return problem
+      ? ask(rule, where, { problem, remedy: "If it has asked for votes, log that" })
+      : null;
+  }
+
+  /** The same, if the logger leaves out receipts, ids or the voters. */
+  askAboutLogging(ended: Ended, { rule, term }: WireFinding, where: FileLocation): Question | null {
+    const requests = RECEIVING.includes(rule)
+      ? this.#askForReceipts(rule, "AppendEntriesRequest")
+      : null;
     const isElection = rule === "IsMajority";
-    const appointment = isElection && term === facts.firstTerm && appointmentIn(facts, term);
-    if (appointment)
-      invalid(where, "", `${cannot}: ${appointment}`, "If it has asked for votes, log that");
-    const restsOnRequests = RECEIVING.includes(rule);
-    if ((isElection || restsOnRequests) && mayBeginLate(ended, rule, term)) {
-      const problem = `${cannot}: the trace begins in term ${facts.firstTerm}, and no line shows its election`;
-      const remedy =
-        'Log from the first start of the cluster. If it begins with one voter, write that in "voters"';
-      invalid(where, "", problem, remedy);
-    }
-    if (restsOnRequests) this.#requireReceipts("AppendEntriesRequest", cannot);
-    // The rest is for rules that count a quorum. They need the replies, and the right voters.
-    if (!isElection && !COUNTING.includes(rule)) return;
+    if (requests !== null || !(isElection || COUNTING.includes(rule))) return requests;
+
+    // A rule that counts a quorum needs the replies, and the right voters.
     const type = isElection ? "RequestVoteResponse" : "AppendEntriesResponse";
-    this.#requireReceipts(type, cannot);
-    requireFirstVoters(ended, cannot, where);
-    const orphan = this.#orphans.get(type);
-    if (orphan !== undefined) {
-      const problem = `${cannot}: this reply has no id, and no request has its term`;
-      invalid(orphan, "id", problem, "Give each reply the id of its request");
-    }
-    requireKnownChanges(ended, term, cannot, where);
+    return (
+      this.#askForReceipts(rule, type) ??
+      ask(rule, where, findOtherFirstVoters(ended)) ??
+      ask(rule, this.#orphans.get(type), WITHOUT_ID) ??
+      ask(rule, where, findUnknownChange(ended, term))
+    );
+  }
+
+  #askForReceipts(rule: WireRuleName, type: string): Question | null {
+    if (this.#received.has(type)) return null;
+    const problem = `no line logs ${withArticle(type)} as received`;
+    return ask(rule, this.#sent.get(type), {
+      problem,
+      remedy: "Log each message at the server that gets it too",
+    });
   }
 }
 
-/**
- * A quorum cannot be counted if the header contradicts the first configuration.
- *
- * @throws TraceFormatError
- */
-function requireFirstVoters(ended: Ended, cannot: string, where: FileLocation): void {
-  const first = configurationOfStart(ended);
-  if (first === undefined || isSameSet(first.voters, ended.facts.header.voters)) return;
-  const problem = `${cannot}: the first configuration has the voters ${first.voters.join(", ")}, and the header has others`;
-  invalid(where, "", problem, 'Write the first voters in "voters"');
+/** What a trace lacks. */
+interface Lack {
+  readonly field?: string;
+  readonly problem: string;
+  readonly remedy: string;
 }
 
-/**
- * A quorum cannot be counted if the voters seem to change without a configuration.
- *
- * @throws TraceFormatError
- */
-function requireKnownChanges(
-  ended: Ended,
-  term: number,
-  cannot: string,
-  where: FileLocation,
-): void {
+const WITHOUT_ID: Lack = {
+  field: "id",
+  problem: "this reply has no id, and no request has its term",
+  remedy: "Give each reply the id of its request",
+};
+
+/** Null unless there is a lack, and a line that shows it. */
+function ask(
+  rule: WireRuleName,
+  where: FileLocation | undefined,
+  lack: Lack | null,
+): Question | null {
+  if (where === undefined || lack === null) return null;
+  return new Question(where, { ...lack, problem: `${rule} cannot be checked: ${lack.problem}` });
+}
+
+/** A quorum cannot be counted if the header contradicts the first configuration. */
+function findOtherFirstVoters(ended: Ended): Lack | null {
+  const first = configurationOfStart(ended);
+  if (first === undefined || isSameSet(first.voters, ended.facts.header.voters)) return null;
+  return {
+    problem: `the first configuration has the voters ${first.voters.join(", ")}, and the header has others`,
+    remedy: 'Write the first voters in "voters"',
+  };
+}
+
+/** A quorum cannot be counted if the voters seem to change without a configuration. */
+function findUnknownChange(ended: Ended, term: number): Lack | null {
   const { facts, members } = ended;
   const unlisted = [...facts.servers.keys()].slice(facts.header.servers.length);
-  if (unlisted.length > 0 && !members.mayChange) {
-    const problem = `${cannot}: neither the header nor a configuration names ${unlisted.join(", ")}`;
-    const remedy =
-      'List all servers, and give each entry that changes the voters a "configuration"';
-    invalid(where, "", problem, remedy);
-  }
+  if (unlisted.length > 0 && !members.mayChange)
+    return {
+      problem: `neither the header nor a configuration names ${unlisted.join(", ")}`,
+      remedy: 'List all servers, and give each entry that changes the voters a "configuration"',
+    };
+
   const unmarked = unmarkedChange(ended, term);
-  if (unmarked === undefined) return;
-  const problem = `${cannot}: ${nameOf(unmarked)} seems to change the members, but has no "configuration"`;
-  invalid(
-    where,
-    "",
-    problem,
-    "Give it one, with the voters from there on, even if they stay the same",
-  );
+  if (unmarked === undefined) return null;
+  return {
+    problem: `${nameOf(unmarked)} seems to change the members, but has no "configuration"`,
+    remedy: "Give it one, with the voters from there on, even if they stay the same",
+  };
 }
 
 /**
@@ -232,19 +243,6 @@ export function appointmentIn({ leaders, servers }: Facts, term: number): string
   );
   if (other === undefined) return null;
   return `${leader.name} leads term ${term}, but did not collect the votes itself: ${other.name} did`;
-}
-
-/** Whether a rule may be false only because the servers have run before the first line. */
-function mayBeginLate({ facts }: Ended, rule: WireRuleName, term: number): boolean {
-  const { firstTerm, header, servers, leaders } = facts;
-  if (header.voters.length === 1) return false;
-  const leader = leaders.get(firstTerm)?.server;
-  const hasAsked = (server: WireServer) =>
-    server.tenures.get(firstTerm)?.ballots.some((it) => it.candidate === server.name);
-  const showsElection = leader ? hasAsked(leader) : [...servers.values()].some(hasAsked);
-  // The first election of a new cluster is in term 1, or in term 2 behind a first configuration.
-  if (rule === "ClaimsOwnLog") return !showsElection || firstTerm > 2;
-  return !showsElection && term === firstTerm;
 }
 
 /** The last configuration among the entries that all servers begin with. */

@@ -127,7 +127,8 @@ export class Holdings {
   #hadSince({ index, term }: LogPoint): At {
     if (term === 0) return ALWAYS;
     const received = this.#since.get(term)?.get(index) ?? NEVER;
-    return Math.min(received, this.#led.get(term) ?? NEVER, this.#inSnapshotSince(index));
+    const hidden = this.#server.missing.findFirst(term);
+    return Math.min(received, hidden, this.#led.get(term) ?? NEVER, this.#inSnapshotSince(index));
   }
 
   /** Whether the server may have had an entry at any time before a line. */
@@ -148,6 +149,7 @@ export class Holdings {
     const all = this.#acknowledged;
     const last = all[firstPosition(all, (it) => it.inTerm >= term) - 1];
     if (last === undefined || point.term >= last.inTerm) return undefined;
+    if (this.#server.missing.hides(last.inTerm + 1, at)) return undefined;
     const { logs, findings } = this.#facts;
     if (findings.hasBrokenLog) return undefined;
     const index = Math.min(point.index, last.point.index);

@@ -29,6 +29,8 @@ export interface Ended {
   /** The index of the last entry that all servers begin with. */
   readonly start: number;
   readonly holdingsOf: (server: string) => Holdings;
+  /** How much may be committed by the end of a term, in lines that are missing. */
+  readonly findHiddenCommit: (term: number) => number;
 }
 
 /** A decision that needs an index to be committed. */
@@ -49,6 +51,9 @@ export class Leadership {
   /** By follower: the best acknowledgement so far. */
   readonly #acknowledged = new Map<string, Credit>();
 
+  /** The event that is being checked. */
+  #now: At = 0;
+
   /** @param committed how much the leaders of earlier terms may have committed */
   constructor(ended: Ended, term: number, server: WireServer, committed: number) {
     this.#ended = ended;
@@ -57,7 +62,11 @@ export class Leadership {
     this.#tenure = server.tenure(term);
     const old = ended.facts.logs.lastUpTo(term, term - 1);
     this.#lastOld = Math.max(old?.index ?? ended.start, ended.start);
-    this.#inherited = Math.max(committed, ended.members.aloneUpTo(old));
+    this.#inherited = Math.max(
+      committed,
+      ended.members.aloneUpTo(old),
+      ended.findHiddenCommit(term - 1),
+    );
   }
 
   /**
@@ -75,6 +84,7 @@ export class Leadership {
       .map((it) => this.#bounded(it));
     let taken = 0;
     const takeCreditsBefore = (at: At) => {
+      this.#now = at;
       for (; taken < credits.length && (credits[taken] as Credit).at < at; taken++) {
         const credit = credits[taken] as Credit;
         if (credit.index > (this.#acknowledged.get(credit.from)?.index ?? NO_INDEX))
@@ -108,12 +118,36 @@ export class Leadership {
     const given = vote?.to === name ? undefined : vote;
     const names = [...(given === undefined ? [name] : []), ...received.map(([voter]) => voter)];
     const { members } = this.#ended;
-    if (members.canElect(names, this.#term)) return;
+    if (members.canElect([...names, ...this.#listHiddenVoters(led)], this.#term)) return;
     const votes = names.length === 0 ? "no vote" : `the votes of ${joined(names)} only`;
     const own = given === undefined ? "" : `, and it voted for ${given.to} itself`;
     const text = `${name} leads term ${this.#term} with ${votes}${own}${votersOf(members.atElection(this.#term))}`;
     const evidence = [...received.map(([, at]) => at), ...(given ? [given.at] : [])];
     this.#accuse({ rule: "IsMajority", at: led, evidence, text, lacksMajority: true });
+  }
+
+  /** The servers whose votes the leader may have received in missing lines. */
+  #listHiddenVoters(led: At): string[] {
+    const { name, missing } = this.#server;
+    if (!missing.hides(this.#term, led)) return [];
+    const mayHaveVoted = (voter: WireServer) => {
+      const vote = voter.tenures.get(this.#term)?.vote;
+      return vote === undefined ? voter.missing.hides(this.#term) : vote.to === name;
+    };
+    return [...this.#ended.facts.servers.values()].filter(mayHaveVoted).map((it) => it.name);
+  }
+
+  /** The followers whose acknowledgements of an index it may have received in missing lines. */
+  #listHiddenHolders(index: number): string[] {
+    const { servers } = this.#ended.facts;
+    const leader = this.#server;
+    const term = this.#term;
+    const mayHold = ({ name, missing, tenures }: WireServer) =>
+      name !== leader.name &&
+      index <= leader.missing.findCredit(name, term, this.#now, servers.size - 1) &&
+      (missing.hides(term) ||
+        index <= (tenures.get(term)?.exchanges.get(leader.name)?.reach ?? NO_INDEX));
+    return [...servers.values()].filter(mayHold).map((it) => it.name);
   }
 
   /** An acknowledgement of a heartbeat does not count if its sender cannot have had the entry. */
@@ -139,7 +173,12 @@ export class Leadership {
   }
 
   #followersWith(index: number): string[] {
-    return [...this.#acknowledged.values()].filter((it) => it.index >= index).map((it) => it.from);
+    const logged = [...this.#acknowledged.values()]
+      .filter((it) => it.index >= index)
+      .map((it) => it.from);
+    return this.#server.missing.isAny
+      ? [...new Set([...logged, ...this.#listHiddenHolders(index)])]
+      : logged;
   }
 
   /** The leader and the followers that have acknowledged an index. */
@@ -314,6 +353,7 @@ export class Leadership {
     const hasOneVoter = now.voters.length === 1 && !isJoint(now);
     const keepsSet = listSets(now).some((set) => hasSet(next, set));
     if (facts.header.goesByApplied || beganWithOwn || hasOneVoter || keepsSet) return;
+    if (this.#server.missing.hides(term, at)) return;
     const firstOwn = this.#lastOld + 1;
     // Before the first change of the term, only the old voters can have committed that entry.
     const lacksOldQuorum = previous.index < firstOwn && !isQuorum(this.#holders(firstOwn), now);

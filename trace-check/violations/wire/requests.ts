@@ -48,6 +48,8 @@ export const isChecked = ({ kind }: WireRequest) => kind !== "preVote" && kind !
 
 /** The requests that one server has sent to another, or received from it. */
 export class RequestRoute {
+  /** The last with entries, a heartbeat or a snapshot. */
+  lastOfLeader: WireRequest | undefined;
   readonly #byId = new Recent<string | number, WireRequest | WireRequest[]>();
   readonly #votes = new Map<number, RequestsOfTerm>();
   readonly #entries = new Map<number, RequestsOfTerm>();
@@ -56,6 +58,7 @@ export class RequestRoute {
   add(request: WireRequest, id: string | undefined): void {
     if (id !== undefined) this.#addById(request, id);
     if (!isChecked(request)) return;
+    if (request.kind !== "vote") this.lastOfLeader = request;
     const byTerm = request.kind === "vote" ? this.#votes : this.#entries;
     const known = byTerm.get(request.term);
     if (known === undefined) byTerm.set(request.term, { first: request, best: request });

@@ -22,6 +22,14 @@ const PRE_VOTES = 'Give pre-votes and their replies "preVote":true.';
 export const UNSENT_CHANGE =
   'A leader that has removed a voter, and has not yet sent that change, looks the same. If your test changes the voters, write "votersChange":true in the header. A real lack of a majority can then pass too.';
 
+/** The advice for a failure that rests on the absence of a line. */
+export const MAY_BE_LOST =
+  'A lost line would look the same. If your recorder can lose lines, number those of each server in "seq".';
+
+/** The advice for a missing majority after a late start. */
+export const LATE_VOTERS =
+  'After a late start, "voters" in the header must be the voters at the first line.';
+
 /** In the order in which one broken rule causes the next. */
 export const WIRE_RULES = {
   WasSent: {

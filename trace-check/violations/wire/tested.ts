@@ -21,16 +21,22 @@ export function testedRules(
     KeepsShownTerm: facts.lastTerm > facts.firstTerm,
     VoteIsFree: tenures.some(({ vote }) => vote !== undefined),
     ClaimsOwnLog: ballots.some(({ request }) => request.indexTerm > 0),
-    KeepsPromise: servers.some((server) => votesAfterPromise(server, true)),
+    KeepsPromise: servers.some(
+      (server) => votesAfterPromise(server, true) || showsEndAfterPromise(server),
+    ),
     LogIsUpToDate: servers.some((server) => votesAfterPromise(server, false)),
     OneLeaderPerTerm: hasLeader,
     IsMajority: hasLeader,
     IsLeader: hasEntries,
     LogMatching: hasEntries,
     LeaderAppendOnly: hasEntries,
-    PreviousTermMatches: servers.some(({ acceptances }) =>
-      acceptances.some(({ requests }) => requests.some(({ indexTerm }) => indexTerm > 0)),
-    ),
+    PreviousTermMatches:
+      tenures.some(({ acknowledgements }) =>
+        acknowledgements.some((it) => it.request === undefined && it.index > 1),
+      ) ||
+      servers.some(({ acceptances }) =>
+        acceptances.some(({ requests }) => requests.some(({ indexTerm }) => indexTerm > 0)),
+      ),
     AcknowledgedIndex: tenures.some(({ promise }) => promise !== undefined),
     LatestChangeIsCommitted: hasChange,
     OwnTermIsCommitted: hasChange,
@@ -60,6 +66,16 @@ function votesAfterPromise({ name, tenures }: WireServer, isForItself: boolean):
   return [...tenures].some(
     ([term, { ballots }]) =>
       term > first && ballots.some(({ candidate }) => (candidate === name) === isForItself),
+  );
+}
+
+function showsEndAfterPromise({ logEnds, tenures }: WireServer): boolean {
+  const last = logEnds.at(-1);
+  return (
+    last !== undefined &&
+    [...tenures].some(
+      ([term, { promise }]) => promise && (term < last.term || promise.at < last.after),
+    )
   );
 }
 

@@ -30,7 +30,10 @@ function announcedByUnknown({ facts, members }: Ended, server: WireServer): Clai
     const { from = "", type } = first.message;
     const sender = facts.servers.get(from);
     const isLimited =
-      sender && !members.mayLeadAlone.has(from) && isWholeAt(facts, sender, server, last.at);
+      sender &&
+      !sender.missing.isAny &&
+      !members.mayLeadAlone.has(from) &&
+      isWholeAt(facts, sender, server, last.at);
     return { at: first.at, index: (isLimited ? sender.unknown.sent.get(type) : null) ?? ANY_INDEX };
   });
   const rising: Claim[] = [];

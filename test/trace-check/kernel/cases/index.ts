@@ -6,6 +6,7 @@ import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
 import { HABITS } from "./habits.ts";
+import { LATE } from "./late.ts";
 import { MAPPINGS } from "./mappings.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
@@ -19,6 +20,7 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
   clients: CLIENTS,
   habits: HABITS,
   etcd: ETCD,
+  late: LATE,
 };
 
 /** The real kernel, or a changed copy. */

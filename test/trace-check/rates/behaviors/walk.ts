@@ -48,6 +48,7 @@ class Walker {
       commitQuorum: 0,
       startIndex: undefined,
       votersChange: false,
+      lateStart: false,
     } as Header;
     const start = {
       currentTerm: each(0),

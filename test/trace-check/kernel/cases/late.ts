@@ -1,0 +1,86 @@
+/** Lines that a certificate makes up, and indexes that it omits. */
+import type { OmittedRuns } from "../../../../trace-check/kernel/omitted.ts";
+import { A, APPEND, ASK, CAMPAIGN, type Case, FROM_ONE, type Run, wire } from "../run.ts";
+
+const PAST = { voters: [1, 2, 3] };
+
+const beginLate = () => wire({ lateStart: true }).from(PAST);
+
+const omit = (run: Run, ...omitted: OmittedRuns) =>
+  run.with({ numbering: { ...FROM_ONE, omitted } });
+
+/** n1 logs a line, and the certificate makes up its next one. */
+const makeUpSecondLine = () =>
+  wire()
+    .call(1, { seq: 1, sent: ASK }, ...CAMPAIGN, ["AskForVote", 1, 2])
+    .take(["assume", 1, [], []], ["end"]);
+
+export const LATE: readonly Case[] = [
+  [
+    "a past without the user's word",
+    "needs --late-start",
+    (ok) => wire({ lateStart: ok }).from(PAST).asks(),
+  ],
+  [
+    "a made-up line without a gap",
+    "where none is lost",
+    (ok) =>
+      makeUpSecondLine()
+        .call(1, { seq: ok ? 3 : 2, sent: ASK }, ["AskForVote", 1, 2])
+        .call(1, { seq: 9, sent: ASK }, ["AskForVote", 1, 2]),
+  ],
+  [
+    "a made-up line after the last one",
+    "where none is lost",
+    (ok) =>
+      ok
+        ? makeUpSecondLine().call(1, { seq: 3, sent: ASK }, ["AskForVote", 1, 2])
+        : makeUpSecondLine(),
+  ],
+  [
+    "a made-up line with the message of another server",
+    "of another server",
+    (ok) =>
+      beginLate()
+        .take(["assume", 1, [{ kind: "Vote", from: 2, to: ok ? 1 : 3, term: 1 }], []], ["end"])
+        .asks(),
+  ],
+  [
+    "a leader's request that no step has sent",
+    "no earlier line sends",
+    (ok) => beginLate().call(2, { received: ok ? ASK : APPEND }),
+  ],
+  [
+    "omitted entries in a trace from the first start",
+    "not from before the trace",
+    (ok) => omit(wire({ lateStart: ok }).asks(), [9, 5]),
+  ],
+  [
+    "omitted runs that overlap",
+    "rising order",
+    (ok) => omit(beginLate().asks(), [9, 5], [ok ? 20 : 10, 5]),
+  ],
+  [
+    "an omitted index that a line names",
+    "omits a logged index",
+    (ok) => omit(beginLate().committed(), [ok ? 9 : 3, 5]),
+  ],
+  [
+    "an omitted entry that a request carries",
+    "omits a logged entry",
+    (ok) => {
+      const sent = { ...APPEND, entries: [A, A, A] };
+      const run = beginLate()
+        .elected()
+        .call(
+          1,
+          { sent },
+          ["Propose", 1],
+          ["Propose", 1],
+          ["Propose", 1],
+          ["SendEntries", 1, 2, 0, 3, 0],
+        );
+      return omit(run, [ok ? 9 : 3, 5]);
+    },
+  ],
+];

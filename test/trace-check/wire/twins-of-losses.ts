@@ -1,0 +1,66 @@
+/** Twins for replies without an id, and for the end of a log in a pre-vote or a rejection. */
+import type { Line } from "../damage/correct-runs.ts";
+import { EMPTY, entry, Script } from "./script.ts";
+import { and, type Twins } from "./twins.ts";
+
+const WITHOUT_ID = { id: undefined };
+
+/** n2 has acknowledged two entries, of which so many are committed. */
+export const acknowledged = (committed = 2) =>
+  new Script()
+    .elect(1, "2", 1)
+    .copy(1, "2", 1, EMPTY, [entry(1), entry(1)])
+    .commit(1, 1, [2, 1], committed);
+
+/** n2 says that it has one entry. */
+const preVote = (script: Script, term: number) =>
+  and(script, (it) =>
+    it.send(2, 3, {
+      type: "RequestVoteRequest",
+      preVote: true,
+      term,
+      lastLogIndex: 1,
+      lastLogTerm: 1,
+    }),
+  );
+
+export const rejectHeartbeat = (script: Script, fields: Line) =>
+  and(script, (it) =>
+    it.agree(it.receive(it.append(1, 2, 1, [2, 1])), { success: false, ...fields }),
+  );
+
+export const LOSSES: readonly Twins[] = [
+  [
+    "PreviousTermMatches",
+    "a reply without an id needs the entry before its own",
+    (isSafe) =>
+      and(new Script().elect(1, "2", 1), (it) => {
+        const first = it.append(1, 2, 1, EMPTY, [entry(1)]);
+        if (isSafe) it.receive(first);
+        it.accept(it.append(1, 2, 1, [1, 1], [entry(1)]), { ...WITHOUT_ID, matchIndex: 2 });
+      }),
+  ],
+  [
+    "AcknowledgedIndex",
+    "a reply without an id needs the entry that a heartbeat names",
+    (isSafe) =>
+      and(acknowledged(), (it) =>
+        it.accept(it.append(1, isSafe ? 2 : 3, 1, [2, 1]), { ...WITHOUT_ID, matchIndex: 2 }),
+      ),
+  ],
+  [
+    "KeepsPromise",
+    "a late pre-vote is of the next term at most",
+    (isSafe) => preVote(acknowledged(), isSafe ? 2 : 3),
+  ],
+  [
+    "KeepsPromise",
+    "a pre-vote after a restart has the committed entries",
+    (isSafe) => preVote(acknowledged(isSafe ? 1 : 2).restart(2), 2),
+  ],
+  [
+    "KeepsPromise",
+    "only a rejection without an id may be older than its line",
+    (isSafe) => rejectHeartbeat(acknowledged(), { lastLogIndex: 1, ...(isSafe && WITHOUT_ID) }),
+  ],
+];

@@ -1,0 +1,28 @@
+/** What the third stage takes, and what it gives. */
+import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
+import type { Section } from "./read/files/sections.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
+import type { Accusation, Finding } from "./verdict/findings.ts";
+import type { Counted, WireOptions } from "./wire.ts";
+
+export type ChecksOptions = WireOptions & Parameters<typeof checkAndCertifyCalls>[1];
+
+/** What a report shows. An engine may still have to confirm the steps of a checker of calls. */
+export type Shown = { readonly ready: Counted } | { readonly checker: CallChecker };
+
+/** An accusation that can explain itself. */
+export interface Found extends Accusation {
+  show(): Promise<Shown>;
+}
+
+/** What the checks have found, and what a report needs besides. */
+export interface Checked {
+  /** Of the broken rules it has only the first, because the others may be its consequences. */
+  readonly findings: readonly Finding<Found>[];
+  readonly part: CertifiedPart;
+  readonly notes: readonly string[];
+  /** For the report of a trace that does not fail. Null if the trace is invalid. */
+  readonly shown: Shown | null;
+  /** If the search has stopped without a finding of its own: the lines that may still show harm. */
+  readonly forHarm?: readonly Section[];
+}

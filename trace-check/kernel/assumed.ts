@@ -1,0 +1,103 @@
+/**
+ * The lines that a certificate makes up. They stand only where the trace says that lines are
+ * missing: before a late start, and at a gap in `seq`. Their steps are checked like all others.
+ */
+import type { Start } from "./certificate.ts";
+import { countLostLines, isNextSeq } from "./decode.ts";
+import type { Context } from "./entries.ts";
+import type { Header } from "./header.ts";
+import type { Host } from "./host.ts";
+import { list, NONE } from "./json.ts";
+import { type Line, NO_STATE } from "./read-line.ts";
+import type { Message } from "./read-message.ts";
+import { type Assumed, need } from "./verdict.ts";
+
+export class Assumptions {
+  /** Whether the certificate has a past from before the first line. */
+  readonly hasPast: boolean;
+  readonly #firstTerm: number;
+  readonly #header: Header;
+  readonly #context: Context;
+  /** The servers whose next logged line must follow a gap. */
+  readonly #inGap = new Set<Host>();
+  #start: Assumed["start"];
+  #lostLines = 0;
+
+  constructor({ voters, firstTerm }: Start, header: Header, context: Context) {
+    this.hasPast = voters !== undefined;
+    this.#firstTerm = firstTerm;
+    this.#header = header;
+    this.#context = context;
+  }
+
+  /** A made-up line has only messages, and shows nothing of their entries. */
+  buildLine(host: Host, receipts: unknown, sends: unknown): Line {
+    const { server } = host;
+    const isBeforeTrace = this.hasPast && this.#start === undefined;
+    if (!isBeforeTrace) this.#inGap.add(host);
+
+    const read = (messages: unknown, end: "from" | "to") =>
+      (list(messages, "the messages") as readonly Message[]).map((message) => {
+        need(message[end] === server, "a made-up line has the message of another server");
+        return { ...message, entries: undefined, configuration: undefined, values: 0 };
+      });
+    const empty = { isInitial: false, isRestart: false, asked: NONE, answered: NONE };
+    return {
+      ...empty,
+      server,
+      state: NO_STATE,
+      received: read(receipts, "to"),
+      sent: read(sends, "from"),
+    };
+  }
+
+  /** Call it for each logged line, before its server takes it. */
+  takeLogged({ seq, isRestart }: Line, host: Host): void {
+    if (this.hasPast) this.#start ??= this.#describeStart();
+
+    const isFirst = host.lastLine < 0;
+    const mayHaveGap = this.#header.format === "wire" && !isFirst;
+    const lost = mayHaveGap ? countLostLines(seq, host.seq) : 0;
+    const isInOrder = lost > 0 || isNextSeq(seq, host.seq, host.seq === 0 || isRestart);
+    need(isInOrder || (isFirst && this.#header.lateStart), "seq shows that a line is lost");
+    need(lost > 0 || !this.#inGap.has(host), NOTHING_IS_LOST);
+    host.seq = seq;
+
+    if (lost === 0 && !(isFirst && this.hasPast)) return;
+    this.#inGap.delete(host);
+    this.#lostLines += lost;
+    host.machine.loseTrack();
+  }
+
+  /**
+   * Lets a line receive a message from before the trace that no step has sent. No step can use it.
+   * The spec has no leader before the first term, and any later one must send its own requests.
+   */
+  requireOld({ kind, term = 0 }: Message): void {
+    const isOfLeader = kind === "Entries" || kind === "Commit";
+    const mayBeOld = this.hasPast && (!isOfLeader || term < this.#firstTerm);
+    need(mayBeOld, "no earlier line sends this message");
+    this.#context.reader.leaveUnread("messages from before the trace that had no effect", term);
+  }
+
+  /** Undefined if the certificate assumes nothing. */
+  finish(): Assumed | undefined {
+    need(this.#inGap.size === 0, NOTHING_IS_LOST);
+    if (this.#start === undefined && this.#lostLines === 0) return undefined;
+    return { ...(this.#start && { start: this.#start }), lostLines: this.#lostLines };
+  }
+
+  #describeStart(): Assumed["start"] {
+    const { spec, reader } = this.#context;
+    const servers = [...reader.servers];
+    return {
+      committed: reader.omitted.expand(spec.committed()),
+      voters: servers.flatMap(([name, it]) => (this.#header.voters.includes(it) ? name : [])),
+      leaders: servers
+        .filter(([, it]) => spec.of<string>("role", it) === "Leader")
+        .map(([name, it]) => [name, spec.of("currentTerm", it)]),
+    };
+  }
+}
+
+const NOTHING_IS_LOST = "the certificate makes up a line where none is lost";

@@ -1,0 +1,163 @@
+/**
+ * Checks a handler trace that begins late. The search goes on from a past that it has made up, so a
+ * line at which it stops accuses nobody. A failure needs harm, or messages that break a rule.
+ */
+import { withCommas } from "../src/support/counted.ts";
+import { TraceFormatError } from "../src/trace/error.ts";
+import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
+import type { Checked, ChecksOptions, Found } from "./checked.ts";
+import type { DecodedCall } from "./kernel/decode.ts";
+import { toList } from "./kernel/json.ts";
+import type { OmittedRuns } from "./kernel/omitted.ts";
+import { Rejection } from "./kernel/verdict.ts";
+import { fieldsOf } from "./read/files/fields.ts";
+import type { ParsedLine, Section } from "./read/files/sections.ts";
+import { WHOLE_FILE } from "./read/files/traces.ts";
+import { readHandlerHeader } from "./read/handlers/call.ts";
+import { executionName } from "./read/handlers/groups.ts";
+import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
+import type { UncertifiedTrace } from "./report/formats/certification.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
+import { countsOf } from "./search/calls/summary.ts";
+import { PastOfCalls } from "./search/past/for-calls.ts";
+import { proposePasts } from "./search/past/plan.ts";
+import { readCallOpening } from "./search/past/read-calls.ts";
+import { shortenCall } from "./search/past/shorten-call.ts";
+import { surveyEntries } from "./survey/entries.ts";
+import { checkWire } from "./wire.ts";
+
+/** Where the search has stopped with one past. */
+interface Stop extends Omit<UncertifiedTrace, "trace"> {
+  readonly checker?: CallChecker;
+}
+
+/**
+ * @param sections canonical ones
+ * @returns null if the cluster looks new, and so gets no past
+ * @throws TraceFormatError
+ */
+export async function checkLateCalls(
+  sections: readonly Section[],
+  options: ChecksOptions,
+): Promise<Checked | null> {
+  const first = sections[0] as Section;
+  const stops: Stop[] = [];
+  let hasChanges = false;
+  let omitted: OmittedRuns = [];
+  try {
+    const read = await readCallOpening(sections);
+    hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
+    omitted = read.omitted;
+    for (const proposed of proposePasts(read.opening)) {
+      const past = new PastOfCalls(read, proposed);
+      const learned = await surveyEntries(past.adapt(sections));
+      const result = await tryPast(sections, { ...options, past, learned });
+      if ("findings" in result) return result;
+      stops.push(result);
+    }
+  } catch (error) {
+    if (!(error instanceof Rejection)) throw error;
+    stops.push({ file: first.file, line: WHOLE_FILE, reason: error.message });
+  }
+
+  const [furthest] = stops.sort((a, b) => b.line - a.line);
+  if (furthest === undefined) return null;
+  const { checker, ...stop } = furthest;
+  const name = executionName(first, readHandlerHeader(first.header.value));
+  const findings = checker?.failure ? await accuseMessages(sections, options, { hasChanges }) : [];
+  const part =
+    findings.length > 0 ? NOT_SOUGHT : { counts: { uncertified: [{ trace: name, ...stop }] } };
+  const counts = checker ? countsOf(checker) : { allowed: [] };
+  return {
+    findings,
+    part,
+    shown: { ready: { name, counts } },
+    ...prepareForHarm(sections, omitted),
+  };
+}
+
+const MILLION = 1_000_000;
+
+/** The check for harm has a place for each index. So it gets the lines without whole millions of old entries. */
+function prepareForHarm(
+  sections: readonly Section[],
+  omitted: OmittedRuns,
+): Pick<Checked, "notes" | "forHarm"> {
+  const runs = omitted
+    .filter(([, count]) => count >= MILLION)
+    .map(([first, count]) => [first, count - (count % MILLION)] as const);
+  const shorten = (line: ParsedLine) => ({
+    ...line,
+    value: shortenCall(fieldsOf(line.value), runs),
+  });
+  const forHarm = sections.map(
+    (section): Section => ({
+      ...section,
+      async *read(onError) {
+        for await (const lines of section.read(onError)) yield lines.map(shorten);
+      },
+    }),
+  );
+  const notes = runs.map(
+    ([first, count]) =>
+      `${sections[0]?.file}: a report of harm has the indexes from ${withCommas(first + count)} on less ${withCommas(count)}`,
+  );
+  return { notes, forHarm };
+}
+
+async function tryPast(
+  sections: readonly Section[],
+  options: ChecksOptions,
+): Promise<Checked | Stop> {
+  try {
+    const { checker, notes, part } = await checkAndCertifyCalls(sections, options);
+    if (checker.failure !== null) {
+      const { file, line } = checker.failure.call;
+      const [rule] = diagnosisOf(checker, checker.failure);
+      return { file, line, checker, reason: `with the assumed start, this line fails by ${rule}` };
+    }
+
+    const [stop] = part.counts.uncertified ?? [];
+    return stop
+      ? { ...stop, checker }
+      : { findings: [{ kind: "certificate" }], part, notes, shown: { checker } };
+  } catch (error) {
+    if (!(error instanceof TraceFormatError)) throw error;
+    return { file: error.file, line: error.line, reason: error.problem };
+  }
+}
+
+/** The rules for messages assume no start. */
+async function accuseMessages(
+  sections: readonly Section[],
+  options: ChecksOptions,
+  { hasChanges }: { hasChanges: boolean },
+): Promise<readonly Found[]> {
+  const asMessages = sections.map((section) => ({
+    ...section,
+    header: {
+      ...section.header,
+      value: { ...fieldsOf(section.header.value), votersChange: hasChanges },
+    },
+    async *read() {
+      for await (const lines of section.read()) yield lines.map(keepMessages);
+    },
+  }));
+  try {
+    const { accusations } = await checkWire(asMessages, { ...options, skipsCertificates: true });
+    return accusations.filter(({ doubt }) => doubt === null);
+  } catch (error) {
+    if (error instanceof TraceFormatError) return [];
+    throw error;
+  }
+}
+
+/** In a handler trace, the id of a reply need not be that of its request. */
+function keepMessages(parsed: ParsedLine): ParsedLine {
+  const { server, restarted, received, sent } = parsed.value as DecodedCall;
+  const dropIds = (messages: typeof sent) => toList(messages).map(({ id, ...others }) => others);
+  return {
+    ...parsed,
+    value: { server, restarted, received: dropIds(received), sent: dropIds(sent) },
+  };
+}

@@ -1,0 +1,25 @@
+/** `--late-start` says the same as `lateStart` in the header. All later stages read only that. */
+import { HANDLER_FORMAT, WIRE_FORMAT } from "../kernel/decode-header.ts";
+import { fieldsOf } from "./files/fields.ts";
+import type { Section } from "./files/sections.ts";
+
+/** The answer to the question whether a trace begins late. */
+export const LATE_START = {
+  remedy: "If the cluster has run before the first line, add --late-start",
+  options: ["--late-start"],
+} as const;
+
+/** The same sections, with `lateStart` in their headers. */
+export function markLateStart(sections: readonly Section[]): readonly Section[] {
+  return sections.map((section) => {
+    const { format } = fieldsOf(section.header.value);
+    if (format !== WIRE_FORMAT && format !== HANDLER_FORMAT) return section;
+    const value = { ...fieldsOf(section.header.value), lateStart: true };
+    return { ...section, header: { ...section.header, value } };
+  });
+}
+
+/** Whether the header of a canonical trace says that it begins late. */
+export function beginsLate([first]: readonly Section[]): boolean {
+  return fieldsOf(first?.header.value).lateStart === true;
+}

@@ -1,0 +1,15 @@
+import type { Start } from "../../kernel/certificate.ts";
+import type { OmittedRuns } from "../../kernel/omitted.ts";
+import type { Section } from "../../read/files/sections.ts";
+import type { Cluster } from "../safe-raft/cluster.ts";
+
+/** What comes before the first call of a trace that begins late. `../past/` makes it up. */
+export interface AssumedPast {
+  readonly start: Start;
+  readonly omitted: OmittedRuns;
+  readonly voters: readonly string[];
+  /** The sections as the search reads them. The kernel gets the lines as they are. */
+  adapt(sections: readonly Section[]): readonly Section[];
+  /** Takes the steps up to the first logged call. */
+  play(cluster: Cluster): void;
+}

@@ -1,0 +1,149 @@
+/** The first lines of each server, and the messages in them whose other end lies before the trace. */
+import type { Header } from "../../kernel/header.ts";
+import type { Line } from "../../kernel/read-line.ts";
+import { claimsNothing, type Message } from "../../kernel/read-message.ts";
+import { toKey } from "../../kernel/same-message.ts";
+import { obtain } from "../../violations/wire/collections.ts";
+import { hashCopies } from "../wire/copies.ts";
+import { isEvidence } from "../wire/trace.ts";
+import { findLastIndex, isOfLeader } from "./made-up.ts";
+import { LogTree } from "./tree.ts";
+
+/**
+ * What a late start assumes is taken from this many first lines of each server.
+ * @limit traces
+ */
+export const OPENING_LINES = 5000;
+
+/** A logged line, the number of its file, and its number among all lines. */
+export interface PlacedLine extends Line {
+  readonly file: number;
+  readonly position: number;
+}
+
+/** The requests that one server has received, or has sent. */
+export class Requests {
+  readonly #byKey = new Map<string, Message>();
+
+  add(request: Message): void {
+    const { kind, from, to, term, id } = request;
+    if (kind !== "Ask" && kind !== "PreVote" && !isOfLeader(request)) return;
+    const route = `${from} ${to} ${isOfLeader(request)}`;
+    if (id !== undefined) this.#byKey.set(`${route} id ${toKey(id)}`, request);
+    if (kind === "PreVote") return;
+    this.#byKey.set(`${route} ${term}`, request);
+    this.#byKey.set(`${route} ${term} ${findLastIndex(request)}`, request);
+  }
+
+  /** The latest that a positive reply may answer. Only in a wire trace does an id name one. */
+  find({ kind, from, to, term, id, index }: Message, { format }: Header): Message | undefined {
+    const route = `${to} ${from} ${kind === "Ack"}`;
+    if (id !== undefined && format === "wire")
+      return this.#byKey.get(`${route} id ${toKey([id].flat().at(-1))}`);
+    return this.#byKey.get(index ? `${route} ${term} ${index}` : `${route} ${term}`);
+  }
+}
+
+export class ServerOpening {
+  readonly id: number;
+  readonly lines: PlacedLine[] = [];
+  /** By each positive reply that it sends: the request, or undefined if no line has received one. */
+  readonly answered = new Map<Message, Message | undefined>();
+  /** It has begun in this term or an earlier one. */
+  highestTerm = Number.POSITIVE_INFINITY;
+  /** The same, unless it has logged a send late. */
+  likelyTerm = Number.POSITIVE_INFINITY;
+
+  constructor(id: number) {
+    this.id = id;
+  }
+
+  close(header: Header): void {
+    const requests = new Requests();
+    let hasRestarted = false;
+    for (const { received, sent, state, isRestart } of this.lines) {
+      hasRestarted ||= isRestart;
+      if (!hasRestarted || !Number.isFinite(this.highestTerm)) this.#showTerm(state.currentTerm);
+      for (const message of received) requests.add(message);
+
+      for (const message of sent) {
+        const { kind, term = 0, index } = message;
+        if (claimsNothing(kind) || term === 0) continue;
+        this.likelyTerm = Math.min(this.likelyTerm, term);
+        if (hasRestarted) this.#showTerm(term);
+        if (kind !== "Vote" && kind !== "Ack") continue;
+
+        const request = requests.find(message, header);
+        this.answered.set(message, request);
+        const binds = request?.kind === "Ask" || (request?.count && (message.id ?? index));
+        if (binds && state.currentTerm === undefined) this.#showTerm(request.term);
+      }
+    }
+    if (this.lines[0]?.state.currentTerm !== undefined) this.likelyTerm = this.highestTerm;
+  }
+
+  #showTerm(term = Number.POSITIVE_INFINITY): void {
+    this.highestTerm = Math.min(this.highestTerm, term);
+    this.likelyTerm = Math.min(this.likelyTerm, term);
+  }
+}
+
+export class Opening {
+  readonly tree = new LogTree();
+  /** The receipts whose sends may lie before the trace, with their lines. */
+  readonly inFlight = new Map<Message, PlacedLine>();
+  header!: Header;
+  /** By number, from 0. */
+  servers: readonly ServerOpening[] = [];
+  readonly #servers = new Map<number, ServerOpening>();
+  /** By their hashes: where each message is first sent, and how many more are sent than received. */
+  readonly #sends = new Map<number, { file: number; position: number; surplus: number }>();
+
+  get(server: number): ServerOpening {
+    return obtain(this.#servers, server, () => new ServerOpening(server));
+  }
+
+  /** The lines of each server must come in their order. */
+  add(line: Line, file: number, position: number): void {
+    this.tree.add(line);
+    const { lines } = this.get(line.server);
+    if (lines.length < OPENING_LINES) lines.push({ ...line, file, position });
+    for (const message of line.sent)
+      obtain(this.#sends, hashCopies(message), () => ({ file, position, surplus: 0 })).surplus++;
+  }
+
+  close(header: Header): void {
+    this.header = header;
+    this.servers = Array.from({ length: header.size }, (_, at) => this.get(at + 1));
+    for (const server of this.servers) server.close(header);
+    for (const { kind, term = 0, to, id } of this.orphans)
+      if (kind === "Ack" && id !== undefined && !this.tree.get(term).isLeaderShown)
+        this.tree.get(term).leader = to;
+    this.tree.close();
+
+    const receipts = this.servers.flatMap(({ lines }) =>
+      lines.flatMap((line) =>
+        line.received
+          .filter(isEvidence)
+          .map((message) => ({ line, message, send: this.#sends.get(hashCopies(message)) })),
+      ),
+    );
+    for (const { send } of receipts) if (send) send.surplus--;
+    for (const { line, message, send } of receipts) {
+      const isEarly =
+        send?.file === line.file ? send.position > line.position : (send?.surplus ?? -1) < 0;
+      const term = claimsNothing(message.kind) ? 0 : (message.term ?? 0);
+      if (isEarly && term <= this.get(message.from).highestTerm) this.inFlight.set(message, line);
+    }
+    this.#sends.clear();
+  }
+
+  /** The positive replies whose requests have come before the trace. */
+  get orphans(): readonly Message[] {
+    return this.servers.flatMap(({ answered, highestTerm }) =>
+      [...answered].flatMap(([reply, request]) =>
+        request === undefined && reply.index !== 0 && (reply.term ?? 0) <= highestTerm ? reply : [],
+      ),
+    );
+  }
+}

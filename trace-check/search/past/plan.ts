@@ -1,0 +1,134 @@
+/** Proposes pasts for a trace that begins late: each is a first state, and lines that follow it. */
+import type { Start } from "../../kernel/certificate.ts";
+import type { Line } from "../../kernel/read-line.ts";
+import { isReply, type Message } from "../../kernel/read-message.ts";
+import { byKey } from "../../violations/wire/collections.ts";
+import { isEvidence } from "../wire/trace.ts";
+import { Demands } from "./demands.ts";
+import { isOfLeader } from "./made-up.ts";
+import type { Opening } from "./opening.ts";
+import { type FirstState, writePreface } from "./preface.ts";
+import { chooseLonger, EMPTY, type Log } from "./tree.ts";
+
+export interface Past {
+  readonly start: Start;
+  readonly lines: readonly Line[];
+  /** By the position of a line: which of its receipts are from before the trace, and have no effect. */
+  readonly idle: ReadonlyMap<number, readonly number[]>;
+}
+
+/**
+ * A late start assumes at most this many entries, besides the runs that no line names.
+ * @limit traces
+ */
+export const MAX_ASSUMED_ENTRIES = 100_000;
+
+/** The pasts to try, the smallest first. A cluster that looks new gets none. */
+export function* proposePasts(opening: Opening): Generator<Past> {
+  const early = [...opening.inFlight.keys(), ...opening.orphans];
+  if (looksNew(opening)) return;
+
+  const tried = new Set<string>();
+  for (const hasLateSends of early.length > 0 ? [false, true] : [false]) {
+    const demands = new Demands(opening, { hasLateSends });
+    if (demands.committed.index > MAX_ASSUMED_ENTRIES) return;
+
+    for (const state of listFirstStates(demands)) {
+      const start = describe(state, demands);
+      const lines = writePreface(demands, state);
+      const text = JSON.stringify([start, lines]);
+      if (!tried.has(text)) yield { start, lines, idle: listIdle(demands) };
+      tried.add(text);
+    }
+  }
+}
+
+/** Whether the trace begins with a first campaign. A past could then only excuse a fault. */
+function looksNew({ servers, tree, inFlight }: Opening): boolean {
+  if (![...tree.terms.keys()].some((term) => term > 0)) return true;
+  if ([...inFlight.keys()].some(({ kind }) => kind === "Ask")) return false;
+
+  const firsts = servers.flatMap(
+    ({ lines }) =>
+      lines.find(({ received, sent }) => [...received, ...sent].some(isEvidence)) ?? [],
+  );
+  const mayBeFirst = ({ received, sent }: Line) => {
+    const receipt = received.find(isEvidence);
+    return receipt === undefined ? sent.find(isEvidence)?.kind === "Ask" : !isReply(receipt);
+  };
+  const { term, indexTerm } =
+    firsts.sort((a, b) => a.position - b.position)[0]?.sent.find(({ kind }) => kind === "Ask") ??
+    {};
+  return term === 1 && !indexTerm && firsts.every(mayBeFirst);
+}
+
+/** One for each set of voters that may have been in force. */
+function listFirstStates(demands: Demands): readonly FirstState[] {
+  const { opening, firstTerm } = demands;
+  const { tree, header, servers } = opening;
+  const leader = findFirstLeader(demands);
+
+  let committed = tree.cutBefore(demands.committed, firstTerm + Number(leader > 0));
+  for (const [term, own] of byKey(tree.terms))
+    if (term >= firstTerm && own.leader > 0) committed = tree.share(committed, tree.findLog(term));
+  const change = tree.listVoters(committed).at(-1);
+  if (change?.voters.newVoters.length && change.term === firstTerm)
+    committed = tree.cut(committed, change.index - 1);
+
+  const keepFirst = (log: Log) =>
+    chooseLonger(tree.cutBefore(log, firstTerm), tree.share(log, committed));
+  const logs = servers.map(({ id }) => {
+    if (id === leader) return keepFirst(tree.findLog(firstTerm));
+    let log = EMPTY;
+    for (const need of demands.listNeeds(id)) {
+      if (tree.has(keepFirst(need.log), log)) log = keepFirst(need.log);
+      if (need.isWhole) break;
+    }
+    return log;
+  });
+
+  const shown = [...tree.listVoters(committed), ...tree.listVoters(committed, "snapshots")];
+  const last = shown.sort((a, b) => a.index - b.index).at(-1)?.voters;
+  const next = tree.listVoters(tree.trunk).find(({ index }) => index > committed.index)?.voters;
+  // A joint phase has the voters before it as its first set.
+  const before = next?.newVoters.length ? next.voters : undefined;
+  return [before, last?.voters, last?.newVoters, header.voters].flatMap((voters) =>
+    voters?.length ? { leader, committed, logs, voters } : [],
+  );
+}
+
+/** The server that leads in the first state, or 0. It cannot campaign for that term any more. */
+function findFirstLeader({ opening, firstTerm, led, inFlight }: Demands): number {
+  if (!led.has(firstTerm)) return 0;
+  const { leader } = opening.tree.get(firstTerm);
+  const sent = opening.servers.flatMap(({ lines }) => lines.flatMap((line) => line.sent));
+  const isOfCampaign = ({ kind, from, to, term }: Message) =>
+    term === firstTerm && (kind === "Ask" ? from === leader : kind === "Vote" && to === leader);
+  return [...sent, ...inFlight].some(isOfCampaign) ? 0 : leader;
+}
+
+function describe({ leader, committed, logs, voters }: FirstState, demands: Demands): Start {
+  const { firstTerm } = demands;
+  const { tree } = demands.opening;
+  return {
+    currentTerm: logs.map((_, at) => (at + 1 === leader ? firstTerm : 0)),
+    votedFor: logs.map(() => 0),
+    log: logs.map((log) => tree.toRuns(log)),
+    commitIndex: logs.map((log) => tree.share(log, committed).index),
+    committed: tree.toRuns(committed),
+    firstTerm,
+    leader,
+    voters,
+  };
+}
+
+function listIdle({ opening, inFlight, firstTerm }: Demands): Past["idle"] {
+  const idle = new Map<number, readonly number[]>();
+  for (const [message, { position, received }] of opening.inFlight) {
+    const { kind, term = 0, index } = message;
+    const needsSender = term >= firstTerm && (isOfLeader(message) || (kind === "Ack" && index));
+    if (!inFlight.has(message) && !needsSender)
+      idle.set(position, [...(idle.get(position) ?? []), received.indexOf(message)]);
+  }
+  return idle;
+}

@@ -1,0 +1,90 @@
+/** Reads a handler trace as the kernel will, to learn what it needs of its past. */
+import type { Numbering } from "../../kernel/certificate.ts";
+import type { DecodedCall } from "../../kernel/decode.ts";
+import type { OmittedRuns } from "../../kernel/omitted.ts";
+import { type Line, readLine } from "../../kernel/read-line.ts";
+import { reject } from "../../kernel/verdict.ts";
+import type { ParsedLine, Section } from "../../read/files/sections.ts";
+import { atLine } from "../../read/files/traces.ts";
+import { Indexing } from "../../read/handlers/indexing.ts";
+import { CallReader } from "../../read/handlers/read-call.ts";
+import { obtain } from "../../violations/wire/collections.ts";
+import { createKernel } from "../feed.ts";
+import { OldEntries } from "./old-entries.ts";
+import { NamedIndexes } from "./omitted.ts";
+import { Opening } from "./opening.ts";
+
+export interface CallOpening {
+  readonly file: string;
+  readonly opening: Opening;
+  readonly omitted: OmittedRuns;
+  /** Of the servers, in the order of their numbers. */
+  readonly names: readonly string[];
+  readonly entries: OldEntries;
+  /** Whether the trace has the request that a line answers. */
+  wasAsked(id: string, position: number): boolean;
+}
+
+/** Every trace can be read with it. An index is then one too high at most. */
+const ANY_NUMBERING: Numbering = { positions: 1, progress: 1, logFrom: 1, hasPlaceholder: false };
+
+const MAX_SECTIONS = 2 ** 16;
+
+/** One number for a line of a section. The first lines of all sections come first. */
+export function placeLine(section: number, line: number): number {
+  return line * MAX_SECTIONS + section;
+}
+
+/** @throws TraceFormatError, or Rejection if the kernel cannot read a line */
+export async function readCallOpening(sections: readonly Section[]): Promise<CallOpening> {
+  const { file } = sections[0] as Section;
+  const indexing = new Indexing();
+  const calls = new CallReader(file, indexing);
+  const named = new NamedIndexes();
+  await readAll(sections, ANY_NUMBERING, (line, _, parsed) => {
+    indexing.fromOne(calls.read(parsed.value, parsed.line));
+    named.add(line);
+  });
+
+  const omitted = named.listOmitted();
+  const opening = new Opening();
+  const asked = new Map<string, number>();
+  const entries = new OldEntries();
+  const { header, reader } = await readAll(
+    sections,
+    { ...indexing.shifts, omitted },
+    (line, section, parsed) => {
+      const position = placeLine(section, parsed.line);
+      opening.add(line, section, position);
+      for (const { id } of line.asked)
+        obtain(asked, id, () => (sections.length > 1 ? 0 : position));
+      entries.add(line);
+    },
+  );
+  opening.close(header);
+
+  const wasAsked = (id: string, position: number) => (asked.get(id) ?? Infinity) <= position;
+  return { file, opening, omitted, names: [...reader.servers.keys()], entries, wasAsked };
+}
+
+async function readAll(
+  sections: readonly Section[],
+  numbering: Numbering,
+  take: (line: Line, section: number, parsed: ParsedLine) => void,
+) {
+  const { lines, rejection } = createKernel(sections, {
+    isWire: false,
+    otherServers: [],
+    numbering,
+  });
+  if (rejection !== undefined) reject(rejection.reason);
+  lines.reader.addsServers = true;
+
+  for (const [number, { file, read }] of sections.entries())
+    for await (const batch of read())
+      for (const parsed of batch)
+        atLine(file, parsed.line, () =>
+          take(readLine(parsed.value as DecodedCall, false, lines.reader), number, parsed),
+        );
+  return lines;
+}
