@@ -14,6 +14,7 @@ const FILES: Readonly<Record<string, string>> = {
   java: "RaftTrace.java",
   "java-network": "FaultyNetwork.java",
   "java-ratis": "RatisNetwork.java",
+  "etcd-recorder": "etcd-recorder.mjs",
   javascript: "raft-trace.mjs",
   typescript: "raft-trace.ts",
 };
@@ -26,6 +27,7 @@ each handler; lockstep check then checks what it wrote. docs/your-own-raft.md sh
 A Raft with threads logs only its messages, with the same file. go-network wraps a transport in Go:
 it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/go.md.
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
+etcd-recorder is a proxy that records an unchanged etcd. See docs/record-etcd.md.
 To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
 
 Usage: lockstep trace-logger LANGUAGE [--out FILE] [--json]
