@@ -36,8 +36,8 @@ export class StateMachine {
   #highestSnapshot = 0;
   /** Whether its server has restarted, and has logged no snapshotIndex since. */
   #isSnapshotUnknown = false;
-  /** Whether missing lines may have taken it to any index. */
-  #isAnywhere = false;
+  /** Missing lines may have taken it to any index up to here; -1 if it has shown one since. */
+  #hiddenUpTo = -1;
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -90,8 +90,8 @@ export class StateMachine {
   /** Lines of its server are missing here. The next index that it shows says where it is. */
   loseTrack(): void {
     this.#position = undefined;
-    this.#stored = Math.max(this.#stored, this.#spec.committed());
-    this.#isAnywhere = true;
+    this.#hiddenUpTo = this.#spec.lastIndex(this.#server);
+    this.#stored = Math.max(this.#stored, Math.min(this.#hiddenUpTo, this.#spec.committed()));
     this.#isSnapshotUnknown = true;
   }
 
@@ -247,11 +247,11 @@ export class StateMachine {
   /** Whether it may be at this index without a step. A snapshot serves only once. */
   #mayHold(index: number): boolean {
     const isThere = this.#position === undefined ? index <= this.#stored : index === this.#position;
-    return isThere || this.#isAnywhere || this.#snapshots.delete(index);
+    return isThere || index <= this.#hiddenUpTo || this.#snapshots.delete(index);
   }
 
   #moveTo(index: number): void {
-    this.#isAnywhere = false;
+    this.#hiddenUpTo = -1;
     this.#position = index;
     this.#stored = Math.max(this.#stored, index);
   }

@@ -150,3 +150,8 @@ test("commands that are numbered without old empty entries accuse nobody", async
   expect(await decide(apply(42, "b"))).toMatch(/^UNCERTIFIED/);
   expect(await decide(apply(43, "c"))).toMatch(/^FAILED MayApply/);
 });
+
+test("no past lets a state machine skip entries that its server did not have", async () => {
+  const trace = join(import.meta.dirname, "../search/samples/joiner-skips-the-start.ndjson");
+  expect(await checkTraces(trace, { lateStart: true })).toMatchObject({ certified: false });
+});
