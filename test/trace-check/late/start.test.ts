@@ -141,14 +141,14 @@ test("a 0 that every reply has is not the end of a log", async () => {
 
 test("commands that are numbered without old empty entries accuse nobody", async () => {
   const apply = (index: number, command: string) =>
-    running()
-      .copy(1, "23", 7, [42, 7], [entry(7, "a"), entry(7, "b")], 42)
-      .commit(1, 7, [44, 7])
+    new Script()
+      .copy(1, "23", 7, [40, 7], [entry(7, "a"), entry(7, "b")], 40)
+      .commit(1, 7, [42, 7])
       .apply(1, index, "a")
       .apply(1, index + 1, command).lines;
-  expect(await decide(apply(43, "b"))).toBe("PASSED");
-  expect(await decide(apply(42, "b"))).toMatch(/^UNCERTIFIED/);
-  expect(await decide(apply(43, "c"))).toMatch(/^FAILED MayApply/);
+  expect(await decide(apply(41, "b"))).toBe("PASSED");
+  expect(await decide(apply(40, "b"))).toMatch(/^UNCERTIFIED/);
+  expect(await decide(apply(41, "c"))).toMatch(/^FAILED MayApply/);
 });
 
 test("no past lets a state machine skip entries that its server did not have", async () => {
