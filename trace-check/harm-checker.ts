@@ -54,7 +54,7 @@ export class HarmChecker {
 
   /** Keeps a violation as the failure of the trace. */
   #note(violation: Violation | null): LineFailure | null {
-    if (violation === null) return null;
+    if (violation === null || violation.lacksList) return null;
     const { call, property: rule, message } = violation;
     this.failure = { line: call.line, rule, message };
     return this.failure;

@@ -16,10 +16,12 @@ interface Logged {
 /** A value that must be the same wherever the trace shows it. */
 type Claim = readonly [rule: string, subject: string, value: unknown];
 
-/** The first event that shows a second leader of a term, or a second committed entry at an index. */
+/** The first event that shows a second leader, a second committed entry, or a stale read. */
 export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | null {
   const servers = new Map<string, Logged>();
   const firsts = new Map<string, { readonly json: string; readonly position: number }>();
+  // Only one file has the events of all servers in the order of time.
+  const reads = trace.header.execution === undefined ? new Reads() : null;
 
   for (const [position, event] of trace.events.entries()) {
     const server = obtain(servers, event.server, () => ({
@@ -28,13 +30,16 @@ export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | 
       entries: new Map(),
     }));
     follow(server, event);
+    const { file, line } = locationOf(position);
+
+    const stale = reads?.describeStale(event, server.commitIndex);
+    if (stale) return { file, line, rule: "ReadsAreFresh", text: stale };
 
     for (const [rule, subject, value] of listClaims(server, event)) {
       const json = JSON.stringify(value ?? null);
       const first = obtain(firsts, subject, () => ({ json, position }));
       if (first.json === json) continue;
 
-      const { file, line } = locationOf(position);
       const other = locationOf(first.position);
       const where = other.file === file ? `line ${other.line}` : `${other.file}:${other.line}`;
       const text = `${subject} is ${valueText(json)} here, and ${valueText(first.json)} on ${where}.`;
@@ -42,6 +47,28 @@ export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | 
     }
   }
   return null;
+}
+
+/** A read must see each command that was applied before it began. */
+class Reads {
+  /** The highest index of an applied command. */
+  #applied = 0;
+  /** That index at the first of the reads that look the same. */
+  readonly #needed = new Map<string, number>();
+
+  /** Takes the next event. Null unless it answers a read too early. */
+  describeStale(event: TraceEvent, commitIndex: number): string | null {
+    const { server, action, round, index = 0, applied = [] } = event;
+    const last = applied.findLastIndex((command) => command !== null);
+    if (last >= 0) this.#applied = Math.max(this.#applied, index - applied.length + last + 1);
+    if (action !== "ReadRequest" && action !== "AnswerRead") return null;
+
+    const needed = obtain(this.#needed, `${server} ${round} ${index}`, () =>
+      action === "ReadRequest" ? this.#applied : 0,
+    );
+    if (action === "ReadRequest" || Math.max(index, commitIndex) >= needed) return null;
+    return `${server} answers a read without entry ${needed}, which was applied before the read began.`;
+  }
 }
 
 function follow(server: Logged, { action, changed = {} }: TraceEvent): void {

@@ -71,5 +71,5 @@ async function divergenceOf(stage: Stage): Promise<string | null> {
   if (report.passed) return null;
   const [divergence] = report.divergences;
   if (divergence === undefined) throw new Error(`the check failed: ${JSON.stringify(report)}`);
-  return `${headlineOf(divergence)} (${ruleOf(divergence)})`;
+  return `${headlineOf(divergence)}, by ${ruleOf(divergence)}`;
 }

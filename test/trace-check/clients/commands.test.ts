@@ -56,7 +56,7 @@ test("a state machine may get the command without its wrapper, and a mapping cer
   expect((await check(answer([PUT], command, { ...PUT, key: "y" }))).verdict).toBe("no verdict");
 });
 
-test("a missing list proves a skipped command if its handler has lists, and none is empty", async () => {
+test("a missing list proves a skipped command only if the mapping says that it is empty", async () => {
   const applying = (second: object) => [
     ...ELECTED,
     ...commit(1, { command: "a" }, {}, { applied: ["a"] }),
@@ -64,7 +64,7 @@ test("a missing list proves a skipped command if its handler has lists, and none
     ...commit(3, { command: "c" }, {}, { applied: ["c"] }),
   ];
   const entry = "line.applied=applied|[]";
-  expect((await check(applying({}))).verdict).toBe("applied in line 10");
+  expect((await check(applying({}))).verdict).toBe("no verdict");
   const withEmptyList = [...applying({}), { server: "n1", applied: [] }];
   expect(await check(withEmptyList)).toMatchObject({
     verdict: "uncertified",

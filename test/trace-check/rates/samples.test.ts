@@ -47,8 +47,12 @@ test.each<[string, string, Edit]>([
 test.each<[string, string, Edit]>([
   ["all-skip-a-command", "AppliedInOrder", replace(11, '3,"command":"x+2"', '2,"command":"x+1"')],
   ["digest-at-zero", "OneStatePerIndex", replace(8, "x=1", "x=0")],
-  ["skip-without-a-list", "applied", (lines) => lines.with(9, { ...lines[9], applied: ["x+1"] })],
-])("%s fails by %s, and its twin is certified", async (name, rule, edit) => {
+  [
+    "skip-without-a-list",
+    "NO VERDICT",
+    (lines) => lines.with(9, { ...lines[9], applied: ["x+1"] }),
+  ],
+])("%s gives %s, and its twin is certified", async (name, rule, edit) => {
   expect(await check(name)).toBe(rule);
   expect(await check(name, edit)).toBe("PASSED");
 });

@@ -142,7 +142,8 @@ export class InvariantChecker {
     }
     // An initial state is not a call that could fail, and must not hide one that does.
     const ofCalls = all.filter(({ call }) => !call.isInitial);
-    return ofCalls.sort((a, b) => a.call.line - b.call.line)[0] ?? null;
+    ofCalls.sort((a, b) => a.call.line - b.call.line);
+    return ofCalls.find(({ lacksList }) => !lacksList) ?? ofCalls[0] ?? null;
   }
 
   /** The lowest index at which a server's lists of applied commands may end. */

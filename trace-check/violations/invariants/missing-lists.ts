@@ -1,8 +1,8 @@
 /**
  * A line may raise lastApplied past a command, and have no list `applied`. Either its handler does
- * not log that list, or the encoder leaves out an empty one and the command was skipped. The other
- * lines tell which: it is a skip if both its server and its handler have lists elsewhere, and no list is
- * ever empty.
+ * not log that list, or the encoder leaves out an empty one and the command was skipped. A skip is
+ * likely if both its server and its handler have lists elsewhere, and no list is ever empty. That is
+ * still a guess, so the user gets a question.
  */
 import type { Call } from "../../read/handlers/call.ts";
 import type { Violation } from "./violation.ts";
@@ -44,6 +44,7 @@ export class MissingLists {
   }
 
   add(violation: Violation): void {
+    violation.lacksList = true;
     this.#skips.set(namePlace(violation.call), violation);
   }
 }

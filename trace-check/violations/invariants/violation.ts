@@ -31,6 +31,9 @@ export class Violation extends Error {
   readonly expected: string | number | null;
   readonly actual: string | number | null;
 
+  /** Whether it rests on the guess that a missing list `applied` is an empty one. */
+  lacksList = false;
+
   /** @param facts whole sentences */
   constructor(
     property: OutcomeProperty,

@@ -21,6 +21,7 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
     premises.push("commandsAsInEntries");
 
   const lacking = fault.kind === "notSent" ? describeLackingLines(checker, failure) : null;
+  const ofList = fault.kind === "violated" ? askAboutList(fault.violation) : null;
   return {
     kind: fault.kind === "violated" ? "harm" : "rule",
     file: call.file,
@@ -29,7 +30,8 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
     text,
     call,
     premises,
-    doubt: lacking === null ? null : new Question(call, { field: "received", remedy, ...lacking }),
+    doubt:
+      lacking === null ? ofList : new Question(call, { field: "received", remedy, ...lacking }),
     listEvidence: () => {
       const { trace, locationOf } = asEvents(checker);
       return listCauses(trace, trace.events.length - 1).map(locationOf);
@@ -38,10 +40,29 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
 }
 
 /** Harm that was found among the known values alone. Its text names the other lines. */
-export function accuseOfHarm({ call, property, message }: Violation): Accusation {
+export function accuseOfHarm(violation: Violation): Accusation {
+  const { call, property, message } = violation;
   const { file, line } = call;
   const found = { file, line, call, rule: property, text: message };
-  return { kind: "harm", ...found, premises: [], doubt: null, listEvidence: () => [] };
+  return {
+    kind: "harm",
+    ...found,
+    premises: [],
+    doubt: askAboutList(violation),
+    listEvidence: () => [],
+  };
+}
+
+function askAboutList({ call, lacksList }: Violation): Question | null {
+  if (!lacksList) return null;
+  return new Question(call, {
+    field: "applied",
+    problem:
+      "lastApplied passes a command, and this list is missing, although such lines have it elsewhere",
+    remedy:
+      "Log it in each call, as [] if it is empty. If your encoder leaves out empty lists, the command was skipped",
+    options: ["--read", "line.applied=applied|[]"],
+  });
 }
 
 /** A message has no sending. That says nothing if the sender's lines are missing, or have ended. */
