@@ -48,7 +48,10 @@ export const LATE: readonly Case[] = [
   [
     "a leader's request that no step has sent",
     "no earlier line sends",
-    (ok) => beginLate().call(2, { received: ok ? ASK : APPEND }),
+    (ok) =>
+      beginLate()
+        .asks()
+        .call(2, { received: ok ? { ...ASK, from: "n3" } : APPEND }),
   ],
   [
     "omitted entries in a trace from the first start",
