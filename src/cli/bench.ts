@@ -149,6 +149,7 @@ export const benchCommand: Command = {
       );
       return EXIT.holds;
     }
+    if (values.curves !== undefined) checkCurves(values.curves, benchmarks);
     for (const { name, needsClone } of benchmarks) {
       if (needsClone && positionals.length > 0) requireClone(`bench ${name}`);
     }
@@ -182,6 +183,13 @@ function select(names: readonly string[], isListing: boolean): readonly Benchmar
   return BENCHMARKS.filter(({ name, isOnRequest }) =>
     names.length === 0 ? isListing || isOnRequest !== true : names.includes(name),
   );
+}
+
+function checkCurves(file: string, benchmarks: readonly Benchmark[]): void {
+  if (!benchmarks.includes(electionsBenchmark))
+    throw badInput(`only elections has curves. Run: lockstep bench elections --curves ${file}`);
+  if (!/\.svg$/i.test(file))
+    throw badInput(`--curves ${file}: the picture is SVG. Name a file that ends in .svg.`);
 }
 
 function figuresText(figures: readonly Figure[]): string {

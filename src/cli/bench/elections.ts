@@ -27,9 +27,12 @@ export const electionsBenchmark: Benchmark = {
   summary: "time without a leader in simulated time, as in Figure 16 of the Raft paper",
   isOnRequest: true,
   measure: async (bench) => {
+    // A wrong path should show before the trials.
+    if (bench.curvesFile !== undefined) writeCurves(bench.curvesFile, "", "a");
+
     const panels = measureElections(sized(bench, TRIALS), bench.progress);
     if (bench.curvesFile === undefined) bench.progress("to draw the curves, add --curves FILE.svg");
-    else writeCurves(bench.curvesFile, panels);
+    else writeCurves(bench.curvesFile, drawCurves(panels), "w");
     return panels.flatMap(({ title, curves }) =>
       curves.flatMap((curve) => listFigures(title, curve)),
     );
@@ -74,9 +77,9 @@ function listFigures(title: string, { label, times }: Curve): Figure[] {
   return [...figures, figure(what, (100 * givenUp) / times.length, "% of the trials")];
 }
 
-function writeCurves(file: string, panels: readonly Panel[]): void {
+function writeCurves(file: string, svg: string, flag: "a" | "w"): void {
   try {
-    writeFileSync(file, drawCurves(panels));
+    writeFileSync(file, svg, { flag });
   } catch (error) {
     throw badInput(
       `--curves cannot write ${file}: ${errorText(error)}. Name a file in an existing folder.`,
