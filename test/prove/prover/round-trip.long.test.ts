@@ -12,6 +12,8 @@ const readBody = (name: string) =>
 test.each([
   ["age[index] <= 2", "age[index] <= 1", "OneRoundTrip:Tick"],
   ["== IsTrueMajority(Fast)", "== TRUE", "MajorityHasOldEntries:"],
+  [" /\\ matchIndex[Chief][p] = LastIndex(Chief)", "", "RequestsAreAccepted:StartClock"],
+  [" /\\ (isTimed => StaysSettled)", "", "IsSettled:Timeout"],
   [" /\\ IsInOrder(m)", "", "RequestsAreAccepted:Arrive"],
   [" /\\ IsOnTime", "", "ResponseIsDue:Tick"],
   [" /\\ LeaderIsPrompt", "", "RequestIsDue:Tick"],
@@ -23,11 +25,9 @@ test.each([
   });
 
   const tree = await treeOf(join(folder, "RoundTripProof.tla"));
-  const { notProved } = await prove(tree, {
-    ...Z3,
-    only: new RegExp(`^${lost}`),
-    attempts: 1,
-    stopsEarly: true,
-  });
-  expect(notProved).not.toEqual([]);
+  const options = { ...Z3, only: new RegExp(`^${lost}`), attempts: 1, stopsEarly: true };
+  expect((await prove(tree, options)).notProved).not.toEqual([]);
+
+  // The edit is the cause, and not the single attempt.
+  expect((await prove(await treeOf("RoundTrip"), options)).notProved).toEqual([]);
 });

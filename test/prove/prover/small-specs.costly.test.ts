@@ -50,6 +50,25 @@ function writeProof(more: Definitions = {}, spec = SPEC): string {
   return join(folder, "QueueProof.tla");
 }
 
+// The proof of the code trusts this: see LeftIn in Code.tla.
+test("does not conclude that two commands with the same fields are equal", async () => {
+  const spec = String.raw`${SPEC}
+CONSTANTS Command, NoOp
+ASSUME NoOp \notin Command
+Configurations == [voters : SUBSET Server]
+ASSUME Configurations \subseteq Command`;
+  const file = writeProof(
+    {
+      SameFields: "\\A a, b \\in Configurations : a = b => a.voters = b.voters",
+      SameCommand: "\\A a, b \\in Configurations : a.voters = b.voters => a = b",
+      Consequences: "<<SameFields, SameCommand>>",
+    },
+    spec,
+  );
+  const { notProved } = await prove(await treeOf(file), { ...Z3, attempts: 1 });
+  expect(notProved.map(({ lemma }) => lemma)).toEqual(["SameCommand"]);
+});
+
 test("proves true claims, and none that is false or has no value", async () => {
   const holds = [
     "Limit >= 3",

@@ -42,3 +42,14 @@ test.each([155, 200])("our core elects as fast as Figure 2 does, with 150 to %i 
   const ratio = summarize(runTrials(experiment)).mean / summarize(byPaper).mean;
   expect(Math.abs(ratio - 1)).toBeLessThan(0.1);
 });
+
+test.each([
+  ["150-155 ms", "median", 287],
+  ["12-24 ms", "mean", 35],
+] as const)("the paper's result lies between ours for 2 and 4 ms: %s", (range, figure, ofPaper) => {
+  const curves = panels.find(({ title }) => title.endsWith(range))?.curves;
+  const readResult = (delay: number) =>
+    summarize(curves?.find(({ label }) => label === `delay ${delay} ms`)?.times ?? [])[figure];
+  expect(readResult(2)).toBeLessThan(ofPaper);
+  expect(readResult(4)).toBeGreaterThan(ofPaper);
+});

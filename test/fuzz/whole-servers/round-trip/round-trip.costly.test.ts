@@ -34,11 +34,13 @@ test.each([3, 5])("%i servers answer after two delays and two flushes", async (c
 test.each([
   { name: "idle", scenario: IDLE, flushes: 2 },
   { name: "under load", scenario: BUSY, flushes: 3 },
+  { name: "with unequal disks", scenario: { ...BUSY, leaderFlush: 2.75 }, flushes: 4 },
 ])(
   "two slow or stopped servers of five change the time of no command: $name",
   async ({ scenario, flushes }) => {
     const { times } = await servers.measure(scenario);
     expect(Math.max(...times)).toBeLessThanOrEqual(roundTripWith(flushes));
+    expect(Math.max(...times)).toBeGreaterThan(roundTripWith(flushes - 1));
 
     for (const minority of MINORITIES.slice(1)) {
       expect((await servers.measure({ ...scenario, minority })).times, minority).toEqual(times);

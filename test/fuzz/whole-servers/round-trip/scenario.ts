@@ -10,6 +10,8 @@ export interface Scenario {
   /** Each message and each flush takes exactly so long. */
   readonly delay: number;
   readonly flush: number;
+  /** The time of the leader's flushes, if it differs. */
+  readonly leaderFlush?: number;
   readonly commands: number;
   /** The range of the pause between two commands. Nobody waits for an answer. */
   readonly pause: readonly [shortest: number, longest: number];

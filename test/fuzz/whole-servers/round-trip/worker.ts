@@ -57,6 +57,7 @@ class TimedRun {
 
     const leader = members.find(({ server }) => server.status().role === "Leader");
     if (leader === undefined) throw new Error("the servers elect no leader");
+    leader.disk.flushMilliseconds = this.#scenario.leaderFlush ?? this.#scenario.flush;
     const followers = members.filter((member) => member !== leader);
     for (const follower of followers.slice(0, followers.length / 2)) this.#hinder(follower);
     return await this.#clock.call(leader.process, () => this.#sendCommands(leader.server));
