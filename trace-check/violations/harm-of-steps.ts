@@ -16,12 +16,15 @@ interface Logged {
 /** A value that must be the same wherever the trace shows it. */
 type Claim = readonly [rule: string, subject: string, value: unknown];
 
+const nameCommand = (index: number) => `The committed command ${index}`;
+
 /** The first event that shows a second leader, a second committed entry, or a stale read. */
 export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | null {
   const servers = new Map<string, Logged>();
   const firsts = new Map<string, { readonly json: string; readonly position: number }>();
+  const hasCommand = (index: number) => firsts.has(nameCommand(index));
   // Only one file has the events of all servers in the order of time.
-  const reads = trace.header.execution === undefined ? new Reads() : null;
+  const reads = trace.header.execution === undefined ? new Reads(hasCommand) : null;
 
   for (const [position, event] of trace.events.entries()) {
     const server = obtain(servers, event.server, () => ({
@@ -55,12 +58,18 @@ class Reads {
   #applied = 0;
   /** That index at the first of the reads that look the same. */
   readonly #needed = new Map<string, number>();
+  readonly #hasCommand: (index: number) => boolean;
+
+  /** @param hasCommand false for an empty entry, which a read need not see */
+  constructor(hasCommand: (index: number) => boolean) {
+    this.#hasCommand = hasCommand;
+  }
 
   /** Takes the next event. Null unless it answers a read too early. */
   describeStale(event: TraceEvent, commitIndex: number): string | null {
-    const { server, action, round, index = 0, applied = [] } = event;
-    const last = applied.findLastIndex((command) => command !== null);
-    if (last >= 0) this.#applied = Math.max(this.#applied, index - applied.length + last + 1);
+    const { server, action, round, index = 0 } = event;
+    if (action === "Apply" && this.#hasCommand(index))
+      this.#applied = Math.max(this.#applied, index);
     if (action !== "ReadRequest" && action !== "AnswerRead") return null;
 
     const needed = obtain(this.#needed, `${server} ${round} ${index}`, () =>
@@ -92,12 +101,12 @@ function* listClaims(server: Logged, event: TraceEvent): Generator<Claim> {
     if (index > server.commitIndex) break;
     server.entries.delete(index);
     yield ["OneEntryPerIndex", `The term of the committed entry ${index}`, term];
-    if (command) yield ["OneEntryPerIndex", `The committed command ${index}`, command];
+    if (command) yield ["OneEntryPerIndex", nameCommand(index), command];
   }
 
   const { applied = [], index: last = 0 } = event;
   for (const [offset, command] of applied.entries()) {
     const index = last - applied.length + offset + 1;
-    if (command) yield ["AppliedInOrder", `The committed command ${index}`, command];
+    if (command) yield ["AppliedInOrder", nameCommand(index), command];
   }
 }
