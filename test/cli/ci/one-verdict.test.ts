@@ -134,8 +134,20 @@ test.each<[string, number, ...string[]]>([
   ["a missing certificate", 1, valid, notEnabled, "--allow=IsMajority", "--require-certificate"],
   ["a step that is not allowed", 1, notEnabled],
   ["another result, with orders in a command", 1, trace(changesEntry)],
-  ["a message that nobody sent", 1, trace([{ server: "n1", received: vote("n2"), state: {} }])],
-  ["a wrong outcome", 1, trace([...committed, applies("n1", "never proposed")])],
+  [
+    "a message that nobody sent",
+    1,
+    trace([
+      ...committed,
+      { server: "n1", received: { ...vote("n2"), term: 9 }, state: {} },
+      { server: "n2", state: {} },
+    ]),
+  ],
+  [
+    "a wrong outcome",
+    1,
+    trace([...committed, applies("n1", "never proposed"), applies("n2", "other")]),
+  ],
   ["a divergence of steps", 1, saved(steps.replace('"currentTerm":1', '"currentTerm":7'))],
   ["a difference under --strict", 1, trace(skipsOwnVote), "--strict"],
   ["missing coverage", 1, valid, "--require-coverage"],
