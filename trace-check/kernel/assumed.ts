@@ -20,6 +20,8 @@ export class Assumptions {
   readonly #context: Context;
   /** The servers whose next logged line must follow a gap. */
   readonly #inGap = new Set<Host>();
+  /** By server: the last entry in the requests of its made-up lines. It may store them later. */
+  readonly #offered = new Map<Host, number>();
   #start: Assumed["start"];
   #lostLines = 0;
 
@@ -39,6 +41,9 @@ export class Assumptions {
     const read = (messages: unknown, end: "from" | "to") =>
       (list(messages, "the messages") as readonly Message[]).map((message) => {
         need(message[end] === server, "a made-up line has the message of another server");
+        const { kind, term = 0, index = 0, count = 0 } = message;
+        if (kind === "Entries" && term >= this.#firstTerm)
+          this.#offered.set(host, Math.max(this.#offered.get(host) ?? 0, index + count));
         return { ...message, entries: undefined, configuration: undefined, values: 0 };
       });
     const empty = { isInitial: false, isRestart: false, asked: NONE, answered: NONE };
@@ -66,7 +71,7 @@ export class Assumptions {
     if (lost === 0 && !(isFirst && this.hasPast)) return;
     this.#inGap.delete(host);
     this.#lostLines += lost;
-    host.machine.loseTrack();
+    host.machine.loseTrack(this.#offered.get(host) ?? 0);
   }
 
   /**

@@ -87,10 +87,14 @@ export class StateMachine {
     this.#served = 0;
   }
 
-  /** Lines of its server are missing here. The next index that it shows says where it is. */
-  loseTrack(): void {
+  /**
+   * Lines of its server are missing here. The next index that it shows says where it is.
+   *
+   * @param offered the last entry in the requests that stand for those lines
+   */
+  loseTrack(offered: number): void {
     this.#position = undefined;
-    this.#hiddenUpTo = this.#spec.lastIndex(this.#server);
+    this.#hiddenUpTo = Math.max(this.#spec.lastIndex(this.#server), offered);
     this.#stored = Math.max(this.#stored, Math.min(this.#hiddenUpTo, this.#spec.committed()));
     this.#isSnapshotUnknown = true;
   }
