@@ -21,6 +21,8 @@ export interface CheckOptions extends ConformanceOptions {
    * For a wire trace that Lockstep has written: by each field, the name that the program gives it.
    */
   readonly fieldNames?: Readonly<Record<string, string>>;
+  /** Whether Lockstep itself has logged the messages and the restarts. */
+  readonly omitsNothing?: boolean;
   /** Writes a minimal diverging trace to a file. Returns the file and its number of events. */
   readonly minimise?: (checked: CheckedTrace) => Promise<Explanation["minimal"]>;
   /** Whether to check calls and messages without a certificate. They are then not certified. */

@@ -58,7 +58,7 @@ async function findInEachNumbering(sections: readonly Section[], survey: LineSur
 
 async function findHarm(
   sections: readonly Section[],
-  { start, slips }: LineSurvey,
+  { start, slips, omissions }: LineSurvey,
   view: View,
   indexing: Indexing,
 ): Promise<Reached> {
@@ -75,15 +75,22 @@ async function findHarm(
     return skipped > 0 || start.seemsLate || slips.servers.includes(server);
   };
 
+  const hasOtherRequests = omissions?.requests.differ ?? false;
+  const allowForOmissions = (logged: Call): Call => {
+    const reads = logged.asked?.filter(({ command }) => command === null);
+    const call = hasOtherRequests ? { ...logged, asked: reads } : logged;
+    return omissions?.restarts.isAt(call) ? { ...call, isRestart: true } : call;
+  };
+
   let violation: Violation | null = null;
   let calls = 0;
   const files = sections.map((section) => readCalls(section, indexing));
   await mergeStreams(files, new CausalOrder<ReadCall>(order), (read) => {
-    if (followsGap(read)) {
+    if (followsGap(read) || omissions?.handlers.mayPrecede(read)) {
       past.add(read.server);
       invariants.forget(read.server);
     }
-    const call = view(past.keepKnown(indexing.fromOne(read)));
+    const call = view(past.keepKnown(indexing.fromOne(allowForOmissions(read))));
     violation = invariants.take(call, order.isInTimeOrder && !call.isInitial && !past.isAny);
     calls++;
     return violation === null;

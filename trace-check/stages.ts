@@ -12,6 +12,7 @@ import { surveyEntries } from "./survey/entries.ts";
 import { surveyLines } from "./survey/lines.ts";
 import { surveyNames } from "./survey/names/survey.ts";
 import type { Effort, Probe } from "./survey/names/trial.ts";
+import { surveyOmissions } from "./survey/omissions.ts";
 import { decide } from "./verdict/decide.ts";
 import { weigh } from "./verdict/findings.ts";
 
@@ -81,9 +82,16 @@ async function checkLines(
     lateQuestion: survey?.wireStart.question,
   });
 
+  // A logger may never log restarts, one end of a kind of message, or encoded requests. Only all
+  // lines show that, so they are surveyed only if the rules have stopped.
+  const hasStopped = checked.findings.some(({ kind }) => kind !== "certificate");
+  if (survey !== null && hasStopped && !options.omitsNothing)
+    survey.omissions = await surveyOmissions(sections);
+  const ofRules = checked.findings.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
+
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
   const harm = options.skipsHarm ? [] : await checkHarm(sections, survey, checked);
 
-  const findings = [...checked.findings, ...harm].map((finding) => weigh(finding, unknowns));
+  const findings = [...ofRules, ...harm].map((finding) => weigh(finding, unknowns));
   return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
 }

@@ -38,6 +38,8 @@ import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {
   readonly skipsCertificates?: boolean | undefined;
+  /** Whether Lockstep itself has logged the messages and the restarts. */
+  readonly omitsNothing?: boolean | undefined;
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;

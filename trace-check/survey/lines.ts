@@ -10,6 +10,7 @@ import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
+import type { Omissions } from "./omissions.ts";
 import { Start } from "./start.ts";
 import { WireStart } from "./wire-start.ts";
 
@@ -24,6 +25,8 @@ export class LineSurvey {
   readonly wireStart: WireStart;
   /** Whether a line has the first election of a new cluster. Its empty logs show how they are counted. */
   showsNumbering = false;
+  /** Null unless all lines were surveyed. */
+  omissions: Omissions | null = null;
 
   constructor(header: HandlerHeader) {
     this.start = new Start(header);

@@ -50,7 +50,7 @@ export async function checkMessages(
   // A search for a certificate would hold up the clusters that run beside this one in real time.
   const fieldNames = fieldNamesOf(reading);
   const options = { engine: createCompiledEngine(), allow, skipsCertificates: true, fieldNames };
-  const result = await checkPaths([file], options);
+  const result = await checkPaths([file], { ...options, omitsNothing: true });
   const { failures } = outlineOf(result);
   const notes = [...runLines(result), ...notesOf(result)];
   const [failure] = failures;

@@ -100,7 +100,12 @@ export class WireReader {
                 ends,
               ),
             );
-          if (fields[kind]) decodeAt(kind, oneOrMany(takeMessage), fields[kind]);
+          try {
+            if (fields[kind]) decodeAt(kind, oneOrMany(takeMessage), fields[kind]);
+          } catch (error) {
+            // A reply is invalid too if the line of its request is lost.
+            if (!(this.skipsInvalid && error instanceof FormatError)) throw error;
+          }
         }
         for (const { index: number, command, stateDigest } of toList(fields.applied))
           take({

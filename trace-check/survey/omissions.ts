@@ -1,0 +1,43 @@
+/** What the logger of a whole trace may have forgotten: restarts, a handler, or an encoding. */
+import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
+import type { Section } from "../read/files/sections.ts";
+import { isWireHeader } from "../read/wire/format.ts";
+import type { Unknown } from "../verdict/findings.ts";
+import { RequestForms } from "./requests.ts";
+import { UnloggedHandlers } from "./unlogged-handlers.ts";
+import { UnloggedRestarts } from "./unlogged-restarts.ts";
+
+export interface Omissions {
+  readonly restarts: UnloggedRestarts;
+  readonly handlers: UnloggedHandlers;
+  readonly requests: RequestForms;
+  readonly unknowns: readonly Unknown[];
+}
+
+/** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
+export async function surveyOmissions(sections: readonly Section[]): Promise<Omissions> {
+  const [first] = sections;
+  const stated = [...(first?.mapping?.stated ?? [])];
+  const restarts = new UnloggedRestarts(stated.some(({ field }) => field === "restarted"));
+  const handlers = new UnloggedHandlers();
+  const requests = new RequestForms();
+  const omissions = { restarts, handlers, requests, unknowns: [restarts, handlers, requests] };
+
+  const isWire = isWireHeader(first?.header.value);
+  for (const { file, read } of sections) {
+    for await (const lines of read(() => {})) {
+      for (const { value, line } of lines) {
+        const place = { file, line };
+        if (isWire) {
+          restarts.takeWireLine(value as DecodedWireLine, place);
+          handlers.takeWireLine(value as DecodedWireLine, place);
+        } else {
+          restarts.takeCall(value as DecodedCall, place);
+          handlers.takeCall(value as DecodedCall, place);
+          requests.takeCall(value as DecodedCall, place);
+        }
+      }
+    }
+  }
+  return omissions;
+}
