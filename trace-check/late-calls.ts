@@ -114,7 +114,11 @@ async function tryPast(
     if (checker.failure !== null) {
       const { file, line } = checker.failure.call;
       const [rule] = diagnosisOf(checker, checker.failure);
-      return { file, line, checker, reason: `with the assumed start, this line fails by ${rule}` };
+      const reason =
+        checker.failure.fault.kind === "notSent"
+          ? "no line sends this message, and the assumed start does not. Begin the lines of all servers at one moment"
+          : `with the assumed start, this line fails by ${rule}`;
+      return { file, line, checker, reason };
     }
 
     const [stop] = part.counts.uncertified ?? [];

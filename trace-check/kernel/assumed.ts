@@ -7,7 +7,7 @@ import { countLostLines, isNextSeq } from "./decode.ts";
 import type { Context } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { list, NONE } from "./json.ts";
+import { isSame, list, NONE } from "./json.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
 import { type Assumed, need } from "./verdict.ts";
@@ -16,6 +16,7 @@ export class Assumptions {
   /** Whether the certificate has a past from before the first line. */
   readonly hasPast: boolean;
   readonly #firstTerm: number;
+  readonly #voters: readonly number[];
   readonly #header: Header;
   readonly #context: Context;
   /** The servers whose next logged line must follow a gap. */
@@ -24,10 +25,14 @@ export class Assumptions {
   readonly #offered = new Map<Host, number>();
   #start: Assumed["start"];
   #lostLines = 0;
+  /** Whether the header or a line has had the voters of the start. */
+  #areVotersLogged: boolean;
 
   constructor({ voters, firstTerm }: Start, header: Header, context: Context) {
     this.hasPast = voters !== undefined;
     this.#firstTerm = firstTerm;
+    this.#voters = voters ?? header.voters;
+    this.#areVotersLogged = isSame(this.#voters, header.voters);
     this.#header = header;
     this.#context = context;
   }
@@ -57,8 +62,9 @@ export class Assumptions {
   }
 
   /** Call it for each logged line, before its server takes it. */
-  takeLogged({ seq, isRestart }: Line, host: Host): void {
+  takeLogged({ seq, isRestart, received, sent, state }: Line, host: Host): void {
     if (this.hasPast) this.#start ??= this.#describeStart();
+    this.#areVotersLogged ||= showVoters([...received, ...sent, state.log ?? {}], this.#voters);
 
     const isFirst = host.lastLine < 0;
     const mayHaveGap = this.#header.format === "wire" && !isFirst;
@@ -88,6 +94,7 @@ export class Assumptions {
   /** Undefined if the certificate assumes nothing. */
   finish(): Assumed | undefined {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
+    need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
     if (this.#start === undefined && this.#lostLines === 0) return undefined;
     return { ...(this.#start && { start: this.#start }), lostLines: this.#lostLines };
   }
@@ -97,12 +104,22 @@ export class Assumptions {
     const servers = [...reader.servers];
     return {
       committed: reader.omitted.expand(spec.committed()),
-      voters: servers.flatMap(([name, it]) => (this.#header.voters.includes(it) ? name : [])),
+      voters: servers.flatMap(([name, it]) => (this.#voters.includes(it) ? name : [])),
       leaders: servers
         .filter(([, it]) => spec.of<string>("role", it) === "Leader")
         .map(([name, it]) => [name, spec.of("currentTerm", it)]),
     };
   }
+}
+
+function showVoters(
+  parts: readonly Pick<Message, "configuration" | "entries">[],
+  voters: readonly number[],
+): boolean {
+  return parts.some(
+    ({ configuration: it, entries = NONE }) =>
+      isSame(it?.voters, voters) || isSame(it?.newVoters, voters) || showVoters(entries, voters),
+  );
 }
 
 const NOTHING_IS_LOST = "the certificate makes up a line where none is lost";

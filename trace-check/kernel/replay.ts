@@ -58,7 +58,7 @@ export class Replay {
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
-    this.#assumptions = new Assumptions(first, header, this.#context);
+    this.#assumptions = new Assumptions(first, lines.header, this.#context);
     this.#hasBegun = header.format === "wire" || this.#assumptions.hasPast;
     entries.committedAtStart = entriesIn(first.committed);
     need(

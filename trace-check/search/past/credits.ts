@@ -41,6 +41,8 @@ export function findFirstCommits(opening: Opening, term: number): FirstCommits {
   let isFirst = true;
   let hasLeft = false;
   let highest = 0;
+  /** Once it has committed all that it has sent, its next entries are new, and need logged replies. */
+  let hasCaughtUp = false;
   /** The indexes of its own entries that its requests and states have called committed. */
   const counted = new Set<number>();
 
@@ -60,7 +62,7 @@ export function findFirstCommits(opening: Opening, term: number): FirstCommits {
     const isOnlyApplied = line.applied?.[0]?.index !== undefined;
     if (!isFirst && !isOnlyApplied && index > (base?.index ?? 0)) counted.add(index);
     if (counted.size > MAX_ASSUMED_COMMITS) break;
-    if (index > (commits.at(-1)?.index ?? 0)) {
+    if (!hasCaughtUp && index > (commits.at(-1)?.index ?? 0)) {
       const holders = [...acknowledged].flatMap(([it, end]) => (end >= index ? it : []));
       const behind = [...lowestSent].flatMap(([it, first]) => (first <= index ? it : []));
       commits.push({
@@ -70,14 +72,16 @@ export function findFirstCommits(opening: Opening, term: number): FirstCommits {
         behind,
         followsReply: holders.length + vague.size > 0,
       });
-      highest = Math.max(highest, index);
     }
+    hasCaughtUp ||= lowestSent.size > 0 && index === highest;
+    highest = Math.max(highest, index);
 
     isFirst &&= line.state.commitIndex === undefined;
     for (const request of line.sent.filter((it) => isOfLeader(it) && it.term === term)) {
       const { kind, to, index: previous = 0, count } = request;
       requests.add(request);
       highest = Math.max(highest, findLastIndex(request));
+      hasCaughtUp ||= kind === "Entries" && index > 0 && previous === index && index === highest;
       // A heartbeat that names no entry may have less than the commit index.
       isFirst &&= kind === "Commit" || findLastIndex(request) === 0;
       if (count) lowestSent.set(to, Math.min(previous + 1, lowestSent.get(to) ?? Infinity));

@@ -1,5 +1,6 @@
 /** Proposes pasts for a trace that begins late: each is a first state, and lines that follow it. */
 import type { Start } from "../../kernel/certificate.ts";
+import { isSame } from "../../kernel/json.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import { isReply, type Message } from "../../kernel/read-message.ts";
 import { byKey } from "../../violations/wire/collections.ts";
@@ -65,7 +66,7 @@ function looksNew({ servers, tree, inFlight }: Opening): boolean {
 /** One for each set of voters that may have been in force. */
 function listFirstStates(demands: Demands): readonly FirstState[] {
   const { opening, firstTerm } = demands;
-  const { tree, header, servers } = opening;
+  const { tree, servers } = opening;
   const leader = findFirstLeader(demands);
 
   let committed = tree.cutBefore(demands.committed, firstTerm + Number(leader > 0));
@@ -87,14 +88,24 @@ function listFirstStates(demands: Demands): readonly FirstState[] {
     return log;
   });
 
-  const shown = [...tree.listVoters(committed), ...tree.listVoters(committed, "snapshots")];
-  const last = shown.sort((a, b) => a.index - b.index).at(-1)?.voters;
-  const next = tree.listVoters(tree.trunk).find(({ index }) => index > committed.index)?.voters;
+  return listFirstVoters(opening, committed).map((voters) => ({ leader, committed, logs, voters }));
+}
+
+/** The sets of voters that may be in force after the committed entries. */
+function listFirstVoters({ tree, header }: Opening, committed: Log): (readonly number[])[] {
+  const later = tree.listVoters(tree.trunk).filter(({ index }) => index > committed.index);
+  const next = later[0]?.voters;
   // A joint phase has the voters before it as its first set.
-  const before = next?.newVoters.length ? next.voters : undefined;
-  return [before, last?.voters, last?.newVoters, header.voters].flatMap((voters) =>
-    voters?.length ? { leader, committed, logs, voters } : [],
-  );
+  const before = next?.newVoters.length ? next.voters : [];
+
+  // An entry that no line has may have replaced an old change. Its few voters would excuse any commit.
+  const shown = [...tree.listVoters(committed), ...tree.listVoters(committed, "snapshots")];
+  const last = shown.sort((a, b) => a.index - b.index).at(-1);
+  const isHeaderLater = later.some(({ voters }) => isSame(voters.voters, header.voters));
+  const counts = last !== undefined && (isHeaderLater || tree.isLoggedAfter(committed, last.index));
+  const logged = counts ? [last.voters.voters, last.voters.newVoters] : [];
+
+  return [before, ...logged, header.voters].filter((voters) => voters.length > 0);
 }
 
 /** The server that leads in the first state, or 0. It cannot campaign for that term any more. */

@@ -189,7 +189,13 @@ class Preface {
 
     const counting = this.#count(claim, candidate.commitIndex);
     const isElected = () => mayElect(counting, (it) => voters.has(it));
-    const rank = (it: Player) => this.#rankVoter(it, from, claim);
+    // A candidate that still asks a server has its vote only by a logged reply.
+    const asked = candidate.opening.lines.flatMap(({ sent }) =>
+      sent.flatMap((it) => (it.kind === "Ask" && it.term === term ? it.to : [])),
+    );
+    const granted = this.#listLoggedVoters(candidate);
+    const awaited = asked.filter((it) => !granted.includes(it));
+    const rank = (it: Player) => (awaited.includes(it.id) ? 0 : this.#rankVoter(it, from, claim));
     for (const peer of this.#listPeers(candidate).sort((a, b) => rank(b) - rank(a))) {
       if (isElected() || voters.has(peer.id) || rank(peer) === 0) continue;
       collect(peer.id);
@@ -345,13 +351,7 @@ class Preface {
   /** Adds the acknowledgements that a commit within the trace lacks. */
   #credit(leader: Player, entry: Log, { holders, followsReply, behind }: FirstCommit): void {
     if (entry.term !== this.#term || entry.index <= leader.commitIndex) return;
-    const { hasLateSends } = this.#demands;
-    this.#gather(
-      leader,
-      entry,
-      holders,
-      (it) => followsReply && (hasLateSends || !behind.includes(it)),
-    );
+    this.#gather(leader, entry, holders, (it) => followsReply && !behind.includes(it));
   }
 
   /** A follower acknowledges a log, and the leader receives that. */

@@ -35,6 +35,8 @@ class Term {
   /** By index: the voters in its entries, and in the snapshots that end with one. */
   readonly changes = new Map<number, Voters>();
   readonly snapshots = new Map<number, Voters>();
+  /** The indexes of those of its entries that a line has, and does not only name. */
+  readonly logged = new Set<number>();
 }
 
 export class LogTree {
@@ -143,6 +145,13 @@ export class LogTree {
     );
   }
 
+  /** Whether lines have all entries of a log after an index. */
+  isLoggedAfter(log: Log, index: number): boolean {
+    for (let last = log; last.index > index; last = this.cut(last, last.index - 1))
+      if (!this.get(last.term).logged.has(last.index)) return false;
+    return true;
+  }
+
   #addMessage(message: Message): void {
     const { kind, from, to, term = 0, index = 0, indexTerm = 0, commit, configuration } = message;
     const own = this.get(term);
@@ -215,6 +224,7 @@ export class LogTree {
       const own = this.get(term);
       this.#name(server, entry);
       if (before.term < term && (before.term > 0 || before.index === 0)) own.base ??= before;
+      own.logged.add(entry.index);
       if (configuration) own.changes.set(entry.index, configuration);
       all.push(entry);
     }

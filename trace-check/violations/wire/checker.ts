@@ -105,7 +105,7 @@ export class WireChecker {
     if (event.kind === "restarted") {
       this.coverage.Restart++;
       server.restarts.push(event.at);
-      server.missing.restart();
+      server.missing.restart(server.shown?.term ?? 0);
       server.applyOrder = new ApplyOrder();
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);

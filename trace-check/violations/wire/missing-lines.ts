@@ -33,6 +33,8 @@ const END: At = Number.POSITIVE_INFINITY;
 export class MissingLines {
   readonly #holes: Hole[] = [];
   #hasRestarted = false;
+  /** The highest term that it has shown before its last restart. */
+  #termAtRestart = 0;
 
   /** Lines are missing before this event. */
   add(at: At): void {
@@ -50,12 +52,15 @@ export class MissingLines {
   }
 
   /** No thread survives a restart. So from here on, a send cannot be from before the hole. */
-  restart(): void {
+  restart(shownTerm: number): void {
+    this.#termAtRestart = Math.max(this.#termAtRestart, shownTerm);
     this.#hasRestarted = true;
   }
 
   /** The server has decided something in this term, and has done so after this event. */
-  showTerm(term: number, after = END): void {
+  showTerm(shown: number, after = END): void {
+    // An old disk takes the term back. That must not put the blame on the lines before the restart.
+    const term = Math.max(shown, this.#termAtRestart);
     const last = this.#holes.findLastIndex(({ at }) => at <= after);
     for (let at = last; (this.#holes[at]?.lastTerm ?? 0) > term; at--)
       (this.#holes[at] as Hole).lastTerm = term;

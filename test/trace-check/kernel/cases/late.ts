@@ -22,6 +22,14 @@ export const LATE: readonly Case[] = [
     (ok) => wire({ lateStart: ok }).from(PAST).asks(),
   ],
   [
+    "a past with voters of its own",
+    "neither the header nor a line",
+    (ok) =>
+      wire({ lateStart: true })
+        .from(ok ? PAST : { voters: [1] })
+        .asks(),
+  ],
+  [
     "a made-up line without a gap",
     "where none is lost",
     (ok) =>
