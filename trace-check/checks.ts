@@ -9,7 +9,7 @@ import {
   NOT_SOUGHT,
 } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
-import { findHarmInCalls } from "./harm-of-calls.ts";
+import { findHarmInCalls, findHarmInHindsight, type Reached } from "./harm-of-calls.ts";
 import { checkLateCalls } from "./late-calls.ts";
 import type { Section } from "./read/files/sections.ts";
 import { readHandlerHeader } from "./read/handlers/call.ts";
@@ -74,15 +74,34 @@ export async function checkHarm(
   if (shown !== null && "ready" in shown && !forHarm) return [];
   if (isWireHeader(first.header.value)) return await findHarmInMessages(sections);
 
-  const violation = await findHarmInCalls(forHarm ?? sections, survey);
-  if (violation === null) return [];
+  const reached = await findHarmInCalls(forHarm ?? sections, survey);
+  return reached === null ? [] : [toFinding(first, reached)];
+}
+
+/** Compares the applied commands with all other lines, if calls have neither a fault nor a certificate. */
+export async function checkInHindsight(
+  sections: readonly Section[],
+  { findings, shown }: Checked,
+): Promise<readonly Found[]> {
+  const [first] = sections;
+  if (!first || findings.length > 0 || shown === null || "ready" in shown) return [];
+  if (beginsLate(sections)) return [];
+
+  const reached = await findHarmInHindsight(sections, shown.checker);
+  if (reached === null) return [];
+  return [{ ...toFinding(first, reached), premises: ["emptyStart", "commandsAsInEntries"] }];
+}
+
+function toFinding(first: Section, { violation, counts }: Reached): Found {
   const header = readHandlerHeader(first.header.value);
   const name = executionName(first, header);
   const show = async () => {
-    const checked = explainHarm(name, header.servers, violation);
-    return { ready: { name, counts: { allowed: [] }, checked } };
+    const checked = explainHarm(name, header.servers, violation, counts.findNumber(violation.call));
+    return {
+      ready: { name, counts: { allowed: [], events: counts.calls, basis: counts.basis }, checked },
+    };
   };
-  return [{ ...accuseOfHarm(violation), show }];
+  return { ...accuseOfHarm(violation), show };
 }
 
 /** Whether a trace begins late. If each server has an initial state, only messages can be missing. */

@@ -1,13 +1,16 @@
 /** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
 import { FormatError } from "../src/trace/error.ts";
+import { CallCounts } from "./call-counts.ts";
 import { CausalOrder, mergeStreams, type Wait } from "./read/files/causal-order.ts";
 import type { Section } from "./read/files/sections.ts";
 import { type Call, type LoggedMessage, readHandlerHeader } from "./read/handlers/call.ts";
 import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { isSameMessage } from "./read/handlers/same-message.ts";
+import type { CallChecker } from "./search/calls/checker.ts";
 import type { LineSurvey } from "./survey/lines.ts";
 import { InvariantChecker } from "./violations/invariants/checker.ts";
+import { Hindsight } from "./violations/invariants/hindsight.ts";
 import {
   MissingPast,
   withoutApplied,
@@ -22,23 +25,44 @@ type ReadCall = Call & { readonly skipped: number };
 /** Leaves of a call what can be compared. */
 type View = (call: Call) => Call;
 
-/** The first harm, and how many calls were read up to it. */
-interface Reached {
-  readonly violation: Violation | null;
-  readonly calls: number;
+/** The first harm, and the calls that were read to find it. */
+export interface Reached {
+  readonly violation: Violation;
+  readonly counts: CallCounts;
 }
 
 /** The first harm that rests on none of the survey's unknowns. */
 export async function findHarmInCalls(
   sections: readonly Section[],
   survey: LineSurvey,
-): Promise<Violation | null> {
+): Promise<Reached | null> {
   const views = survey.commands.differ ? [withoutApplied, withoutContents] : [(call: Call) => call];
   for (const view of views) {
-    const violation = await findInEachNumbering(sections, survey, view);
-    if (violation !== null) return violation;
+    const reached = await findInEachNumbering(sections, survey, view);
+    if (reached !== null) return reached;
   }
   return null;
+}
+
+/** The harm that shows only when all lines are known. @param checker it has taken all, and found none */
+export async function findHarmInHindsight(
+  sections: readonly Section[],
+  { cluster, indexing, invariants }: CallChecker,
+): Promise<Reached | null> {
+  if (!invariants.hasLists) return null;
+  const hindsight = new Hindsight(cluster.header, indexing, invariants);
+  const counts = new CallCounts();
+
+  const files = sections.map((section) => readCalls(section, indexing));
+  const order = new CausalOrder<ReadCall>(new SendsFirst(sections.length === 1));
+  await mergeStreams(files, order, (read) => {
+    const call = indexing.fromOne(read);
+    counts.take(call);
+    return hindsight.take(call);
+  });
+
+  const violation = hindsight.end();
+  return violation && { violation, counts };
 }
 
 /** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
@@ -48,12 +72,12 @@ async function findInEachNumbering(sections: readonly Section[], survey: LineSur
   for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing()]) {
     const reached = await findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
-    if (reached.violation === null || reached.violation.call.isInitial) return null;
+    if (reached === null || reached.violation.call.isInitial) return null;
     found.push(reached);
   }
 
   // A wrong numbering contradicts itself early.
-  return found.sort((a, b) => b.calls - a.calls)[0]?.violation ?? null;
+  return found.sort((a, b) => b.counts.calls - a.counts.calls)[0] ?? null;
 }
 
 async function findHarm(
@@ -61,7 +85,7 @@ async function findHarm(
   { start, slips, omissions }: LineSurvey,
   view: View,
   indexing: Indexing,
-): Promise<Reached> {
+): Promise<Reached | null> {
   const invariants = new InvariantChecker(readHandlerHeader(sections[0]?.header.value), indexing);
   const order = new SendsFirst(sections.length === 1);
   const past = new MissingPast();
@@ -76,14 +100,22 @@ async function findHarm(
   };
 
   const hasOtherRequests = omissions?.requests.differ ?? false;
+  const withoutLowIndexes = {
+    ...(omissions?.applied.areLow && { applied: undefined }),
+    ...(omissions?.answered.areLow && { answered: undefined }),
+  };
   const allowForOmissions = (logged: Call): Call => {
     const reads = logged.asked?.filter(({ command }) => command === null);
-    const call = hasOtherRequests ? { ...logged, asked: reads } : logged;
+    const call = {
+      ...logged,
+      ...withoutLowIndexes,
+      asked: hasOtherRequests ? reads : logged.asked,
+    };
     return omissions?.restarts.isAt(call) ? { ...call, isRestart: true } : call;
   };
 
   let violation: Violation | null = null;
-  let calls = 0;
+  const counts = new CallCounts();
   const files = sections.map((section) => readCalls(section, indexing));
   await mergeStreams(files, new CausalOrder<ReadCall>(order), (read) => {
     if (followsGap(read) || omissions?.handlers.mayPrecede(read)) {
@@ -91,15 +123,17 @@ async function findHarm(
       invariants.forget(read.server);
     }
     const call = view(past.keepKnown(indexing.fromOne(allowForOmissions(read))));
-    violation = invariants.take(call, order.isInTimeOrder && !call.isInitial && !past.isAny);
-    calls++;
+    const isInTimeOrder = order.isInTimeOrder && !call.isInitial && !past.isAny;
+    const lacksSender = call.received !== null && !start.hasSeen(call.received.from);
+    violation = invariants.take(call, isInTimeOrder, lacksSender);
+    counts.take(call);
     return violation === null;
   });
 
   // What fails only at the end rests on the lack of a line. No rule was checked, so each is waived.
   const isWhole = !past.isAny && order.hasAllSends;
   violation ??= isWhole ? invariants.end({ isWaived: true }) : null;
-  return { violation, calls };
+  return violation && { violation, counts };
 }
 
 /** The calls of a file that can be read. */

@@ -4,17 +4,18 @@
  */
 import { leaveUncertified } from "./certifying.ts";
 import type { Checked, ChecksOptions } from "./checked.ts";
-import { checkHarm, checkRules } from "./checks.ts";
+import { checkHarm, checkInHindsight, checkRules } from "./checks.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { type CommandOptions, writeInOneLine } from "./questions.ts";
 import type { Section } from "./read/files/sections.ts";
 import { surveyEntries } from "./survey/entries.ts";
+import { surveyJoinedRuns } from "./survey/joined-runs.ts";
 import { surveyLines } from "./survey/lines.ts";
 import { surveyNames } from "./survey/names/survey.ts";
 import type { Effort, Probe } from "./survey/names/trial.ts";
 import { surveyOmissions } from "./survey/omissions.ts";
 import { decide } from "./verdict/decide.ts";
-import { weigh } from "./verdict/findings.ts";
+import { isAccusation, weigh } from "./verdict/findings.ts";
 
 /**
  * Checks a handler trace or a wire trace.
@@ -82,16 +83,31 @@ async function checkLines(
     lateQuestion: survey?.wireStart.question,
   });
 
-  // A logger may never log restarts, one end of a kind of message, or encoded requests. Only all
-  // lines show that, so they are surveyed only if the rules have stopped.
-  const hasStopped = checked.findings.some(({ kind }) => kind !== "certificate");
+  // Calls without a fault and without a certificate are read again: a later line may show that an
+  // applied command was wrong, or was rejected.
+  const seeksHarm = survey !== null && !options.skipsHarm;
+  const inHindsight = seeksHarm ? await checkInHindsight(sections, checked) : [];
+  const found = [...checked.findings, ...inHindsight];
+
+  // A logger may never log restarts, one end of a kind of message, or encoded requests. It may count
+  // one index from 0. Only all lines show that, so they are surveyed only if something is found.
+  const hasStopped = found.some(({ kind }) => kind !== "certificate");
   if (survey !== null && hasStopped && !options.omitsNothing)
     survey.omissions = await surveyOmissions(sections);
-  const ofRules = checked.findings.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
+  const ofRules = found.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
   const harm = options.skipsHarm ? [] : await checkHarm(sections, survey, checked);
 
-  const findings = [...ofRules, ...harm].map((finding) => weigh(finding, unknowns));
+  // A file may have several runs under one header.
+  const all = [...ofRules, ...harm];
+  const isFaultless = async (run: readonly Section[]) => {
+    const alone = { ...options, omitsNothing: true, skipsCertificates: true };
+    return (await checkLines(run, alone)).findings.length === 0;
+  };
+  const mayBeJoined = survey?.omissions && all.some(isAccusation);
+  const joined = mayBeJoined ? await surveyJoinedRuns(sections, isFaultless) : [];
+
+  const findings = all.map((finding) => weigh(finding, [...joined, ...unknowns]));
   return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
 }

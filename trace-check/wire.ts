@@ -147,7 +147,12 @@ async function applyRules(
 
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
   const broken = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
-  const found = [broken, ...findings.firsts.filter(isHarm), findings.wrongCommand];
+  const found = [
+    broken,
+    ...findings.firsts.filter(isHarm),
+    findings.wrongCommand,
+    findings.betweenApplied,
+  ];
   const accused = [...new Set(found)].filter((it) => it !== undefined);
 
   const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);
@@ -178,7 +183,8 @@ async function applyRules(
       rule: finding.rule,
       text: `${finding.text}.`,
       premises: listPremises(finding),
-      doubt: findDoubt(read, finding, allow, eventAt),
+      isBetweenApplied: finding.isBetweenApplied ?? false,
+      doubt: finding.isBetweenApplied ? null : findDoubt(read, finding, allow, eventAt),
       listEvidence: () => finding.evidence.map(eventAt),
       show: async () => ({ ready: { name, counts, checked: await show(read, finding, eventAt) } }),
     }),

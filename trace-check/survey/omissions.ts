@@ -1,8 +1,9 @@
-/** What the logger of a whole trace may have forgotten: restarts, a handler, or an encoding. */
+/** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, or a shift. */
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
+import { LowIndexes } from "./low-indexes.ts";
 import { RequestForms } from "./requests.ts";
 import { UnloggedHandlers } from "./unlogged-handlers.ts";
 import { UnloggedRestarts } from "./unlogged-restarts.ts";
@@ -11,6 +12,8 @@ export interface Omissions {
   readonly restarts: UnloggedRestarts;
   readonly handlers: UnloggedHandlers;
   readonly requests: RequestForms;
+  readonly applied: LowIndexes;
+  readonly answered: LowIndexes;
   readonly unknowns: readonly Unknown[];
 }
 
@@ -21,23 +24,27 @@ export async function surveyOmissions(sections: readonly Section[]): Promise<Omi
   const restarts = new UnloggedRestarts(stated.some(({ field }) => field === "restarted"));
   const handlers = new UnloggedHandlers();
   const requests = new RequestForms();
-  const omissions = { restarts, handlers, requests, unknowns: [restarts, handlers, requests] };
+  const applied = new LowIndexes("applied", first?.mapping);
+  const answered = new LowIndexes("answered", first?.mapping);
+  const parts = { restarts, handlers, requests, applied, answered };
 
   const isWire = isWireHeader(first?.header.value);
   for (const { file, read } of sections) {
     for await (const lines of read(() => {})) {
       for (const { value, line } of lines) {
         const place = { file, line };
+        applied.take(value as DecodedCall | DecodedWireLine, place);
         if (isWire) {
           restarts.takeWireLine(value as DecodedWireLine, place);
           handlers.takeWireLine(value as DecodedWireLine, place);
         } else {
           restarts.takeCall(value as DecodedCall, place);
           handlers.takeCall(value as DecodedCall, place);
+          answered.take(value as DecodedCall, place);
           requests.takeCall(value as DecodedCall, place);
         }
       }
     }
   }
-  return omissions;
+  return { ...parts, unknowns: Object.values(parts) };
 }

@@ -20,6 +20,8 @@ export interface Accusation extends SeenHarm {
   readonly doubt: TraceFormatError | null;
   /** What it has relied on, besides its lines. */
   readonly premises: readonly Premise[];
+  /** Whether it compares only two applied commands, each logged with its index. */
+  readonly isBetweenApplied?: boolean;
   /** Its line, if that is a call. */
   readonly call?: Call;
 }

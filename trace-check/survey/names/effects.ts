@@ -75,9 +75,10 @@ const PLACING = [
 /** Whether an accusation may depend on how a field is read. A broken rule may depend on any. */
 export function bearsOn(
   { place, field, right }: Pick<Rule, "place" | "field"> & { readonly right?: string },
-  { kind, rule, call }: Accusation,
+  { kind, rule, call, isBetweenApplied }: Accusation,
 ): boolean {
   if (kind === "rule" || READ_BY_ALL.includes(field)) return true;
+  if (isBetweenApplied) return place === "applied" || field === "applied";
 
   const fields = READ_BY[rule];
   if (fields !== undefined) return fields.includes(field);

@@ -11,6 +11,7 @@ import type {
   LoggedMessage,
   OtherMessage,
 } from "../../read/handlers/call.ts";
+import { hasNoContent } from "../../read/handlers/entries.ts";
 import type { Indexing } from "../../read/handlers/indexing.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
 import { Answers } from "./answers.ts";
@@ -47,7 +48,10 @@ class LogView implements KnownLog {
   }
 
   at(index: number): LoggedEntry {
-    return this.#log.at(index);
+    const entry = this.#log.at(index);
+    return hasNoContent(entry) && this.#committed.isLogged(index)
+      ? this.#committed.at(index)
+      : entry;
   }
 
   get lastCommand(): number {
@@ -70,6 +74,8 @@ export class InvariantChecker {
   readonly #witnesses: ReadonlySet<string>;
   readonly #indexing: Indexing;
   readonly #committed = new Committed();
+  /** What the lists of applied commands are compared with. */
+  readonly #known: Committed;
   readonly #answers: Answers;
   readonly #kept = new Kept();
   readonly #undecided: Undecided;
@@ -85,8 +91,17 @@ export class InvariantChecker {
     gaps: new UndecidedEntries(this.#committed),
   };
 
-  /** @param undecided gets the requests that the order of the lines cannot decide */
-  constructor(header: HandlerHeader, indexing: Indexing, undecided = new Undecided()) {
+  /**
+   * @param undecided gets the requests that the order of the lines cannot decide
+   * @param known what an earlier pass over the same lines has found to be committed
+   */
+  constructor(
+    header: HandlerHeader,
+    indexing: Indexing,
+    undecided = new Undecided(),
+    known?: Committed,
+  ) {
+    this.#known = known ?? this.#committed;
     const onPending = (violation: Violation) => this.pendingViolations.push(violation);
     this.#answers = new Answers(header, this.#committed, undecided, onPending);
     this.#undecided = undecided;
@@ -100,9 +115,12 @@ export class InvariantChecker {
    *
    * @param call with indexes from 1
    * @param isInTimeOrder whether the line numbers are the order of time
+   * @param lacksSender whether the sender of its message has no lines, so that only receipts show it
    */
-  take(call: Call, isInTimeOrder: boolean): Violation | null {
+  take(call: Call, isInTimeOrder: boolean, lacksSender = false): Violation | null {
     try {
+      if (lacksSender && call.received?.type === "AppendEntriesRequest")
+        this.#requireOnlyLeader(call.received.term, call, call.received.from);
       this.#take(call, isInTimeOrder);
       return null;
     } catch (error) {
@@ -154,6 +172,21 @@ export class InvariantChecker {
   /** The highest index after which the last of those lists may have begun. */
   listedFrom(server: string): number {
     return this.#servers.get(server)?.machine?.listedFrom ?? 0;
+  }
+
+  /** What the lines so far show at each committed index. */
+  get committed(): Committed {
+    return this.#committed;
+  }
+
+  /** Whether any line has had an applied command. */
+  get hasLists(): boolean {
+    return this.#shared.gaps.hasListed;
+  }
+
+  /** Whether a list has come after the lastApplied that passed its commands. */
+  get listsLate(): boolean {
+    return this.#shared.listsLate;
   }
 
   /** How many requests, commands and indexes of clients are kept in memory. */
@@ -231,7 +264,7 @@ export class InvariantChecker {
   /** Creates the record of a server at its first line. */
   #add(name: string): ServerRecord {
     const log = new ObservedLog(this.#committed, !this.#witnesses.has(name));
-    const view = new LogView(log, this.#committed, this.#indexing);
+    const view = new LogView(log, this.#known, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
     const server = { log, machine, term: undefined };
     this.#servers.set(name, server);
@@ -240,16 +273,16 @@ export class InvariantChecker {
   }
 
   /**
-   * Checks OneLeaderPerTerm for a line that shows its server as the leader of a term.
+   * Checks OneLeaderPerTerm for a line that shows a server as the leader of a term.
    *
    * @throws Violation
    */
-  #requireOnlyLeader(term: number, call: Call): void {
+  #requireOnlyLeader(term: number, call: Call, server = call.server): void {
     const first = this.#leaders.get(term);
-    if (first === undefined) this.#leaders.set(term, originOf(call));
-    if (first === undefined || first.server === call.server) return;
-    const facts = `${first.server} leads term ${term} (${lineText(first, call)}), and so does ${call.server}.`;
-    throw new Violation("OneLeaderPerTerm", call, facts, [first.server, call.server]);
+    if (first === undefined) this.#leaders.set(term, { ...originOf(call), server });
+    if (first === undefined || first.server === server) return;
+    const facts = `${first.server} leads term ${term} (${lineText(first, call)}), and so does ${server}.`;
+    throw new Violation("OneLeaderPerTerm", call, facts, [first.server, server]);
   }
 
   /** Of the entries in a message from or to a witness, only the terms count. */

@@ -33,6 +33,8 @@ export class Violation extends Error {
 
   /** Whether it rests on the guess that a missing list `applied` is an empty one. */
   lacksList = false;
+  /** Whether it rests on the guess that a retry changes the state. */
+  isAboutRetry = false;
 
   /** @param facts whole sentences */
   constructor(

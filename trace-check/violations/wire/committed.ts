@@ -161,7 +161,7 @@ export class Commits {
         const [one, two] = [first, other].map((it) => commandText(it.command?.json));
         const text = `${first.server} applies ${one} at index ${index}, and ${other.server} applies ${two}`;
         const term = this.#ended.facts.lastTerm;
-        const finding = { term, at: other.at, evidence: [first.at], text };
+        const finding = { term, at: other.at, evidence: [first.at], text, isBetweenApplied: true };
         this.#ended.facts.findings.add({ rule: "OneEntryPerIndex", ...finding });
       }
       // The entries of the start count as committed, and no leader of the trace has written them.

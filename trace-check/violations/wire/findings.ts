@@ -17,6 +17,8 @@ export interface WireFinding {
   readonly text: string;
   /** Whether an applied command differs from its committed entry. That is harm. */
   readonly isWrongCommand?: boolean;
+  /** Whether two lines apply different commands at one index. That rests on no message. */
+  readonly isBetweenApplied?: boolean;
   /** Whether the fault is that a leader has decided without a majority. */
   readonly lacksMajority?: boolean;
 }
@@ -40,12 +42,15 @@ export class Findings {
 
   /** The first applied command that differs from its entry. An earlier MayApply must not hide it. */
   wrongCommand: WireFinding | undefined;
+  /** The same for the first two applied commands that differ. */
+  betweenApplied: WireFinding | undefined;
 
   /** Counts a finding, and keeps it if it is the earliest of its rule. */
   add(finding: WireFinding): void {
     const known = this.#byRule.get(finding.rule) ?? { first: finding, count: 0 };
     if (compare(finding, known.first) < 0) known.first = finding;
     if (finding.isWrongCommand) this.wrongCommand ??= finding;
+    if (finding.isBetweenApplied) this.betweenApplied ??= finding;
     known.count++;
     this.#byRule.set(finding.rule, known);
   }

@@ -48,9 +48,21 @@ export function accuseOfHarm(violation: Violation): Accusation {
     kind: "harm",
     ...found,
     premises: [],
-    doubt: askAboutList(violation),
+    doubt: askAboutList(violation) ?? askAboutRetry(violation),
     listEvidence: () => [],
   };
+}
+
+/** A correct leader may run a repeated query again to answer it, while its followers drop it. */
+function askAboutRetry({ call, message, isAboutRetry }: Violation): Question | null {
+  if (!isAboutRetry) return null;
+  return new Question(call, {
+    field: "applied",
+    problem: message.replace(/\.$/, ""),
+    atStake: "If that command changes the state, the state machines now differ.",
+    remedy:
+      "Check that each server has the same table of sessions, also after a restart or a snapshot. If the retry is harmless, log each command before that table drops it, and log stateDigest",
+  });
 }
 
 function askAboutList({ call, lacksList }: Violation): Question | null {

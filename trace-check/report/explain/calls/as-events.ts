@@ -138,11 +138,16 @@ const HEADER = {
   implementation: { name: "by handler", version: "1" },
 } as const;
 
-/** One call of which the earlier ones are not known. Its number is that of its line. */
-export function asLoneEvent(name: string, servers: readonly string[], call: Call): LoadedTrace {
+/** One call of which the earlier ones are not known. @param seq its number at its server */
+export function asLoneEvent(
+  name: string,
+  servers: readonly string[],
+  call: Call,
+  seq: number,
+): LoadedTrace {
   const { line, state, server } = call;
   const end = loggedLastIndex(state) ?? 0;
-  const shown = { call, number: line, seq: line, action: undefined, lastLogged: {} };
+  const shown = { call, number: line, seq, action: undefined, lastLogged: {} };
   const events = eventsOf([{ ...shown, lastIndex: end, kept: end }]);
   const header = { ...HEADER, servers: [...new Set([...servers, server])], variables: VARIABLES };
   const summaries = [`${server} logged values that contradict other lines`];

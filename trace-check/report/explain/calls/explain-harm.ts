@@ -4,10 +4,18 @@ import { baseExplanation } from "../explain.ts";
 import { asLoneEvent } from "./as-events.ts";
 import { diagnoseViolation } from "./diagnosis.ts";
 
-/** @param name what reports call the execution */
-export function explainHarm(name: string, servers: readonly string[], violation: Violation) {
+/**
+ * @param name what reports call the execution
+ * @param seq the number of the call among those of its server
+ */
+export function explainHarm(
+  name: string,
+  servers: readonly string[],
+  violation: Violation,
+  seq: number,
+) {
   const { call, property, expected, actual } = violation;
-  const loaded = asLoneEvent(name, servers, call);
+  const loaded = asLoneEvent(name, servers, call, seq);
   const [event] = loaded.trace.events;
   if (event === undefined) throw new RangeError("a call has no event");
 

@@ -1,0 +1,83 @@
+/** Whether a program has appended several runs to its files, under one header. */
+import { type DecodedCall, isOutsideRaft } from "../kernel/decode.ts";
+import { toList } from "../kernel/json.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Unknown } from "../verdict/findings.ts";
+import { Question } from "../verdict/question.ts";
+
+/** The line at which a server seems to be new again. */
+interface Cut {
+  readonly line: number;
+  /** Whether a leader shows after it. A single server that has lost its state elects none. */
+  hasLeader: boolean;
+}
+
+/**
+ * A cluster that loses all its disks writes the same lines as two runs. So that is a question, but
+ * only if each run is faultless alone.
+ */
+export async function surveyJoinedRuns(
+  sections: readonly Section[],
+  isFaultless: (run: readonly Section[]) => Promise<boolean>,
+): Promise<readonly Unknown[]> {
+  const files: { section: Section; cuts: readonly Cut[] }[] = [];
+  for (const section of sections) files.push({ section, cuts: await findCuts(section) });
+
+  const [first] = files.toSorted((a, b) => b.cuts.length - a.cuts.length);
+  if (!first?.cuts[0] || !files.some(({ cuts }) => cuts[0]?.hasLeader)) return [];
+
+  for (let run = 0; run <= first.cuts.length; run++) {
+    const parts = files
+      .filter(({ cuts }) => run <= cuts.length)
+      .map(({ section, cuts }) => slice(section, cuts[run - 1]?.line, cuts[run]?.line));
+    if (!(await isFaultless(parts))) return [];
+  }
+
+  const place = { file: first.section.file, line: first.cuts[0].line };
+  const question = new Question(place, {
+    problem:
+      "a new run seems to begin here: the servers are empty again, and each part alone breaks no rule",
+    remedy:
+      'Begin each run with its own header, or in a new file. If it is one run, log "restarted":true where a server starts again',
+  });
+  return [{ askAbout: () => question }];
+}
+
+async function findCuts({ read }: Section): Promise<readonly Cut[]> {
+  const cuts: Cut[] = [];
+  // The servers that have got past the first election, since their last logged restart.
+  const advanced = new Set<string>();
+
+  for await (const lines of read(() => {})) {
+    for (const { value, line } of lines) {
+      const { server, state, restarted, sent: all } = value as DecodedCall;
+      const sent = toList(all).filter((it) => !isOutsideRaft(it));
+      if (restarted) advanced.delete(server);
+
+      const isNew =
+        state?.currentTerm === 0 ||
+        sent.some((it) => it.type === "RequestVoteRequest" && it.term === 1);
+      if (advanced.has(server) && isNew) {
+        cuts.push({ line, hasLeader: false });
+        advanced.clear();
+      }
+
+      const last = cuts.at(-1);
+      if (last) last.hasLeader ||= sent.some(({ type }) => type === "AppendEntriesRequest");
+      const isPast = sent.some(({ type, term }) => term > 1 || type.startsWith("AppendEntries"));
+      if (isPast || (state?.currentTerm ?? 0) > 1) advanced.add(server);
+    }
+  }
+  return cuts;
+}
+
+function slice(section: Section, from = 0, end = Number.POSITIVE_INFINITY): Section {
+  const isInside = ({ line }: { line: number }) => from <= line && line < end;
+  return {
+    ...section,
+    initial: section.initial.filter(isInside),
+    async *read(onError) {
+      for await (const lines of section.read(onError)) yield lines.filter(isInside);
+    },
+  };
+}
