@@ -78,17 +78,22 @@ export async function checkHarm(
   return reached === null ? [] : [toFinding(first, reached)];
 }
 
-/** Compares the applied commands with all other lines, if calls have neither a fault nor a certificate. */
+/** Compares the applied commands with all other lines, if the rules for calls have found nothing. */
 export async function checkInHindsight(
   sections: readonly Section[],
   { findings, shown }: Checked,
 ): Promise<readonly Found[]> {
   const [first] = sections;
-  if (!first || findings.length > 0 || shown === null || "ready" in shown) return [];
-  if (beginsLate(sections)) return [];
+  if (!first || shown === null || "ready" in shown) return [];
+  if (beginsLate(sections) || findings.some(({ kind }) => kind !== "certificate")) return [];
+
+  // The kernel has compared each applied command with its entry, unless no line logs that.
+  const isCertified = findings.length > 0;
+  if (isCertified && !shown.checker.invariants.mayHideRejected) return [];
 
   const reached = await findHarmInHindsight(sections, shown.checker);
-  if (reached === null) return [];
+  if (reached === null || (isCertified && reached.violation.property !== "RefusedNeverRuns"))
+    return [];
   return [{ ...toFinding(first, reached), premises: ["emptyStart", "commandsAsInEntries"] }];
 }
 

@@ -68,7 +68,8 @@ export async function findHarmInHindsight(
 /** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
 async function findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
   const found: Reached[] = [];
-  const isUnknown = survey.start.seemsLate && !survey.showsNumbering;
+  const isUnknown =
+    (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
   for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing()]) {
     const reached = await findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
@@ -102,13 +103,14 @@ async function findHarm(
   const hasOtherRequests = omissions?.requests.differ ?? false;
   const withoutLowIndexes = {
     ...(omissions?.applied.areLow && { applied: undefined }),
-    ...(omissions?.answered.areLow && { answered: undefined }),
+    ...((omissions?.answered.areLow || omissions?.lastApplied.isLow) && { answered: undefined }),
   };
   const allowForOmissions = (logged: Call): Call => {
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {
       ...logged,
       ...withoutLowIndexes,
+      ...(omissions?.lastApplied.isLow && { state: { ...logged.state, lastApplied: undefined } }),
       asked: hasOtherRequests ? reads : logged.asked,
     };
     return omissions?.restarts.isAt(call) ? { ...call, isRestart: true } : call;

@@ -83,8 +83,8 @@ async function checkLines(
     lateQuestion: survey?.wireStart.question,
   });
 
-  // Calls without a fault and without a certificate are read again: a later line may show that an
-  // applied command was wrong, or was rejected.
+  // Applied commands that the kernel has not compared are read again: another line may show that
+  // one was wrong, or was rejected.
   const seeksHarm = survey !== null && !options.skipsHarm;
   const inHindsight = seeksHarm ? await checkInHindsight(sections, checked) : [];
   const found = [...checked.findings, ...inHindsight];

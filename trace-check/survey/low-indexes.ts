@@ -29,6 +29,8 @@ interface Claim extends FileLocation {
 export class LowIndexes implements Unknown {
   readonly #place: keyof typeof EXCUSED;
   readonly #mapping: Mapping | undefined;
+  /** In a handler trace, a mapping takes only the command of an applied value. */
+  readonly #isMappable: boolean;
   /** By index: the entries that any leader has sent. */
   readonly #entries = new Map<number, Map<string, LoggedEntry>>();
   readonly #asked = new Map<string, unknown>();
@@ -36,7 +38,8 @@ export class LowIndexes implements Unknown {
   /** After a -1, the reader shifts the indexes itself. */
   #hasMinusOne = false;
 
-  constructor(place: keyof typeof EXCUSED, mapping: Mapping | undefined) {
+  constructor(place: keyof typeof EXCUSED, mapping: Mapping | undefined, isWire: boolean) {
+    this.#isMappable = isWire || place === "answered";
     this.#place = place;
     this.#mapping = mapping;
   }
@@ -97,8 +100,10 @@ export class LowIndexes implements Unknown {
       field,
       problem:
         "this index seems to count from 0, and the log from 1: each command is in the entry after its index",
-      remedy: `Add 1 to it. If it does count as the log does, add --read ${entry} instead`,
-      options: ["--read", `${entry}+1`],
+      remedy: this.#isMappable
+        ? `Add 1 to it. If it does count as the log does, add --read ${entry} instead`
+        : "Log it from 1. Or check the commands without their indexes",
+      options: ["--read", this.#isMappable ? `${entry}+1` : "applied.command=command"],
     });
   }
 

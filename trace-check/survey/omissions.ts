@@ -4,6 +4,7 @@ import type { Section } from "../read/files/sections.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { LowIndexes } from "./low-indexes.ts";
+import { LowLastApplied } from "./low-last-applied.ts";
 import { RequestForms } from "./requests.ts";
 import { UnloggedHandlers } from "./unlogged-handlers.ts";
 import { UnloggedRestarts } from "./unlogged-restarts.ts";
@@ -14,21 +15,23 @@ export interface Omissions {
   readonly requests: RequestForms;
   readonly applied: LowIndexes;
   readonly answered: LowIndexes;
+  readonly lastApplied: LowLastApplied;
   readonly unknowns: readonly Unknown[];
 }
 
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
 export async function surveyOmissions(sections: readonly Section[]): Promise<Omissions> {
   const [first] = sections;
+  const isWire = isWireHeader(first?.header.value);
   const stated = [...(first?.mapping?.stated ?? [])];
   const restarts = new UnloggedRestarts(stated.some(({ field }) => field === "restarted"));
   const handlers = new UnloggedHandlers();
   const requests = new RequestForms();
-  const applied = new LowIndexes("applied", first?.mapping);
-  const answered = new LowIndexes("answered", first?.mapping);
-  const parts = { restarts, handlers, requests, applied, answered };
+  const applied = new LowIndexes("applied", first?.mapping, isWire);
+  const answered = new LowIndexes("answered", first?.mapping, isWire);
+  const lastApplied = new LowLastApplied(first?.mapping);
+  const parts = { lastApplied, restarts, handlers, requests, applied, answered };
 
-  const isWire = isWireHeader(first?.header.value);
   for (const { file, read } of sections) {
     for await (const lines of read(() => {})) {
       for (const { value, line } of lines) {
@@ -41,6 +44,7 @@ export async function surveyOmissions(sections: readonly Section[]): Promise<Omi
           restarts.takeCall(value as DecodedCall, place);
           handlers.takeCall(value as DecodedCall, place);
           answered.take(value as DecodedCall, place);
+          lastApplied.takeCall(value as DecodedCall, place);
           requests.takeCall(value as DecodedCall, place);
         }
       }

@@ -123,13 +123,30 @@ describe("one index counts from 0", () => {
 
   test.each([
     ["applied", WIRE, [...messages, { server: "n1", applied }]],
-    ["applied", {}, [...committed, { server: "n1", applied }]],
     ["answered", {}, [...commit(LOG, toRequests(COMMANDS)), { server: "n1", answered }]],
   ])("%s %j", async (place, header, lines) => {
     const entry = `${place}.index=index`;
     expect((await reportOn(lines, header)).malformed[0]?.command).toContain(`${entry}+1`);
     expect(await check(lines, header, { read: [`${entry}+1`] })).toBe("passes");
     expect(await check(lines, header, { read: [entry] })).toContain("harm");
+  });
+
+  test("applied values of calls", async () => {
+    const lines = [...committed, { server: "n1", applied }];
+    expect(await check(lines)).toContain("seems to count from 0");
+    expect(await check(lines, {}, { read: ["applied.command=command"] })).toBe("passes");
+  });
+
+  test("lastApplied", async () => {
+    const run = (commands: readonly string[]) => [
+      { server: "n1", state: { log: [], commitIndex: 0, lastApplied: -1 } },
+      ...committed,
+      { server: "n1", applied: commands, state: { lastApplied: 2 } },
+    ];
+    const read = ["state.lastApplied=lastApplied+1"];
+    expect((await reportOn(run(COMMANDS))).malformed[0]?.command).toContain(read[0]);
+    expect(await check(run(COMMANDS), {}, { read })).toBe("passes");
+    expect(await check(run(COMMANDS.toReversed()))).toContain("harm");
   });
 
   test("that does not explain a skipped first command", async () => {

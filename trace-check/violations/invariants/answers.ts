@@ -56,6 +56,7 @@ const HOW_TO_LOG_RETRIES = "If it is the retry of an earlier request, log it wit
 
 export class Answers {
   hasRequests = false;
+  hasRejectedCommand = false;
   /** The acknowledgement with the highest index. */
   lastWrite: Answer | null = null;
   /** By command: it was rejected and it ran. */
@@ -279,6 +280,7 @@ export class Answers {
     if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
     const { command } = request;
     if (command !== null) {
+      this.hasRejectedCommand = true;
       this.#copies.reject(command.json);
       this.#rejections.reject(command, id, call);
     }

@@ -7,7 +7,7 @@ interface Command {
   /** How many times it was requested and not rejected. */
   attempts: number;
   rejection?: Origin & { readonly id: string };
-  /** Null once it is acknowledged, so that a long trace does not keep its calls. */
+  /** Null if it is acknowledged, or runs twice. Equal commands may be those of other clients. */
   firstRun?: Call | null;
 }
 
@@ -18,10 +18,13 @@ export class AppliedRefusals {
   readonly #open = new Map<string, Command>();
   /** Whether an applied command may be that of a client whom no line shows. */
   #hasOtherClients = false;
+  /** By server: the line of its last restart. */
+  readonly #restarts = new Map<string, number>();
 
   /** Takes the next line. A receipt must come after its sending. */
   take(call: Call): void {
     const { server, state, isInitial, asked = [], answered = [], applied = [] } = call;
+    if (call.isRestart) this.#restarts.set(server, call.line);
     if (isInitial && (state.log?.entries.length || state.snapshotIndex))
       this.#hasOtherClients = true;
 
@@ -65,5 +68,11 @@ export class AppliedRefusals {
     const command = this.#commands.get(json) ?? this.#commands.get(entry?.command ?? json);
     if (command === undefined) this.#hasOtherClients = true;
     else if (command.firstRun === undefined) command.firstRun = call;
+    else if (command.firstRun && this.#isSameMachine(command.firstRun, call))
+      command.firstRun = null;
+  }
+
+  #isSameMachine(earlier: Call, { server }: Call): boolean {
+    return earlier.server === server && earlier.line >= (this.#restarts.get(server) ?? 0);
   }
 }

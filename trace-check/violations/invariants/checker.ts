@@ -184,6 +184,11 @@ export class InvariantChecker {
     return this.#shared.gaps.hasListed;
   }
 
+  /** Whether a rejected command may be among applied ones that no line ties to an entry. */
+  get mayHideRejected(): boolean {
+    return this.#answers.hasRejectedCommand && this.#shared.gaps.hasUnlogged;
+  }
+
   /** Whether a list has come after the lastApplied that passed its commands. */
   get listsLate(): boolean {
     return this.#shared.listsLate;

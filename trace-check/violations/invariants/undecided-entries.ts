@@ -26,6 +26,11 @@ export class UndecidedEntries {
     this.#committed = committed;
   }
 
+  /** Whether a list has passed an entry whose command no line logs. */
+  get hasUnlogged(): boolean {
+    return [...this.#unlogged].some((index) => !this.#committed.isLogged(index));
+  }
+
   /** How many entries a state machine may have skipped. */
   get count(): number {
     const indexes = new Set([
