@@ -147,12 +147,8 @@ async function applyRules(
 
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
   const broken = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
-  const found = [
-    broken,
-    ...findings.firsts.filter(isHarm),
-    findings.wrongCommand,
-    findings.betweenApplied,
-  ];
+  const harms = [...findings.firsts.filter(isHarm), findings.wrongCommand, findings.betweenApplied];
+  const found = [broken, ...harms];
   const accused = [...new Set(found)].filter((it) => it !== undefined);
 
   const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);

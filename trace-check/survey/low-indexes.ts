@@ -10,6 +10,7 @@ import { readApplied, readEntry } from "../read/handlers/read-entry.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
+import { keyOf } from "./unlogged-restarts.ts";
 
 /** By place: the rules that compare its index with the log. */
 const EXCUSED = {
@@ -35,6 +36,10 @@ export class LowIndexes implements Unknown {
   readonly #entries = new Map<number, Map<string, LoggedEntry>>();
   readonly #asked = new Map<string, unknown>();
   readonly #claims: Claim[] = [];
+  /** By server: its last applied index since its start. */
+  readonly #reached = new Map<string, number>();
+  /** The lines that apply an index again. No shift explains that. */
+  readonly #repeats = new Set<string>();
   /** After a -1, the reader shifts the indexes itself. */
   #hasMinusOne = false;
 
@@ -77,6 +82,7 @@ export class LowIndexes implements Unknown {
         );
       }
     }
+    if (this.#place === "applied") this.#noteRepeats(line as DecodedCall, place);
     if (this.#claims.length >= MAX_KEPT) return;
 
     if (this.#place === "applied") {
@@ -90,7 +96,8 @@ export class LowIndexes implements Unknown {
       if (!refused) this.#claim(index, this.#asked.get(`${id}`), place);
   }
 
-  askAbout({ rule }: Accusation): Question | null {
+  askAbout({ rule, file, line }: Accusation): Question | null {
+    if (rule !== "MayApply" && this.#repeats.has(keyOf({ file, line }))) return null;
     const [first] = this.#claims;
     if (first === undefined || !EXCUSED[this.#place].includes(rule) || !this.areLow) return null;
 
@@ -105,6 +112,15 @@ export class LowIndexes implements Unknown {
         : "Log it from 1. Or check the commands without their indexes",
       options: ["--read", this.#isMappable ? `${entry}+1` : "applied.command=command"],
     });
+  }
+
+  #noteRepeats({ server, restarted, applied }: DecodedCall, place: FileLocation): void {
+    if (restarted) this.#reached.delete(server);
+    for (const { index } of toList(applied).filter(isObject)) {
+      if (typeof index !== "number") continue;
+      if (index <= (this.#reached.get(server) ?? -1)) this.#repeats.add(keyOf(place));
+      this.#reached.set(server, index);
+    }
   }
 
   #claim(index: unknown, command: unknown, place: FileLocation): void {

@@ -13,7 +13,7 @@ const BLIND: readonly Edit[] = [
   ["search/safe-raft/phases/apply.ts", "if («actual === undefined || actual === expected») return", "true"],
   ["search/safe-raft/matching.ts", "if («difference !== null») mismatch", "false"],
   ["search/safe-raft/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
-  ["wire.ts", "const found = «[broken, ...findings.firsts.filter(isHarm), findings.wrongCommand]»", "[]"],
+  ["wire.ts", "const found = «[broken, ...harms]»", "[]"],
 ];
 
 /** A step is taken although its guard is false. */

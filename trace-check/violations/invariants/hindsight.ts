@@ -4,14 +4,14 @@
  */
 import type { Call, HandlerHeader } from "../../read/handlers/call.ts";
 import type { Indexing } from "../../read/handlers/indexing.ts";
-import { AppliedRefusals } from "./applied-refusals.ts";
+import { AppliedRejections } from "./applied-rejections.ts";
 import { InvariantChecker } from "./checker.ts";
 import { DroppedRetries } from "./dropped-retries.ts";
 import type { Violation } from "./violation.ts";
 
 export class Hindsight {
   readonly #invariants: InvariantChecker;
-  readonly #refusals = new AppliedRefusals();
+  readonly #rejections = new AppliedRejections();
   readonly #retries: DroppedRetries;
   /** By server: a line whose empty list passes entries, if no list or restart has followed it. */
   readonly #passing = new Map<string, Call>();
@@ -34,7 +34,7 @@ export class Hindsight {
       isInTimeOrder,
     );
     if (this.#violation !== null) return false;
-    this.#refusals.take(call);
+    this.#rejections.take(call);
     if (call.isInitial) return true;
 
     const end = invariants.listedUpTo(server);
@@ -59,7 +59,7 @@ export class Hindsight {
         this.#invariants.listedUpTo(server),
         call.state.lastApplied ?? 0,
       );
-    return this.#refusals.end() ?? this.#retries.violation;
+    return this.#rejections.end() ?? this.#retries.violation;
   }
 
   /** Whether an empty list moves a state machine on from the end of its last list, with no snapshot. */

@@ -12,7 +12,7 @@ interface Command {
 }
 
 /** It takes a whole trace, because any later line may have another attempt. */
-export class AppliedRefusals {
+export class AppliedRejections {
   readonly #commands = new Map<string, Command>();
   /** By server and id. A rejection that another server passes on ends no further attempt. */
   readonly #open = new Map<string, Command>();
