@@ -14,6 +14,7 @@ const BLIND: readonly Edit[] = [
   ["search/safe-raft/matching.ts", "if («difference !== null») mismatch", "false"],
   ["search/safe-raft/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
   ["wire.ts", "const found = «[broken, ...harms]»", "[]"],
+  ["harm-of-calls.ts", "if («!invariants.hasLists») return", "true"],
 ];
 
 /** A step is taken although its guard is false. */
