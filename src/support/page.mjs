@@ -58,7 +58,7 @@ export async function buildPage() {
   const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
   const parts = Object.entries(await lazyParts()).map(
     ([name, text]) =>
-      `<script id="part-${name}" type="text/plain">${gzipSync(text).toString("base64")}</script>`,
+      `<script id="part-${name}" type="text/plain">${gzipSync(text, { level: 9 }).toString("base64")}</script>`,
   );
   // "</script" would end the element, even within a string.
   const script = textOf(main, ".js").replaceAll("</script", "<\\/script");
@@ -209,11 +209,23 @@ function readWords() {
   return { ...Object.fromEntries(modules), "spec/rules.json": read("spec", "rules.json") };
 }
 
-/** @type {Record<string, () => unknown>} */
+/** The counterexamples repeat a few fields. So the script has each once, and joins them again. */
+function writeSources() {
+  const { counterexamples, ...others } = readSources();
+  const fields = [...new Set(Object.values(counterexamples).flatMap((text) => text.split(",")))];
+  const joined = Object.entries(counterexamples).map(([name, text]) => {
+    const positions = text.split(",").map((field) => fields.indexOf(field));
+    return `${JSON.stringify(name)}: [${positions}].map((position) => fields[position]).join()`;
+  });
+  return `const fields = ${JSON.stringify(fields)};
+export default { ...${JSON.stringify(others)}, counterexamples: { ${joined} } };`;
+}
+
+/** @type {Record<string, () => import("esbuild").OnLoadResult>} */
 const MADE_MODULES = {
-  "lockstep:sources": readSources,
-  "lockstep:parser": readParser,
-  "lockstep:words": readWords,
+  "lockstep:sources": () => ({ contents: writeSources(), loader: "js" }),
+  "lockstep:parser": () => ({ contents: JSON.stringify(readParser()), loader: "json" }),
+  "lockstep:words": () => ({ contents: JSON.stringify(readWords()), loader: "json" }),
 };
 
 /** @param {...string} path */
@@ -230,10 +242,7 @@ function modulesOfPage() {
         path,
         namespace: "lockstep",
       }));
-      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => ({
-        contents: JSON.stringify(MADE_MODULES[path]?.()),
-        loader: "json",
-      }));
+      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => MADE_MODULES[path]?.());
       // The page shares the checker's decoder. Only the access to bytes differs.
       build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
       const bytesOfNode = join(ROOT, "trace-check", "read", "files", "bytes.ts");

@@ -98,7 +98,8 @@ describe("lockstep explore", () => {
     ]);
     expect(traceIn(file)).toMatchObject({ events: { length: 32 }, malformed: [{ line: 34 }] });
     const checked = await lockstepAgain(["check", "--engine", "compiled", trace]);
-    expect(checked.stdout).toContain(fault);
+    expect(checked.stdout).toContain(`NO VERDICT  ${trace}:34 `);
+    expect(checked.stdout).toContain('server: "s9" is not in the cluster.');
     expect(checked.exitCode).toBe(written.exitCode);
     const child = spawn(process.execPath, [MAIN, "explore", trace, "--no-open", "--json"]);
     child.stdout.once("data", () => child.kill("SIGINT"));

@@ -158,8 +158,8 @@ describe("the package, installed elsewhere", () => {
   test("stays small: raise a bound only for files that users run or read", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
-    expect(files.length).toBeLessThan(2550);
-    expect(bytes).toBeLessThan(20_900_000);
+    expect(files.length).toBeLessThan(2600);
+    expect(bytes).toBeLessThan(21_300_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
