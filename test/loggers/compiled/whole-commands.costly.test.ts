@@ -108,6 +108,12 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([, language]) => {
     for (const trace of traces) {
       const file = join(home, trace);
       const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
+      // The check sees the change. But their only applied command may just have another form.
+      if (/^corrupt-(applied|types-ignored)\./.test(trace)) {
+        expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining("equals any entry")]);
+        continue;
+      }
+
       const expected = trace.includes("corrupt") ? 1 : trace.includes("rejected") ? 2 : 0;
       expect.soft(exitCode, `${trace}: ${stdout}`).toBe(expected);
       if (expected === 2) expect(readFileSync(file, "utf8")).toContain(language.error);

@@ -11,7 +11,7 @@ func TestElection(t *testing.T) {
 	folder := t.TempDir()
 	allow := rafttrace.Header{"allow": append([]string{}, strings.Fields(os.Getenv("ALLOW"))...)}
 	trace, _ := rafttrace.Open(folder+"/trace.ndjson", []string{"a", "b", "c"}, "", allow)
-	trace.Call("a", rafttrace.State{Role: "Follower", Log: []int{}})
+	trace.Call("a", rafttrace.State{CurrentTerm: 0, Role: "Follower", Log: []int{}})
 	role := "Candidate"
 	if os.Getenv("BUG") != "" {
 		role = "Leader"
