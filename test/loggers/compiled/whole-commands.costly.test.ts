@@ -109,7 +109,10 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([, language]) => {
       const file = join(home, trace);
       const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
       // The check sees the change. But their only applied command may just have another form.
-      if (/^corrupt-(applied|types-ignored)\./.test(trace)) {
+      if (
+        trace === "corrupt-applied.ndjson" ||
+        (name === "java" && trace === "corrupt-types-ignored.ndjson")
+      ) {
         expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining("equals any entry")]);
         continue;
       }
