@@ -64,7 +64,7 @@ function at(value: unknown, ...path: readonly string[]): unknown {
   );
 }
 
-describe.for(Object.entries(LANGUAGES))("the logger for %s", ([, language]) => {
+describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) => {
   const define = run(language.probe).status === 0 ? test : test.skip;
   let home = "";
   const callsOf = (file: string) =>
