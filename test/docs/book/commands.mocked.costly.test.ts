@@ -122,6 +122,8 @@ const FIGURES = CHAPTER_FILES.flatMap((page) =>
       .slice(0, index)
       .findLast((each) => each.kind === "code" && each.language === "console");
     if (block.kind !== "figure" || above?.kind !== "code") return [];
+    // No model draws this one. test/fuzz/sim/elections compares it with its experiment.
+    if (block.file === "figures/elections.svg") return [];
     const files = above.text.split("\n", 1)[0]?.match(/\S+\.(tla|cfg|ndjson)/g) ?? [];
     return [[block.file, `npx lockstep explore ${files.join(" ")}`] as const];
   }),
