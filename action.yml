@@ -74,7 +74,7 @@ runs:
         if [ ! -f "$program" ]; then
           # The action is then in Lockstep's package, or in a clone that may need its build.
           program=$GITHUB_ACTION_PATH/dist/lockstep.mjs
-          build=$GITHUB_ACTION_PATH/src/support/build.mjs
+          build=$GITHUB_ACTION_PATH/tools/build/build.mjs
           if [ ! -f "$program" ] && [ -f "$build" ]; then node "$build"; fi
         fi
         if [ ! -f "$program" ]; then

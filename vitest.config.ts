@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defaultExclude, defineConfig, type TestProjectConfiguration } from "vitest/config";
-import { built } from "./test/built.ts";
+import { built } from "./test/run/built.ts";
 import { LongestFirst } from "./test/run/longest-first.ts";
 
 /** It needs tlapm, which no package registry has, and half an hour. */
@@ -15,7 +15,7 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
   const timeout = process.env.LOCKSTEP_LONG === "1" ? 1_200_000 : 300_000;
   // The projects do not extend the root: its `maxWorkers` would then win over `--maxWorkers`.
   const common = {
-    setupFiles: ["test/optimize-later.ts", "test/run/time-file.ts"],
+    setupFiles: ["test/run/optimize-later.ts", "test/run/time-file.ts"],
     // Many tests start Java or other processes: a loaded machine must not make them fail.
     testTimeout: timeout,
     hookTimeout: timeout,
@@ -23,7 +23,7 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
   const ofBuilt = {
     ...common,
     // Node loads the build itself, and also the copies of it that have a planted defect.
-    server: { deps: { external: [/\/dist\/(src|trace-check)\//, /\/lockstep-planted-/] } },
+    server: { deps: { external: [/\/dist\/(src|trace-check|tools)\//, /\/lockstep-planted-/] } },
     execArgv: ["--enable-source-maps"],
   };
   const alone = `test/**/*.alone${suffix}`;
@@ -52,11 +52,11 @@ export default defineConfig(({ mode }) => {
   const isLong = process.env.LOCKSTEP_LONG === "1";
   return {
     test: {
-      globalSetup: "test/built.ts",
+      globalSetup: "test/run/built.ts",
       // Tests of clusters and of the page mostly wait. The long run has more tests that compute.
       maxWorkers: availableParallelism() + (isLong ? 1 : 2),
       ...(isLong && { sequence: { sequencer: LongestFirst } }),
-      reporters: ["default", "./test/skipped-reporter.ts", "./test/run/times-reporter.ts"],
+      reporters: ["default", "./test/run/skipped-reporter.ts", "./test/run/times-reporter.ts"],
       projects: [
         ...defineTier("quick", ".test.ts", ["**/*.{costly,long}.test.ts"]),
         ...defineTier("costly", ".costly.test.ts", []),

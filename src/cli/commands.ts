@@ -141,6 +141,6 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "bench",
     summary: "Measure speed.",
     use: ITSELF,
-    load: async () => (await import("./bench.ts")).benchCommand,
+    load: async () => (await import("../../tools/bench/command.ts")).benchCommand,
   },
 ];

@@ -62,7 +62,7 @@ export const compileCommand: Command = {
 
 async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Compiled[]> {
   requireClone("compile");
-  const { compileSpecs, findSpecEdits } = await import("../tla/compiler/targets.ts");
+  const { compileSpecs, findSpecEdits } = await import("../../tools/spec-generator/targets.ts");
   const folder = packageFolder();
   tuneForSearch();
   const update = async (module: string, file: string, text: string): Promise<Compiled> => {

@@ -10,8 +10,8 @@ export function isClone(): boolean {
 }
 
 /**
- * Call it before the import of a module that `files` of package.json leaves out. docs/install.md
- * lists each such command.
+ * Call it before a command reads the sources, or imports a package of `devDependencies`.
+ * docs/install.md lists each such command.
  *
  * @throws EnvironmentError outside of a clone
  */

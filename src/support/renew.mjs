@@ -1,11 +1,12 @@
 // Where the commands of a clone enter the build. They load the build itself only if it has work.
+// Do not move this file. After a `git pull`, the old build looks here, and runs unchanged without it.
 // @ts-check
 import { accessSync, constants } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { findWhyStale, PRODUCTS, ROOT } from "./derived.mjs";
+import { findWhyStale, PRODUCTS, ROOT } from "../../tools/build/derived.mjs";
 
-export { describeProgram, findWhyStale } from "./derived.mjs";
+export { describeProgram, findWhyStale } from "../../tools/build/derived.mjs";
 
 /** Whether `check` can run from its bundle. A clone that cannot be written may lack that. */
 export function renewCheckCommand() {
@@ -24,7 +25,7 @@ export function renewCheckCommand() {
  * Child processes inherit the result. The servers and workers of one command must all run the same
  * build, also if a source is edited meanwhile.
  *
- * @param {import("./derived.mjs").Product} product
+ * @param {import("../../tools/build/derived.mjs").Product} product
  * @returns whether it was out of date
  */
 export function renew(product) {
@@ -32,7 +33,7 @@ export function renew(product) {
   const renewed = process.env.LOCKSTEP_RENEWED?.split("\n") ?? [];
   if (renewed.includes(output)) return false;
   const isStale = findWhyStale(product) !== null;
-  if (isStale) createRequire(import.meta.url)("./prepare.mjs").build(product);
+  if (isStale) createRequire(import.meta.url)("../../tools/build/prepare.mjs").build(product);
   process.env.LOCKSTEP_RENEWED = [...renewed, output].join("\n");
   return isStale;
 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { filesUnder, type Imports, importedFiles, reachedFrom } from "./import-graph.ts";
 
 test("no files import each other in a circle, for their types either", () => {
-  const files = ["src", "trace-check", "lab/typescript"].flatMap(filesUnder);
+  const files = ["src", "trace-check", "tools", "lab/typescript"].flatMap(filesUnder);
   const imports = new Map(files.map((file) => [file, importedFiles(file)]));
   expect(circlesIn(imports)).toEqual([]);
 });

@@ -19,6 +19,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/tla/engine": [],
   "src/tla/edits": ["src/tla/engine", "src/tla/setup"],
   "src/tla/compiler": ["src/tla/edits", "src/tla/engine", "src/tla/setup"],
+  "tools/spec-generator": ["src/tla/compiler", "src/tla/edits", "src/tla/engine", "src/tla/setup"],
   "src/tla/parser": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
   "src/tla/model-check": [
     "src/tla/edits",
@@ -153,7 +154,7 @@ describe("data flows one way", () => {
 
   test("others use the trace checker by its entries alone: index.ts, and two more in a page", () => {
     const entries = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/viewer.ts"];
-    const faults = filesUnder("src").flatMap((file) =>
+    const faults = ["src", "tools"].flatMap(filesUnder).flatMap((file) =>
       importedFiles(file)
         .filter((target) => target.startsWith("trace-check/") && !entries.includes(target))
         .map((target) => `${file} imports ${target}`),

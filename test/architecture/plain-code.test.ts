@@ -5,7 +5,7 @@ import { ts } from "ts-morph";
 import { expect, test } from "vitest";
 import { ROOT } from "./import-graph.ts";
 
-const FOLDERS = ["src", "trace-check", "test", "lab", "adapters", "loggers", "docs"];
+const FOLDERS = ["src", "trace-check", "tools", "test", "lab", "adapters", "loggers", "docs"];
 const NOT_OURS = new Set(["node_modules", "target", "dist", "generated"]);
 
 const SPREAD = "a literal is spread into a literal: write its parts in place";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "./import-graph.ts";
 
-/** Types start nothing. The build runs before any TypeScript can. */
-const SOURCES = ["src", "trace-check"]
+/** Types start nothing. The build and the scripts run before any TypeScript can. */
+const SOURCES = ["src", "trace-check", "tools"]
   .flatMap((top) =>
     readdirSync(join(ROOT, top), { recursive: true }).map((file) =>
       `${top}/${file}`.replaceAll("\\", "/"),
@@ -13,7 +13,8 @@ const SOURCES = ["src", "trace-check"]
   )
   .filter(
     (file) =>
-      /\.([cm]?[jt]s|tsx)$/.test(file) && !/^src\/support\/(processes\/|[^/]+\.mjs)/.test(file),
+      /\.([cm]?[jt]s|tsx)$/.test(file) &&
+      !/^(src\/support\/processes|tools\/(build|scripts))\//.test(file),
   )
   .sort()
   .map((file) => ({

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { expect, test } from "vitest";
 import { LONGEST } from "../run/longest-first.ts";
@@ -14,6 +14,13 @@ test("only the tests of the same name import a set-up", () => {
   expect(
     imports.filter(({ file, name }) => !`./${posix.basename(file)}`.startsWith(`${name}.`)),
   ).toEqual([]);
+});
+
+test("test/README.md names all that test/ has, and scripts are in tools/", () => {
+  const readme = readFileSync("test/README.md", "utf8");
+  const names = readdirSync("test").filter((name) => !/^\.|^README/.test(name));
+  expect(names.filter((name) => !new RegExp(`\`${name}/?\``).test(readme))).toEqual([]);
+  expect(names.filter((name) => name.endsWith(".mjs"))).toEqual([]);
 });
 
 test("the files that the long run starts first exist", () => {

@@ -7,7 +7,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findProgram } from "../../src/support/environment.ts";
 import { fileLinks, readDocument } from "../docs/documents.ts";
@@ -39,23 +39,14 @@ function npx(...args: string[]): Promise<ProgramResult> {
   return runProgram("npx", ["--no", "--", "lockstep", ...args], { cwd: elsewhere, env });
 }
 
-/** An import in the output of tsc. The first group is set for `import(...)`. */
-const RELATIVE_IMPORT = /(?:^(?:import|export|\})[^"\n]*|(\bimport\())"(\.\.?\/[^"]+)"/gm;
+/** An import in the output of tsc. */
+const RELATIVE_IMPORT = /(?:^(?:import|export|\})[^"\n]*|\bimport\()"(\.\.?\/[^"]+)"/gm;
 
 /** The commands in the manual's table of what needs a clone. */
 function commandsForClone(): readonly string[] {
   const [section = ""] =
     /^## What needs a clone$.*?^## /ms.exec(readDocument("docs/install.md")) ?? [];
   return section.match(/(?<=`lockstep )[^`]+/g) ?? [];
-}
-
-/** The command behind a dynamic import of a module that only a clone has. */
-function commandThatImports(module: string, path: string): string | undefined {
-  return {
-    "dist/src/cli/bench.js": `bench ${basename(path, ".js")}`,
-    "dist/src/cli/compile.js": "compile",
-    "dist/src/cli/prove-code.js": "prove Code",
-  }[module];
 }
 
 /** The links of all packed pages. Both paths begin at the package's folder. */
@@ -127,6 +118,7 @@ describe("the package, installed elsewhere", () => {
   });
 
   test("asks for a clone in each command that the manual lists", async () => {
+    expect(commandsForClone()).toContain("compile");
     for (const command of commandsForClone()) {
       const { exitCode, stderr } = await lockstep(...command.split(" "));
       expect(stderr).toMatch(new RegExp(`needs a clone of Lockstep.* lockstep ${command} there`));
@@ -141,18 +133,31 @@ describe("the package, installed elsewhere", () => {
     expect(stdout).toMatch(/npm install z3-solver@.*PASSED, but z3 is missing/s);
   });
 
-  test("has every module that it imports, except those of the commands for a clone", () => {
+  test("has every module that it imports", () => {
     const modules = filesBelow(installed).filter((file) => /^dist.*\.(js|d\.ts)$/.test(file));
-    const commands = modules.flatMap((module) =>
+    const missing = modules.flatMap((module) =>
       [...readFileSync(join(installed, module), "utf8").matchAll(RELATIVE_IMPORT)].flatMap(
-        ([, isDynamic, path = ""]) => {
+        ([, path = ""]) => {
           const name = module.endsWith(".d.ts") ? path.replace(/\.[jt]s$/, ".d.ts") : path;
-          if (existsSync(join(installed, dirname(module), name))) return [];
-          return (isDynamic && commandThatImports(module, path)) || `${module} imports ${path}`;
+          return existsSync(join(installed, dirname(module), name))
+            ? []
+            : `${module} imports ${path}`;
         },
       ),
     );
-    expect(new Set(commands)).toEqual(new Set(commandsForClone()));
+    expect(missing).toEqual([]);
+  });
+
+  test("has each released path that a user's script, model or link can name", () => {
+    const paths = readDocument("test/cli/released-paths.txt").match(/^[^#\n].*/gm) ?? [];
+    expect(paths).toContain("loggers/rafttrace.go");
+    expect(paths.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+  });
+
+  test("runs a benchmark that starts a program of its own", async () => {
+    const { exitCode, stdout, stderr } = await lockstep("bench", "core", "--small", "--runs", "1");
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout).toMatch(/^core\n.*\d/);
   });
 
   test("stays small: raise a bound only for files that users run or read", () => {
@@ -221,10 +226,11 @@ describe("the package, installed elsewhere", () => {
     for (const name of [".ci", ".github"]) expect(names).not.toContain(name);
     // Linked pages, and sources in Java and Go, are at the same paths as in a clone.
     const linked = new Set(linksOfPages().map(({ file }) => file));
-    for (const name of ["test", "src", "trace-check"]) {
+    for (const name of ["test", "tools", "src", "trace-check"]) {
       // docs/findings.md links to the evidence against other libraries, which needs no Lockstep.
+      // The core, the kernel and the table of verdicts are there to be read.
       const files = filesBelow(join(installed, name)).filter(
-        (file) => !file.startsWith("peers/findings/"),
+        (file) => !/^(peers\/findings|core|kernel|verdict)\//.test(file),
       );
       const others = files.filter(
         (file) => !/(README\.md|\.csv|\.java|labrpc\/[\w-]+\.go)$/.test(file),
@@ -236,6 +242,7 @@ describe("the package, installed elsewhere", () => {
   test("has the single file and the action, and only the declarations that an export reaches", () => {
     const files = filesBelow(installed);
     expect(files).toEqual(expect.arrayContaining(["dist/lockstep.mjs", "action.yml"]));
+    expect(files.filter((file) => /^dist\/(\.|.*\.map$)/.test(file))).toEqual([]);
     const declarations = files.filter((file) => file.endsWith(".d.ts"));
     expect(declarations).toContain("dist/src/index.d.ts");
     expect(declarations.filter((file) => file.startsWith("dist/src/cli/"))).toEqual([]);

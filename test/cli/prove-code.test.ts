@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
-import { hasJava } from "../java.ts";
+import { hasJava } from "../support/java.ts";
 import { lockstepAgain } from "./program.ts";
 
 test.runIf(hasJava).each([

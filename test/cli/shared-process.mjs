@@ -2,7 +2,7 @@
 import { pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
 
-// For the reason that test/optimize-later.ts gives.
+// For the reason that test/run/optimize-later.ts gives.
 setFlagsFromString("--interrupt-budget=1000000");
 
 // Each run listens for signals, and to the streams.

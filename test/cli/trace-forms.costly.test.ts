@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { TRACE_FORMS } from "../trace-forms.ts";
+import { TRACE_FORMS } from "../support/trace-forms.ts";
 import { lockstepAgain, ROOT } from "./program.ts";
 
 const VALID = readFileSync(join(ROOT, "spec/examples/crash-and-restart.ndjson"), "utf8");

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { hasJava } from "../java.ts";
+import { hasJava } from "../support/java.ts";
 import { divergingTrace, write } from "../trace-check/reports/run-check.ts";
 import { lockstepAgain, type ProgramResult, ROOT } from "./program.ts";
 

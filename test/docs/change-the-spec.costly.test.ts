@@ -1,6 +1,6 @@
 /** Makes the edits of docs/change-the-spec.md in a copy of the clone, and runs its commands in order. */
 import { expect, test } from "vitest";
-import { useCopiedClone } from "../support/copied-clone.ts";
+import { useCopiedClone } from "../tools/copied-clone.ts";
 import { ELLIPSIS, readDocument } from "./documents.ts";
 
 const { edit, lockstep } = useCopiedClone();

@@ -149,7 +149,7 @@ describe("the documents", () => {
 
   test.each(PAGES)("%s names only files that are there", (name) => {
     const named = readDocument(name).matchAll(
-      /`((?:src|spec|test|docs|loggers|trace-check)\/[\w./-]*)`/g,
+      /`((?:src|spec|test|tools|docs|loggers|trace-check)\/[\w./-]*)`/g,
     );
     for (const [, path = ""] of named) expect(existsSync(join(ROOT, path)), path).toBe(true);
   });

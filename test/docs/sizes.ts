@@ -69,7 +69,7 @@ function optionText({ section, name }: Limit): string {
 
 /** The whole page. */
 export function sizesPage(): string {
-  const limits = ["src", "trace-check"]
+  const limits = ["src", "trace-check", "tools"]
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((file) =>
         join(folder, file),

@@ -5,7 +5,17 @@ import { expect, test } from "vitest";
 import { MANUAL, ROOT, readDocument } from "./documents.ts";
 import { privateWordsIn } from "./words.ts";
 
-const FOLDERS = ["src", "trace-check", "spec", "docs", "lab", "loggers", "adapters", "test"];
+const FOLDERS = [
+  "src",
+  "trace-check",
+  "tools",
+  "spec",
+  "docs",
+  "lab",
+  "loggers",
+  "adapters",
+  "test",
+];
 const TEXT = /\.(m?js|tsx?|md|tla|cfg|py|go|java|rs|css|yml|svg|txt)$|(rules|schema)\.json$/;
 /** A folder that is named by a commit has the files of that release. */
 const NOT_WRITTEN_HERE = /^(node_modules|target|dist|generated|[\da-f]{7}|\..*)$/;

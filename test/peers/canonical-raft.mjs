@@ -1,5 +1,5 @@
 // Repeats the measurement of docs/real-bugs.md: which old bugs of canonical/raft `fuzz --exec` finds.
 // @ts-check
-import { runTypeScript } from "../run-typescript.mjs";
+import { runTypeScript } from "../../tools/scripts/run-typescript.mjs";
 
 await runTypeScript("test/peers/canonical-raft/measure.ts", "canonical-raft");

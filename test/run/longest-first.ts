@@ -11,7 +11,7 @@ export const LONGEST = [
   "test/fuzz/labrpc/command.long.test.ts",
   "test/fuzz/whole-servers/planted.long.test.ts",
   "test/peers/findings.long.test.ts",
-  "test/support/wrong-edits.long.test.ts",
+  "test/tools/wrong-edits.long.test.ts",
   "test/spec/edits.long.test.ts",
   "test/fuzz/whole-servers/command.long.test.ts",
   "test/peers/adapters.long.test.ts",

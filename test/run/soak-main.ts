@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { SKIPPED } from "../skipped-reporter.ts";
+import { SKIPPED } from "./skipped-reporter.ts";
 import { type JobResult, soak } from "./soak.ts";
 import { planSoak, type SoakJob, type SoakPlan, USAGE } from "./soak-plan.ts";
 

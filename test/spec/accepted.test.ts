@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
-import { findSpecEdits } from "../../src/tla/compiler/targets.ts";
 import { describeUnprovedSpec } from "../../src/tla/engine/unproved.ts";
+import { findSpecEdits } from "../../tools/spec-generator/targets.ts";
 
 const { folder, remove } = makeScratchFolder("lockstep-edits-");
 const filter = (path: string) => !/\b(MC\w+|tlaps|counterexamples)\b/.test(path);

@@ -1,5 +1,5 @@
 /**
- * A spec that was compiled for explanations (src/tla/compiler/explained.ts), and what it reports.
+ * A spec that was compiled for explanations (tools/spec-generator/explained.ts), and what it reports.
  * The compiler wraps the formula with the number `n` in calls of this class, in one of four forms:
  *
  * - an effect `e`: `$End(n, e)`

@@ -11,7 +11,7 @@ import { type ModuleTexts, resolveSpec } from "./modules.ts";
 import { loadParser, type ModuleParser } from "./syntax.ts";
 
 /**
- * The bytes of a WebAssembly file. src/support/parser-files.mjs writes it to this path, compressed.
+ * The bytes of a WebAssembly file. tools/build/parser-files.mjs writes it to this path, compressed.
  * The single file compresses each of its files again, so that copy is unpacked twice.
  */
 function wasm(name: string): Uint8Array {

@@ -1,10 +1,10 @@
 /** The program that puts a cluster under load. small.test.ts has the benchmarks that use it. */
 import { expect, test, vi } from "vitest";
-import { type Bench, figure, runBenchmark } from "../../../src/cli/bench/benchmark.ts";
-import { buildLoad } from "../../../src/cli/bench/cluster/drive.ts";
-import { lockstepPeer } from "../../../src/cli/bench/cluster/peers.ts";
-import { Cluster } from "../../../src/cli/bench/cluster/processes.ts";
 import { StoreClient } from "../../../src/server/client/index.ts";
+import { type Bench, figure, runBenchmark } from "../../../tools/bench/benchmark.ts";
+import { buildLoad } from "../../../tools/bench/cluster/drive.ts";
+import { lockstepPeer } from "../../../tools/bench/cluster/peers.ts";
+import { Cluster } from "../../../tools/bench/cluster/processes.ts";
 
 const PATIENCE_MILLISECONDS = 120_000;
 const SETTINGS = {

@@ -1,6 +1,6 @@
 /** The long cases of small.test.ts. */
 import { expect, test } from "vitest";
-import { simulate } from "../../../src/cli/bench/simulated-traces.ts";
+import { simulate } from "../../../tools/bench/simulated-traces.ts";
 
 test("the simulator does not stop a long trace of bench check", () => {
   let events = 0;

@@ -1,7 +1,7 @@
 /** Each benchmark runs to its end. No test checks the speed. test/cli/bench.test.ts has `hour`. */
 import { expect } from "vitest";
-import type { Figure } from "../../../src/cli/bench/benchmark.ts";
-import { benchCommand } from "../../../src/cli/bench.ts";
+import type { Figure } from "../../../tools/bench/benchmark.ts";
+import { benchCommand } from "../../../tools/bench/command.ts";
 import { sampled } from "../../sample.ts";
 import { run } from "../../tla/model-check/run-here.ts";
 

@@ -1,8 +1,8 @@
 /** Reads the book for its tests. */
 import { join } from "node:path";
-import { BOOK, readBook } from "../../../src/support/page.mjs";
 import { splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { type Block, blocksOf } from "../../../src/teach/explorer/page/book/markdown.ts";
+import { BOOK, readBook } from "../../../tools/build/page.mjs";
 import { consoleBlocks } from "../documents.ts";
 
 /** Every file of the book, by its path in docs/book/. */

@@ -7,10 +7,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { BOOK } from "../../../src/support/page.mjs";
 import type { TlcRun } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
+import { BOOK } from "../../../tools/build/page.mjs";
 import { lockstepAgain } from "../../cli/program.ts";
 import {
   consoleBlocks,

@@ -7,7 +7,7 @@ import { transformSync } from "esbuild";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
-import { ROOT } from "../../../src/support/prepare.mjs";
+import { ROOT } from "../../../tools/build/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
 import { StoredSeeds } from "../../stored-seeds.ts";
 import { BROKEN_HOSTS } from "./broken-hosts.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { readSources } from "../../../src/support/page.mjs";
 import { replayEvents } from "../../../src/teach/explorer/model/replay.ts";
 import { newSession } from "../../../src/teach/explorer/model/session.ts";
 import type { Sources } from "../../../src/teach/explorer/model/sources.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
+import { readSources } from "../../../tools/build/page.mjs";
 
 const sources: Sources = readSources();
 

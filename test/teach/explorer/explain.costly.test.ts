@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { readSources } from "../../../src/support/page.mjs";
 import { type Option, optionsOf } from "../../../src/teach/explorer/model/choices.ts";
 import {
   type Asked,
@@ -23,6 +22,7 @@ import type { State } from "../../../src/tla/engine/spec.ts";
 import { FunctionValue, type Value } from "../../../src/tla/engine/values.ts";
 import type { TraceMessage } from "../../../src/trace/format.ts";
 import { ACTION, ACTIONS, MODULE, RULES } from "../../../src/trace/protocol/index.ts";
+import { readSources } from "../../../tools/build/page.mjs";
 import { REDUNDANT_RULES } from "../../spec/rule-names.ts";
 
 const definitions = definitionsOf(readSources().spec);

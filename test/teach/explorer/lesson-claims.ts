@@ -3,7 +3,6 @@
  * phrases.
  */
 
-import { readSources } from "../../../src/support/page.mjs";
 import { type Option, optionOf, optionsOf } from "../../../src/teach/explorer/model/choices.ts";
 import { falseGuard } from "../../../src/teach/explorer/model/explain.ts";
 import type { Frame } from "../../../src/teach/explorer/model/frame.ts";
@@ -14,6 +13,7 @@ import { storeAfter } from "../../../src/teach/explorer/model/store-state.ts";
 import { type ClusterView, viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { spaced } from "../../../src/teach/explorer/page/words.ts";
 import { text as spec } from "../../../src/tla/engine/generated/explained-raft.ts";
+import { readSources } from "../../../tools/build/page.mjs";
 
 export const definitions = definitionsOf(readSources().spec);
 

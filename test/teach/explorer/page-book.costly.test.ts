@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { describeTime, summarize } from "../../../src/fuzz/sim/elections/curves.ts";
 import { runTrials } from "../../../src/fuzz/sim/elections/trial.ts";
-import { MANUAL } from "../../../src/support/page.mjs";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
+import { MANUAL } from "../../../tools/build/page.mjs";
 import { PAGE_FILES } from "../../docs/book/book.ts";
 import { isLong, sampled } from "../../sample.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "./shown-page.ts";
 
 /** What is wider than the screen, or is a picture that was not loaded. */

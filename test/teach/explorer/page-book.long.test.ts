@@ -1,6 +1,6 @@
 /** The long cases of page-book.costly.test.ts. */
 import { describe, expect, test } from "vitest";
-import { accessibilityFaults, CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
+import { accessibilityFaults, CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "./shown-page.ts";
 
 describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, () => {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "./shown-page.ts";
 
 describe.skipIf(CHROMIUM === null)(`a handler trace in Chromium${WITHOUT_CHROMIUM}`, () => {

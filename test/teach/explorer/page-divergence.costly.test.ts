@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "./shown-page.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");

@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
-import { accessibilityFaults, CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { isLong, sampled } from "../../sample.ts";
+import { accessibilityFaults, CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { PAGE_URL, shownPage } from "./shown-page.ts";
 
 /** Where the text of an element ends, before the elements in it. */

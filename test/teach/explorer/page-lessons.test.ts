@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import type { Question } from "../../../src/teach/explorer/lessons/lesson.ts";
 import { playLesson } from "../../../src/teach/explorer/model/script.ts";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { isLong, sampled } from "../../sample.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { namesIn } from "./lesson-claims.ts";
 import { PAGE_URL, shownPage } from "./shown-page.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { benchOf, check, write } from "./page-work.setup.ts";
 import { shownPage } from "./shown-page.ts";
 

@@ -13,16 +13,16 @@ import { siteOf } from "../../../src/cli/explore/site.ts";
 import { EXERCISES } from "../../../src/teach/exercises/exercises.ts";
 import { tasksOf } from "../../../src/teach/explorer/page/book/work/tasks.ts";
 import { workAddress } from "../../../src/teach/explorer/page/book/work/work-link.ts";
+import { lockstepAgain } from "../../cli/program.ts";
+import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
+import { consoleBlocks } from "../../docs/documents.ts";
 import {
   accessibilityFaults,
   CHROMIUM,
   faultsOf,
   sharedChromium,
   WITHOUT_CHROMIUM,
-} from "../../browser.ts";
-import { lockstepAgain } from "../../cli/program.ts";
-import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
-import { consoleBlocks } from "../../docs/documents.ts";
+} from "../../support/browser.ts";
 import { OTHER_ANSWERS } from "../exercises/answers.ts";
 import { benchOf, check, press, write } from "./page-work.setup.ts";
 import { PAGE_URL } from "./shown-page.ts";

@@ -5,9 +5,9 @@ import { describe, expect, test } from "vitest";
 import { emptyPage, withTrace } from "../../../src/cli/explore/page-text.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
-import { CHROMIUM, sharedChromium, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { sampled } from "../../sample.ts";
-import { TRACE_FORMS } from "../../trace-forms.ts";
+import { CHROMIUM, sharedChromium, WITHOUT_CHROMIUM } from "../../support/browser.ts";
+import { TRACE_FORMS } from "../../support/trace-forms.ts";
 import { shownPage } from "./shown-page.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");

@@ -17,8 +17,8 @@ import { viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { VARIABLES } from "../../../src/trace/format.ts";
 import { messageLabel } from "../../../src/trace/protocol/index.ts";
 import { traceText } from "../../../src/trace/writer.ts";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { sampled } from "../../sample.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "./shown-page.ts";
 
 /** The words of a picture, text by text. @throws where it is not well-formed */

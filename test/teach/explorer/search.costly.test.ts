@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { readSources } from "../../../src/support/page.mjs";
 import { type SearchResult, search } from "../../../src/teach/explorer/model/search/search.ts";
 import {
   frameOf,
@@ -9,6 +8,7 @@ import {
 } from "../../../src/teach/explorer/model/session.ts";
 import type { RuleWords, Sources } from "../../../src/teach/explorer/model/sources.ts";
 import { RULE } from "../../../src/trace/protocol/index.ts";
+import { readSources } from "../../../tools/build/page.mjs";
 import { sampled } from "../../sample.ts";
 
 const sources: Sources = readSources();

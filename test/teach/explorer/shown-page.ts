@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { PAGE } from "../../../src/support/page.mjs";
-import { faultsOf, sharedChromium } from "../../browser.ts";
+import { PAGE } from "../../../tools/build/page.mjs";
+import { faultsOf, sharedChromium } from "../../support/browser.ts";
 
 export interface ShownPage {
   /** A folder for what a test writes; it is removed at the end. */

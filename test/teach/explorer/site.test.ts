@@ -3,7 +3,6 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { emptyPage } from "../../../src/cli/explore/page-text.ts";
 import { siteOf } from "../../../src/cli/explore/site.ts";
-import { readManual } from "../../../src/support/page.mjs";
 import { EXERCISES } from "../../../src/teach/exercises/exercises.ts";
 import { colouredParts } from "../../../src/teach/explorer/page/book/colouring.ts";
 import { viewOfState } from "../../../src/teach/explorer/page/book/drawing/state-view.ts";
@@ -11,6 +10,7 @@ import { blocksOf, spansOf } from "../../../src/teach/explorer/page/book/markdow
 import { tasksOf } from "../../../src/teach/explorer/page/book/work/tasks.ts";
 import { workAddress, workOfLink } from "../../../src/teach/explorer/page/book/work/work-link.ts";
 import { parseState } from "../../../src/tla/engine/printed-value.ts";
+import { readManual } from "../../../tools/build/page.mjs";
 import { FILES } from "../../docs/book/book.ts";
 
 const TASKS = tasksOf(FILES);

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { medianOf } from "../../../src/cli/bench/measuring.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { RAFT_STAGES, STAGES } from "../../../src/teach/lab/stages.ts";
+import { medianOf } from "../../../tools/bench/measuring.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { isSoak } from "../../sample.ts";
 import { BUGS } from "./bugs.ts";

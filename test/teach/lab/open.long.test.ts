@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { shownPage } from "../explorer/shown-page.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";

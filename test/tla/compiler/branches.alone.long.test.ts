@@ -38,8 +38,7 @@ async function compileGenerated(folder: string): Promise<void> {
 }
 
 /** Files that read SANY's output or a configuration, and those that only our own specs use. */
-const NOT_MEASURED =
-  /\/(protocol\/.*|sany|xml|read|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
+const NOT_MEASURED = /\/(sany|xml|read|configuration.*|shapes|exports)\.[jt]s$/;
 
 /** A block that only throws, or only fills in what SANY never leaves out. */
 const NEEDS_NO_TEST =

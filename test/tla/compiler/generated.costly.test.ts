@@ -2,9 +2,9 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
-import { compileSpecs } from "../../../src/tla/compiler/targets.ts";
 import type { Id, SpecTree } from "../../../src/tla/compiler/tree.ts";
 import { readModuleWithSany } from "../../../src/tla/parser/read-module.ts";
+import { compileSpecs } from "../../../tools/spec-generator/targets.ts";
 
 /**
  * SANY lists constants and variables in the order of a hash table, and our parser by name. SANY also

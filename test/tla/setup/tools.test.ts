@@ -17,7 +17,7 @@ import { majorOf } from "../../../src/tla/setup/java.ts";
 import { invocationOf } from "../../../src/tla/setup/registries.ts";
 import { startTlc } from "../../../src/tla/setup/start-tlc.ts";
 import { findTlc, locateJava, locateTlc, TLC } from "../../../src/tla/setup/tlc.ts";
-import { hasJava } from "../../java.ts";
+import { hasJava } from "../../support/java.ts";
 import { serve } from "./file-server.ts";
 
 let folder: string;

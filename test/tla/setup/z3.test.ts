@@ -10,7 +10,7 @@ import { zipOf } from "../../../src/support/zip.ts";
 import { findNativeZ3, locateNativeZ3 } from "../../../src/tla/setup/z3.ts";
 import { Z3_BUILDS, Z3_VERSION } from "../../../src/tla/setup/z3-wheel.ts";
 import { lockstepAgain } from "../../cli/program.ts";
-import { hasJava } from "../../java.ts";
+import { hasJava } from "../../support/java.ts";
 import { type Answer, serve } from "./file-server.ts";
 
 const MACHINE = `${process.platform}-${process.arch}`;

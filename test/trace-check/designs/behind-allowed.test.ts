@@ -1,7 +1,7 @@
 /** Harmless runs pass behind an allowed rule, and their unsafe twins fail. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { hasJava } from "../../java.ts";
+import { hasJava } from "../../support/java.ts";
 import { filesOf, verdictOf, verdictOfFiles } from "../handlers/lines.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
 import { Script } from "./script.ts";

@@ -9,14 +9,14 @@ import type { TraceEvent } from "../../../src/trace/format.ts";
 import { STYLE } from "../../../trace-check/report/formats/html-style.ts";
 import type { Timeline } from "../../../trace-check/report/formats/timeline.ts";
 import { timelineSvg } from "../../../trace-check/report/formats/timeline-svg.ts";
+import { sampled } from "../../sample.ts";
 import {
   accessibilityFaults,
   CHROMIUM,
   faultsOf,
   launchChromium,
   WITHOUT_CHROMIUM,
-} from "../../browser.ts";
-import { sampled } from "../../sample.ts";
+} from "../../support/browser.ts";
 import { check, divergingTrace, valid, write } from "./run-check.ts";
 
 let folder = "";

@@ -19,7 +19,7 @@ import { initialVariables } from "./initial-state.ts";
 import { plainRows } from "./plain-values.ts";
 import type { Rejection } from "./verdict.ts";
 
-/** The operators that the compiled spec exports. See TARGETS in src/tla/compiler/targets.ts. */
+/** The operators that the compiled spec exports. See TARGETS in tools/spec-generator/targets.ts. */
 export interface Operators {
   ProtocolInit(state: State, then: () => void): void;
   Take(now: State, after: State, event: Value, server: Value, then: () => void): void;

@@ -1,4 +1,6 @@
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { packageFolder } from "../../../support/environment.ts";
 
 /**
  * The compiled file of a program beside a module. If the module runs from its source (under
@@ -9,5 +11,5 @@ import { fileURLToPath } from "node:url";
 export function builtProgram(module: string, name: string): string {
   const path = fileURLToPath(new URL(`${name}.js`, module));
   if (module.endsWith(".js")) return path;
-  return path.replace(/([\\/])src\1/, "$1dist$1src$1");
+  return join(packageFolder(), "dist", relative(packageFolder(), path));
 }

@@ -1,6 +1,5 @@
 /** The manual and the book show what the experiment gives. With `-u`, their pictures are written. */
 import { expect, test } from "vitest";
-import { measureElections } from "../../../../src/cli/bench/elections.ts";
 import { describeTime, drawCurves, summarize } from "../../../../src/fuzz/sim/elections/curves.ts";
 import {
   type Experiment,
@@ -9,6 +8,7 @@ import {
   TRIALS,
 } from "../../../../src/fuzz/sim/elections/trial.ts";
 import { Random } from "../../../../src/support/random.ts";
+import { measureElections } from "../../../../tools/bench/elections.ts";
 import { ROOT, readDocument } from "../../../docs/documents.ts";
 import { electByFigure2 } from "./figure-2.ts";
 

@@ -1,12 +1,12 @@
 /** The shape of the paper's Figure 16. The seeds are fixed. */
 import { expect, test } from "vitest";
-import { makePreVotes } from "../../../../src/cli/bench/elections/pre-votes.ts";
 import { summarize } from "../../../../src/fuzz/sim/elections/curves.ts";
 import {
   type Experiment,
   PAPER_DELAY,
   runTrials,
 } from "../../../../src/fuzz/sim/elections/trial.ts";
+import { makePreVotes } from "../../../../tools/bench/elections/pre-votes.ts";
 
 function measure(timeouts: Experiment["timeouts"], count: number, more: Partial<Experiment> = {}) {
   return summarize(runTrials({ timeouts, delay: PAPER_DELAY, ...more }, count));

@@ -1,0 +1,58 @@
+/** A copy of the built clone, which a test may edit. */
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
+import { ROOT, runProgram } from "../cli/program.ts";
+
+const FOLDERS = [
+  "src",
+  "trace-check",
+  "tools",
+  "spec",
+  "docs",
+  "loggers",
+  "adapters",
+  "lab",
+  "dist",
+];
+
+/** Copies the clone before the tests of a file, and removes the copy after them. */
+export function useCopiedClone() {
+  let folder = "";
+  beforeAll(() => {
+    folder = realpathSync(mkdtempSync(join(tmpdir(), "lockstep clone-")));
+    const files = readdirSync(ROOT).filter((name) => /\.(json|md)$|^LICENSE$/.test(name));
+    for (const name of [...FOLDERS, ...files]) {
+      cpSync(join(ROOT, name), join(folder, name), { recursive: true });
+    }
+    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
+  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  const locate = (path: string) => join(folder, path);
+  const node = (...args: string[]) => runProgram(process.execPath, args, { cwd: folder });
+  return {
+    locate,
+    node,
+    lockstep: (command: string) => node("dist/src/cli/main.js", ...command.split(" ")),
+    /** Replaces a text until the test ends. The result undoes that earlier. */
+    edit(path: string, find: string | RegExp, replacement: string): () => void {
+      const before = readFileSync(locate(path), "utf8");
+      expect(before).toMatch(find);
+      writeFileSync(locate(path), before.replace(find, replacement));
+      const undo = () => writeFileSync(locate(path), before);
+      onTestFinished(undo);
+      return undo;
+    },
+  };
+}

@@ -1,0 +1,58 @@
+/** What a user waits for: the whole process of `lockstep check`, on what `lockstep fuzz` writes. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { builtProgram } from "../../src/fuzz/cluster/processes/programs.ts";
+import { runChild } from "../../src/support/processes/children.ts";
+import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
+import { alternating, medianOf, medianRatio, secondsOfParsing } from "./measuring.ts";
+
+const RUNS = 400;
+
+/** Makes a process print the CPU time of all its threads, and its peak memory, when it ends. */
+const CPU_AT_EXIT = `data:text/javascript,${encodeURIComponent(`
+  import { writeSync } from "node:fs";
+  import { isMainThread } from "node:worker_threads";
+  if (isMainThread) process.on("exit", () => writeSync(2, "\\n" + JSON.stringify(process.resourceUsage())));
+`)}`;
+
+/**
+ * The start of Node and its compilation are included. The traces have snapshots, reads and members.
+ */
+export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
+  const folder = join(bench.folder, "fuzzed");
+  const fuzz = `fuzz --runs ${sized(bench, RUNS)} --seed 11 --servers 3`;
+  bench.progress(`lockstep ${fuzz}`);
+  const { seconds: fuzzing } = await measureCommand([...fuzz.split(" "), "--out", folder]);
+  const files = readdirSync(folder)
+    .filter((name) => name.endsWith(".ndjson"))
+    .map((name) => join(folder, name));
+  const ways = {
+    checking: async () => (await measureCommand(["check", folder, "--workers", "1"])).seconds,
+    parsing: async () => secondsOfParsing(files),
+  };
+  const { checking = [], parsing = [] } = await alternating(bench, "lockstep check", ways, (way) =>
+    way(),
+  );
+  return [
+    figure(`whole process: lockstep ${fuzz}`, fuzzing, "CPU s"),
+    figure("whole process: lockstep check of its traces, compiled", medianOf(checking), "CPU s"),
+    figure(
+      "whole process: its speed relative to JSON.parse alone",
+      medianRatio(parsing, checking),
+      "times",
+    ),
+  ];
+}
+
+/** @throws Error unless the command ends with exit code 0 */
+export async function measureCommand(
+  args: readonly string[],
+): Promise<{ seconds: number; megabytes: number }> {
+  const program = builtProgram(import.meta.url, "../../src/cli/main");
+  const { stderr } = await runChild(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
+  const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
+  return {
+    seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6,
+    megabytes: (usage.maxRSS * 1024) / 1e6,
+  };
+}

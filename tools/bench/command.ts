@@ -1,0 +1,201 @@
+/** `lockstep bench`: measures speed, beside other programs. */
+
+import { badInput, type Command, EXIT } from "../../src/cli/command.ts";
+import { jsonText } from "../../src/cli/io.ts";
+import { JSON_OPTION, optionsHelp, parseWords } from "../../src/cli/option-table.ts";
+import { integerOption } from "../../src/cli/options.ts";
+import { table } from "../../src/cli/progress.ts";
+import { isClone, requireClone } from "../../src/support/clone.ts";
+import { withCommas } from "../../src/support/counted.ts";
+import { suggestion } from "../../src/support/suggest.ts";
+import {
+  type Benchmark,
+  type BenchSettings,
+  type Figure,
+  isReached,
+  runBenchmark,
+} from "./benchmark.ts";
+import { checkBenchmark } from "./check.ts";
+import { coreBenchmark } from "./core.ts";
+import { electionsBenchmark } from "./elections.ts";
+import { exploreBenchmark } from "./explore.ts";
+import { hourBenchmark } from "./hour.ts";
+import { longBenchmark } from "./long.ts";
+import { membersBenchmark } from "./members.ts";
+import { restartBenchmark } from "./restart.ts";
+import { simBenchmark } from "./sim.ts";
+import { wireBenchmark } from "./wire.ts";
+
+const BENCHMARKS: readonly Benchmark[] = [
+  coreBenchmark,
+  simBenchmark,
+  checkBenchmark,
+  exploreBenchmark,
+  restartBenchmark,
+  {
+    name: "cluster",
+    summary: "three processes with fsync on loopback, beside hashicorp/raft and etcd (needs Go)",
+    needsClone: true,
+    measure: async (bench) => (await import("./cluster.ts")).clusterBenchmark.measure(bench),
+  },
+  {
+    name: "tracing",
+    summary: "what tracing costs a cluster of three processes with fsync (needs Go)",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./tracing.ts")).tracingBenchmark.measure(bench),
+  },
+  {
+    name: "validation",
+    summary: "whether checking keeps up with a traced cluster of 64 clients (needs Go)",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./validation.ts")).validationBenchmark.measure(bench),
+  },
+  hourBenchmark,
+  membersBenchmark,
+  {
+    name: "failover",
+    summary: "time without writes when a leader stops or is killed, or a link is cut one way",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./failover.ts")).failoverBenchmark.measure(bench),
+  },
+  {
+    name: "exec",
+    summary: "fuzz --exec on a Raft in Python, with and without the check of each move",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./exec.ts")).execBenchmark.measure(bench),
+  },
+  wireBenchmark,
+  longBenchmark,
+  electionsBenchmark,
+];
+
+const DEFAULT_RUNS = 5;
+
+/** The help lines of the benchmarks that run by default, or only on request. */
+function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): string {
+  return BENCHMARKS.filter((benchmark) => (benchmark.isOnRequest === true) === isOnRequest)
+    .map(({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`)
+    .join("\n");
+}
+
+const OPTIONS = {
+  "runs N": `how often each is run (${DEFAULT_RUNS})`,
+  "commands N": "how many commands restart (1000000) and hour (10000000) execute",
+  "seconds SECONDS": `duration of hour (3600), of the traces that validation checks (60), and of what
+    members measures before it replaces a server (10)`,
+  "megabytes N": "the size of the state that members copies to the new server (1000, at most 4000)",
+  "samples FILE": "write the samples of hour, one every ten seconds, as CSV",
+  "curves FILE": "draw the curves of elections, as SVG",
+  "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
+  small: `a hundredth of the work of core, sim, check, explore, restart and elections: it shows
+    that they run, and the figures mean nothing`,
+  list: "list the benchmarks, and run none",
+  ...JSON_OPTION,
+};
+
+const HELP = `Measures speed beside other programs. They take turns several times, and the result is the median.
+On a busy machine the ratios are reliable, the times are not.
+
+Usage: lockstep bench [NAME...] [OPTIONS]
+
+${listOf({ isOnRequest: false })}
+
+Only if you name them:
+${listOf({ isOnRequest: true })}
+
+Options:
+${optionsHelp(OPTIONS)}
+
+Examples:
+  lockstep bench
+  lockstep bench core --runs 3 --json
+  lockstep bench hour --samples hour.csv
+  lockstep bench elections --curves elections.svg
+
+Exit codes: 0 everything was measured, whatever the figures; 2 bad usage; 3 a benchmark lacks
+something that it needs.
+`;
+
+export const benchCommand: Command = {
+  name: "bench",
+  help: HELP,
+  options: OPTIONS,
+  choices: () => ({ words: [{ choices: BENCHMARKS.map(({ name }) => name), repeats: true }] }),
+  run: async (args, io) => {
+    const { values, positionals } = parseWords(args, OPTIONS);
+    const settings: BenchSettings = {
+      runs: integerOption("--runs", values.runs, 1, 999) ?? DEFAULT_RUNS,
+      commands: integerOption("--commands", values.commands, 1, 1e9),
+      seconds: integerOption("--seconds", values.seconds, 1, 1e6, "seconds"),
+      megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
+      isSmall: values.small,
+      samplesFile: values.samples,
+      curvesFile: values.curves,
+      examplesFolder: values.examples,
+    };
+    const benchmarks = select(positionals, values.list);
+    if (values.list) {
+      const list = benchmarks.map(({ name, summary }) => ({ name, summary }));
+      io.stdout(
+        values.json
+          ? jsonText({ benchmarks: list })
+          : `${table(list.map(({ name, summary }) => [name, summary]))}\n`,
+      );
+      return EXIT.holds;
+    }
+    if (values.curves !== undefined) checkCurves(values.curves, benchmarks);
+    for (const { name, needsClone } of benchmarks) {
+      if (needsClone && positionals.length > 0) requireClone(`bench ${name}`);
+    }
+    const results = [];
+    for (const benchmark of benchmarks) {
+      const { name } = benchmark;
+      const say = (line: string): void => io.stderr(`${name}: ${line}\n`);
+      if (benchmark.needsClone && !isClone()) {
+        say("left out, because it needs a clone of Lockstep");
+        continue;
+      }
+      const measured = await runBenchmark(benchmark, settings, say);
+      const figures = measured.map((figure) => ({ ...figure, reached: isReached(figure) }));
+      results.push({ name, figures });
+      if (!values.json) io.stdout(`${name}\n${figuresText(figures)}\n`);
+    }
+    if (values.json) io.stdout(jsonText({ runs: settings.runs, benchmarks: results }));
+    return EXIT.holds;
+  },
+};
+
+/** The named benchmarks. Without a name: all for `--list`, and otherwise the default ones. */
+function select(names: readonly string[], isListing: boolean): readonly Benchmark[] {
+  const known = BENCHMARKS.map(({ name }) => name);
+  for (const name of names) {
+    if (known.includes(name)) continue;
+    throw badInput(
+      `there is no benchmark ${name}${suggestion(name, known)}; there are: ${known.join(", ")}.`,
+    );
+  }
+  return BENCHMARKS.filter(({ name, isOnRequest }) =>
+    names.length === 0 ? isListing || isOnRequest !== true : names.includes(name),
+  );
+}
+
+function checkCurves(file: string, benchmarks: readonly Benchmark[]): void {
+  if (!benchmarks.includes(electionsBenchmark))
+    throw badInput(`only elections has curves. Run: lockstep bench elections --curves ${file}`);
+  if (!/\.svg$/i.test(file))
+    throw badInput(`--curves ${file}: the picture is SVG. Name a file that ends in .svg.`);
+}
+
+function figuresText(figures: readonly Figure[]): string {
+  const rows = figures.map(({ what, value, unit }) => [`  ${what}`, numberText(value), unit]);
+  return table(rows, [1]);
+}
+
+function numberText(value: number): string {
+  if (value >= 1000) return withCommas(Math.round(value));
+  return value.toPrecision(3);
+}

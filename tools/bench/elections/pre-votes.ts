@@ -1,0 +1,41 @@
+import type { Server, ServerId } from "../../../src/core/index.ts";
+import type { PreVotes, TrialCluster } from "../../../src/fuzz/sim/elections/trial.ts";
+import { HeardPeers } from "../../../src/server/host/heard-peers.ts";
+import { PreVote } from "../../../src/server/host/pre-vote.ts";
+import type { LogEnd } from "../../../src/server/transport/transport.ts";
+
+/** Runs the server's own pre-votes on the clock and the network of a trial. */
+export function makePreVotes(cluster: TrialCluster): PreVotes {
+  const hosts = new Map<ServerId, { readonly heard: HeardPeers; readonly preVote: PreVote }>();
+
+  const ask = (from: ServerId, to: ServerId, logEnd: LogEnd): void =>
+    cluster.transmit(() => {
+      const wouldVote = hosts.get(to)?.preVote.wouldVote(from, logEnd);
+      if (wouldVote === undefined) return;
+      cluster.transmit(() => hosts.get(from)?.preVote.note(to, wouldVote));
+    });
+
+  for (const [id, core] of cluster.servers) {
+    const host = makeHost(cluster, core);
+    host.preVote.start({ askForVote: (peer, logEnd) => ask(id, peer, logEnd) });
+    hosts.set(id, host);
+  }
+
+  return {
+    noteTimeout: (server) => hosts.get(server)?.preVote.begin(),
+    noteMessage: ({ from, to }) => hosts.get(to)?.heard.note(from),
+    noteTimerReset: (server) => hosts.get(server)?.preVote.stop(),
+  };
+}
+
+function makeHost(cluster: TrialCluster, core: Server) {
+  const [electionTimeoutMs] = cluster.experiment.timeouts;
+  const clock = { now: () => cluster.now };
+  const heard = new HeardPeers(core, electionTimeoutMs, clock);
+  const onWinnable = () => cluster.beginElection(core);
+  const counters = { preVotes: 0 };
+  return {
+    heard,
+    preVote: new PreVote({ core, heard, counters, electionTimeoutMs, onWinnable }, clock),
+  };
+}
