@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
+import { encodeBase91 } from "./base91.mjs";
 import { ROOT, reportReadFiles } from "./derived.mjs";
 import { GRAMMAR_PACKAGE, PARSER_FOLDER, PARSER_IN_BROWSER } from "./parser-files.mjs";
 
@@ -58,7 +59,7 @@ export async function buildPage() {
   const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
   const parts = Object.entries(await lazyParts()).map(
     ([name, text]) =>
-      `<script id="part-${name}" type="text/plain">${gzipSync(text, { level: 9 }).toString("base64")}</script>`,
+      `<script id="part-${name}" type="text/plain">${encodeBase91(gzipSync(text, { level: 9 }))}</script>`,
   );
   // "</script" would end the element, even within a string.
   const script = textOf(main, ".js").replaceAll("</script", "<\\/script");
@@ -196,7 +197,7 @@ export function readManual() {
 /** `lockstep:parser`: the WebAssembly that the build has compressed. */
 function readParser() {
   /** @param {string} name */
-  const packed = (name) => readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`), "base64");
+  const packed = (name) => encodeBase91(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`)));
   return { runtime: packed("runtime"), grammar: packed("grammar") };
 }
 

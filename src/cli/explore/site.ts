@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 
 /** As tools/build/page.mjs writes it. */
-const PART = /^<script id="(part-\w+)" type="text\/plain">([\w+/=]+)<\/script>$/gm;
+const PART = /^<script id="(part-\w+)" type="text\/plain">([^<]+)<\/script>$/gm;
 
 /** The page without its parts, and the other files of its folder by their names. */
 export function siteOf(page: string): { index: string; parts: ReadonlyMap<string, string> } {
