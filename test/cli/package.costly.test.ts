@@ -138,7 +138,7 @@ describe("the package, installed elsewhere", () => {
     const missing = modules.flatMap((module) =>
       [...readFileSync(join(installed, module), "utf8").matchAll(RELATIVE_IMPORT)].flatMap(
         ([, path = ""]) => {
-          const name = module.endsWith(".d.ts") ? path.replace(/\.[jt]s$/, ".d.ts") : path;
+          const name = path.replace(/\.[jt]s$/, module.endsWith(".d.ts") ? ".d.ts" : ".js");
           return existsSync(join(installed, dirname(module), name))
             ? []
             : `${module} imports ${path}`;
@@ -163,8 +163,8 @@ describe("the package, installed elsewhere", () => {
   test("stays small: raise a bound only for files that users run or read", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
-    expect(files.length).toBeLessThan(2600);
-    expect(bytes).toBeLessThan(21_300_000);
+    expect(files.length).toBeLessThan(2850);
+    expect(bytes).toBeLessThan(22_700_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {

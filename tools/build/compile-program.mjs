@@ -10,7 +10,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { runTool } from "./build-tools.mjs";
 import { listFiles, PRODUCTS, ROOT, removeStamp, SETTINGS, SOURCES } from "./derived.mjs";
 
@@ -97,9 +97,13 @@ function writeNpmIgnore() {
     for (const [, module] of imports) reached.add(join(dirname(file), `${module}.d.ts`));
   }
 
+  // npm tries each line on each file, so a folder gets only one line.
   const dist = join(ROOT, "dist");
-  const kept = [...reached].map((file) => `!/${relative(dist, file).replaceAll(sep, "/")}`);
-  writeFileSync(join(dist, ".npmignore"), [".*", "*.map", "*.d.ts", ...kept, ""].join("\n"));
+  const kept = [...new Set([...reached].map(dirname))].map((folder) => {
+    const names = [...reached].filter((file) => dirname(file) === folder).map((it) => basename(it));
+    return `!/${relative(dist, folder).replaceAll(sep, "/")}/@(${names.join("|")})`;
+  });
+  writeFileSync(join(dist, ".npmignore"), ["*.d.ts", ...kept, "*.map", ".*", ""].join("\n"));
 }
 
 /**
