@@ -147,6 +147,11 @@ export class HandlerChecker {
     return this.#checker.cluster.allowed.all;
   }
 
+  /** What is added to positions in the log and to commit indexes, so that the first entry has index 1. */
+  get shifts(): { positions: number; progress: number; hasPlaceholder: boolean } {
+    return this.#checker.indexing.shifts;
+  }
+
   /** The safe differences from the paper so far, one for each kind. */
   get notes(): readonly Difference[] {
     return [...this.#checker.cluster.notes.all];

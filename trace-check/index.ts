@@ -96,3 +96,4 @@ export { serveIfWorker } from "./threads.ts";
 export { Question } from "./verdict/question.ts";
 export { type Verified, verifyFiles } from "./verify-files.ts";
 export { checkForViewer, recordingOfChecked } from "./viewer.ts";
+export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

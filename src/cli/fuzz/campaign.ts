@@ -50,14 +50,15 @@ export async function runSavedCampaign<
   return { ...searched, failure: { counterexample, files } };
 }
 
-async function searchWith<Run extends SearchedRun, Found>(
-  { target, fits, job, ...setup }: Setup<Run, Found, unknown>,
+/** Makes the runs, until the target gives a failure or ends the search. */
+export async function searchWith<Run extends SearchedRun, Found>(
+  { target, fits, job, ...setup }: Omit<Setup<Run, Found, unknown>, "findOf" | "replayOf">,
   options: FuzzOptions,
   io: CommandIo,
+  corpus = new Corpus(),
 ) {
   const { seed, runs, sizes, duration } = options;
   const started = performance.now();
-  const corpus = new Corpus();
   const folder = options.corpus === null ? null : new CorpusFolder(options.corpus, io.stderr);
   const earlier =
     folder?.read((each) => sizes.includes(each.parameters.servers) && fits(each)) ?? [];
@@ -74,11 +75,11 @@ async function searchWith<Run extends SearchedRun, Found>(
     // The runs come in the order of their seeds, also with several workers.
     const done = plan.seed - seed + 1;
     const now = performance.now();
-    // The first failure ends the search, so the workers are not needed any more. A run that made
+    // If a failure ends the search, the workers are not needed any more. A run that made
     // exactly the moves of its start has repeated that schedule, which the folder must know to
     // prune it.
-    if (result.hasFailed) closeWorkers();
-    else if (result.moves.length === plan.start.moves.length)
+    if (result.hasFailed && !plan.keepsGoing) closeWorkers();
+    if (!result.hasFailed && result.moves.length === plan.start.moves.length)
       folder?.noteRepeated(plan.start, done);
     // Without a duration, progress is reported by runs. With one, it is reported at each
     // checkpoint.

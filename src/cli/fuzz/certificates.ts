@@ -1,18 +1,16 @@
 /** What the reports of `fuzz --exec` and `fuzz --maelstrom` say about certificates. */
 import {
   type AllowedRule,
-  isCoveredByProof,
   type Outline,
   printable,
   type ReportedFailure,
   uncertifiedReport,
   uncertifiedText,
 } from "../../../trace-check/index.ts";
-import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
-import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../tla/engine/unproved.ts";
+import { type RunCertificates, whyUncertified } from "../../fuzz/adapter/certified-runs.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
-import { byNumber, counted, withCommas } from "../progress.ts";
+import { counted, withCommas } from "../progress.ts";
 
 /** Runs in which nothing went wrong. */
 export interface PassedRuns {
@@ -24,18 +22,6 @@ export interface PassedRuns {
 
 /** The text names at most this many runs without a certificate. */
 const MAX_NAMED = 3;
-
-/** Why the verdict is UNCERTIFIED. Null if it is PASSED. */
-function whyUncertified({ certificates, allowed }: PassedRuns): string | null {
-  const { tried, certified } = certificates;
-  if (!IS_SPEC_PROVED) return SPEC_IS_UNPROVED;
-  if (!isCoveredByProof(allowed)) return "an allowed rule was false";
-  if (tried === 0) return "no run was certified";
-  const left = tried - certified;
-  return left === 0
-    ? null
-    : `${counted(left, "run")} ${byNumber(left, "has", "have")} no certificate`;
-}
 
 /** Whether `--require-certificate` fails the command. */
 export function lacksRequiredCertificate(passed: PassedRuns): boolean {

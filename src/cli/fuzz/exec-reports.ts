@@ -13,13 +13,19 @@ import {
 import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
 import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
 import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
-import { counterexamplePage } from "../../fuzz/adapter/counterexample-page.ts";
+import { counterexamplePage, renderPlayer } from "../../fuzz/adapter/counterexample-page.ts";
 import { reachLines } from "../../fuzz/adapter/reach.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { counted } from "../progress.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
+import {
+  type CauseTable,
+  outlineTable,
+  renderTablePage,
+  renderTableText,
+} from "./cause-reports.ts";
 import {
   certificateLines,
   certificatesJson,
@@ -37,10 +43,11 @@ export interface SavedCounterexample {
   readonly json: { readonly traceFile: string | null };
 }
 
-/** The runs and their failure. Without a failure, `saved` is undefined. */
-interface EndedRuns {
+/** The runs and their failures. */
+export interface EndedRuns {
   readonly report: FuzzReport;
-  readonly saved: SavedCounterexample | undefined;
+  /** One for each of the report's failures. */
+  readonly saved: readonly SavedCounterexample[];
   readonly requiresCertificate: boolean;
 }
 
@@ -106,13 +113,17 @@ function documentOf(result: ExecResult): object {
   if ("error" in result)
     return { error: messageOf(result.error), exitCode: exitCodeOf(result.error) };
   const { report, saved } = result;
-  if (saved) return { ...report, certificates: undefined, failures: [saved.json] };
+  if (saved.length > 0)
+    return { ...report, certificates: undefined, failures: saved.map(({ json }) => json) };
   return { ...report, certificates: certificatesJson(passedRuns(result)) };
 }
 
 function textOf(result: ExecResult, io: CommandIo): string {
   if ("error" in result) return `FAILED  ${messageOf(result.error)}\n`;
-  const { report, saved } = result;
+  const table = makeTable(result);
+  if (table !== null) return renderTableText(table, io);
+  const { report } = result;
+  const [saved] = result.saved;
   if (saved) return reportText(io, coverageLines(report), saved.text);
   const passed = passedRuns(result);
   const notes = [...coverageLines(report), ...certificateLines(passed)];
@@ -120,9 +131,22 @@ function textOf(result: ExecResult, io: CommandIo): string {
 }
 
 function pageOf(result: ExecResult, io: CommandIo): string {
-  const [counterexample] = "error" in result ? [] : result.report.failures;
+  const failures = "error" in result ? [] : result.report.failures;
+  const table = "error" in result ? null : makeTable(result);
+  if (table !== null) return renderTablePage(table, failures.map(renderPlayer));
+  const [counterexample] = failures;
   if (counterexample !== undefined) return counterexamplePage(counterexample);
   return textPage(outlineOf(result).verdict, textOf(result, { ...io, color: false }));
+}
+
+/** Null without `--keep-going`, and for a pass. */
+function makeTable({ report, saved }: EndedRuns): CauseTable | null {
+  const { causes: rows = [], runs, failures } = report;
+  if (rows.length === 0) return null;
+  const details = failures.map((each, index) =>
+    failureOf(each, saved[index] as SavedCounterexample),
+  );
+  return { rows, runs, details, notes: coverageLines(report) };
 }
 
 /** A report in text as a page. */
@@ -140,7 +164,10 @@ function outlineOf(result: ExecResult): Outline {
     const failures = [{ file: "", line: 0, kind: "stopped", title, text }];
     return fuzzOutline({ verdict, failures }, null, [], []);
   }
-  const { report, saved } = result;
+  const { report } = result;
+  const table = makeTable(result);
+  if (table !== null) return fuzzOutline(outlineTable(table), null, table.notes, report.allowed);
+  const [saved] = result.saved;
   const [counterexample] = report.failures;
   const runs = counted(report.runs, "run");
   const passed = passedRuns(result);

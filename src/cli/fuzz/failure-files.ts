@@ -67,14 +67,18 @@ export function saveFailure(
 }
 
 /** Writes the schedule of a run that has just failed. Shrinking takes time, and may be interrupted. */
-export function saveUnshrunk(output: FailureOutput, { seed, property, schedule }: Unshrunk): void {
+export function saveUnshrunk(
+  output: FailureOutput,
+  { seed, property, schedule }: Unshrunk,
+  next = "Looking for the fewest moves, also with other seeds.",
+): void {
   const fails = `Seed ${seed} fails by ${property}.`;
   if (schedule === null) {
     output.warn(`${fails} Repeat it: ${output.replayOf(null)}\n`);
     return;
   }
   const { scheduleFile, replay } = saveFailure(output, `unshrunk-seed-${seed}`, { schedule });
-  output.warn(`${fails} Looking for the fewest moves, also with other seeds.\n`);
+  output.warn(`${fails} ${next}\n`);
   if (scheduleFile !== null) output.warn(`It is saved: ${replay}\n`);
 }
 

@@ -85,8 +85,8 @@ ${optionsHelp(COMMON_OPTIONS)}
 For your own Raft, in any language (docs/fuzzing.md):
 ${optionsHelp(EXEC_OPTIONS)}
 
-For an unchanged node of Maelstrom (docs/maelstrom.md); --allow, --require-certificate and --timeout
-work here too:
+For an unchanged node of Maelstrom (docs/maelstrom.md); --keep-going, --allow,
+--require-certificate and --timeout work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
 For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work too:
@@ -94,7 +94,7 @@ ${optionsHelp(LABRPC_OPTIONS)}
 
 Examples:
   lockstep fuzz
-  lockstep fuzz --exec "python3 adapter.py"
+  lockstep fuzz --exec "python3 adapter.py" --keep-going
   lockstep fuzz --exec ./adapter --for 10m --corpus fuzz-corpus
   lockstep fuzz --maelstrom "python3 raft.py"
   lockstep fuzz --labrpc 6.5840/src/raft1

@@ -70,6 +70,8 @@ export const COMMON_OPTIONS = {
 
 export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
+  "keep-going": `continue after a failure, and end with a table of all causes, the harmful ones
+    first. --for then includes shrinking and the search for harm`,
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
     "count where RULE is false, and go on; the proof then does not cover the verdict",
@@ -107,6 +109,7 @@ export function parseOptions(args: readonly string[]) {
     "servers",
     "forget",
     "check-every",
+    "keep-going",
   ]);
   if (values.replay !== undefined && conflicting !== undefined) {
     throw badInput(`--replay takes everything from its schedule: leave --${conflicting} out.`);
@@ -170,6 +173,7 @@ export function parseOptions(args: readonly string[]) {
     harmMoves:
       integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
       (values.replay === undefined ? HARM_MOVES : 0),
+    keepsGoing: values["keep-going"],
     isStrict: values.strict,
     allow: allowOption(values.allow),
     requiresCertificate: values["require-certificate"],
@@ -205,6 +209,10 @@ function parseDuration(text: string | undefined): number | null {
 /** Throws if an option needs --exec and lacks it, or does not go with --exec. */
 function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
   if (values.exec === undefined) {
+    if (values["keep-going"])
+      throw badInput(
+        "--keep-going lists the bugs of your Raft: add --exec, --maelstrom or --labrpc.",
+      );
     const [option] = given(values, [
       "timeout",
       "strict",

@@ -72,6 +72,7 @@ const STATE_NAMES = spellingsOf([
   "snapshotIndex",
   "snapshotTerm",
 ]);
+const SENDER_FIELDS = ["from", "sender", "source", "src"];
 const MAX_MESSAGES = 1000;
 const normalizedNames = new Map<string, string>();
 
@@ -316,6 +317,16 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   });
   const isSorted = messages.every(({ to }, index) => to >= (messages[index - 1]?.to ?? ""));
   return isSorted ? messages : messages.sort((one, other) => one.to.localeCompare(other.to));
+}
+
+/**
+ * A message as its receiver gets it. One that names its sender stays as it is, because a strict
+ * decoder would reject a further field.
+ */
+export function withSender(content: Fields, from: string): Fields {
+  if (content.from === null || content.from === "") return { ...content, from };
+  for (const name in content) if (SENDER_FIELDS.includes(normalizeName(name))) return content;
+  return { ...content, from };
 }
 
 /** A message for the trace. It gets an id, so that the checker can distinguish equal replies. */

@@ -1,6 +1,7 @@
 import type { MoveRecord } from "./move-record.ts";
 import { electionTicksOf } from "./offers.ts";
 import { AdapterError, writeExactly } from "./protocol.ts";
+import { skipsExceptions } from "./skips.ts";
 import type { Subject } from "./subject.ts";
 
 /** Calls in one write. Their answers are in memory together. */
@@ -60,10 +61,10 @@ export class Calls {
    * It also ends where a server may stop, since a stopped server gets no call.
    */
   #send(first: MoveRecord, count: number): Promise<(string | AdapterError)[]> {
-    const { adapter, keepsOutput } = this.#subject;
+    const { adapter, keepsOutput, skips } = this.#subject;
     const call = writeExactly(first.call);
     // In a batch, nobody could tell which call has printed which output.
-    if (adapter.callAll === undefined || keepsOutput || mayStopIn(first))
+    if (adapter.callAll === undefined || keepsOutput || mayStopIn(first) || skipsExceptions(skips))
       return adapter.call(call).then((answer) => [answer]);
     const calls: string[] = [];
     while (calls.length < count) calls.push(call);

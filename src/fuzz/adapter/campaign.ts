@@ -1,6 +1,7 @@
 /** Many runs of another Raft, up to the first failure. */
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
+import type { CauseRow } from "../causes/table.ts";
 import { explain, firstFailure, type Target } from "../sim/driver/campaign.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
@@ -41,7 +42,7 @@ export interface Campaign {
   readonly harmMoves?: number;
 }
 
-/** What the runs covered, and the first failure. */
+/** What the runs covered, and how they failed. */
 export interface FuzzReport {
   readonly verdict: "holds" | "violated";
   readonly runs: number;
@@ -61,9 +62,12 @@ export interface FuzzReport {
   readonly allowed: readonly AllowedRule[];
   /** False if an allowed rule was false. */
   readonly coveredByProof: boolean;
-  /** How many runs were certified. Only the command has it, because it depends on the clock. */
+  /** How many runs were certified. */
   readonly certificates?: RunCertificates;
+  /** The first failure. With `keepGoing`, one for each row of `causes` that is not a question. */
   readonly failures: readonly Counterexample[];
+  /** Only with `keepGoing`: the failures by their cause, the worst first. */
+  readonly causes?: readonly CauseRow[];
 }
 
 /** Starts one server, to learn what the adapter offers. */
@@ -95,7 +99,7 @@ export async function runAdapterCampaign(
   let counterexample = await firstFailure(target, { seed, runs, corpus });
   if (counterexample && shrinks)
     counterexample = await explain(findOf(subject, counterexample, harmMoves), target.clusterOf);
-  return target.reportOf(counterexample, corpus.features);
+  return target.reportOf(counterexample ? [counterexample] : [], corpus.features);
 }
 
 /** Another Raft for a campaign. */
@@ -104,7 +108,7 @@ export function adapterTarget(
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
 ): Target<RunSummary, Counterexample> & {
-  reportOf(counterexample: Counterexample | null, features: number): FuzzReport;
+  reportOf(failures: readonly Counterexample[], features: number): FuzzReport;
 } {
   const totals = noTotals();
   const notes = new Map<string, string>();
@@ -125,18 +129,18 @@ export function adapterTarget(
       }
       return run.counterexample;
     },
-    reportOf: (counterexample, features) => {
+    reportOf: (failures, features) => {
       // A failure may have ended the search before any server had a reason to write.
-      if (!hasDisk && counterexample === null)
+      if (!hasDisk && failures.length === 0)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
       return {
-        verdict: counterexample === null ? "holds" : "violated",
+        verdict: failures.length === 0 ? "holds" : "violated",
         ...totals,
         features,
         notes: [...notes.values()],
         reach: reach.result(),
         ...(options.certifies && { certificates }),
-        failures: counterexample === null ? [] : [counterexample],
+        failures,
       };
     },
   };
@@ -152,6 +156,26 @@ export function adapterTarget(
  * @param certifies whether to certify the run, if it passes
  */
 export async function replayReport(
+  subject: Subject,
+  schedule: Schedule,
+  harmMoves?: number,
+  certifies = false,
+): Promise<FuzzReport> {
+  const { skips = [] } = schedule.adapter ?? {};
+  if (skips.length === 0) return await replayOnce(subject, schedule, harmMoves, certifies);
+
+  const names = skips.join(", ");
+  const skipping = await replayOnce({ ...subject, skips }, schedule, harmMoves);
+  if (skipping.verdict === "violated")
+    return { ...skipping, notes: [`This schedule skips other known failures: ${names}.`] };
+
+  // A pass must skip nothing.
+  const whole = await replayOnce(subject, schedule, harmMoves, certifies);
+  const note = `The failure of this schedule is gone. It fails only if it does not skip ${names}.`;
+  return whole.verdict === "holds" ? whole : { ...whole, notes: [note] };
+}
+
+async function replayOnce(
   subject: Subject,
   schedule: Schedule,
   harmMoves?: number,

@@ -56,6 +56,11 @@ export class RunTrace {
     return (this.#harmChecker ?? this.#checker)?.call ?? null;
   }
 
+  /** What the checker adds to the Raft's indexes. */
+  get shifts() {
+    return this.#checker?.shifts ?? { positions: 0, progress: 0, hasPlaceholder: false };
+  }
+
   /** In a run that seeks harm: the first line that breaks a rule. */
   get cause(): LineFailure | null {
     return this.#harmChecker && (this.#checker?.failure ?? null);

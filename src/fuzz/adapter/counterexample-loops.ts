@@ -107,12 +107,22 @@ function shapeOf({ move, host, received, state, sent = [] }: MoveRecord): string
 
 /** Describes the symptoms that repeat in a loop; null if there are none. */
 export function diagnosisOf(records: readonly MoveRecord[]): string | null {
+  const repeated = listRepeatedSymptoms(records);
+  return repeated.length === 0 ? null : repeated.slice(0, MAX_SYMPTOMS).join(" ");
+}
+
+/** One symptom that repeats when a leader's messages arrive; null if there is none. */
+export function diagnoseReplication(records: readonly MoveRecord[]): string | null {
+  const fromLeader = records.filter(({ received, state }) => received?.leaderTerm === state?.term);
+  return listRepeatedSymptoms(fromLeader)[0] ?? null;
+}
+
+function listRepeatedSymptoms(records: readonly MoveRecord[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const sentence of records.flatMap(symptomsOf)) {
     counts.set(sentence, (counts.get(sentence) ?? 0) + 1);
   }
-  const repeated = [...counts].flatMap(([text, count]) => (count >= MIN_TIMES ? text : []));
-  return repeated.length === 0 ? null : repeated.slice(0, MAX_SYMPTOMS).join(" ");
+  return [...counts].flatMap(([text, count]) => (count >= MIN_TIMES ? text : []));
 }
 
 /**

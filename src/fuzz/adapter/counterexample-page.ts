@@ -1,13 +1,7 @@
 /** The HTML report of a failure. It is far smaller than the explorer. */
 import { escapeXml } from "../../support/xml.ts";
-import {
-  type Counterexample,
-  type CounterexampleMove,
-  consequenceLines,
-  headlineOf,
-  reasonLines,
-  type ServerPicture,
-} from "./counterexample.ts";
+import { consequenceLines, headlineOf, reasonLines } from "./counterexample-text.ts";
+import type { Counterexample, CounterexampleMove, ServerPicture } from "./counterexample-types.ts";
 
 const MAX_MOVES = 200;
 const MAX_ENTRIES = 40;
@@ -24,12 +18,15 @@ li button[aria-current=true], .acts { background: #e3edff }
 .committed { border-style: solid } .wrong { border-left: 4px solid #b00020; padding-left: .75rem }`;
 
 const SCRIPT = `
-const [frames, moves, [back, play, next]] = ["section", "li button", "nav button"].map((it) => [...document.querySelectorAll(it)]);
+const players = document.querySelectorAll("article");
+let active;
+players.forEach((player) => {
+const [frames, moves, [back, play, next]] = ["section", "li button", "nav button"].map((it) => [...player.querySelectorAll(it)]);
 let at = 0, timer;
 function show(wanted, plays) {
   at = Math.max(0, Math.min(frames.length - 1, wanted));
   frames.forEach((frame, index) => { frame.hidden = index !== at; moves[index].setAttribute("aria-current", index === at); });
-  moves[at].scrollIntoView({ block: "nearest" });
+  if (active === player) moves[at]?.scrollIntoView({ block: "nearest" });
   clearTimeout(timer);
   timer = plays && at < frames.length - 1 ? setTimeout(show, 1200, at + 1, true) : undefined;
   play.textContent = timer ? "Pause" : "Play";
@@ -38,11 +35,28 @@ moves.forEach((move, index) => { move.onclick = () => show(index); });
 back.onclick = () => show(at - 1);
 next.onclick = () => show(at + 1);
 play.onclick = () => show(at === frames.length - 1 ? 0 : at, !timer);
-onkeydown = ({ key }) => ({ ArrowLeft: back, ArrowRight: next })[key]?.click();
-show(0);`;
+player.addEventListener("click", () => { active = player; }, true);
+addEventListener("keydown", ({ key }) => (active ?? players[0]) === player && ({ ArrowLeft: back, ArrowRight: next })[key]?.click());
+show(0);
+});`;
 
 /** The page as one HTML file that needs no network. */
 export function counterexamplePage(counterexample: Counterexample): string {
+  return framePage(`FAILED: ${counterexample.property}`, renderPlayer(counterexample));
+}
+
+/** A whole page around some HTML, which may have several players. */
+export function framePage(heading: string, body: string, style = ""): string {
+  const title = escapeXml(heading);
+  return `<!doctype html>
+<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}${style}</style>
+<main><h1>${title}</h1>${body}</main>
+<script>{${SCRIPT}}</script></html>
+`;
+}
+
+/** The HTML that explains one failure, and plays its moves. */
+export function renderPlayer(counterexample: Counterexample): string {
   const all = [...counterexample.moves, ...(counterexample.ending?.moves ?? [])];
   const skipped = Math.max(0, all.length - MAX_MOVES);
   const moves = all.slice(skipped);
@@ -58,7 +72,6 @@ export function counterexamplePage(counterexample: Counterexample): string {
   ]
     .map((line) => `<p>${escapeXml(line)}</p>`)
     .join("");
-  const title = escapeXml(`FAILED: ${counterexample.property}`);
   const label = (index: number) => {
     // The position among the moves of the ending. It is negative before them.
     const inEnding = skipped + index - counterexample.moves.length;
@@ -73,15 +86,11 @@ export function counterexamplePage(counterexample: Counterexample): string {
   const frames = moves.map((move, index) =>
     frameHtml(move, counterexample.pictures[skipped + index] ?? []),
   );
-  return `<!doctype html>
-<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}</style>
-<main><h1>${title}</h1><div class="wrong">${reasons}</div>
+  return `<article><div class="wrong">${reasons}</div>
 <nav><button>Back</button> <button>Play</button> <button>Next</button></nav>
 <div class="columns"><ol>${items.join("")}</ol>
 <div aria-live="polite">${frames.join("\n")}
-<p>An entry has the colour of its term. Its border is solid once the server has committed it.</p></div></div></main>
-<script>{${SCRIPT}}</script></html>
-`;
+<p>An entry has the colour of its term. Its border is solid once the server has committed it.</p></div></div></article>`;
 }
 
 function frameHtml(

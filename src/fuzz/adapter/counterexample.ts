@@ -1,104 +1,36 @@
 /** The counterexample of another Raft: its failing run, described move by move. */
 import type { Explanation } from "../../../trace-check/index.ts";
-import { counted } from "../../support/counted.ts";
-import { failureText, moveLine } from "../sim/driver/report.ts";
 import { formatSchedule } from "../sim/schedule-file.ts";
+import { OwnIndexes, renumber } from "./counterexample-indexes.ts";
 import { diagnosisOf, type Loop, loopIn, repeatsIn, shownOf } from "./counterexample-loops.ts";
-import { describeMove, type MoveText, stateText } from "./counterexample-moves.ts";
+import { describeMove, stateText } from "./counterexample-moves.ts";
 import { type Drawing, drawingOf } from "./counterexample-recording.ts";
-import { excerpt, LONG_EXCERPT, writeExactly } from "./protocol.ts";
+import { headlineOf, keyOf } from "./counterexample-text.ts";
+import type {
+  Counterexample,
+  CounterexampleMove,
+  Harm,
+  ServerPicture,
+} from "./counterexample-types.ts";
+import { listOtherRules } from "./harm-rules.ts";
+import { excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
 
+export type { Counterexample, CounterexampleMove, Harm, ServerPicture };
+
 const MAX_COMMAND_LENGTH = 20;
-
-const MAX_SETTINGS_LENGTH = 1000;
-
-/** One move of a counterexample. */
-export interface CounterexampleMove extends MoveText {
-  /** Its position in the run, from 1. */
-  readonly number: number;
-  /** For a delivery: the number of the move that sent the message; 0 for the first start. */
-  readonly sentIn?: number;
-  /** In a counterexample with harm: whether it breaks the rule, or shows the harm. */
-  readonly mark?: string;
-}
-
-/** One server at one moment. */
-export interface ServerPicture {
-  readonly text: string;
-  readonly acts: boolean;
-  readonly commitIndex: number;
-  readonly log: readonly {
-    readonly index: number;
-    readonly term: number;
-    readonly command: string;
-  }[];
-}
-
-/** What the invariant check has found after the broken rule. */
-export interface Harm {
-  readonly property: string;
-  readonly explanation: string;
-  /** The numbers of the move that breaks the rule, and of the move that shows the harm. */
-  readonly causeMove: number;
-  readonly move: number;
-  /** The text of a file for `--replay`. The counterexample has the same text. */
-  readonly schedule: string;
-}
-
-/** A failure, with all that is needed to understand and repeat it. */
-export interface Counterexample {
-  readonly seed: number;
-  readonly servers: number;
-  readonly property: string;
-  readonly explanation: string;
-  /** How to correct a failure that the lab has found. */
-  readonly advice?: string;
-  /** The first voters, if the adapter can change its members. */
-  readonly voters: readonly string[] | null;
-  /** What the seed has chosen, as the adapter reports it; null if it reports nothing. */
-  readonly settings: unknown;
-  /** Null if none is known. */
-  readonly harm: Harm | null;
-  /** If no harm is known: how many moves its search was allowed. With 0, none was made. */
-  readonly movesWithoutHarm?: number;
-  readonly moves: readonly CounterexampleMove[];
-  /** For a lack of progress: what happened after the faults ended, and each server's last state. */
-  readonly ending: {
-    /** The moves that lead into the loop, and then one round of it. */
-    readonly moves: readonly CounterexampleMove[];
-    /** How many of `moves` come before the loop. */
-    readonly loopStart: number;
-    /** False if the failure is one event, and nothing repeats. */
-    readonly hasLoop: boolean;
-    /** How many moves before the loop, and of its round, are only in the trace. */
-    readonly leftOut: { readonly leadIn: number; readonly round: number };
-    readonly states: readonly string[];
-  } | null;
-  /** What goes wrong again and again in the last moves; null if nothing stands out. */
-  readonly diagnosis: string | null;
-  /** The checker's explanation, if the specification forbids the last move. */
-  readonly firstWrongStep: Explanation | null;
-  /** All servers after each move, those of the ending included. */
-  readonly pictures: readonly (readonly ServerPicture[])[];
-  /** The same for the explorer, with every move up to the last one that is shown. */
-  readonly drawing: Drawing;
-  readonly warning: string | null;
-  /** The text of a file for `--replay`. */
-  readonly schedule: string;
-  /** The text of a file for `lockstep check`. */
-  readonly trace: string;
-}
 
 /** The moves of a failed run, numbered from 1. The first starts of the servers have no number. */
 class NumberedMoves {
   readonly records: readonly MoveRecord[];
+  readonly indexes: OwnIndexes;
   readonly #world: AdapterWorld;
   readonly #numbers: ReadonlyMap<MoveRecord, number>;
 
   constructor(world: AdapterWorld) {
     this.#world = world;
+    this.indexes = new OwnIndexes(world);
     // A start without a state has failed, so the counterexample shows it.
     this.records = world.records.filter(({ move, state }) => move !== null || state === undefined);
     this.#numbers = new Map(this.records.map((record, index) => [record, index + 1]));
@@ -112,7 +44,11 @@ class NumberedMoves {
     if (hasLine(record, trace.cause?.line)) marks.push("the cause");
     if (hasLine(record, trace.harm?.line)) marks.push("the harm");
     const mark = marks.length > 0 && { mark: marks.join(" and ") };
-    return { number: this.#numbers.get(record) ?? 0, ...describeMove(record), ...sentIn, ...mark };
+    const text = describeMove({
+      ...record,
+      state: record.state && this.indexes.correct(record.state),
+    });
+    return { number: this.#numbers.get(record) ?? 0, ...text, ...sentIn, ...mark };
   };
 
   /** The number of the move that has this line of the trace, if it is among these moves. */
@@ -150,7 +86,13 @@ function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: num
   const { leadIn, round, leftOut } = shownOf(loop);
   const shown = [...leadIn, ...round];
   const moves = shown.map(numbered.describe);
-  const ending = { moves, loopStart: leadIn.length, hasLoop, leftOut, states: statesOf(world) };
+  const ending = {
+    moves,
+    loopStart: leadIn.length,
+    hasLoop,
+    leftOut,
+    states: statesOf(world, numbered.indexes),
+  };
   return { ending, shown, loop };
 }
 
@@ -160,7 +102,9 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const schedule = scheduleOf(world);
   const scheduleText = formatSchedule(schedule);
   const numbered = new NumberedMoves(world);
-  const firstWrongStep = await trace.explain();
+  const { indexes } = numbered;
+  const explained = await trace.explain();
+  const firstWrongStep = explained && withOwnIndexes(explained, indexes);
 
   // After a lack of progress, the moves that follow the schedule are shown apart, as the ending.
   const end = schedule.adapter?.heals ? endingOf(world, numbered, schedule.moves.length) : null;
@@ -171,7 +115,9 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const moveAt = (line: number) => numbered.numberAt(line, records);
   // Only the texts of the trace's checkers name lines.
   const inMoves = (text: string) =>
-    firstWrongStep === null ? text : withMovesForLines(excerpt(text, LONG_EXCERPT), moveAt);
+    firstWrongStep === null
+      ? text
+      : withMovesForLines(renumber(excerpt(text, LONG_EXCERPT), indexes.shifts), moveAt);
   // The lab's checker may know the usual mistake behind a violation. Its words then come first.
   const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
   return {
@@ -190,12 +136,17 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     diagnosis: likely?.diagnosis ?? diagnosisOf(end?.loop.all ?? finalRepeatOf(records, moves)),
     firstWrongStep:
       firstWrongStep && likely ? { ...firstWrongStep, instead: likely.instead } : firstWrongStep,
-    pictures: picturesOf(world, new Set(shown)),
+    pictures: picturesOf(world, new Set(shown), indexes),
     drawing: numbered.drawingUpTo(shown.at(-1)),
     warning: null,
     schedule: scheduleText,
     trace: trace.text(),
   };
+}
+
+/** The sentences that a report shows. The other fields belong to the trace, as `check` gives them. */
+function withOwnIndexes(step: Explanation, { shifts }: OwnIndexes): Explanation {
+  return { ...step, did: renumber(step.did, shifts), instead: renumber(step.instead, shifts) };
 }
 
 /** The checkers count the lines of the trace, and a counterexample counts moves. */
@@ -211,22 +162,26 @@ function withMovesForLines(text: string, moveAt: (line: number) => number | unde
 }
 
 function harmOf(
-  { trace: { cause, harm } }: AdapterWorld,
+  { trace }: AdapterWorld,
   moveAt: (line: number) => number | undefined,
   schedule: string,
   inMoves: (text: string) => string,
 ): Harm | null {
+  const { cause, harm } = trace;
   if (cause === null || harm === null) return null;
   const [causeMove = 0, move = 0] = [moveAt(cause.line), moveAt(harm.line)];
-  return { property: harm.rule, explanation: inMoves(harm.message), causeMove, move, schedule };
+  return {
+    property: harm.rule,
+    explanation: inMoves(harm.message),
+    causeMove,
+    move,
+    alsoBroken: listOtherRules(trace),
+    schedule,
+  };
 }
 
 function isSilentTick({ move, sent = [], pendingWrites = 0 }: MoveRecord): boolean {
   return move?.type === "tick" && sent.length === 0 && pendingWrites === 0;
-}
-
-function keyOf({ move, mark = "", result, output }: CounterexampleMove): string {
-  return `${move}${mark}\n${result}\n${output}`;
 }
 
 /** The moves of the repeat with which a counterexample ends; none if it ends otherwise. */
@@ -241,12 +196,15 @@ function finalRepeatOf(
   return isFinal ? records.slice(last.start) : [];
 }
 
-function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string[] {
+function statesOf(
+  { hosts, members, parameters }: AdapterWorld,
+  indexes: OwnIndexes,
+): readonly string[] {
   return hosts.map((host) => {
     if (!host.isUp) return `${host.id}: down`;
     const voters = members.inUse(host).voterSets.map((each) => each.join(","));
     const configuration = parameters.firstVoters > 0 ? `; voters ${voters.join(" and ")}` : "";
-    return `${host.id}: ${stateText(host.state)}${configuration}`;
+    return `${host.id}: ${stateText(indexes.correct(host.state))}${configuration}`;
   });
 }
 
@@ -254,172 +212,41 @@ function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string
 function picturesOf(
   { hosts, records }: AdapterWorld,
   shown: ReadonlySet<MoveRecord>,
+  indexes: OwnIndexes,
 ): Counterexample["pictures"] {
   let servers = hosts.map(
     ({ id }): ServerPicture => ({ text: id, acts: false, commitIndex: 0, log: [] }),
   );
   return records.flatMap((record) => {
     servers = servers.map((server, index) =>
-      index === record.host.serverIndex ? pictureAfter(server, record) : { ...server, acts: false },
+      index === record.host.serverIndex
+        ? pictureAfter(server, record, indexes)
+        : { ...server, acts: false },
     );
     return shown.has(record) ? [servers] : [];
   });
 }
 
-function pictureAfter(before: ServerPicture, { host, state, log }: MoveRecord): ServerPicture {
+function pictureAfter(
+  before: ServerPicture,
+  { host, state, log }: MoveRecord,
+  indexes: OwnIndexes,
+): ServerPicture {
   if (state === undefined) return { ...before, acts: true, text: `${host.id}: down` };
-  const { from = Infinity, entries = [] } = log ?? {};
-  const kept = before.log.filter(({ index }) => index > state.snapshotIndex && index < from);
-  const added = entries.map(({ term = 0, command = "" }, offset) => ({
+  const { positions, progress } = indexes.shifts;
+  const from = (log?.from ?? Infinity) - positions;
+  // A summary has 0 if there is no snapshot, also where that is the index of an entry.
+  const compacted = state.snapshotIndex || -1;
+  const kept = before.log.filter(({ index }) => index > compacted && index < from);
+  const added = (log?.entries ?? []).map(({ term = 0, command = "" }, offset) => ({
     index: from + offset,
     term,
     command: excerpt(command, MAX_COMMAND_LENGTH),
   }));
   return {
-    text: `${host.id}: ${stateText(state)}`,
+    text: `${host.id}: ${stateText(indexes.correct(state))}`,
     acts: true,
-    commitIndex: state.commitIndex,
+    commitIndex: state.commitIndex + progress - positions,
     log: [...kept, ...added],
   };
-}
-
-/** A move, with the move that sent its message. */
-export function headlineOf({ move, sentIn, mark }: CounterexampleMove): string {
-  const sent = sentIn === 0 ? "at the start" : `in move ${sentIn}`;
-  return `${move}${sentIn === undefined ? "" : `, sent ${sent}`}${mark ? `    <- ${mark}` : ""}`;
-}
-
-function moveLines(move: CounterexampleMove): readonly string[] {
-  const { number, result, output } = move;
-  const printed = output === "" ? [] : output.split("\n").map((line) => `        | ${line}`);
-  return [
-    moveLine(number, headlineOf(move)),
-    ...printed,
-    ...(result === "" ? [] : [`        ${result}`]),
-  ];
-}
-
-/** The lines of a list of moves. What repeats is shown once. */
-function foldedLines(moves: readonly CounterexampleMove[]): readonly string[] {
-  const blocks = moves.map(moveLines);
-  for (const { start, length, times } of repeatsIn(moves.map(keyOf)).toReversed()) {
-    const first = moves[start]?.number;
-    const last = moves[start + length - 1]?.number;
-    const end = moves[start + length * times - 1]?.number;
-    const what = length === 1 ? `Move ${first} repeats` : `Moves ${first} to ${last} repeat`;
-    const note = `      ${what} ${times - 1} more times with the same result, up to move ${end}.`;
-    blocks.splice(start + length, length * (times - 1), [note]);
-  }
-  return blocks.flat();
-}
-
-function leftOutLines(count: number, kind: string): readonly string[] {
-  return count === 0 ? [] : [`   … (only the trace has ${counted(count, kind)})`];
-}
-
-function endingLines(
-  ending: NonNullable<Counterexample["ending"]>,
-  movesBefore: number,
-): readonly string[] {
-  const { moves, loopStart, hasLoop, leftOut, states } = ending;
-  const leadIn = moves.slice(0, loopStart);
-  const round = moves.slice(loopStart);
-  const loop = [
-    "",
-    round.length === 0
-      ? "Then no server sends anything."
-      : "This loop then repeats to the end. Each of its moves is shown once:",
-    ...round.flatMap(moveLines),
-    ...leftOutLines(leftOut.round, "later move"),
-  ];
-  return [
-    movesBefore > 0
-      ? "The messages under way are lost. From here on, every message arrives."
-      : "From the start, every message arrives.",
-    ...leftOutLines(leftOut.leadIn, "earlier move"),
-    ...foldedLines(leadIn),
-    ...(hasLoop ? loop : []),
-    "",
-    "At the end:",
-    ...states.map((state) => `  ${state}`),
-  ];
-}
-
-/** The counterexample as text, without the word FAILED. */
-export function counterexampleText(counterexample: Counterexample): string {
-  const { servers, moves, ending, warning } = counterexample;
-  // A scenario often fails because a handler is not written yet. Then the moves add little.
-  const isAdviceFirst = counterexample.property === "Scenario";
-  return failureText({
-    verdict: [
-      titleOf(counterexample),
-      ...consequenceLines(counterexample),
-      ...(isAdviceFirst ? reasonLines(counterexample) : []),
-    ],
-    start: startLines(counterexample),
-    servers,
-    moveCount: moves.length,
-    moves: foldedLines(moves),
-    paragraphs: [
-      ending === null ? [] : endingLines(ending, moves.length),
-      isAdviceFirst ? [] : reasonLines(counterexample),
-      warning === null ? [] : [warning],
-    ],
-  });
-}
-
-/** What is violated, and how. */
-export function titleOf({ property, explanation }: Counterexample): string {
-  return property === "Scenario" ? explanation : `${property}: ${explanation}`;
-}
-
-/** The lines below the title: the harm, and what goes wrong again and again. */
-export function consequenceLines(counterexample: Counterexample): readonly string[] {
-  return [
-    ...harmLines(counterexample),
-    ...(counterexample.diagnosis === null ? [] : [counterexample.diagnosis]),
-  ];
-}
-
-/** What the broken rule leads to, or that the search has found nothing. */
-function harmLines({ property, harm, movesWithoutHarm }: Counterexample): readonly string[] {
-  if (harm !== null)
-    return harm.property === property
-      ? []
-      : [`It leads to harm. ${harm.property}: ${harm.explanation}`];
-  if (movesWithoutHarm === undefined) return [];
-  if (movesWithoutHarm === 0)
-    return ["No search for harm was made. To make one, add --harm-moves 100000."];
-  return [`A search of ${counted(movesWithoutHarm, "more move")} has found no harm from it.`];
-}
-
-function startLines({ voters, settings }: Counterexample): readonly string[] {
-  const chosen = Object.entries(settings ?? {}).map(
-    ([name, value]) => `${name} ${writeExactly(value)}`,
-  );
-  return [
-    ...(voters === null ? [] : [`The first voters are ${voters.join(", ")}.`]),
-    ...(chosen.length === 0
-      ? []
-      : [excerpt(`The settings are: ${chosen.join(", ")}.`, MAX_SETTINGS_LENGTH)]),
-  ];
-}
-
-/** The rule that is broken, and what the server should have done. */
-export function reasonLines(counterexample: Counterexample): readonly string[] {
-  const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
-  if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
-  const { did, because, instead, allow, known } = firstWrongStep;
-  const rules = because.flatMap(({ meaning }) => meaning ?? []);
-  return [
-    `${harm === null ? "Last move:" : "The cause:"} ${did}`,
-    ...rules.map(
-      ({ sentence, section }) =>
-        `The rule:  ${sentence}${section && ` (Raft, section ${section})`}`,
-    ),
-    ...(instead ? [`Instead:   ${instead}`] : []),
-    ...(known ? [`Known:     ${known}`] : []),
-    // Without a search, this would invite the reader to allow a rule that hides harm.
-    ...(allow && movesWithoutHarm > 0 ? [`By design? ${allow}`] : []),
-  ].map((line) => excerpt(line, LONG_EXCERPT));
 }

@@ -1,6 +1,8 @@
 /** A failure of another Raft, for the shrinker. */
 import type { Failure, Patience, Trial } from "../sim/driver/failure.ts";
 import { OpenQuestion } from "./checked-trace.ts";
+import { keepsCause } from "./failure-cause.ts";
+import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";
@@ -13,15 +15,18 @@ const COST_OF_A_SECOND = 10_000;
 /** Most adapters show the whole log in each answer. */
 const COST_OF_AN_ENTRY = 0.03;
 
-/**
- * The failure of this run.
- *
- * @param secondsOfAHang the time for an answer, if it is short. Otherwise a hang ends the shrinking
- */
+interface Shrinking {
+  /** The time for an answer, if it is short. Otherwise a hang ends the shrinking. */
+  readonly secondsOfAHang?: number;
+  /** Gets each run that certainly fails alike. */
+  readonly onAlike?: ((world: AdapterWorld) => void) | undefined;
+}
+
+/** The failure of this run. */
 export function failureOf(
   subject: Subject,
   first: AdapterWorld,
-  secondsOfAHang = Number.POSITIVE_INFINITY,
+  { secondsOfAHang = Number.POSITIVE_INFINITY, onAlike }: Shrinking = {},
 ): Failure {
   const lastProperty = first.violation?.property ?? "";
   const waitsForProgress = PROGRESS_PROPERTIES.includes(lastProperty);
@@ -46,6 +51,18 @@ export function failureOf(
   };
   const found = trialOf(first, "full");
 
+  // These checks cost more, so only a run that seems alike gets them.
+  const otherRules = listOtherRules(first.trace);
+  const compare = async (world: AdapterWorld, patience: Patience): Promise<Trial> => {
+    const trial = trialOf(world, patience);
+    const failsAlike =
+      trial.failsAlike &&
+      needsNoMoreRules(world.trace, otherRules) &&
+      (await keepsCause(subject, world));
+    if (failsAlike && trial.isCertain) onAlike?.(world);
+    return { ...trial, failsAlike };
+  };
+
   // A shorter run may lack the one message that has a field. It then shows no failure.
   const unlessOpen = (error: unknown): Trial => {
     if (!(error instanceof OpenQuestion)) throw error;
@@ -56,9 +73,10 @@ export function failureOf(
     // Many Rafts do not support one or two servers.
     minServers: Math.min(3, first.parameters.servers),
     hasSettings: subject.offers.seed === true,
+    isOutOfTime: () => subject.deadline?.isOver() === true,
     play: async (schedule, script, patience) =>
       await replay(subject, schedule, script, limits[patience]).then(
-        (world) => trialOf(world, patience),
+        (world) => compare(world, patience),
         unlessOpen,
       ),
     explore: async (plan, patience) => {
@@ -66,7 +84,7 @@ export function failureOf(
       const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
       const short = { hasDown, limits: limits[patience] };
       const run = runPlan(subject, { ...plan, start }, short);
-      return await run.then(({ world }) => trialOf(world, patience), unlessOpen);
+      return await run.then(({ world }) => compare(world, patience), unlessOpen);
     },
   };
 }

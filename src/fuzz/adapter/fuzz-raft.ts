@@ -1,20 +1,34 @@
 /** The simulator for a Raft in the same process. */
-import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { requireAllowable } from "../../../trace-check/index.ts";
+import { counted } from "../../support/counted.ts";
+import { Deadline } from "../causes/deadline.ts";
+import { describeTotal, formatTable, summarize } from "../causes/table.ts";
 import { MAX_SERVERS } from "../sim/cluster.ts";
-import { parseSchedule } from "../sim/schedule-file.ts";
+import { explain, firstFailure } from "../sim/driver/campaign.ts";
+import { formatCompactly, parseSchedule } from "../sim/schedule-file.ts";
+import { Corpus } from "../sim/search/corpus.ts";
 import {
   ADAPTER_SIZES,
+  adapterTarget,
   connectAdapter,
   type FuzzReport,
   replayReport,
-  runAdapterCampaign,
 } from "./campaign.ts";
-import { counterexampleText } from "./counterexample.ts";
+import { describeQuestion } from "./cause-rows.ts";
+import { NONE_TRIED, whyUncertified } from "./certified-runs.ts";
+import type { Counterexample } from "./counterexample.ts";
+import { counterexampleText, titleOf } from "./counterexample-text.ts";
+import { findOf } from "./find.ts";
+import { adaptFunction } from "./function-adapter.ts";
 import { HARM_MOVES } from "./harm.ts";
+import { CauseSearch } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
-import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
+import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
 import { adapterParameters } from "./run.ts";
+import type { Subject } from "./subject.ts";
+
+/** The work is planned for this share of a time limit. The rest is for its last replays. */
+const PLANNED_SHARE = 0.95;
 
 /** The options of `fuzzRaft`. */
 export interface FuzzRaftOptions {
@@ -32,6 +46,19 @@ export interface FuzzRaftOptions {
   readonly harmMoves?: number;
   /** The `schedule` of a failure, to make only its moves. */
   readonly replay?: string;
+  /** Whether to continue after a failure, and to list each cause in the report's `causes`. */
+  readonly keepGoing?: boolean;
+  /**
+   * Milliseconds for the search, shrinking and the search for harm together. Then it rejects with the
+   * best counterexample so far. Without one it passes, if at least one run has ended.
+   */
+  readonly timeLimit?: number;
+  /** Ends it early. It rejects with the best counterexample so far, or else with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Gets each failure of the search before it is shrunk. By default, it goes to standard error. */
+  readonly onFailure?: (failure: Counterexample) => void;
+  /** Whether to reject if a run that was tried has no certificate. */
+  readonly requireCertificate?: boolean;
 }
 
 /**
@@ -42,35 +69,165 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   answer: (call: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
   options: FuzzRaftOptions = {},
 ): Promise<FuzzReport> {
-  const { runs, seed = 1, servers = ADAPTER_SIZES, strict, allow = [], replay } = options;
-  const { harmMoves = replay === undefined ? HARM_MOVES : 0 } = options;
   if (typeof answer !== "function")
     throw new TypeError("fuzzRaft needs a function from a call to its answer.");
+  checkOptions(options);
+  const { strict, allow = [], replay, harmMoves = 0, timeLimit, signal } = options;
+  signal?.throwIfAborted();
+
+  const ending = new AbortController();
+  const end = () => ending.abort();
+  const timer = timeLimit === undefined ? undefined : setTimeout(end, timeLimit);
+  signal?.addEventListener("abort", end);
+  const deadline = new Deadline(PLANNED_SHARE * (timeLimit ?? Infinity), ending.signal);
+
+  try {
+    const adapter = adaptFunction(answer, ending.signal);
+    const subject = {
+      ...(await connectAdapter(adapter, strict ? "strict" : "safety")),
+      allow,
+      deadline,
+    };
+    const report =
+      replay === undefined
+        ? await search(subject, options)
+        : await replayReport(subject, parseSchedule(replay), harmMoves, true);
+    return requirePass(report, options, deadline);
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    signal?.throwIfAborted();
+    throw new Error(
+      `No run ended within the timeLimit of ${timeLimit} ms. Raise it, or look for a call that is never answered.`,
+    );
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", end);
+  }
+}
+
+async function search(
+  subject: Subject & { readonly deadline: Deadline },
+  options: FuzzRaftOptions,
+): Promise<FuzzReport> {
+  const { offers, deadline } = subject;
+  const { runs = defaultRunsFor(offers), seed = 1, servers = ADAPTER_SIZES } = options;
+  const { harmMoves = HARM_MOVES, keepGoing, onFailure } = options;
+  const runner = { repeatedSeed: seed, keepsTraces: false, certifies: "byCount" } as const;
+  const target = adapterTarget(subject, adapterParameters(servers, offers), runner);
+  const announce = (failure: Counterexample, made: number) => {
+    if (onFailure !== undefined) return onFailure(failure);
+    const title = summarize(titleOf(failure));
+    process.stderr.write(
+      `fuzzRaft: run ${made} fails by ${title}\n${describeRepeat(options, made)}\n`,
+    );
+  };
+
+  const corpus = new Corpus();
+  const causes = keepGoing ? new CauseSearch(target, deadline, announce) : null;
+  const isOver = () => deadline.millisecondsLeft === 0;
+  const found = await firstFailure(causes ?? target, { seed, runs, corpus, isOver }).catch(
+    (error: unknown) => {
+      if (error instanceof Interrupted) return null;
+      if (causes === null) throw error;
+      causes.endWith(error);
+      return null;
+    },
+  );
+
+  if (found !== null) {
+    const report = target.reportOf([found], corpus.features);
+    announce(found, report.runs);
+    return {
+      ...report,
+      failures: [await explain(findOf(subject, found, harmMoves), target.clusterOf)],
+    };
+  }
+
+  const listed = (await causes?.explain(subject, harmMoves)) ?? [];
+  const report = target.reportOf(
+    listed.map(({ counterexample }) => counterexample),
+    corpus.features,
+  );
+  if (report.runs === 0) throw new Interrupted();
+  const cut =
+    report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
+  const notes = [...report.notes, ...cut, ...(causes?.notes ?? [])];
+  if (causes === null) return { ...report, notes };
+
+  const rows = listed.map(({ row, counterexample }) => ({
+    ...row,
+    replay: formatReplay(counterexample, options),
+  }));
+  const questions = causes.questions.map(({ text, count, runs: made }) =>
+    describeQuestion(text, count, `fuzzRaft(answer, ${formatOptions(options, made)})`),
+  );
+  return { ...report, notes, causes: [...rows, ...questions] };
+}
+
+/** @throws Error with the report as its `cause`, unless that is a pass */
+function requirePass(report: FuzzReport, options: FuzzRaftOptions, deadline: Deadline): FuzzReport {
+  if (report.failures.length > 0)
+    throw new Error(describeFailures(report, options, deadline), { cause: report });
+  options.signal?.throwIfAborted();
+
+  const why = whyUncertified({ certificates: NONE_TRIED, ...report });
+  if (why === null) return report;
+  const verdict = `UNCERTIFIED: nothing went wrong, but ${why}`;
+  if (options.requireCertificate)
+    throw new Error(`${verdict}, and a certificate is required.`, { cause: report });
+  return { ...report, notes: [...report.notes, `${verdict}.`] };
+}
+
+function describeFailures(
+  report: FuzzReport,
+  options: FuzzRaftOptions,
+  deadline: Deadline,
+): string {
+  const { failures, causes, runs, notes } = report;
+  if (causes !== undefined)
+    return [describeTotal(causes, runs), ...notes, "", formatTable(causes)].join("\n");
+
+  const lines = failures.map(counterexampleText);
+  if (deadline.wasReached) lines.push("The time ran out. This is the best counterexample so far.");
+  if (options.replay !== undefined) return [...lines, ...notes].join("\n");
+  const advice = "One failure may hide others. To list them all, add the option keepGoing: true.";
+  return [...lines, advice, describeRepeat(options, runs)].join("\n");
+}
+
+function describeRepeat(options: FuzzRaftOptions, runs: number): string {
+  return `Repeat it with the options ${formatOptions(options, runs)}.`;
+}
+
+/** The options with which a search makes the same first runs. */
+function formatOptions(options: FuzzRaftOptions, runs: number): string {
+  const { signal: _signal, timeLimit: _timeLimit, ...repeatable } = options;
+  return JSON.stringify({ ...repeatable, seed: options.seed ?? 1, runs });
+}
+
+/** A test writes no files, so the call has the whole schedule. */
+function formatReplay({ schedule }: Counterexample, { strict, allow }: FuzzRaftOptions): string {
+  const others = JSON.stringify({ strict, allow }).slice(1, -1);
+  const replay = `replay: JSON.stringify(${formatCompactly(parseSchedule(schedule))})`;
+  return `fuzzRaft(answer, { ${others && `${others}, `}${replay} })`;
+}
+
+function checkOptions(options: FuzzRaftOptions): void {
+  const { runs, seed = 1, servers = ADAPTER_SIZES, harmMoves = 0, timeLimit = 1 } = options;
   checkRange("runs", [runs ?? 1], 1, 100_000_000);
   // Each run takes the next seed, and the last one must be in the range too.
   checkRange("seed", [seed], 0, 2 ** 31 - 1 - (runs ?? MAX_DEFAULT_RUNS));
   checkRange("servers", servers, 1, MAX_SERVERS);
   checkRange("harmMoves", [harmMoves], 0, 2 ** 31 - 1);
+  checkRange("timeLimit", [timeLimit], 1, 2 ** 31 - 1);
+
+  const { allow = [], signal, onFailure, keepGoing, replay } = options;
   requireAllowable(allow);
-  const subject = {
-    ...(await connectAdapter(adapterOf(answer), strict ? "strict" : "safety")),
-    allow,
-  };
-  const report =
-    replay === undefined
-      ? await runAdapterCampaign(subject, {
-          runs: runs ?? defaultRunsFor(subject.offers),
-          seed,
-          harmMoves,
-          parametersOf: adapterParameters(servers, subject.offers),
-        })
-      : await replayReport(subject, parseSchedule(replay), harmMoves);
-  const [counterexample] = report.failures;
-  if (counterexample === undefined) return report;
-  // The search ends at the failure, so `report.runs` runs are enough to reach it again.
-  const again = JSON.stringify({ ...options, seed, runs: report.runs });
-  const repeat = replay === undefined ? `\nRepeat it with the options ${again}.` : "";
-  throw new Error(counterexampleText(counterexample) + repeat, { cause: report });
+  if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
+    throw new TypeError("signal: expected an AbortSignal.");
+  if (onFailure !== undefined && typeof onFailure !== "function")
+    throw new TypeError("onFailure: expected a function.");
+  if (keepGoing && replay !== undefined)
+    throw new TypeError("replay makes only one run: leave keepGoing out.");
 }
 
 function checkRange(name: string, values: readonly number[], min: number, max: number): void {
@@ -78,37 +235,4 @@ function checkRange(name: string, values: readonly number[], min: number, max: n
   if (Array.isArray(values) && values.length > 0 && values.every(fits)) return;
   const what = name === "servers" ? "a list of whole numbers" : "a whole number";
   throw new RangeError(`${name}: expected ${what} from ${min} to ${max}.`);
-}
-
-function adapterOf<Request>(answer: (call: Request) => unknown): Adapter {
-  let calls = 0;
-  return {
-    takeOutput: async () => "",
-    call: async (call) => {
-      // Promises alone would starve the timers of the test runner.
-      if (++calls % 1000 === 0) await yieldToEventLoop();
-      let result: unknown;
-      try {
-        result = await answer(JSON.parse(call));
-      } catch (error) {
-        result = { error: shortStackOf(error) };
-      }
-      try {
-        return JSON.stringify(result, replaceCollections) ?? "undefined";
-      } catch (error) {
-        throw new AdapterError(`The answer cannot be written as JSON: ${error}`);
-      }
-    },
-  };
-}
-
-function shortStackOf(error: unknown): string {
-  if (error instanceof Error && error.stack) return error.stack.split("\n", 4).join("\n");
-  return `"${error}"`;
-}
-
-/** JSON would write a Map or a Set as an empty object. */
-function replaceCollections(_key: string, value: unknown): unknown {
-  if (value instanceof Map) return Object.fromEntries(value);
-  return value instanceof Set ? [...value] : value;
 }

@@ -33,7 +33,7 @@ export async function shrinkableHang(
     const world = await replay(subject, long);
     if (!hangs(world)) break;
     if (scheduleOf(world).moves.length === long.moves.length)
-      return { failure: failureOf(subject, world, seconds), counterexampleFor };
+      return { failure: failureOf(subject, world, { secondsOfAHang: seconds }), counterexampleFor };
   }
   adapter.hurry?.(null);
   return { counterexample: unshrunk };

@@ -5,6 +5,8 @@
 
 import { Random, scatter } from "../../support/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
+import { keepsCause } from "./failure-cause.ts";
+import { listOtherRules } from "./harm-rules.ts";
 import { replay } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";
 import { Scenario } from "./scenario.ts";
@@ -25,6 +27,10 @@ const FIRST_STEERED_MOVES = 5000;
 const SEEDS_FOR_SIZES = 100;
 const MAX_SEEDS = 200;
 const MOVES_FOR_SEEDS = 3000;
+const SHARE_FOR_SEEDS = 0.15;
+
+/** After harm that needs another broken rule, so many moves look for harm that needs none. */
+const MOVES_FOR_OWN_HARM = 10_000;
 
 /** Where a failure comes from. */
 export interface Origin {
@@ -32,6 +38,16 @@ export interface Origin {
   readonly long: Schedule;
   /** The clusters of the campaign. The search uses no larger ones. A replay has none. */
   readonly clusterOf?: ((seed: number) => Schedule) | undefined;
+  /** Schedules that may lead to the harm as they are. */
+  readonly candidates?: readonly Schedule[];
+}
+
+/** The result of a search for harm. */
+export interface HarmSearch {
+  /** Null if it has found none. */
+  readonly world: AdapterWorld | null;
+  /** How many moves it has made, up to its limit. */
+  readonly moves: number;
 }
 
 /** The same Raft, checked so that a run continues after a broken rule. */
@@ -44,19 +60,48 @@ export async function replayToHarm(subject: Subject, schedule: Schedule) {
 }
 
 /**
- * A run that breaks the same rule first, and then does harm. Null if there is none within so many
- * moves. Most moves go to the continuations that fit the rule, and the rest to the scheduler.
+ * Looks for a run that breaks the same rule first, and then does harm. It prefers one that breaks no
+ * other rule, since that harm could come from a second bug.
  *
  * @param short the failure after shrinking
  */
 export async function searchForHarm(
   subject: Subject,
   short: Schedule,
-  { long, clusterOf = () => long }: Origin,
+  origin: Origin,
   maxMoves: number,
-): Promise<AdapterWorld | null> {
-  const seeking = seekingHarm(subject);
+): Promise<HarmSearch> {
   const cause = await replay(subject, short);
+  let shared: AdapterWorld | null = null;
+  let limit = maxMoves;
+  let moves = 0;
+
+  for await (const world of continueFrom(subject, short, cause, origin)) {
+    const { trace, violation, records } = world;
+    if (violation?.property === "NeverHangs") break;
+    moves = Math.min(maxMoves, moves + records.length);
+
+    const isHarmed = trace.harm !== null && trace.cause?.rule === cause.violation?.property;
+    if (isHarmed && (await keepsCause(subject, world))) {
+      if (listOtherRules(trace)?.length === 0) return { world, moves };
+      shared ??= world;
+      limit = Math.min(limit, moves + MOVES_FOR_OWN_HARM);
+    }
+    if (moves >= limit || subject.deadline?.isOver()) break;
+  }
+  return { world: shared, moves };
+}
+
+/** Endless runs. Most moves go to the continuations that fit the rule, and the rest to the scheduler. */
+async function* continueFrom(
+  subject: Subject,
+  short: Schedule,
+  cause: AdapterWorld,
+  { long, clusterOf = () => long, candidates = [] }: Origin,
+): AsyncGenerator<AdapterWorld> {
+  const seeking = seekingHarm(subject);
+  for (const schedule of [short, ...candidates]) yield await replay(seeking, schedule);
+
   const random = new Random(scatter(cause.seed));
   const clusters = await clustersWithCause(subject, short, cause);
   const anew = () => random.pick(clusters);
@@ -84,16 +129,13 @@ export async function searchForHarm(
     return (await runPlan(seeking, plan)).world;
   };
   const spent = { steered: 0, scheduled: 0 };
-  for (let run = 0; spent.steered + spent.scheduled < maxMoves; run++) {
+  for (let run = 0; ; run++) {
     const share = FIRST_STEERED_MOVES + STEERED_PER_SCHEDULED * spent.scheduled;
     const kind = spent.steered <= share ? "steered" : "scheduled";
     const world = await (kind === "steered" ? steered() : scheduled(run));
-    const { trace, violation, records } = world;
-    if (violation?.property === "NeverHangs") return null;
-    if (trace.harm !== null && trace.cause?.rule === rule) return world;
-    spent[kind] += records.length;
+    spent[kind] += world.records.length;
+    yield world;
   }
-  return null;
 }
 
 /** Some harm needs a quorum without both the culprit and an old leader, and so five servers. */
@@ -121,12 +163,13 @@ async function clustersWithCause(subject: Subject, short: Schedule, cause: Adapt
   );
   // The cause's own cluster needs no replay. It is the one that `slice(1)` leaves out.
   const clusters = [emptySchedule(parameters, cause.seed)];
+  const deadline = subject.deadline?.share(SHARE_FOR_SEEDS);
   for (const other of seeds
     .flatMap((seed) => sizes.map((size) => emptySchedule(size, seed)))
     .slice(1)) {
     const { violation } = await replay(subject, { ...other, moves: short.moves });
     // Each further hang would cost the whole time limit of an answer.
-    if (violation?.property === "NeverHangs") break;
+    if (violation?.property === "NeverHangs" || deadline?.isOver()) break;
     if (violation?.property === cause.violation?.property) clusters.push(other);
   }
   return clusters;

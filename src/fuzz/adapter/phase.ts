@@ -17,6 +17,16 @@ export interface ProgressLimits {
   readonly lastProperty?: string;
 }
 
+/** No later demand relies on these. So a run that skips one goes on with the next. */
+const SEPARATE_DEMANDS = [
+  "ReadsAreAnswered",
+  "ClientsAreAnswered",
+  "ReadsAreServed",
+  "ChangesComplete",
+];
+/** Any other demand that is skipped gets so many election timeouts. If it is missed, the phase ends. */
+const TIMEOUTS_IF_SKIPPED = 6;
+
 /** Whether progress can still be checked in this run. */
 export function canCheckProgress({ violation, progressExcuse }: AdapterWorld): boolean {
   return violation === null && progressExcuse === null;
@@ -40,6 +50,7 @@ export class Phase {
   #proposedAt = Number.NEGATIVE_INFINITY;
   #proposedInTerm = -1;
   #hasMetLastProperty = false;
+  #hasMissedSkipped = false;
   /** The faults of the storage that may still strike, and that nothing was blamed on yet. */
   #storageFaults: number;
 
@@ -58,6 +69,7 @@ export class Phase {
   get goesOn(): boolean {
     return (
       !this.#hasMetLastProperty &&
+      !this.#hasMissedSkipped &&
       canCheckProgress(this.world) &&
       this.#upAtStart.every(({ isUp }) => isUp)
     );
@@ -114,12 +126,17 @@ export class Phase {
    */
   async runUntil(property: string, missing: () => string | null, ask?: () => void) {
     const { run } = this;
+    const { skips } = this.world;
+    if (SEPARATE_DEMANDS.includes(property) && skips.skipDemand(property)) return null;
+    const givesUpAt = skips.has(property)
+      ? run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout
+      : Infinity;
     while (this.goesOn) {
       const problem = missing();
       this.#hasMetLastProperty = problem === null && property === this.#limits.lastProperty;
       if (problem === null) return null;
       const deadline = Math.max(this.#deadlineFrom, run.stormSince ?? 0) + this.#duration;
-      if (run.now > deadline || run.isOverworked) return problem;
+      if (run.now > Math.min(deadline, givesUpAt) || run.isOverworked) return problem;
       ask?.();
       await run.step();
     }
@@ -201,6 +218,8 @@ export class Phase {
    */
   failLate(property: string, problem: string): void {
     const { world, run } = this;
+    this.#hasMissedSkipped ||= world.skips.has(property);
+    if (this.#hasMissedSkipped) return;
     // The first configuration has index 0. Without a change, a failed election has no excuse.
     const hasChanged = world.members.committed.index > 0;
     if (

@@ -45,7 +45,8 @@ async function expectProgress(phase: Phase): Promise<void> {
   // After a failure, each further demand returns at once. See `Phase.goesOn`.
   if (parameters.clients > 0) await expectService(phase);
   await phase.expectCatchUp();
-  if (hasTransfers) await expectNoTransferToLearner(phase);
+  if (hasTransfers && !world.skips.skipDemand("TransfersGoToVoters"))
+    await expectNoTransferToLearner(phase);
   if (!areAllUp) return;
   if (parameters.firstVoters > 0) {
     await expectChange(phase);
@@ -57,7 +58,7 @@ async function expectProgress(phase: Phase): Promise<void> {
       ? null
       : "election timers still elapse. A leader must send heartbeats, and they must reset the timer",
   );
-  if (hasTransfers) await expectTransfers(phase);
+  if (hasTransfers && !world.skips.skipDemand("TransfersComplete")) await expectTransfers(phase);
 }
 
 /**

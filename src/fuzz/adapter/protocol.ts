@@ -122,6 +122,9 @@ export class AdapterError extends Error {
   }
 }
 
+/** A time limit or a signal has ended the calls of an adapter. */
+export class Interrupted extends Error {}
+
 /** The reverse of `parseJson`, which keeps a large integer exact as a marked string. */
 export function writeExactly(value: unknown): string {
   const text = JSON.stringify(value);
@@ -146,5 +149,7 @@ export async function withContext(
 ): Promise<AdapterError> {
   const output = await adapter.takeOutput();
   const last = output === "" ? "" : `\nIts last output:\n${output.replace(/^/gm, "  | ")}`;
-  return new AdapterError(`${error.message}\nThe call, at ${where}: ${excerpt(call)}${last}`);
+  const message = `${error.message}\nThe call, at ${where}: ${excerpt(call)}${last}`;
+  // A question stays one.
+  return error.property === null ? Object.assign(error, { message }) : new AdapterError(message);
 }

@@ -82,11 +82,19 @@ export function scheduleOf({
   records,
   healedAt,
   violation,
+  skips,
+  trace,
 }: AdapterWorld): Schedule {
   // Any other violation is repeated by all its moves, even if it occurred in such a phase.
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
   const needed = heals ? records.slice(0, healedAt) : records;
   const moves = needed.flatMap(({ move }) => move ?? []);
-  const adapter = heals ? { seed, heals, staysDown: true } : { seed, heals };
+  const used = skips.listUsed(trace.allowed, { heals });
+  const adapter = {
+    seed,
+    heals,
+    ...(heals && { staysDown: true }),
+    ...(used.length > 0 && { skips: used }),
+  };
   return { parameters, forgotten: null, adapter, moves };
 }

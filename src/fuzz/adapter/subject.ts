@@ -1,3 +1,4 @@
+import type { Deadline } from "../causes/deadline.ts";
 import type { CheckMode } from "./checked-trace.ts";
 import type { ExtraChecker } from "./extra-checker.ts";
 import type { Adapter, AdapterOffers } from "./protocol.ts";
@@ -9,6 +10,12 @@ export interface Subject {
   readonly checkMode: CheckMode;
   /** Rules that may be false. They go into the header of each trace. */
   readonly allow?: readonly string[] | undefined;
+  /** The known failures that a run goes past. See `skips.ts`. */
+  readonly skips?: readonly string[] | undefined;
+  /** The cause that shrinking and the search for harm must keep. See `failure-cause.ts`. */
+  readonly cause?: string;
+  /** When shrinking and the search for harm must end. */
+  readonly deadline?: Deadline | undefined;
   /** Whether the adapter's output is kept for each move, which is slower. */
   readonly keepsOutput?: boolean;
   /**

@@ -32,6 +32,17 @@ export function formatSchedule(schedule: Schedule): string {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
+/** The same on one line, and without the parameters that have their default. */
+export function formatCompactly(schedule: Schedule): string {
+  const dials = Object.entries(schedule.parameters).filter(
+    ([name, value]) => faultFreeParameters[name as keyof SimulationParameters] !== value,
+  );
+  return JSON.stringify({
+    ...JSON.parse(formatSchedule(schedule)),
+    dials: Object.fromEntries(dials),
+  });
+}
+
 /**
  * Parses a schedule. A parameter that it leaves out has the value of `faultFreeParameters`.
  *
@@ -72,11 +83,25 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
   if (value === undefined) return {};
   if (isObject(value) && Number.isSafeInteger(value.seed) && typeof value.heals === "boolean") {
     const staysDown = value.staysDown === true && { staysDown: true };
-    return { adapter: { seed: Number(value.seed), heals: value.heals, ...staysDown } };
+    return {
+      adapter: {
+        seed: Number(value.seed),
+        heals: value.heals,
+        ...staysDown,
+        ...parseSkips(value.skips),
+      },
+    };
   }
   throw new ScheduleFormatError(
     '"adapter": an object such as {"seed":1,"heals":false} is expected',
   );
+}
+
+function parseSkips(value: unknown): { readonly skips?: readonly string[] } {
+  if (value === undefined) return {};
+  if (Array.isArray(value) && value.every((each) => typeof each === "string"))
+    return { skips: value };
+  throw new ScheduleFormatError('"adapter.skips": a list of names is expected');
 }
 
 function parseObject(text: string): Readonly<Record<string, unknown>> {

@@ -17,7 +17,9 @@ import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 type Raft = (request: Request) => AdapterAnswer;
 
 export async function failureOf(raft: Raft, options: FuzzRaftOptions = {}) {
-  const error = await fuzzRaft(raft as never, { servers: [3], ...options }).catch((it) => it);
+  const error = await fuzzRaft(raft as never, { servers: [3], onFailure() {}, ...options }).catch(
+    (it) => it,
+  );
   const report = error.cause as FuzzReport;
   const [counterexample] = report.failures;
   return {
@@ -65,7 +67,7 @@ export async function harmFrom(
   const file = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {}, moves };
   const long = parseSchedule(JSON.stringify({ ...file, adapter: { seed: 1, heals: false } }));
   const clusterOf = (seed: number) => emptySchedule({ ...long.parameters, servers }, seed);
-  const world = await searchForHarm(subject, long, { long, clusterOf }, limit);
+  const { world } = await searchForHarm(subject, long, { long, clusterOf }, limit);
   if (world === null) return null;
   const schedule = scheduleOf(world);
   const again = await replayToHarm(subject, schedule);

@@ -78,7 +78,7 @@ const OFFERS = {
 class Server {
   readonly #id: string;
   readonly #firstVoters: readonly string[];
-  readonly #flaw: Flaw | undefined;
+  readonly #flaws: ReadonlySet<Flaw>;
   #random: number;
   #disk: Disk;
   #term: number;
@@ -107,10 +107,10 @@ class Server {
   readonly #sent: Message[] = [];
   readonly #answered: { id: string; index?: number; refused?: true }[] = [];
 
-  constructor(start: Request & { do: "start" }, flaw: Flaw | undefined) {
+  constructor(start: Request & { do: "start" }, flaws: ReadonlySet<Flaw>) {
     this.#id = start.server;
     this.#firstVoters = start.voters ?? start.servers;
-    this.#flaw = flaw;
+    this.#flaws = flaws;
     this.#disk = start.disk ?? { term: 0, vote: null, log: [] };
     this.#term = this.#disk.term;
     this.#vote = this.#disk.vote;
@@ -165,7 +165,7 @@ class Server {
   }
 
   get #countsAnyEntry(): boolean {
-    return this.#flaw === "commits entries of earlier terms";
+    return this.#flaws.has("commits entries of earlier terms");
   }
 
   #hasQuorum(agrees: (voter: string) => boolean): boolean {
@@ -183,7 +183,7 @@ class Server {
 
   #write(): void {
     // With this flaw, a term reaches the disk only together with a vote.
-    const skipsTerm = this.#flaw === "does not store an adopted term" && this.#vote === null;
+    const skipsTerm = this.#flaws.has("does not store an adopted term") && this.#vote === null;
     const last = this.#writes.at(-1)?.disk ?? this.#disk;
     const { term, vote } = skipsTerm ? last : { term: this.#term, vote: this.#vote };
     this.#writes.push({ disk: { term, vote, log: [...this.#log] }, after: [] });
@@ -198,7 +198,7 @@ class Server {
   #flush(): void {
     const write = this.#writes.shift();
     if (!this.#storageFails) this.#disk = write?.disk ?? this.#disk;
-    this.#hasStopped = this.#storageFails && this.#flaw !== "ignores a failed write";
+    this.#hasStopped = this.#storageFails && !this.#flaws.has("ignores a failed write");
     this.#storageFails = false;
     if (this.#hasStopped) return;
     for (const act of write?.after ?? []) act();
@@ -206,20 +206,20 @@ class Server {
 
   #send(to: string, body: Body): void {
     const message = { ...body, from: this.#id, to, term: this.#term };
-    const isEarly = this.#flaw === "acknowledges before it writes" && "success" in body;
+    const isEarly = this.#flaws.has("acknowledges before it writes") && "success" in body;
     if (isEarly || body.type === "AppendEntriesRequest") this.#sent.push(message);
     else this.#afterWrites(() => this.#sent.push(message));
   }
 
   #handOver(to: string): void {
-    if (this.#flaw === "rejects transfers") return;
+    if (this.#flaws.has("rejects transfers")) return;
     if (this.#role !== "Leader") {
-      const wire = this.#flaw === "forwards a transfer to itself" ? this.#id : to;
+      const wire = this.#flaws.has("forwards a transfer to itself") ? this.#id : to;
       if (this.#leader !== null) this.#send(this.#leader, { type: "Handover", wire });
       return;
     }
     this.#isTransferring =
-      this.#flaw === "begins a transfer to a learner" && this.#learners.includes(to);
+      this.#flaws.has("begins a transfer to a learner") && this.#learners.includes(to);
     if (to !== this.#id && (this.#voters.includes(to) || this.#isTransferring))
       this.#send(to, { type: "TimeoutNow" });
   }
@@ -242,7 +242,7 @@ class Server {
     this.#votes.add(voter);
     if (this.#role !== "Candidate" || !this.#hasQuorum((each) => this.#votes.has(each))) return;
     [this.#role, this.#peers, this.#reads] = ["Leader", new Map(), []];
-    if (this.#flaw === "resends in a storm") this.#stormLeft = STORM;
+    if (this.#flaws.has("resends in a storm")) this.#stormLeft = STORM;
     this.#append({ term: this.#term, command: null });
   }
 
@@ -278,15 +278,15 @@ class Server {
   }
 
   #propose(command: string, id: string): void {
-    const isStuck = this.#flaw === "takes no command after a change" && this.#lastChange > 0;
+    const isStuck = this.#flaws.has("takes no command after a change") && this.#lastChange > 0;
     if (this.#role !== "Leader" || isStuck || this.#isTransferring) {
       this.#answered.push({ id, refused: true });
       return;
     }
     this.#append({ term: this.#term, command });
-    if (this.#flaw === "answers before it commits")
+    if (this.#flaws.has("answers before it commits"))
       this.#answered.push({ id, index: this.#log.length });
-    else if (this.#flaw !== "never answers") this.#clients.set(command, id);
+    else if (!this.#flaws.has("never answers")) this.#clients.set(command, id);
   }
 
   get #hasCommittedInTerm(): boolean {
@@ -296,20 +296,20 @@ class Server {
   #read(id: string): void {
     if (
       !this.#hasCommittedInTerm ||
-      (this.#flaw === "rejects reads after a change" && this.#lastChange > 0)
+      (this.#flaws.has("rejects reads after a change") && this.#lastChange > 0)
     ) {
-      if (this.#flaw === "drops early reads" && this.#role === "Leader") return;
+      if (this.#flaws.has("drops early reads") && this.#role === "Leader") return;
       this.#answered.push({ id, refused: true });
       return;
     }
     this.#replicate();
-    const round = this.#flaw === "serves reads without a quorum" ? 0 : this.#round;
+    const round = this.#flaws.has("serves reads without a quorum") ? 0 : this.#round;
     this.#reads.push({ id, round, index: this.#commit });
   }
 
   #change(wanted: readonly string[], wantedLearners: readonly string[]): void {
     if (!this.#hasCommittedInTerm || this.#lastChange > this.#commit) return;
-    if (this.#flaw === "makes only one change" && this.#lastChange > 0) return;
+    if (this.#flaws.has("makes only one change") && this.#lastChange > 0) return;
     const now = this.#voters;
     const added = wanted.find((each) => !now.includes(each));
     const removed = now.find((each) => !wanted.includes(each));
@@ -330,7 +330,7 @@ class Server {
   #lead(): void {
     const isStored = (index: number) =>
       this.#hasQuorum((voter) => this.#peer(voter).match >= index) &&
-      (this.#flaw !== "needs s2 to commit" || this.#peer("s2").match >= index);
+      (!this.#flaws.has("needs s2 to commit") || this.#peer("s2").match >= index);
     for (let index = this.#log.length; index > this.#commit; index--) {
       const counts = this.#termAt(index) === this.#term || this.#countsAnyEntry;
       if (counts && isStored(index)) this.#commit = index;
@@ -355,12 +355,12 @@ class Server {
       const lastTerm = this.#termAt(last);
       const isUpToDate =
         m.lastLogTerm > lastTerm || (m.lastLogTerm === lastTerm && m.lastLogIndex >= last);
-      const isHeard = isCurrent && !(m.wire && this.#flaw === "rejects the votes of a transfer");
+      const isHeard = isCurrent && !(m.wire && this.#flaws.has("rejects the votes of a transfer"));
       const voteGranted = isHeard && (this.#vote ?? m.from) === m.from && isUpToDate;
-      if (this.#flaw === "resets its timer for every candidate") this.#resetTimer();
+      if (this.#flaws.has("resets its timer for every candidate")) this.#resetTimer();
       if (voteGranted) {
         this.#vote = m.from;
-        if (this.#flaw !== "does not store its vote") this.#write();
+        if (!this.#flaws.has("does not store its vote")) this.#write();
         this.#resetTimer();
       }
       this.#send(m.from, { type: "RequestVoteResponse", voteGranted });
@@ -370,7 +370,7 @@ class Server {
       const wire = isCurrent ? m.wire : 0;
       this.#send(m.from, { type: "AppendEntriesResponse", success, matchIndex, wire });
     } else if (isCurrent && m.type === "TimeoutNow") {
-      if (this.#flaw !== "ignores TimeoutNow" && this.#voters.includes(this.#id))
+      if (!this.#flaws.has("ignores TimeoutNow") && this.#voters.includes(this.#id))
         this.#campaign(true);
     } else if (m.type === "Handover") {
       if (this.#role === "Leader") this.#handOver(m.wire);
@@ -387,7 +387,7 @@ class Server {
       const peer = this.#peer(m.from);
       if (m.success) peer.round = Math.max(peer.round, m.wire);
       if (m.success) peer.match = Math.max(peer.match, m.matchIndex);
-      if (m.success || this.#flaw !== "never backs off")
+      if (m.success || !this.#flaws.has("never backs off"))
         peer.next = Math.min(Math.max(peer.match, m.matchIndex), this.#log.length) + 1;
     }
   }
@@ -411,10 +411,11 @@ class Server {
 }
 
 /** The Raft as a function from a call to its answer. */
-export function smallRaft(flaw?: Flaw, writesLater = true) {
+export function smallRaft(flaw: Flaw | readonly Flaw[] = [], writesLater = true) {
+  const flaws = new Set([flaw].flat());
   const servers = new Map<string, Server>();
   return (request: Request): AdapterAnswer => {
-    if (request.do === "start") servers.set(request.server, new Server(request, flaw));
+    if (request.do === "start") servers.set(request.server, new Server(request, flaws));
     const answer = servers.get(request.server)?.handle(request, writesLater) ?? {};
     return request.do === "start" ? { ...answer, offers: { ...OFFERS, writesLater } } : answer;
   };

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
-import { counterexampleOf, counterexampleText } from "../../../src/fuzz/adapter/counterexample.ts";
+import { counterexampleOf } from "../../../src/fuzz/adapter/counterexample.ts";
 import { repeatsIn } from "../../../src/fuzz/adapter/counterexample-loops.ts";
+import { counterexampleText } from "../../../src/fuzz/adapter/counterexample-text.ts";
 import { defaultRunsFor } from "../../../src/fuzz/adapter/offers.ts";
 import { checkProgress, checkProgressAsLeft } from "../../../src/fuzz/adapter/progress.ts";
 import { ReachCounter, reachLines } from "../../../src/fuzz/adapter/reach.ts";

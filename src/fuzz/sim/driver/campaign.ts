@@ -18,6 +18,10 @@ export interface Target<Run extends SearchedRun, Found> {
   clusterOf(seed: number): Schedule;
   /** Counts a run. @returns a failure, which may be that of an earlier run */
   take(run: Run, plan: Plan): Promise<Found | null>;
+  /** May change a plan, by what the runs so far have shown. */
+  readonly steer?: (plan: Plan) => Plan;
+  /** True ends the search. */
+  isOver?(): boolean;
   /** Checks the runs that still wait for a verdict. */
   finish?(): Promise<Found | null>;
 }
@@ -34,7 +38,7 @@ export interface Find<Counterexample> {
   /** Makes the run again, because it may have been in another process. */
   repeat(): Promise<Shrinkable<Counterexample> | { readonly counterexample: Counterexample }>;
   /** The counterexample if shrinking throws this error. It may rethrow the error. */
-  counterexampleAfter?(error: unknown): Counterexample;
+  counterexampleAfter?(error: unknown): Promise<Counterexample>;
 }
 
 /** A failure that repeats. */
@@ -59,7 +63,8 @@ export async function firstFailure<Run extends SearchedRun, Found>(
     runners: [target.runner],
     ...runs,
     clusterOf: target.clusterOf,
-    isOver: () => found !== null || runs.isOver?.() === true,
+    steer: target.steer,
+    isOver: () => found !== null || target.isOver?.() === true || runs.isOver?.() === true,
     onRun: async (run, plan) => {
       await runs.onRun?.(run, plan);
       found = await target.take(run, plan);
@@ -88,6 +93,6 @@ export async function explain<Counterexample>(
       : counterexample;
   } catch (error) {
     if (find.counterexampleAfter === undefined) throw error;
-    return find.counterexampleAfter(error);
+    return await find.counterexampleAfter(error);
   }
 }

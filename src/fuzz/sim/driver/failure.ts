@@ -29,6 +29,8 @@ export interface Failure {
   readonly minServers: number;
   /** Whether the seed of a schedule chooses settings of the Raft. */
   readonly hasSettings: boolean;
+  /** True ends the shrinking, with the best run so far. */
+  isOutOfTime?(): boolean;
   /** Runs a script in place of the moves of a schedule. */
   play(schedule: Schedule, script: Script, patience: Patience): Promise<Trial>;
   /** Makes a new run with random faults. */

@@ -25,7 +25,8 @@ const MAX_COST = 200_000;
 /** Other runs are tried up to this cost, even if the failure can be read already. */
 const COST_FOR_OTHER_RUNS = 25_000;
 const FEW_MOVES = 10;
-const READABLE_MOVES = 45;
+/** A longer failure is worth much work to shrink it. */
+export const READABLE_MOVES = 45;
 /** A longer failure is searched for again first, because another run often fails much sooner. */
 const MANY_MOVES = 100;
 /** That search may cost as much as this many replays of the failure. */
@@ -68,12 +69,12 @@ export async function shortestFailure(
   };
   // First, other runs may replace a long failure, because shrinking that one would cost much.
   const searchCost = () => Math.min(MAX_COST / 3, REPLAYS_FOR_A_SEARCH * best.cost);
-  while (lengthOf(best) > MANY_MOVES && trials.cost < searchCost())
+  while (lengthOf(best) > MANY_MOVES && trials.cost < searchCost() && !trials.isSpent)
     best = (await otherFailure(lengthOf(best))) ?? best;
   best = await new Shrinker(trials, best).shrink();
   // Another run may shrink further, even if it is longer at first.
   const maxCost = () => (lengthOf(best) > READABLE_MOVES ? MAX_COST : COST_FOR_OTHER_RUNS);
-  while (lengthOf(best) > FEW_MOVES && trials.cost < maxCost()) {
+  while (lengthOf(best) > FEW_MOVES && trials.cost < maxCost() && !trials.isSpent) {
     const other = await otherFailure(Number.POSITIVE_INFINITY);
     const short = other === null ? best : await new Shrinker(trials, other).shrink();
     if (sizeOf(short.schedule) < sizeOf(best.schedule)) best = short;
@@ -99,7 +100,7 @@ class Trials {
   }
 
   get isSpent(): boolean {
-    return this.cost >= MAX_COST;
+    return this.cost >= MAX_COST || this.failure.isOutOfTime?.() === true;
   }
 
   async play(schedule: Schedule, script: Script): Promise<Trial | null> {

@@ -19,6 +19,13 @@ export interface Plan {
   readonly start: Schedule;
   /** How many moves the scheduler adds. */
   readonly newMoves: number;
+  /** Present if the search continues after a failure. */
+  readonly keepsGoing?: {
+    /** The failures that this run goes past. */
+    readonly skips: readonly string[];
+    /** The causes that earlier runs have failed by. */
+    readonly known: readonly string[];
+  };
 }
 
 /** What the search needs to know of a run. */
@@ -43,6 +50,8 @@ export interface SearchOptions<Result extends SearchedRun> {
   readonly corpus: Corpus;
   /** Schedules of earlier searches. Each is run first, so that the corpus knows what it reaches. */
   readonly earlier?: readonly Schedule[] | undefined;
+  /** May change each plan, before the runs of its generation begin. */
+  readonly steer?: ((plan: Plan) => Plan) | undefined;
   /** Asked after each run. True ends the search. */
   readonly isOver?: (() => boolean) | undefined;
   /** Gets the runs in the order of their seeds. */
@@ -61,7 +70,7 @@ const FIRST_VARIED = 24;
 export async function search<Result extends SearchedRun>(
   options: SearchOptions<Result>,
 ): Promise<void> {
-  const { corpus, earlier = [] } = options;
+  const { corpus, earlier = [], steer = (plan) => plan } = options;
   const total = earlier.length + options.runs;
   for (let done = 0; done < total; ) {
     const size = Math.min(
@@ -71,13 +80,13 @@ export async function search<Result extends SearchedRun>(
     // All plans of a generation are made from the same corpus. So they do not depend on the number
     // of runners, or on which run ends first.
     const plans = Array.from({ length: Math.min(size, total - done) }, (_, offset) =>
-      planOf(options, done + offset),
+      steer(planOf(options, done + offset)),
     );
     const finished: [Schedule, Reached][] = [];
     try {
       for await (const [plan, result] of runInOrder(plans, options.runners)) {
         await options.onRun(result, plan);
-        if (result.hasFailed) return;
+        if (result.hasFailed && !plan.keepsGoing) return;
         finished.push([{ ...plan.start, moves: result.moves }, result.reached]);
         if (options.isOver?.()) return;
       }
