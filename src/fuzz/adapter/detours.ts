@@ -33,18 +33,22 @@ interface Obstacle {
 }
 
 export class Detours {
+  readonly #causes = new Set<string>();
+  /** By cause and property, because a run skips properties. */
   readonly #obstacles = new Map<string, Obstacle>();
 
   /** Counts a failed run. @param moves all that it has made */
   note(key: string, { property }: Counterexample, moves: readonly Move[]): void {
-    const known = this.#obstacles.get(key);
+    this.#causes.add(key);
+    const id = `${key} ${property}`;
+    const known = this.#obstacles.get(id);
     const made = new Set(moves.map(({ type }) => type));
     const needs = (known?.needs ?? [...made]).filter((type) => type in WITHOUT && made.has(type));
 
     const hasName = PROGRESS_PROPERTIES.includes(property) || listRules([property]).length > 0;
     const ownName = hasName ? property : null;
     const skip = property === "NeverThrows" ? key : ownName;
-    this.#obstacles.set(key, { count: (known?.count ?? 0) + 1, skip, needs });
+    this.#obstacles.set(id, { count: (known?.count ?? 0) + 1, skip, needs });
   }
 
   /** The plan with a way around each cause that has ended too many of the runs so far. */
@@ -67,7 +71,7 @@ export class Detours {
     return {
       ...plan,
       start,
-      keepsGoing: { skips: [...skips], known: [...this.#obstacles.keys()] },
+      keepsGoing: { skips: [...skips], known: [...this.#causes] },
     };
   }
 }

@@ -77,13 +77,15 @@ async function needsFailedWrite(
 /** A stall is known by what repeats at its end, or else by what is missing. */
 function identifyStall({ violation, records, healedAt }: AdapterWorld): string {
   const { property = "", explanation = "" } = violation ?? {};
-  // The last clause says what is missing. The others say how long it took, and who was down.
-  if (!NEED_REPLICATION.includes(property))
-    return `${property}: ${maskValues(explanation.split(", ").at(-1) ?? "")}`;
-
   const ending = records.slice(Math.ceil(((healedAt ?? 0) + records.length) / 2));
-  const loop = diagnoseReplication(ending);
+  const needsReplication = NEED_REPLICATION.includes(property);
+  // Any other demand can do without one follower, but not without all.
+  const isCutOff = !ending.some(({ lines }) => lines?.[0]?.received?.success);
+  const loop = needsReplication || isCutOff ? diagnoseReplication(ending) : null;
   if (loop !== null) return maskValues(loop);
+
+  // The last clause says what is missing. The others say how long it took, and who was down.
+  if (!needsReplication) return `${property}: ${maskValues(explanation.split(", ").at(-1) ?? "")}`;
   if (property === "FollowersCatchUp") return property;
 
   const leader = ending.findLast(({ state }) => state?.role === "Leader");

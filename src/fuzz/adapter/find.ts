@@ -1,10 +1,12 @@
 /** Turns a failure of another Raft into a short counterexample. */
 import { explain, type Find } from "../sim/driver/campaign.ts";
+import { READABLE_MOVES } from "../sim/driver/shrink.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
 import { failureOf } from "./failure.ts";
+import { keepsCause } from "./failure-cause.ts";
 import { shrinkableHang } from "./hang.ts";
 import { type Origin, searchForHarm, seekingHarm } from "./harm.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
@@ -53,7 +55,7 @@ export function findOf(
   return {
     repeat: async () => {
       if (unshrunk.property === "NeverHangs") return await shrinkableHang(subject, unshrunk);
-      const world = await replay(subject, parseSchedule(unshrunk.schedule));
+      const world = await repeatCheaply(subject, parseSchedule(unshrunk.schedule));
       if (world.violation === null)
         return { counterexample: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
 
@@ -68,6 +70,16 @@ export function findOf(
     counterexampleAfter: (error) =>
       best.describeAfter(error, unshrunk, "The failure could not be shrunk to the end."),
   };
+}
+
+/** Many stalls need no move at all. If the cause is known, that saves several long replays. */
+async function repeatCheaply(subject: Subject, schedule: Schedule): Promise<AdapterWorld> {
+  const isLongStall = schedule.adapter?.heals && schedule.moves.length > READABLE_MOVES;
+  if (isLongStall && subject.cause !== undefined) {
+    const calm = await replay(subject, { ...schedule, moves: [] });
+    if (await keepsCause(subject, calm)) return calm;
+  }
+  return await replay(subject, schedule);
 }
 
 /** Shrinks a failed run and describes it. */

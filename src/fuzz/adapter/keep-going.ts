@@ -13,7 +13,7 @@ import type { Subject } from "./world.ts";
 /** For each cause, the search leaves so much time to shrinking and to the search for harm. */
 const MILLISECONDS_FOR_A_CAUSE = 20_000;
 /** All causes together get at most this share of the time. */
-const SHARE_FOR_CAUSES = 0.5;
+const SHARE_FOR_CAUSES = 0.4;
 
 /** Each hang costs the whole time limit of an answer. */
 const MAX_HANGS = 10;

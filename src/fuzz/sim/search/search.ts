@@ -66,6 +66,9 @@ const VARIED_RATE = 400;
 /** Before so many runs, everything is new. */
 const FIRST_VARIED = 24;
 
+/** Among so many first runs, a failure ends its generation. The other plans would mostly fail alike. */
+const REPLANNED_RUNS = 30;
+
 /** Makes runs until one fails. A longer search begins with the same runs as a shorter one. */
 export async function search<Result extends SearchedRun>(
   options: SearchOptions<Result>,
@@ -83,18 +86,20 @@ export async function search<Result extends SearchedRun>(
       steer(planOf(options, done + offset)),
     );
     const finished: [Schedule, Reached][] = [];
+    let isOutdated = false;
     try {
-      for await (const [plan, result] of runInOrder(plans, options.runners)) {
+      for await (const [plan, result] of runInOrder(plans, options.runners, () => isOutdated)) {
         await options.onRun(result, plan);
         if (result.hasFailed && !plan.keepsGoing) return;
         finished.push([{ ...plan.start, moves: result.moves }, result.reached]);
         if (options.isOver?.()) return;
+        isOutdated = result.hasFailed && done < REPLANNED_RUNS;
       }
     } finally {
       // Also after an early return, so that the caller's corpus has these runs.
       for (const [schedule, reached] of finished) corpus.add(schedule, reached);
     }
-    done += plans.length;
+    done += finished.length;
   }
 }
 
@@ -126,22 +131,23 @@ function newMovesOf({ steps }: SimulationParameters, random: Random): number {
   return random.between(0, random.pick([10, 100, Math.min(steps, 600)]));
 }
 
-/** Gives the results in the order of the plans, whichever runner ends first. */
+/** Gives the results in the order of the plans, whichever runner ends first, until they are outdated. */
 async function* runInOrder<Result>(
   plans: readonly Plan[],
   runners: readonly Runner<Result>[],
+  isOutdated: () => boolean,
 ): AsyncGenerator<[Plan, Result]> {
   const [only] = runners;
   if (only !== undefined && runners.length === 1) {
     // The caller may use this runner between two runs.
-    for (const plan of plans) yield [plan, await only(plan)];
+    for (const plan of plans) if (!isOutdated()) yield [plan, await only(plan)];
     return;
   }
   const started: Promise<Result>[] = [];
   let isStopped = false;
   const startNext = (runner: Runner<Result>) => {
     const plan = plans[started.length];
-    if (plan === undefined || isStopped) return;
+    if (plan === undefined || isStopped || isOutdated()) return;
     const result = runner(plan);
     started.push(result);
     // A rejection is thrown below, when its turn comes.
@@ -154,7 +160,9 @@ async function* runInOrder<Result>(
     runners.forEach(startNext);
     // `started[index]` is there by then: each result starts the next plan before it is given out.
     for (const [index, plan] of plans.entries())
-      yield [plan, await (started[index] as Promise<Result>)];
+      if (!isOutdated()) yield [plan, await (started[index] as Promise<Result>)];
+    // Each runner must be free for the next plans.
+    await Promise.allSettled(started);
   } finally {
     isStopped = true;
   }
