@@ -11,6 +11,7 @@ import { accuseCall } from "./report/explain/calls/accusation.ts";
 import { asEvents } from "./report/explain/calls/as-events.ts";
 import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
 import { explainCall } from "./report/explain/calls/explain-call.ts";
+import { findDesign } from "./report/explain/calls/find-design.ts";
 import type { Explanation } from "./report/explain/explain.ts";
 import { MEANINGS, type Words } from "./report/explain/meanings.ts";
 import { requireAllowable } from "./search/calls/allowable.ts";
@@ -162,14 +163,26 @@ export class HandlerChecker {
     return basisOf(this.#checker);
   }
 
+  /** The name of the safe design that the failure fits, if there is one. */
+  get safeDesign(): string | undefined {
+    const checker = this.#checker;
+    return checker.failure ? findDesign(checker, checker.failure) : undefined;
+  }
+
   /**
    * The full explanation of the failure.
    *
    * @param words with them, it has the sentence of the rule
+   * @param options with `namesDesigns: false`, a safe design is explained as any other failure
    */
-  explain(words: Words = new Map(MEANINGS)): Explanation | null {
+  explain(
+    words: Words = new Map(MEANINGS),
+    options: { namesDesigns?: boolean } = {},
+  ): Explanation | null {
     const checker = this.#checker;
-    return checker.failure && explainCall(checker, checker.failure, asEvents(checker), words);
+    return (
+      checker.failure && explainCall(checker, checker.failure, asEvents(checker), words, options)
+    );
   }
 
   /**

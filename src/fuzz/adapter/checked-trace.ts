@@ -71,6 +71,11 @@ export class RunTrace {
     return this.#harmChecker?.failure ?? null;
   }
 
+  /** The name of the safe design that the first wrong step fits, if there is one. */
+  get safeDesign(): string | undefined {
+    return this.#checker?.safeDesign;
+  }
+
   add(line: object): Violation | null {
     this.lines.push(line);
     asAdapterError(() => this.#checker?.read(line));
@@ -133,8 +138,8 @@ export class RunTrace {
     ];
   }
 
-  async explain(): Promise<Explanation | null> {
-    return this.#checker?.failure ? this.#checker.explain(readWords()) : null;
+  async explain({ namesDesigns = true } = {}): Promise<Explanation | null> {
+    return this.#checker?.failure ? this.#checker.explain(readWords(), { namesDesigns }) : null;
   }
 
   text(): string {

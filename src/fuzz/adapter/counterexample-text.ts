@@ -1,4 +1,5 @@
 /** A counterexample of another Raft, as text. */
+import { describeDesign } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { failureText, moveLine } from "../sim/driver/report.ts";
 import { repeatsIn } from "./counterexample-loops.ts";
@@ -104,7 +105,9 @@ export function titleOf({ property, explanation }: Counterexample): string {
 
 /** The lines below the title: the harm, and what goes wrong again and again. */
 export function consequenceLines(counterexample: Counterexample): readonly string[] {
+  const design = counterexample.firstWrongStep?.safeDesign;
   return [
+    ...(design ? describeDesign(design, { hasHarm: counterexample.harm !== null }) : []),
     ...harmLines(counterexample),
     ...(counterexample.diagnosis === null ? [] : [counterexample.diagnosis]),
   ];
@@ -146,7 +149,7 @@ function startLines({ voters, settings }: Counterexample): readonly string[] {
 export function reasonLines(counterexample: Counterexample): readonly string[] {
   const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
-  const { did, because, instead, allow, known } = firstWrongStep;
+  const { did, because, instead, allow, known, safeDesign } = firstWrongStep;
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
   return [
     `${harm === null ? "Last move:" : "The cause:"} ${did}`,
@@ -157,6 +160,6 @@ export function reasonLines(counterexample: Counterexample): readonly string[] {
     ...(instead ? [`Instead:   ${instead}`] : []),
     ...(known ? [`Known:     ${known}`] : []),
     // Without a search, this would invite the reader to allow a rule that hides harm.
-    ...(allow && movesWithoutHarm > 0 ? [`By design? ${allow}`] : []),
+    ...(allow && !safeDesign && movesWithoutHarm > 0 ? [`By design? ${allow}`] : []),
   ].map((line) => excerpt(line, LONG_EXCERPT));
 }

@@ -13,6 +13,7 @@ import type {
   ServerPicture,
 } from "./counterexample-types.ts";
 import { listOtherRules } from "./harm-rules.ts";
+import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
@@ -81,7 +82,9 @@ function hasLine({ lines = [] }: MoveRecord, line: number | undefined): boolean 
  */
 function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: number) {
   const faultFree = numbered.records.slice(movesBefore).filter((each) => !isSilentTick(each));
-  const hasLoop = world.violation?.property !== "TransfersGoToVoters";
+  const hasLoop = !["TransfersGoToVoters", LEADER_IS_FOLLOWED].includes(
+    world.violation?.property ?? "",
+  );
   const loop: Loop = hasLoop ? loopIn(faultFree) : { leadIn: faultFree, round: [], all: [] };
   const { leadIn, round, leftOut } = shownOf(loop);
   const shown = [...leadIn, ...round];
@@ -103,7 +106,8 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const scheduleText = formatSchedule(schedule);
   const numbered = new NumberedMoves(world);
   const { indexes } = numbered;
-  const explained = await trace.explain();
+  // The lab asks for the paper's design, and has no --allow.
+  const explained = await trace.explain({ namesDesigns: world.extraChecker === undefined });
   const firstWrongStep = explained && withOwnIndexes(explained, indexes);
 
   // After a lack of progress, the moves that follow the schedule are shown apart, as the ending.

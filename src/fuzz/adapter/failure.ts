@@ -3,9 +3,10 @@ import type { Failure, Patience, Trial } from "../sim/driver/failure.ts";
 import { OpenQuestion } from "./checked-trace.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
+import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
-import { emptySchedule, runPlan } from "./run.ts";
+import { emptySchedule, endsWithSlowWrite, runPlan } from "./run.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 /** Costs, in the unit of `Trial.cost`. A move with a short log costs 1. */
@@ -50,6 +51,7 @@ export function failureOf(
     };
   };
   const found = trialOf(first, "full");
+  const mayWriteSlowly = endsWithSlowWrite(first.records.slice(0, found.records.length));
 
   // These checks cost more, so only a run that seems alike gets them.
   const otherRules = listOtherRules(first.trace);
@@ -82,7 +84,7 @@ export function failureOf(
     explore: async (plan, patience) => {
       const { parameters, adapter, moves } = plan.start;
       const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
-      const short = { hasDown, limits: limits[patience] };
+      const short = { hasDown, mayWriteSlowly, limits: limits[patience] };
       const run = runPlan(subject, { ...plan, start }, short);
       return await run.then(({ world }) => compare(world, patience), unlessOpen);
     },
@@ -93,10 +95,12 @@ export function failureOf(
 function kindOf({ violation, trace }: AdapterWorld): string | undefined {
   if (violation === null) return undefined;
   const { property, explanation } = violation;
+  if (property === LEADER_IS_FOLLOWED) return property;
   if (PROGRESS_PROPERTIES.includes(property)) return "progress";
   // Two exceptions are two bugs, unless their first lines differ only in numbers.
   if (property === "NeverThrows") return explanation.split("\n", 1)[0]?.replaceAll(/\d+/g, "");
-  return `${trace.cause?.rule} ${property}`;
+  // A bug must not shrink to a step of a safe design that breaks the same rule.
+  return `${trace.cause?.rule} ${property} ${trace.safeDesign}`;
 }
 
 /**
@@ -106,6 +110,8 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
  */
 function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly string[] {
   if (healedAt === null || !PROGRESS_PROPERTIES.includes(violation?.property ?? "")) return [];
+  // That failure is one event, so nothing repeats before it.
+  if (violation?.property === LEADER_IS_FOLLOWED) return [];
   // The last third of the phase without faults.
   const ending = records.slice(Math.ceil((healedAt + 2 * records.length) / 3));
   return ending.flatMap(({ received, coverage = [] }) => {

@@ -4,6 +4,7 @@ import { Random } from "../../support/random.ts";
 import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
 import type { AdapterHost } from "./host.ts";
+import { ElectionWatch } from "./needless-elections.ts";
 import { electionTicksOf } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
@@ -43,6 +44,7 @@ export class FaultFreeRun {
   readonly #world: AdapterWorld;
   readonly #random: Random;
   readonly #maxCalls: number;
+  readonly #elections: ElectionWatch;
   /** When a link last dropped a message. */
   #lastDropAt = 0;
   /** Whether no message arrived in this unit of time. */
@@ -62,6 +64,10 @@ export class FaultFreeRun {
     this.electionTimeout =
       2 * HEARTBEAT * (offers.ticks ? electionTicksOf(offers) : ELECTION_HEARTBEATS);
     this.#timers = hosts.map((host) => this.#newTimer(host));
+    this.#elections = new ElectionWatch(world, {
+      toHandle: 2 * HEARTBEAT,
+      toReach: this.electionTimeout / 2,
+    });
     world.takeSent();
     world.timerReset.fill(false);
     this.#chooseServers();
@@ -195,9 +201,11 @@ export class FaultFreeRun {
    */
   #flush(): Promise<void> {
     const world = this.#world;
-    return world.flush((server) => {
-      const host = world.hosts[server];
-      if (host === undefined) return;
+    return world.flush((record) => {
+      const { host } = record;
+      const server = host.serverIndex;
+      if (this.stormSince === null) this.#elections.observe(record, this.leader, this.now);
+
       // A reset is about the election timer, so it must not delay a leader's heartbeat.
       const isReset = world.timerReset[server] === true && !host.leads;
       world.timerReset[server] = false;

@@ -38,6 +38,8 @@ export interface MoveRecord {
   coverage?: readonly (number | string)[] | undefined;
   /** Whether the server stopped in this move, because its storage failed. */
   hasStopped?: boolean;
+  /** Whether it is one of several events during one write of its server. */
+  isInSlowWrite?: boolean;
   output?: string;
   /** The call in the library's own words. */
   note?: string;

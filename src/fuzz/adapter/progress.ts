@@ -2,6 +2,7 @@
 import type { Minority } from "../sim/search/cluster.ts";
 import { switchesIn } from "../sim/search/switches.ts";
 import { isMajority } from "./members.ts";
+import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { canCheckProgress, type ProgressLimits } from "./phase.ts";
 import { checkPhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
@@ -18,7 +19,7 @@ const MAX_PHASES = 11;
 /** Besides those, so many phases may give a minority a second phase. */
 const MAX_REPEATS = 3;
 
-/** The properties that are checked after the faults end, in their order. */
+/** The properties that are checked after the faults end, in their order. The last holds throughout. */
 export const PROGRESS_PROPERTIES = [
   "LeaderIsElected",
   "ReadsAreAnswered",
@@ -31,6 +32,7 @@ export const PROGRESS_PROPERTIES = [
   "LeadersStay",
   "TransfersComplete",
   "StormsEnd",
+  LEADER_IS_FOLLOWED,
 ];
 
 /**

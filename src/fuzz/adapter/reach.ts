@@ -21,10 +21,17 @@ export interface Reach {
     readonly seed: number;
     readonly reason: string;
   } | null;
+  /** The elections against a working leader without faults, and the first of them. Absent if there is none. */
+  readonly needlessElections?: {
+    readonly count: number;
+    readonly runs: number;
+    readonly seed: number;
+    readonly first: string;
+  };
 }
 
 type Run = Pick<AdapterWorld, "situations" | "hasDisk" | "progressExcuse" | "seed"> &
-  Partial<Pick<SearchedRun, "reached">>;
+  Partial<Pick<SearchedRun, "reached"> & Pick<AdapterWorld, "needlessElections">>;
 
 /** Adds up what runs have reached. */
 export class ReachCounter {
@@ -35,13 +42,22 @@ export class ReachCounter {
   #runs = 0;
   #hasDisk = false;
   #notJudged: Reach["notJudged"] = null;
+  #needlessElections: Reach["needlessElections"];
 
   constructor(offers: AdapterOffers) {
     this.#offers = offers;
   }
 
-  add({ situations, hasDisk, progressExcuse: reason, seed, reached }: Run): void {
+  add({
+    situations,
+    hasDisk,
+    progressExcuse: reason,
+    seed,
+    reached,
+    needlessElections = [],
+  }: Run): void {
     this.#runs++;
+    this.#addElections(needlessElections, seed);
     // Runs count from 1 here, because 0 means that no run has reached the slot.
     for (const slot of reached?.slots ?? []) this.#firstRuns[slot] ||= this.#runs;
     this.#hasDisk ||= hasDisk;
@@ -49,6 +65,15 @@ export class ReachCounter {
     if (reason === null) return;
     const first = this.#notJudged ?? { seed, reason, runs: 0 };
     this.#notJudged = { ...first, runs: first.runs + 1 };
+  }
+
+  #addElections(elections: readonly string[], seed: number): void {
+    const [first] = elections;
+    if (first === undefined) return;
+
+    const known = this.#needlessElections ?? { count: 0, runs: 0, seed, first };
+    const count = known.count + elections.length;
+    this.#needlessElections = { ...known, count, runs: known.runs + 1 };
   }
 
   result(): Reach {
@@ -68,6 +93,7 @@ export class ReachCounter {
       growth: { features: firstRuns.length, late, lateRuns },
       situations: Object.fromEntries(possible.map((name) => [name, this.#counts.get(name) ?? 0])),
       notJudged: this.#notJudged,
+      ...(this.#needlessElections && { needlessElections: this.#needlessElections }),
     };
   }
 }
@@ -83,8 +109,22 @@ function growthLine({ features, late, lateRuns }: Reach["growth"]): string {
     : `search   It was reaching little that is new: ${added}.`;
 }
 
+function electionLines({ count, runs, seed, first }: NonNullable<Reach["needlessElections"]>) {
+  return [
+    `note     ${counted(count, "needless election")} in ${counted(runs, "run")}: a server led, and every message arrived.`,
+    `         The first is in the run with seed ${seed}: ${first}. --out DIR writes the traces.`,
+    "         Unless that is by design, check that each member gets heartbeats, and that each resets its timer.",
+  ];
+}
+
 /** The lines of a report that say how far the runs reached. */
-export function reachLines({ lacks, situations, growth, notJudged }: Reach): readonly string[] {
+export function reachLines({
+  lacks,
+  situations,
+  growth,
+  notJudged,
+  needlessElections,
+}: Reach): readonly string[] {
   const all = (Object.entries(situations) as [Situation, number][]).map(([name, runs]) => ({
     text: SITUATIONS[name].text,
     runs,
@@ -112,6 +152,7 @@ export function reachLines({ lacks, situations, growth, notJudged }: Reach): rea
       "These were not tried, because the adapter does not offer them:",
       lacks.map((offer) => `${OFFERS[offer].adds} ("${offer}")`),
     ),
+    ...(needlessElections ? electionLines(needlessElections) : []),
     ...(notJudged === null
       ? []
       : [

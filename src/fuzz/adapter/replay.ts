@@ -2,6 +2,7 @@
 import type { Stage } from "../sim/driver/script.ts";
 import type { Move } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
+import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import {
   checkProgressAsLeft,
   checkProgressWithout,
@@ -59,6 +60,8 @@ async function makeMoves(
   script: Script,
 ): Promise<AdapterWorld> {
   const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
+  // A schedule of another failure must reach that failure, or pass once it is corrected.
+  world.demandsFollowing &&= schedule.adapter?.demandsFollowing === true;
   // A new world has queued the first starts of its servers.
   await world.flush();
   const { parameters, records, messages, hosts } = world;
@@ -94,6 +97,7 @@ export function scheduleOf({
     seed,
     heals,
     ...(heals && { staysDown: true }),
+    ...(violation?.property === LEADER_IS_FOLLOWED && { demandsFollowing: true }),
     ...(used.length > 0 && { skips: used }),
   };
   return { parameters, forgotten: null, adapter, moves };

@@ -11,15 +11,18 @@ import type { Schedule } from "../sim/schedule.ts";
 import { Scheduler } from "../sim/search/scheduler.ts";
 import type { Plan, SearchedRun } from "../sim/search/search.ts";
 import { storedSwitches } from "../sim/search/switches.ts";
+import { canCheckProgress } from "./phase.ts";
 import {
   checkProgress,
   checkProgressAsLeft,
   checkProgressWithout,
   minoritiesOf,
+  PROGRESS_LIMITS,
   type ProgressLimits,
 } from "./progress.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
+import { SlowWrite } from "./slow-write.ts";
 import { AdapterWorld, type MoveRecord, type Subject } from "./world.ts";
 
 /**
@@ -30,6 +33,15 @@ const ENTRIES_BETWEEN_SNAPSHOTS = [0, 1, 1, 1, 2, 2, 2, 4, 4, 4, 4, 8, 8, 8, 12,
 
 /** How many moves with faults come between two phases without faults. One number is drawn. */
 const MOVES_BETWEEN_PHASES = [20, 60, 120, 200];
+
+/** In thousandths: the runs that have a slow write, if the adapter offers `writesLater`. */
+const SLOW_WRITE_RATE = 500;
+
+/** The slow server must catch up. The run has checked changes and transfers already. */
+const AFTER_SLOW_WRITE: ProgressLimits = { ...PROGRESS_LIMITS, lastProperty: "FollowersCatchUp" };
+
+/** A failure may be due to a slow write within so many moves before it. */
+const MOVES_AFTER_SLOW_WRITE = 150;
 
 /** The parameters of the run with each seed, limited to what the adapter offers. */
 export function adapterParameters(
@@ -73,6 +85,13 @@ export interface ShortRun {
   /** Whether a minority is down in that phase; null for no phase. */
   readonly hasDown: boolean | null;
   readonly limits: ProgressLimits;
+  /** Whether a slow write may take the place of its faults. */
+  readonly mayWriteSlowly?: boolean;
+}
+
+/** Whether several things happened during one write, shortly before the end of these moves. */
+export function endsWithSlowWrite(records: readonly MoveRecord[]): boolean {
+  return records.slice(-MOVES_AFTER_SLOW_WRITE).some(({ isInSlowWrite }) => isInSlowWrite);
 }
 
 /** Makes one run of a search, and checks its progress. */
@@ -105,9 +124,13 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
     reached: scheduler.reached,
   });
   await makeMoves(world, prefix);
-  await injectFaults(plan.newMoves);
+  const forSlowWrite = new Random(scatter(plan.choices, 1));
+  const hasSlowWrite = subject.offers.writesLater === true && forSlowWrite.happens(SLOW_WRITE_RATE);
+  if (hasSlowWrite && short?.mayWriteSlowly) await writeSlowly(world, forSlowWrite);
+  else await injectFaults(plan.newMoves);
   // A schedule that is only repeated must stay as it is in the corpus.
   const repeated = plan.newMoves === 0 ? outcome() : null;
+  let searched = repeated;
   // A saved failure of progress may be in a corpus.
   if (adapter?.staysDown) await checkProgressAsLeft(world);
   if (short === undefined) {
@@ -116,6 +139,15 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
       between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
       choose: (untried, all) => scheduler.chooseDown(untried, all),
     });
+
+    // The slow write comes last, and the corpus does not get it. So it takes nothing from the
+    // scheduler's search, which makes the same runs with it and without it.
+    if (hasSlowWrite && !repeated && !subject.seeksHarm && canCheckProgress(world)) {
+      searched = outcome();
+      world.onMove = null;
+      await writeSlowly(world, forSlowWrite);
+      if (canCheckProgress(world)) await checkProgressWithout(world, [], AFTER_SLOW_WRITE);
+    }
   } else if (short.hasDown !== null && world.violation === null) {
     const down = short.hasDown ? minoritiesOf(world) : [];
     await checkProgressWithout(world, down.length > 0 ? random.pick(down) : [], short.limits);
@@ -124,9 +156,16 @@ export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): P
   return {
     world,
     faults: scheduler.faults,
-    ...(repeated ?? outcome()),
+    ...(searched ?? outcome()),
     hasFailed: world.violation !== null,
   };
+}
+
+async function writeSlowly(world: AdapterWorld, random: Random): Promise<void> {
+  for (const move of new SlowWrite(world, random).moves()) {
+    if (world.violation !== null) return;
+    if (world.apply(move)) await world.flush();
+  }
 }
 
 /** Makes one run from a seed alone. */

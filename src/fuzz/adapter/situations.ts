@@ -4,6 +4,7 @@ import type { AdapterHost } from "./host.ts";
 import type { Members } from "./members.ts";
 import type { MoveRecord } from "./move-record.ts";
 import type { Offer } from "./offers.ts";
+import { SlowWriteObserver } from "./slow-write-situations.ts";
 
 const situation = (text: string, ...needs: (Offer | "disk")[]) => ({ text, needs });
 
@@ -37,6 +38,19 @@ export const SITUATIONS = {
   writeLost: situation("a crash that loses a write", "writesLater", "disk"),
   crashBetweenWrites: situation("a crash between two writes", "writesLater", "disk"),
   electionBeforeWrite: situation("an election timeout while a write is pending", "writesLater"),
+  termDuringEntries: situation("entries and then a new term during one write", "writesLater"),
+  twoLeadersDuringWrite: situation("entries of two leaders during one write", "writesLater"),
+  termDuringSnapshot: situation(
+    "a snapshot and then a new term during one write",
+    "writesLater",
+    "snapshots",
+  ),
+  termAndSnapshotDuringWrite: situation(
+    "a new term and its snapshot during one write",
+    "writesLater",
+    "snapshots",
+  ),
+  twoSnapshotsDuringWrite: situation("two snapshots during one write", "writesLater", "snapshots"),
   electionBeforeApply: situation(
     "an election timeout while entries wait to be applied",
     "appliesLater",
@@ -73,6 +87,7 @@ export class SituationObserver {
   readonly #hosts: readonly AdapterHost[];
   readonly #members: Members;
   readonly #histories: readonly ServerHistory[];
+  readonly #slowWrites = new SlowWriteObserver();
   #latestLeaderTerm = 0;
 
   constructor(hosts: readonly AdapterHost[], members: Members) {
@@ -143,6 +158,10 @@ export class SituationObserver {
     this.#note("restartFromSnapshot", move?.type === "restart" && state.snapshotIndex > 0);
     // A start is compared with itself, so that entries lost in a crash are not an overwrite.
     this.#noteLog(record, hasStarted ? state : before);
+    for (const each of this.#slowWrites.observe(record, before)) {
+      this.reached.add(each);
+      record.isInSlowWrite = true;
+    }
     if (hasStarted) return;
     if (state.role !== before.role || state.term !== before.term) {
       this.#noteRole(host, before);

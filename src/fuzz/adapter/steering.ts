@@ -28,9 +28,11 @@ export class Steering {
   readonly #world: AdapterWorld;
   /** In the order of their sending. */
   readonly #undelivered = new Set<Packet>();
-  #recordsSeen = 0;
+  #recordsSeen: number;
 
-  constructor(world: AdapterWorld) {
+  /** @param since the messages of so many first moves are lost */
+  constructor(world: AdapterWorld, since = 0) {
+    this.#recordsSeen = since;
     this.#world = world;
   }
 
@@ -86,6 +88,19 @@ export class Steering {
       group,
     );
     yield* this.#ask(heartbeat(leader), group);
+  }
+
+  heartbeat(leader: AdapterHost, group: Group): Moves {
+    return this.#ask(heartbeat(leader), group);
+  }
+
+  /** One election timeout, whatever comes of it. */
+  campaign(candidate: AdapterHost, group: Group): Moves {
+    return this.#ask(timeout(candidate), group);
+  }
+
+  handOver({ serverIndex: server }: AdapterHost, target: AdapterHost, group: Group): Moves {
+    return this.#ask({ type: "handover", server, to: target.serverIndex, held: false }, group);
   }
 
   *compact(host: AdapterHost): Moves {

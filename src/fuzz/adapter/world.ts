@@ -24,6 +24,10 @@ export class AdapterWorld extends ClusterRecord {
   progressExcuse: string | null = null;
   /** What went wrong in a phase without faults, and was not counted as a failure. */
   readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
+  /** Each election against a working leader in a phase without faults, in words. */
+  readonly needlessElections: string[] = [];
+  /** Whether `LeaderIsFollowed` is demanded. The lab's grades rest on its own checks of timers. */
+  demandsFollowing = this.extraChecker === undefined;
   /** Is called after each move. */
   onMove: ((record: MoveRecord) => void) | null = null;
   readonly #subject: Subject;
@@ -200,7 +204,7 @@ export class AdapterWorld extends ClusterRecord {
   }
 
   /** Makes the queued moves, up to the first violation. `onAnswer` may queue more. */
-  async flush(onAnswer?: (serverIndex: number) => void): Promise<void> {
+  async flush(onAnswer?: (record: MoveRecord) => void): Promise<void> {
     const { adapter, keepsOutput } = this.#subject;
     const calls = new Calls(this.#subject, this.#queue);
     while (this.violation === null) {
@@ -226,7 +230,7 @@ export class AdapterWorld extends ClusterRecord {
         record.output = await adapter.takeOutput();
       if (record.hasStopped) this.#stop(record.host);
       this.onMove?.(record);
-      onAnswer?.(record.host.serverIndex);
+      onAnswer?.(record);
     }
   }
 

@@ -14,6 +14,7 @@ import { describeState } from "./facts.ts";
 import { idOfBroadcast, loggingAdvice } from "./logging-advice.ts";
 import { type Meaning, rulesIn, type Words } from "./meanings.ts";
 import { type Reasons, reasonOf, reasonsFor } from "./reasons.ts";
+import type { KnownDesign } from "./safe-designs.ts";
 import { specialCaseOf } from "./special-cases.ts";
 
 /** What a name means; undefined for a variable, which needs no explaining. */
@@ -44,6 +45,8 @@ export interface Explanation
   readonly hints: readonly string[];
   /** For a rule that safe designs are known to break: how to allow it, and when that is safe. */
   readonly allow?: string | null;
+  /** The safe design that this step fits, if there is one. A report begins with it. */
+  readonly safeDesign?: KnownDesign | undefined;
   /** The known fault of a library that fails in the same way, if there is one. */
   readonly known?: string | undefined;
   /** The server's state in the spec before the event. `stateText` has the same in one line. */

@@ -167,6 +167,7 @@ function divergenceHtml(
 }
 
 const LABELS = {
+  design: "Design",
   "why not": "Why not",
   harm: "Harm",
   instead: "Instead",

@@ -3,6 +3,7 @@ import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined } from "../../../src/support/text.ts";
 import type { Explanation } from "../explain/explain.ts";
 import type { Reason } from "../explain/reasons.ts";
+import { describeDesign } from "../explain/safe-designs.ts";
 
 /** A sentence, the facts that support it, and the reason that it describes. */
 interface Sentence {
@@ -13,6 +14,7 @@ interface Sentence {
 
 interface ReportSection {
   readonly label:
+    | "design"
     | "why not"
     | "instead"
     | "harm"
@@ -44,7 +46,9 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
       : "be a step of the spec.";
     return [`Logged as ${action}, it would ${result}`, ...left];
   });
+  const { safeDesign, allow, harm } = divergence;
   return [
+    ...section("design", safeDesign ? describeDesign(safeDesign, { hasHarm: Boolean(harm) }) : []),
     ...section(
       "why not",
       becauseIsAll || kind !== "notEnabled" ? because : [...because, MAY_BE_INCOMPLETE],
@@ -55,7 +59,7 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
     ...section("nearest", near),
     ...section("known", divergence.known ? [divergence.known] : []),
     ...section("or logged", hints),
-    ...section("by design", divergence.allow ? [divergence.allow] : []),
+    ...section("by design", allow && !safeDesign ? [allow] : []),
   ];
 }
 

@@ -113,6 +113,8 @@ export function headlineOf(explanation: Explanation): string {
   const fault = byMessages
     ? `${property}${where}: no correct Raft sends these messages`
     : `${server} #${seq} ${action}${where}: ${HEADLINES[kind]}`;
+  if (explanation.safeDesign && !harm)
+    return printable(`${fault} (no harm seen; fits a safe design)`);
   if (harm === undefined) return printable(fault);
   return printable(`${fault} (${harm === null ? "no harm seen" : "harm seen"})`);
 }

@@ -10,7 +10,8 @@ function termGoesBack(context: CallContext): Diagnosis {
     server.vote === NOBODY ? "" : `, where it had voted for ${namesOf(context, [server.vote])}`;
   const facts = `${who} was in term ${server.term}${vote}. Now it is in term ${newTerm}.`;
   const store = "store its term and vote before it sends a message, and read them at a restart";
-  const withTerm = `${facts} A message or an election had shown term ${server.shownTerm}.`;
+  const evidence = server.hasLed ? "Its election" : "A message or an election";
+  const withTerm = `${facts} ${evidence} had shown term ${server.shownTerm}.`;
   if (context.call.isRestart) return ["RecoveredCurrentTerm", withTerm, store];
   return ["TermGrows", facts, `stay in term ${server.term}`];
 }

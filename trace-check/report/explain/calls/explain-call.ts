@@ -12,9 +12,11 @@ import { phrasesOf } from "../facts.ts";
 import { nameKnownFinding } from "../known-findings.ts";
 import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
+import { explainDesign } from "../safe-designs.ts";
 import { allowAdvice } from "./allow-advice.ts";
 import { messageData } from "./call-json.ts";
 import { diagnosisOf } from "./diagnosis.ts";
+import { findDesign } from "./find-design.ts";
 import { adviceFor } from "./logging.ts";
 
 /** SafeRaft allows more under these names than the paper does. */
@@ -45,6 +47,7 @@ export function explainCall(
   failure: Failure,
   loaded: LoadedTrace,
   words: Words,
+  { namesDesigns = true } = {},
 ): Explanation {
   const { fault, call } = failure;
   // `asEvents` puts the failed call last.
@@ -69,13 +72,15 @@ export function explainCall(
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;
   const base = baseExplanation(loaded, divergence, stateBefore(checker, failure), () => meaning);
+  const design = namesDesigns ? findDesign(checker, failure) : undefined;
   return {
     ...base,
-    ...nameKnownFinding(rule, `${base.did} ${facts}`),
+    ...(design === undefined && nameKnownFinding(rule, `${base.did} ${facts}`)),
     stateText: base.state && describeLoggedState(failure.server, base.state),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
+    ...(design && explainDesign(design, rule)),
     hints: adviceFor(checker, failure, rule),
     allow: allowAdvice(checker, failure, rule),
     // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.
@@ -83,7 +88,7 @@ export function explainCall(
     received: received && (messageData(received) as unknown as TraceMessage),
     spec: conjunct?.place ?? null,
     conjunct,
-    looksLike: sentence === undefined ? [] : [{ rule, sentence }],
+    looksLike: sentence === undefined || design ? [] : [{ rule, sentence }],
     replay: checker.cluster.header.replay ?? null,
   };
 }

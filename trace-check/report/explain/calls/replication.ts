@@ -238,6 +238,10 @@ function conflictingJointExit(
   ];
 }
 
+/** The last fact about a change that only the size of its cluster fails. */
+export const TOO_MANY_SERVERS =
+  "All quorums meet, but the specification cannot show that for so many servers.";
+
 type ChangeArguments = [command: number, voters: number[], newVoters: number[], middle: number[][]];
 
 /**
@@ -258,8 +262,7 @@ function invalidChange(context: CallContext): Diagnosis {
     return ["IsOneVoterApart", all, "change one voter at a time, or use a joint configuration"];
   }
   if (!server.holds("ChangeMeets", ...(step?.args.slice(1) ?? []))) {
-    const limit = "All quorums meet, but the specification cannot show that for so many servers.";
-    return ["MayFollow", `${facts} ${limit}`, keepOneSet];
+    return ["MayFollow", `${facts} ${TOO_MANY_SERVERS}`, keepOneSet];
   }
   if (isJoint) return conflictingJointExit(context, { goesBack: !keepsLastSet(now, next) });
   const early = `${who} has not committed an entry of term ${server.term}.`;

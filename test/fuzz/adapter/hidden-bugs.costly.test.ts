@@ -1,0 +1,152 @@
+/** Bugs that an election repairs or that need a slow write, and safe designs that look like bugs. */
+import { describe, expect, test } from "vitest";
+import {
+  connectAdapter,
+  replayReport,
+  runAdapterCampaign,
+} from "../../../src/fuzz/adapter/campaign.ts";
+import { counterexampleText } from "../../../src/fuzz/adapter/counterexample-text.ts";
+import { reachLines } from "../../../src/fuzz/adapter/reach.ts";
+import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
+import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+import { chooseCount, SEED_OFFSET } from "../../sample.ts";
+import { type Habit, queuedRaft } from "./queued-raft.ts";
+
+const RUNS = chooseCount({ long: 6, soak: 300 });
+
+function connect(habits: readonly Habit[]) {
+  const raft = queuedRaft(...habits);
+  const call = async (line: string) => JSON.stringify(raft(JSON.parse(line)));
+  return connectAdapter({ call, takeOutput: async () => "" }, "safety");
+}
+
+async function search(
+  habits: readonly Habit[],
+  { runs = RUNS, seed = SEED_OFFSET + 1, shrinks = false } = {},
+) {
+  const subject = await connect(habits);
+  const parametersOf = adapterParameters([3], subject.offers);
+  return await runAdapterCampaign(subject, { runs, seed, shrinks, parametersOf });
+}
+
+async function findFailure(habits: readonly Habit[], { shrinks = true } = {}) {
+  const { failures } = await search(habits, { runs: 100, seed: 1, shrinks });
+  return failures[0] ?? expect.fail("It has passed.");
+}
+
+async function replayWith(habits: readonly Habit[], schedule: string) {
+  const { failures } = await replayReport(await connect(habits), parseSchedule(schedule));
+  return failures[0]?.property ?? "passes";
+}
+
+describe("needless elections", () => {
+  test.each<Habit>(["ignores a leader that it did not vote for", "stays a candidate"])(
+    "fail a server that %s",
+    async (bug) => {
+      const failure = await findFailure([bug], { shrinks: bug === "stays a candidate" });
+      expect(failure).toMatchObject({ property: "LeaderIsFollowed", ending: { hasLoop: false } });
+      expect(failure.ending?.moves.at(-1)?.move).toMatch(/^timeout/);
+
+      expect(await replayWith([bug], failure.schedule)).toBe("LeaderIsFollowed");
+      expect(await replayWith([], failure.schedule)).toBe("passes");
+
+      // No other property sees this bug, and a schedule without the field does not ask for this one.
+      const saved = JSON.parse(failure.schedule);
+      saved.adapter.demandsFollowing = undefined;
+      expect(await replayWith([bug], JSON.stringify(saved))).toBe("passes");
+    },
+  );
+
+  test("are only counted if a silent follower takes over by its priority", async () => {
+    const { failures, reach } = await search([
+      "takes over by priority",
+      "answers no empty heartbeat",
+    ]);
+    expect(failures).toEqual([]);
+    expect(reach && reachLines(reach).join("\n")).toMatch(
+      /\d+ needless elections in \d+ runs.*\n.*s1 begins an election/,
+    );
+  });
+});
+
+describe("slow writes", () => {
+  test("a correct Raft passes each situation, without a needless election", async () => {
+    const { failures, reach } = await search(["writes later"], { runs: Math.max(30, RUNS) });
+    expect(failures).toEqual([]);
+    expect(reach).not.toHaveProperty("needlessElections");
+
+    const counts = Object.entries(reach?.situations ?? {}).filter(([name]) => /During/.test(name));
+    expect(counts).toHaveLength(5);
+    for (const [name, runs] of counts) expect(runs, name).toBeGreaterThan(0);
+  });
+
+  test.each<[Habit, RegExp]>([
+    ["skips a snapshot's write behind a term's write", /^Recovered/],
+    ["acknowledges in the term in which the write ends", /^AcknowledgedIndex|^Recovered/],
+  ])("a Raft that %s fails", async (bug, rule) => {
+    const { property, schedule } = await findFailure(["writes later", bug], { shrinks: false });
+    expect(property).toMatch(rule);
+    expect(await replayWith(["writes later", bug], schedule)).toBe(property);
+    expect(await replayWith(["writes later"], schedule)).toBe("passes");
+  });
+
+  test("leave the search its moves and its features", async () => {
+    const subject = await connect(["writes later"]);
+    let addedMoves = 0;
+    for (const seed of [1, 2, 3]) {
+      const parameters = adapterParameters([3], subject.offers)(seed);
+      const slow = await runSeed(subject, parameters, seed);
+      // The search for harm makes no slow write.
+      const plain = await runSeed({ ...subject, seeksHarm: true }, parameters, seed);
+      expect([slow.moves, slow.reached]).toEqual([plain.moves, plain.reached]);
+      addedMoves += slow.world.records.length - plain.world.records.length;
+    }
+    expect(addedMoves).toBeGreaterThan(0);
+  });
+});
+
+describe("a safe design", () => {
+  /** s3 follows s1, and then gets its RequestVote. It lacks the entry before the one that it was sent. */
+  const LATE_REQUEST = parseSchedule(
+    JSON.stringify({
+      format: "lockstep-schedule",
+      version: 1,
+      forgotten: null,
+      adapter: { seed: 1, heals: false },
+      dials: { crashEvery: 1 },
+      moves: [
+        "timeout s1",
+        "timeout s3",
+        "deliver s1 to s2 RequestVote",
+        "deliver s2 to s1 RequestVoteReply",
+        "ask c1 s1",
+        "deliver s1 to s3 AppendEntries",
+        "deliver s1 to s3 RequestVote",
+        "restart s3",
+      ],
+    }),
+  );
+
+  test("is named first, and passes with the option that its report gives", async () => {
+    const subject = await connect(["stores its leader as its vote"]);
+    const { failures } = await replayReport(subject, LATE_REQUEST);
+    const [, second, third] = failures.map(counterexampleText).join().split("\n");
+    expect(second).toMatch(/fits a safe design.*stores its leader as its vote/);
+    expect(third).toContain("add --allow VoteIsFree.");
+
+    const allowed = await replayReport({ ...subject, allow: ["VoteIsFree"] }, LATE_REQUEST);
+    expect(allowed).toMatchObject({ failures: [], notes: [], coveredByProof: false });
+  });
+
+  test("is not named for a bug that breaks the same rule in the same moves", async () => {
+    const { failures } = await replayReport(await connect(["votes twice"]), LATE_REQUEST);
+    expect(failures).toMatchObject([{ property: "VoteIsFree" }]);
+    expect(failures.map(counterexampleText).join()).not.toContain("safe design");
+  });
+
+  test("with an unread field gets a question that names it", async () => {
+    await expect(search(["has its own name for the previous entry"])).rejects.toThrow(
+      /no verdict.*anchor/,
+    );
+  });
+});
