@@ -1,4 +1,5 @@
 /** Turns the groups of failures of another Raft into rows, within the time that is left. */
+import { describeDesign } from "../../../trace-check/index.ts";
 import type { Deadline } from "../causes/deadline.ts";
 import { foldConsequences, type Group, type Sighting } from "../causes/groups.ts";
 import {
@@ -183,7 +184,11 @@ function describeGroup(
     followedBy: [...later].filter((each) => each !== harm && each !== property),
     schedule: parseSchedule(schedule).moves.map(formatMove),
   };
-  return { row, counterexample };
+
+  const design = counterexample.firstWrongStep?.safeDesign;
+  if (design === undefined || row.kind !== "rule") return { row, counterexample };
+  const summary = describeDesign(design, { hasHarm: harm !== null }).join(" ");
+  return { row: { ...row, kind: "design", summary }, counterexample };
 }
 
 /** The row of runs without a verdict. It accuses nobody, so it has no counterexample. */

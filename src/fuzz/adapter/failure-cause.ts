@@ -24,6 +24,8 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
   if (isHarm(property)) return property;
   if (PROGRESS_PROPERTIES.includes(property)) return identifyStall(world);
 
+  if (trace.safeDesign !== undefined) return `the design ${trace.safeDesign}`;
+
   const position = trace.cause
     ? records.findIndex(({ lines }) => lines?.some(({ line }) => line === trace.cause?.line))
     : records.length - 1;

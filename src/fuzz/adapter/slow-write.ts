@@ -46,7 +46,7 @@ export class SlowWrite {
 
   *moves(): Moves {
     const [random, steering] = [this.#random, this.#steering];
-    const { hosts, members } = this.#world;
+    const { hosts, members, parameters } = this.#world;
 
     for (const host of hosts) if (!host.isUp) yield* steering.restart(host);
     if (this.#leader === undefined) yield* this.#elect(hosts, hosts);
@@ -66,7 +66,7 @@ export class SlowWrite {
     }
 
     // Only a restart shows whether the disk has what the first writes have acknowledged.
-    if (random.happens(400)) {
+    if (random.happens(400) && switchesIn(parameters).hasCrashes) {
       for (let left = random.between(1, Math.max(1, slow.pendingWrites)); left > 0; left--)
         yield { type: "flush", server: slow.serverIndex };
       yield* steering.restart(slow);
