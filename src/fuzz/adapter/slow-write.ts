@@ -24,8 +24,18 @@ const EVENTS = {
 
 type Event = keyof typeof EVENTS;
 
-const MIN_EVENTS = 3;
-const MAX_EVENTS = 4;
+/** A slow write begins with one of these series, which independent events rarely give. */
+const OPENINGS: readonly (readonly Event[])[] = [
+  ["newLeader", "snapshot"],
+  ["snapshot", "newLeader"],
+  ["snapshot", "newLeader", "snapshot"],
+  ["snapshot"],
+  ["entry", "newLeader", "entry"],
+  ["loneEntry", "newLeader"],
+  ["entry"],
+];
+
+const MAX_FURTHER_EVENTS = 2;
 
 /** A leader may need one heartbeat to notice a follower, and one to find out what that lacks. */
 const HEARTBEATS_FOR_A_SNAPSHOT = 2;
@@ -59,11 +69,11 @@ export class SlowWrite {
     const slow = followers.length > 0 && random.happens(850) ? random.pick(followers) : leader;
     const events = (Object.keys(EVENTS) as Event[]).filter((each) => this.#allows(each));
 
-    steering.stalled = { host: slow, work: "flush" };
-    for (let left = random.between(MIN_EVENTS, MAX_EVENTS); left > 0; left--) {
-      const event = random.pickWeighted(events, (each) => EVENTS[each]);
-      yield* this.#cause(event, slow);
-    }
+    const opening = random.pick(OPENINGS.filter((all) => all.every((it) => events.includes(it))));
+    const further = Array.from({ length: random.between(1, MAX_FURTHER_EVENTS) }, () =>
+      random.pickWeighted(events, (each) => EVENTS[each]),
+    );
+    yield* this.#causeAll([...opening, ...further], slow);
 
     // Only a restart shows whether the disk has what the first writes have acknowledged.
     if (random.happens(400) && switchesIn(parameters).hasCrashes) {
@@ -73,6 +83,20 @@ export class SlowWrite {
     }
     steering.stalled = null;
     yield* steering.settle(hosts, false);
+  }
+
+  /** The disk stalls at once, or when a first snapshot arrives: asking for that may need a write. */
+  *#causeAll(events: readonly Event[], slow: AdapterHost): Moves {
+    const stall = { host: slow, work: "flush" } as const;
+    for (const [position, event] of events.entries()) {
+      if (position > 0 || event !== "snapshot") this.#steering.stalled = stall;
+
+      for (const move of this.#cause(event, slow)) {
+        yield move;
+        const received = this.#world.records.at(-1)?.lines?.[0]?.received;
+        if (received?.type === "InstallSnapshotRequest") this.#steering.stalled = stall;
+      }
+    }
   }
 
   #allows(event: Event): boolean {
@@ -126,6 +150,9 @@ export class SlowWrite {
 
     for (let left = HEARTBEATS_FOR_A_SNAPSHOT; left > 0; left--)
       yield* steering.heartbeat(leader, this.#world.hosts);
+
+    // A leader that believes its entries to be under way may learn better only from the next one.
+    yield* steering.write(leader, this.#world.hosts);
   }
 
   /** @param voters those whose votes can arrive in time @param group those that get the request */

@@ -88,7 +88,7 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
         seed: Number(value.seed),
         heals: value.heals,
         ...staysDown,
-...(value.demandsFollowing === true && { demandsFollowing: true }),
+        ...(value.demandsFollowing === true && { demandsFollowing: true }),
         ...parseSkips(value.skips),
       },
     };

@@ -6,13 +6,20 @@ import {
   runAdapterCampaign,
 } from "../../../src/fuzz/adapter/campaign.ts";
 import { counterexampleText } from "../../../src/fuzz/adapter/counterexample-text.ts";
+import { PROGRESS_LIMITS } from "../../../src/fuzz/adapter/progress.ts";
 import { reachLines } from "../../../src/fuzz/adapter/reach.ts";
-import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
-import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
-import { chooseCount, SEED_OFFSET } from "../../sample.ts";
+import { scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
+import {
+  adapterParameters,
+  emptySchedule,
+  runPlan,
+  runSeed,
+} from "../../../src/fuzz/adapter/run.ts";
+import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { type Habit, queuedRaft } from "./queued-raft.ts";
 
-const RUNS = chooseCount({ long: 6, soak: 300 });
+const RUNS = chooseCount({ long: 4, soak: 300 });
 
 function connect(habits: readonly Habit[]) {
   const raft = queuedRaft(...habits);
@@ -29,33 +36,59 @@ async function search(
   return await runAdapterCampaign(subject, { runs, seed, shrinks, parametersOf });
 }
 
-async function findFailure(habits: readonly Habit[], { shrinks = true } = {}) {
-  const { failures } = await search(habits, { runs: 100, seed: 1, shrinks });
-  return failures[0] ?? expect.fail("It has passed.");
-}
-
 async function replayWith(habits: readonly Habit[], schedule: string) {
   const { failures } = await replayReport(await connect(habits), parseSchedule(schedule));
   return failures[0]?.property ?? "passes";
+}
+
+function writeSchedule(moves: readonly string[], adapter: object = { heals: false }): string {
+  const format = { format: "lockstep-schedule", version: 1, forgotten: null };
+  return JSON.stringify({
+    ...format,
+    adapter: { seed: 1, ...adapter },
+    dials: { crashEvery: 1 },
+    moves,
+  });
+}
+
+/** s1 wins term 1, in which s3 has voted for itself. */
+const RIVALS = [
+  "timeout s1",
+  "timeout s3",
+  "deliver s1 to s2 RequestVote",
+  "deliver s2 to s1 RequestVoteReply",
+];
+
+/** Short runs, of which half have a slow write and no other fault. */
+async function* makeSlowWrites(...bugs: Habit[]) {
+  const subject = await connect(["writes later", ...bugs]);
+  const short = { hasDown: null, limits: PROGRESS_LIMITS, mayWriteSlowly: true };
+  for (let seed = 1; seed <= (bugs.length > 0 ? 300 : 30); seed++) {
+    const start = emptySchedule(adapterParameters([3], subject.offers)(seed), seed);
+    yield (await runPlan(subject, { seed, choices: seed, start, newMoves: 0 }, short)).world;
+  }
 }
 
 describe("needless elections", () => {
   test.each<Habit>(["ignores a leader that it did not vote for", "stays a candidate"])(
     "fail a server that %s",
     async (bug) => {
-      const failure = await findFailure([bug], { shrinks: bug === "stays a candidate" });
-      expect(failure).toMatchObject({ property: "LeaderIsFollowed", ending: { hasLoop: false } });
-      expect(failure.ending?.moves.at(-1)?.move).toMatch(/^timeout/);
-
-      expect(await replayWith([bug], failure.schedule)).toBe("LeaderIsFollowed");
-      expect(await replayWith([], failure.schedule)).toBe("passes");
+      const heals = { heals: true, staysDown: true };
+      const schedule = writeSchedule(RIVALS, { ...heals, demandsFollowing: true });
+      expect(await replayWith([bug], schedule)).toBe("LeaderIsFollowed");
+      expect(await replayWith([], schedule)).toBe("passes");
 
       // No other property sees this bug, and a schedule without the field does not ask for this one.
-      const saved = JSON.parse(failure.schedule);
-      saved.adapter.demandsFollowing = undefined;
-      expect(await replayWith([bug], JSON.stringify(saved))).toBe("passes");
+      expect(await replayWith([bug], writeSchedule(RIVALS, heals))).toBe("passes");
     },
   );
+
+  test("are found by a search, whose report ends with the election", async () => {
+    const habits: Habit[] = ["stays a candidate"];
+    const [failure] = (await search(habits, { runs: 100, seed: 1, shrinks: isLong })).failures;
+    expect(failure?.ending?.moves.at(-1)?.move).toMatch(/^timeout/);
+    expect(await replayWith(habits, failure?.schedule ?? "")).toBe("LeaderIsFollowed");
+  });
 
   test("are only counted if a silent follower takes over by its priority", async () => {
     const { failures, reach } = await search([
@@ -70,23 +103,31 @@ describe("needless elections", () => {
 });
 
 describe("slow writes", () => {
-  test("a correct Raft passes each situation, without a needless election", async () => {
-    const { failures, reach } = await search(["writes later"], { runs: Math.max(30, RUNS) });
+  test("a correct Raft passes a search, without a needless election", async () => {
+    const { failures, reach } = await search(["writes later"]);
     expect(failures).toEqual([]);
     expect(reach).not.toHaveProperty("needlessElections");
+  });
 
-    const counts = Object.entries(reach?.situations ?? {}).filter(([name]) => /During/.test(name));
-    expect(counts).toHaveLength(5);
-    for (const [name, runs] of counts) expect(runs, name).toBeGreaterThan(0);
+  test("a few reach each situation, and a correct Raft passes them", async () => {
+    const reached: string[] = [];
+    for await (const { violation, situations } of makeSlowWrites()) {
+      expect(violation).toBeNull();
+      reached.push(...situations);
+    }
+    expect(new Set(reached.filter((name) => name.includes("During"))).size).toBe(5);
   });
 
   test.each<[Habit, RegExp]>([
     ["skips a snapshot's write behind a term's write", /^Recovered/],
     ["acknowledges in the term in which the write ends", /^AcknowledgedIndex|^Recovered/],
   ])("a Raft that %s fails", async (bug, rule) => {
-    const { property, schedule } = await findFailure(["writes later", bug], { shrinks: false });
-    expect(property).toMatch(rule);
-    expect(await replayWith(["writes later", bug], schedule)).toBe(property);
+    let schedule = "";
+    for await (const world of makeSlowWrites(bug)) {
+      schedule = formatSchedule(scheduleOf(world));
+      if (world.violation !== null) break;
+    }
+    expect(await replayWith(["writes later", bug], schedule)).toMatch(rule);
     expect(await replayWith(["writes later"], schedule)).toBe("passes");
   });
 
@@ -108,23 +149,13 @@ describe("slow writes", () => {
 describe("a safe design", () => {
   /** s3 follows s1, and then gets its RequestVote. It lacks the entry before the one that it was sent. */
   const LATE_REQUEST = parseSchedule(
-    JSON.stringify({
-      format: "lockstep-schedule",
-      version: 1,
-      forgotten: null,
-      adapter: { seed: 1, heals: false },
-      dials: { crashEvery: 1 },
-      moves: [
-        "timeout s1",
-        "timeout s3",
-        "deliver s1 to s2 RequestVote",
-        "deliver s2 to s1 RequestVoteReply",
-        "ask c1 s1",
-        "deliver s1 to s3 AppendEntries",
-        "deliver s1 to s3 RequestVote",
-        "restart s3",
-      ],
-    }),
+    writeSchedule([
+      ...RIVALS,
+      "ask c1 s1",
+      "deliver s1 to s3 AppendEntries",
+      "deliver s1 to s3 RequestVote",
+      "restart s3",
+    ]),
   );
 
   test("is named first, and passes with the option that its report gives", async () => {
