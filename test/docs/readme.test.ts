@@ -23,7 +23,9 @@ const WITH_OUTPUT = [
   "README.md",
   "ARCHITECTURE.md",
   "docs/checking-traces.md",
+  "docs/handler-traces.md",
   "docs/mapping.md",
+  "docs/verdict.md",
   "docs/one-write.md",
   "docs/your-own-raft.md",
 ];
@@ -44,14 +46,22 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
     "FAILED",
     "what",
   ],
+  "npx lockstep check --read AppendEntries:ignore=decided docs/examples/own-names.ndjson": [
+    "PASSED",
+    "did not see",
+  ],
+  "npx lockstep check docs/examples/two-leaders.ndjson": ["FAILED", "OneLeaderPerTerm"],
+  "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
+  "npx lockstep check docs/examples/one-election.ndjson": ["PASSED", "did not see"],
+  "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|check \S*votes-twice|=decided/;
+const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply)|Commit=decided/;
 
 /** These ask a question, and end with 2. */
-const ASKS = /check \S*own-names/;
+const ASKS = /check \S*(own-names|begins-late)|=decidd/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;
