@@ -88,7 +88,7 @@ export const exploreCommand: Command = {
   },
 };
 
-/** Released spellings: `--no-json` undoes an earlier `--json`, and `--open` an earlier `--no-open`. */
+/** Users' scripts may undo an earlier flag: `--json` by `--no-json`, and `--no-open` by `--open`. */
 function withLastOfOpposites(args: readonly string[]): readonly string[] {
   const isUndone = (arg: string, index: number) =>
     (arg === "--json" && args.includes("--no-json", index)) ||

@@ -22,7 +22,7 @@ type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out">;
 
 interface Failure extends Violation {
   readonly seed: number;
-  /** The run's timeline. This is its released name in the JSON report. */
+  /** The run's timeline. Users' scripts read it from the JSON report by this name. */
   readonly story: readonly string[];
   /** The file with the logs of all servers. */
   readonly log: string;

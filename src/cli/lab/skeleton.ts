@@ -9,7 +9,10 @@ export type LanguageName = keyof typeof LANGUAGES;
 /** By the name of a file in the skeleton: what replaces it. */
 export type StudentFiles = ReadonlyMap<string, string | Uint8Array>;
 
-/** The files as earlier releases wrote them. When a released file changes, add its `digestOf` here. */
+/**
+ * A student's folder may have the skeleton of an earlier release, which must not count as an edit.
+ * When you change such a file, add its old `digestOf` here.
+ */
 const RELEASED_DIGESTS: Readonly<Record<string, readonly string[]>> = {
   "adapter.go": ["12b8b768fe17", "61c5b96a9e9c", "b7fd1837669f"],
   "node.go": ["14e61dc5a532", "0fb05fb181c8", "42f3f40cbc2e"],

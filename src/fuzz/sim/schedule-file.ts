@@ -124,7 +124,7 @@ function parseForgotten(value: unknown): string | null {
   throw new ScheduleFormatError(`"forgotten": ${JSON.stringify(value)} is not a rule, nor null`);
 }
 
-/** The parameters under "dials", which is their name in the released format. */
+/** The parameters. Saved schedules have them under "dials", and must still replay. */
 function parseParameters(value: unknown): SimulationParameters {
   if (!isObject(value)) throw new ScheduleFormatError('"dials": an object is expected');
   for (const [name, setting] of Object.entries(value)) {

@@ -144,7 +144,7 @@ function checkNames(files: readonly ts.SourceFile[], builtIn: readonly ts.Source
   const taken = new Set(["undefined", ...builtIn.flatMap(namesIn).map((each) => each.getText())]);
   for (const name of files.flatMap(namesIn)) {
     const text = name.getText();
-    // This released type is a part of the interface of that name, and no code has it.
+    // Only users' programs import this type. It is a part of the interface of that name.
     if (text === "MessageHeader" && name.getSourceFile().fileName === INDEX) continue;
     if (taken.has(text))
       throw notUnderstood(`a second ${text}: give it another name`, placeOf(name));

@@ -19,7 +19,7 @@ import {
 import { asList, listOf, serversOf } from "./tables.ts";
 import { describe, type Opaque, opaque, UNDEFINED, type Value } from "./values.ts";
 
-/** How the command of a configuration begins. This is a released format. */
+/** How the command of a configuration begins. Stored logs have it, so it must not change. */
 export const PREFIX = "§members ";
 
 /** The fields of a configuration that have its members. */

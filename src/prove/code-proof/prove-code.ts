@@ -82,7 +82,7 @@ export interface CodeResult {
   readonly holds: boolean;
   /** No function was left out by `only`. */
   readonly isComplete: boolean;
-  /** Always empty: the core may have no function with `@trusted`. It is a released field. */
+  /** Always empty, since the core may have no `@trusted`. Scripts that read `--json` expect it. */
   readonly trusted: readonly PlacedFunction[];
   /** The functions that no proof has reached. */
   readonly missed: readonly PlacedFunction[];

@@ -255,7 +255,7 @@ function asDamage(path: string, error: unknown): unknown {
 
 const NAME = /^(\d{12})-\d+\.snapshot$/;
 
-/** Release 0.1.0 did not number its drafts. */
+/** The number is optional, so that a draft which release 0.1.0 has left is recognized too. */
 const DRAFT_NAME = /^\d{12}-\d+\.snapshot(\.\d+)?\.draft$/;
 
 /** Whether a file in the folder `snapshots` is a finished snapshot. */

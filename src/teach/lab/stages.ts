@@ -37,7 +37,7 @@ export const EDITION = 3;
 
 const NO_CRASHES = { crashEvery: 0, downForGood: 0, compactEvery: 0 };
 
-/** The stages of a folder that names none, as those of the first release. */
+/** The stages of a folder that names none. A new one here would change a running course's grades. */
 export const RAFT_STAGES: readonly Stage[] = [
   {
     name: "elections",

@@ -295,7 +295,8 @@ export class ActionCalls {
 
   /**
    * Whether `expandOnce` accepts the call. If not, branches that come from a parameter or an
-   * INSTANCE are not split. Earlier releases ran such models, and found all their distinct states.
+   * INSTANCE are not split. Users' models have such calls, so this is no error: the search still
+   * finds all distinct states.
    */
   #canInline(definition: Definition, { operands }: Application, context: Context): boolean {
     const { analysis } = this.#writer;

@@ -58,7 +58,7 @@ describe("the short codes are unique", () => {
     expect(new Set(marks).size).toBe(ACTIONS.length);
   });
 
-  test("of messages, on a connection, as released servers have them", () => {
+  test("of messages, on a connection, which servers of different releases must share", () => {
     const tags = Object.entries(MESSAGE_WORDS).map(([type, { tag }]) => `${tag} ${type}`);
     expect(new Set(tags.map((each) => each.split(" ")[0])).size).toBe(MESSAGES.length);
     expect(tags.slice(0, 7)).toEqual([

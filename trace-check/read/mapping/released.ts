@@ -1,4 +1,7 @@
-/** Converts what release 0.6.0 has written or proposed into entries of a mapping. */
+/**
+ * Users keep certificates of format 1, and `--read` entries such as `Vote/reply`. Both must still
+ * work, so this file converts them into entries of a mapping.
+ */
 
 import { listFields } from "../../kernel/canonical.ts";
 import { Mapping, requireRule, type Speller } from "../../kernel/mapping.ts";

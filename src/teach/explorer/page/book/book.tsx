@@ -16,7 +16,7 @@ import { OwnWorkbench } from "./work/workbench.tsx";
 /** How far each page was scrolled, so that a reader comes back from a lesson to the same line. */
 const scrolled = new Map<string, number>();
 
-/** Released links name these headings by their earlier anchors. */
+/** Readers' bookmarks may have these anchors, and must still lead to their headings. */
 const RENAMED_HEADINGS = new Map([
   ["after-a-refusal", "after-a-rejection"],
   ["a-vote-on-disk", "a-persistent-vote"],
