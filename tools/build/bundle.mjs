@@ -38,7 +38,7 @@ const PACKED = {
   "src/tla/setup": /\.java$/,
   "trace-check/search/tlc": /\.java$/,
   "dist/src/teach/explorer": /^page\.html$/,
-  loggers: /./,
+  loggers: /^[^.]/,
   adapters: /./,
   ...Object.fromEntries(namesIn("lab", "isDirectory").map((name) => [`lab/${name}`, /./])),
 };
