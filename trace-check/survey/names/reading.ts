@@ -20,7 +20,7 @@ interface Reading extends Partial<Doubts> {
   readonly trial: Trial;
 }
 
-/** The cases are the rows of the table in docs/mapping.md. @param file where the proposal is written */
+/** docs/mapping.md has an example of each case. @param file where the proposal is written */
 export async function chooseReading(
   proposal: TriedProposal,
   trials: Trials,
