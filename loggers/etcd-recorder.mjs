@@ -161,6 +161,8 @@ class Recording {
       voters,
       goesByApplied: true,
       lateStart: true,
+      // etcd sets the hint of each rejection, so a 0 there is not a default.
+      read: ["AppendEntriesResponse:lastLogIndex=lastLogIndex"],
     });
   }
 

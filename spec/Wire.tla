@@ -29,7 +29,7 @@ EXTENDS Integers, Sequences, FiniteSets
 (*   "Commit"    commit, indexTerm: any message may name a committed entry *)
 (*   "Refusal"   of: "Vote" or "Ack"; logEnd: its sender's last index, or  *)
 (*               -1 if it does not say that                                *)
-(*   "PreVote"   logEnd                                                    *)
+(*   "PreVote"   logEnd; indexTerm: the term there, or 0                   *)
 (*   "Other"     of: its unknown type; hasContent: it has more than that,  *)
 (*               a term and its two ends                                   *)
 (*                                                                         *)
@@ -543,7 +543,10 @@ Rejected(n) ==
   IN  {k \in all : IF E[n].ids = {} THEN k = Max(all) ELSE E[k].ids \cap E[n].ids # {}}
 
 \* The rejection of a stale request need not look at the log.  A log that a snapshot has emptied may end at 0.
+\* A 0 in a rejection may be a default, unless the server has left that field out before.
 ShowsLogEnd(n) ==
+  /\ E[n].type = "Refusal" /\ E[n].logEnd = 0 =>
+       \E k \in Before(n, Logged("sent", {"Refusal"})) : E[k].of = "Ack" /\ E[k].logEnd = -1
   /\ E[n].logEnd > 0 \/ (E[n].logEnd = 0 /\ Snapshots(n) = {})
   /\ E[n].type = "Refusal" => Rejected(n) # {} /\ \A k \in Rejected(n) : E[k].term = E[n].term /\ E[k].type = "Entries"
 
@@ -554,11 +557,20 @@ LooksAfter(n, j, t) ==
   \/ \E k \in Before(n, Events) : E[k].kind = "restarted" /\ j < k
   \/ E[n].type = "Refusal" /\ E[n].ids # {} /\ j < Min(Rejected(n))
 
-\* Its log ends below an entry that it has acknowledged, and that the leader of that term has called committed.
+\* How much of the log of t's leader it can have.  A log that ends in an earlier term has no entry of t.
+EndIn(n, t) ==
+  LET own == {p \in Log[t] : p.term = t /\ E[n].type = "PreVote" /\ E[n].indexTerm \in 1 .. (t - 1)}
+  IN  Max({Min({E[n].logEnd} \cup {p.index - 1 : p \in own}), Start})
+
+\* Its log lacks an entry that it has acknowledged, and that the leader of that term has called committed.
+\* A leader that counts itself for a commit has acknowledged that entry too.
 LosesCommitted(n) ==
   /\ ShowsLogEnd(n)
-  /\ \E t \in Led : \E j \in Before(n, SurelyIn(t, SentAcks)) :
-       LooksAfter(n, j, t) /\ Max({E[n].logEnd, Start}) < Min({Promised(j), Claimed(t)})
+  /\ \E t \in Led :
+       \/ \E j \in Before(n, SurelyIn(t, SentAcks)) :
+            LooksAfter(n, j, t) /\ EndIn(n, t) < Min({Promised(j), Claimed(t)})
+       \/ \E j \in Before(n, Claims(t)) :
+            LooksAfter(n, j, t) /\ EndIn(n, t) < E[j].commit /\ CountsItself(t, j)
 
 KeepsPromise ==
   /\ \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n) /\ ~KeepsConflictingTail(n)

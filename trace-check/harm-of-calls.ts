@@ -7,9 +7,11 @@ import { type Call, type LoggedMessage, readHandlerHeader } from "./read/handler
 import { Indexing } from "./read/handlers/indexing.ts";
 import { CallReader } from "./read/handlers/read-call.ts";
 import { isSameMessage } from "./read/handlers/same-message.ts";
+import { beginsLate } from "./read/late-start.ts";
 import type { CallChecker } from "./search/calls/checker.ts";
 import type { LineSurvey } from "./survey/lines.ts";
 import { InvariantChecker } from "./violations/invariants/checker.ts";
+import type { Committed } from "./violations/invariants/committed.ts";
 import { Hindsight } from "./violations/invariants/hindsight.ts";
 import {
   MissingPast,
@@ -81,15 +83,70 @@ async function findInEachNumbering(sections: readonly Section[], survey: LineSur
   return found.sort((a, b) => b.counts.calls - a.counts.calls)[0] ?? null;
 }
 
+/** How one pass reads the calls. */
+interface Pass {
+  /** What an earlier pass has found to be committed. */
+  readonly known?: Committed;
+  /** Whether the first logged attempt of a request counts as its first. */
+  readonly keepsRequests?: boolean;
+  /** Whether the lines count as in the order of time, although some sends lie before them. */
+  readonly hasTime?: boolean;
+}
+
+/** After a late start, the search accuses nobody. So two more passes find what it would report. */
 async function findHarm(
+  sections: readonly Section[],
+  survey: LineSurvey,
+  view: View,
+  indexing: Indexing,
+): Promise<Reached | null> {
+  const run = (pass: Pass) => runPass(sections, survey, view, indexing, pass);
+  const first = await run({});
+  if (first.reached !== null || !beginsLate(sections)) return first.reached;
+
+  if (first.invariants.hasLists) {
+    const { reached } = await run({ known: first.invariants.committed });
+    if (reached?.violation.property === "AppliedInOrder") return reached;
+  }
+
+  const hasTime = sections.length === 1 && (await isInterleaved(sections[0] as Section));
+  const { reached } = await run({ keepsRequests: true, hasTime });
+  return reached && keepHarmToClient(reached);
+}
+
+function keepHarmToClient(reached: Reached): Reached | null {
+  const { violation } = reached;
+  // No attempt excuses this. But only lastApplied shows where a state machine is after a late start.
+  if (violation.property === "ReadsAreApplied")
+    return violation.call.state.lastApplied === undefined ? null : reached;
+
+  violation.needsFirstAttempt = ["ReadsAreFresh", "RefusedNeverRuns"].includes(violation.property);
+  return violation.needsFirstAttempt ? reached : null;
+}
+
+/** False if a file has all lines of one server, then all of the next, and so on. */
+async function isInterleaved(section: Section): Promise<boolean> {
+  const servers: string[] = [];
+  for await (const calls of readCalls(section, new Indexing()))
+    for (const { server, isInitial } of calls) {
+      if (isInitial || server === servers.at(-1)) continue;
+      if (servers.includes(server)) return true;
+      servers.push(server);
+    }
+  return false;
+}
+
+async function runPass(
   sections: readonly Section[],
   { start, slips, omissions }: LineSurvey,
   view: View,
   indexing: Indexing,
-): Promise<Reached | null> {
-  const invariants = new InvariantChecker(readHandlerHeader(sections[0]?.header.value), indexing);
+  { known, keepsRequests = false, hasTime = false }: Pass,
+): Promise<{ reached: Reached | null; invariants: InvariantChecker }> {
+  const header = readHandlerHeader(sections[0]?.header.value);
+  const invariants = new InvariantChecker(header, indexing, undefined, known);
   const order = new SendsFirst(sections.length === 1);
-  const past = new MissingPast();
+  const past = new MissingPast({ keepsRequests });
   const skippedBefore = new Map<string, number>();
 
   const followsGap = ({ server, skipped, isInitial }: ReadCall) => {
@@ -119,13 +176,13 @@ async function findHarm(
   let violation: Violation | null = null;
   const counts = new CallCounts();
   const files = sections.map((section) => readCalls(section, indexing));
-  await mergeStreams(files, new CausalOrder<ReadCall>(order), (read) => {
+  await mergeStreams(files, new CausalOrder<ReadCall>(hasTime ? AS_LOGGED : order), (read) => {
     if (followsGap(read) || omissions?.handlers.mayPrecede(read)) {
       past.add(read.server);
       invariants.forget(read.server);
     }
     const call = view(past.keepKnown(indexing.fromOne(allowForOmissions(read))));
-    const isInTimeOrder = order.isInTimeOrder && !call.isInitial && !past.isAny;
+    const isInTimeOrder = !call.isInitial && (hasTime || (order.isInTimeOrder && !past.isAny));
     const lacksSender = call.received !== null && !start.hasSeen(call.received.from);
     violation = invariants.take(call, isInTimeOrder, lacksSender);
     counts.take(call);
@@ -134,8 +191,8 @@ async function findHarm(
 
   // What fails only at the end rests on the lack of a line. No rule was checked, so each is waived.
   const isWhole = !past.isAny && order.hasAllSends;
-  violation ??= isWhole ? invariants.end({ isWaived: true }) : null;
-  return violation && { violation, counts };
+  violation ??= isWhole || keepsRequests ? invariants.end({ isWaived: true }) : null;
+  return { reached: violation && { violation, counts }, invariants };
 }
 
 /** The calls of a file that can be read. */
@@ -159,6 +216,8 @@ async function* readCalls({ file, read }: Section, indexing: Indexing): AsyncGen
     yield calls;
   }
 }
+
+const AS_LOGGED = { rankOf: ({ line }: Call) => line, waitOf: () => null };
 
 /** A receipt is looked up among at least this many of the last messages between its two servers. */
 const RECENT_MESSAGES = 2000;

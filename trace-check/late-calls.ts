@@ -64,7 +64,8 @@ export async function checkLateCalls(
   if (furthest === undefined) return null;
   const { checker, ...stop } = furthest;
   const name = executionName(first, readHandlerHeader(first.header.value));
-  const findings = checker?.failure ? await accuseMessages(sections, options, { hasChanges }) : [];
+  const hasTakenAll = checker?.failure === null;
+  const findings = hasTakenAll ? [] : await accuseMessages(sections, options, { hasChanges });
   const part =
     findings.length > 0 ? NOT_SOUGHT : { counts: { uncertified: [{ trace: name, ...stop }] } };
   const counts = checker ? countsOf(checker) : { allowed: [] };

@@ -28,6 +28,8 @@ const WITH_OUTPUT = [
   "docs/verdict.md",
   "docs/one-write.md",
   "docs/your-own-raft.md",
+  "docs/wire.md",
+  "trace-check/kernel/README.md",
 ];
 
 /** With UPDATE_README=1 the outputs are written instead of compared. */
@@ -54,11 +56,13 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
   "npx lockstep check docs/examples/one-election.ndjson": ["PASSED", "did not see"],
   "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "assumed"],
+  "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "its log ends"],
+  "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply)|Commit=decided/;
+const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk)|Commit=decided/;
 
 /** These ask a question, and end with 2. */
 const ASKS = /check \S*(own-names|begins-late)|=decidd/;

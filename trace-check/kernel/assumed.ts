@@ -1,6 +1,7 @@
 /**
  * The lines that a certificate makes up. They stand only where the trace says that lines are
- * missing: before a late start, and at a gap in `seq`. Their steps are checked like all others.
+ * missing: before a server's first line in a late trace, and at a gap in `seq`. Their steps are
+ * checked like all others.
  */
 import type { Start } from "./certificate.ts";
 import { countLostLines, isNextSeq } from "./decode.ts";
@@ -19,12 +20,14 @@ export class Assumptions {
   readonly #voters: readonly number[];
   readonly #header: Header;
   readonly #context: Context;
-  /** The servers whose next logged line must follow a gap. */
+  /** The servers whose next logged line must follow a gap, or be their first. */
   readonly #inGap = new Set<Host>();
   /** By server: the last entry in the requests of its made-up lines. It may store them later. */
   readonly #offered = new Map<Host, number>();
   #start: Assumed["start"];
   #lostLines = 0;
+  /** The servers with made-up lines between the first line of the trace and their own first. */
+  readonly #late: number[] = [];
   /** Whether the header or a line has had the voters of the start. */
   #areVotersLogged: boolean;
 
@@ -71,11 +74,12 @@ export class Assumptions {
     const lost = mayHaveGap ? countLostLines(seq, host.seq) : 0;
     const isInOrder = lost > 0 || isNextSeq(seq, host.seq, host.seq === 0 || isRestart);
     need(isInOrder || (isFirst && this.#header.lateStart), "seq shows that a line is lost");
-    need(lost > 0 || !this.#inGap.has(host), NOTHING_IS_LOST);
+    const followsMissing = lost > 0 || (isFirst && this.hasPast);
+    need(followsMissing || !this.#inGap.has(host), NOTHING_IS_LOST);
     host.seq = seq;
 
-    if (lost === 0 && !(isFirst && this.hasPast)) return;
-    this.#inGap.delete(host);
+    if (!followsMissing) return;
+    if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
     this.#lostLines += lost;
     host.machine.loseTrack(this.#offered.get(host) ?? 0);
   }
@@ -96,7 +100,14 @@ export class Assumptions {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
     need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
     if (this.#start === undefined && this.#lostLines === 0) return undefined;
-    return { ...(this.#start && { start: this.#start }), lostLines: this.#lostLines };
+    const lateServers = this.#listNames(this.#late);
+    return { ...(this.#start && { start: this.#start }), lostLines: this.#lostLines, lateServers };
+  }
+
+  #listNames(servers: readonly number[]): readonly string[] {
+    return [...this.#context.reader.servers].flatMap(([name, it]) =>
+      servers.includes(it) ? name : [],
+    );
   }
 
   #describeStart(): Assumed["start"] {
@@ -104,7 +115,8 @@ export class Assumptions {
     const servers = [...reader.servers];
     return {
       committed: reader.omitted.expand(spec.committed()),
-      voters: servers.flatMap(([name, it]) => (this.#voters.includes(it) ? name : [])),
+      voters: this.#listNames(this.#voters),
+      hasOtherVoters: !isSame(this.#voters, this.#header.voters),
       leaders: servers
         .filter(([, it]) => spec.of<string>("role", it) === "Leader")
         .map(([name, it]) => [name, spec.of("currentTerm", it)]),

@@ -35,6 +35,11 @@ export class Omitted {
     return shorten(index, this.#runs);
   }
 
+  /** The same for an index that may lie in a run. It then counts as the end of that run. */
+  roundUp(index: number): number {
+    return shorten(index, this.#runs);
+  }
+
   /** A list of entries must not pass through a run, or its later ones would get wrong indexes. */
   requireSingle(index: number): void {
     need(!this.standIns.includes(index), "the certificate omits a logged entry");

@@ -80,6 +80,7 @@ export class PackedLines {
       this.#putNumber(~(this.#entries.get(index) as number));
     }
     this.#put(it.isDone).#put(it.configuration).#put(it.commit).#put(it.rest).#put(it.values);
+    this.#put(it.logEnd);
   }
 
   readonly #getMessage = (): Message => ({
@@ -99,6 +100,7 @@ export class PackedLines {
     commit: this.#get(),
     rest: this.#get(),
     values: this.#get(),
+    logEnd: this.#get(),
   });
 
   readonly #getEntry = (): Entry => this.#get();

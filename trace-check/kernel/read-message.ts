@@ -3,6 +3,7 @@
 import { type DecodedMessage, decodeSnapshotMembers, findCommit } from "./decode.ts";
 import { canonical, type Fields, flag, NONE, nameOf } from "./json.ts";
 import { type Entry, readEntry, readVoters, type Voters } from "./read-entry.ts";
+import type { LogEnd } from "./read-log-end.ts";
 import type { Reader } from "./reader.ts";
 import { reject } from "./verdict.ts";
 
@@ -44,6 +45,8 @@ export interface Message {
   readonly configuration?: Voters | undefined;
   /** A committed entry that any message may name. */
   readonly commit?: readonly [index: number, term: number] | undefined;
+  /** In a sent pre-vote or rejection of a wire trace. Its index is as the line has it. */
+  readonly logEnd?: LogEnd | undefined;
   /** The other fields of a message that claims nothing, as text. A copy has the same. */
   readonly rest?: string | undefined;
   /** How many of its fields are read. */
@@ -158,6 +161,7 @@ export function readMessage(
     commit,
     rest: isClaim || (isWire && commit === undefined) ? undefined : rest && canonical(rest),
     values,
+    logEnd: isWire && end === "from" ? reader.logEnds.read(own, server) : undefined,
   };
   if (isClaim) {
     if (message[end] !== server) reject(`the message names another server in ${end}`);

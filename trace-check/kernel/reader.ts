@@ -6,6 +6,7 @@ import { type Ignored, Interpreter } from "./interpreter.ts";
 import { countValues, type Fields, hasOnly, NONE, natural } from "./json.ts";
 import { MAX_NAMES, type Mapping } from "./mapping.ts";
 import { Omitted } from "./omitted.ts";
+import { LogEndReader } from "./read-log-end.ts";
 import { need, reject } from "./verdict.ts";
 
 type Place = keyof typeof PLACES;
@@ -23,6 +24,7 @@ export class Reader {
   addsServers = false;
   readonly numbering: Numbering;
   readonly omitted: Omitted;
+  readonly logEnds: LogEndReader;
   readonly unread = new Map<string, number>();
   readonly mapping: Mapping;
   readonly #hasMinusOne = { positions: false, progress: false };
@@ -38,6 +40,7 @@ export class Reader {
       "the uncounted entries are not in rising order",
     );
     this.mapping = mapping;
+    this.logEnds = new LogEndReader(mapping);
     this.omitted = new Omitted(omitted, positions);
     this.numbering = {
       positions,

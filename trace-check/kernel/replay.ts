@@ -11,6 +11,7 @@ import type { Header } from "./header.ts";
 import { Host } from "./host.ts";
 import { type Fields, flag, list, NONE, natural } from "./json.ts";
 import type { Lines } from "./lines.ts";
+import { Losses } from "./losses.ts";
 import { type Copies, Network } from "./network.ts";
 import type { Line } from "./read-line.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
@@ -32,6 +33,9 @@ export class Replay {
   readonly #clients: Clients;
   readonly #assumptions: Assumptions;
   readonly #etcd: EtcdLines | undefined;
+  readonly #losses: Losses | undefined;
+  /** The last line that the trace has, and the certificate has not made up. */
+  #lastLogged: Line | undefined;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
   #hasBegun: boolean;
   /** The line that has begun, and has not ended. */
@@ -61,6 +65,12 @@ export class Replay {
     this.#assumptions = new Assumptions(first, lines.header, this.#context);
     this.#hasBegun = header.format === "wire" || this.#assumptions.hasPast;
     entries.committedAtStart = entriesIn(first.committed);
+    if (header.isLoggedAsWire && reader.logEnds.hasAny)
+      this.#losses = new Losses(
+        reader,
+        lines.place,
+        header.lateStart ? 0 : entries.committedAtStart,
+      );
     need(
       header.lateStart || reader.omitted.standIns.every((it) => it <= entries.committedAtStart),
       "the certificate omits entries that are not from before the trace",
@@ -123,6 +133,7 @@ export class Replay {
     this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
+    this.#losses?.finish();
     return {
       isCertified: true,
       steps: this.#network.steps,
@@ -162,6 +173,8 @@ export class Replay {
     if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
+    if (name === "Acknowledge")
+      this.#losses?.takeAcknowledgement(this.#network.sentBy(this.#network.steps));
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -209,6 +222,7 @@ export class Replay {
     this.#lines.requireNext(host);
     for (const [name, isIn] of this.#unseen)
       if (isIn(line, this.#header.format === "wire")) this.#unseen.delete(name);
+    this.#lastLogged = line;
     return line;
   }
 
@@ -313,6 +327,7 @@ export class Replay {
     }
     if (this.#header.format === "wire") {
       host.isRecovering = false;
+      if (line === this.#lastLogged) this.#losses?.takeLine(line);
       compareApplied(line, applied, host, this.#context);
       return;
     }

@@ -6,10 +6,14 @@ export interface Assumed {
   readonly start?: {
     readonly committed: number;
     readonly voters: readonly string[];
+    /** Whether they are those of a logged configuration, and not the header's. */
+    readonly hasOtherVoters: boolean;
     readonly leaders: readonly (readonly [server: string, term: number])[];
   };
   /** How many lines are lost at gaps in `seq`. */
   readonly lostLines: number;
+  /** The servers that take steps within the trace, and before their own first lines. */
+  readonly lateServers: readonly string[];
 }
 
 /** Values of a trace that the kernel did not compare. */

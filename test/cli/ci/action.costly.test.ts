@@ -84,6 +84,20 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     expect(result).toMatchObject({ exitCode: 1, summary: expect.stringContaining("VoteIsFree") });
   });
 
+  test("the input late-start allows a past, and the summary names it", async () => {
+    cpSync(join(ROOT, "docs/examples/wire-begins-late.ndjson"), inRepository("late.ndjson"));
+    const run = (late: string) =>
+      runAction({ ...checks, with: { ...checks.with, traces: "late.ndjson", "late-start": late } });
+    expect(await run("true")).toMatchObject({
+      exitCode: 0,
+      summary: expect.stringContaining("a safe start (n1 leads term 7"),
+    });
+    expect(await run("false")).toMatchObject({
+      outputs: { "exit-code": "2" },
+      summary: expect.stringContaining("late-start"),
+    });
+  });
+
   test("a divergence fails the step, with the rule on its line", async () => {
     const inputs = { "working-directory": "sub", traces: "traces\n../traces\n" };
     const result = await runAction({ ...checks, with: inputs });

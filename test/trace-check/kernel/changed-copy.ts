@@ -10,9 +10,22 @@ export const ROOT = resolve(import.meta.dirname, "../../..");
 /** The expression that says in changed source whether a change is on. */
 export const isOn = (change: number) => `(globalThis.lockstepChanges?.[${change}] === true)`;
 
-/** Runs a function while these changes are on. */
-export async function withChanges<Result>(changes: readonly number[], run: () => Promise<Result>) {
-  Reflect.set(globalThis, "lockstepChanges", Object.fromEntries(changes.map((it) => [it, true])));
+/**
+ * Runs a function while these changes are on.
+ *
+ * @param reached gets each change whose place the run passes. No other one can change its result.
+ */
+export async function withChanges<Result>(
+  changes: readonly number[],
+  run: () => Promise<Result>,
+  reached?: Set<number>,
+) {
+  const switches = Object.fromEntries(changes.map((it) => [it, true]));
+  const get = (_: unknown, change: string) => {
+    reached?.add(Number(change));
+    return switches[change];
+  };
+  Reflect.set(globalThis, "lockstepChanges", reached ? new Proxy(switches, { get }) : switches);
   try {
     return await run();
   } finally {

@@ -71,13 +71,18 @@ test("each check of the kernel has a case that fails without it", {
     .flat()
     .flatMap(([, , write]) => [write(false), write(true)])
     .sort((a, b) => a.moves.length - b.moves.length);
-  for (const run of runs) right.push(await answerOf(kernel, run));
+  const reached = runs.map(() => new Set<number>());
+  for (const [position, run] of runs.entries())
+    right.push(await withChanges([], () => answerOf(kernel, run), reached[position]));
   const effectOfChange = async (number: number) => {
     let effect = "none";
     const likely = [...runs.entries()].filter(([position]) =>
       rejected.has(`${number} ${position}`),
     );
-    for (const [position, run] of [...likely, ...runs.entries()]) {
+    const others = [...runs.entries()].filter(
+      ([position]) => reached[position]?.has(number) && !rejected.has(`${number} ${position}`),
+    );
+    for (const [position, run] of [...likely, ...others]) {
       const answer = await answerOf(kernel, run).catch((error) => `it is damaged: ${error}`);
       if (answer === right[position]) continue;
       // A TypeError rejects a trace too, but only by luck.

@@ -12,12 +12,14 @@ async function unsafeTraces(): Promise<readonly Trace[]> {
   const short = (await storedTraces()).filter(({ files }) =>
     files.every(({ name, bytes }) => !name.endsWith(".gz") && bytes.length < 20_000),
   );
-  const unsafe: Trace[] = [];
+  const failing: Trace[] = [];
   for (const trace of [...scriptedTraces(), ...changedEtcdTraces(), ...short])
     if (!(trace.name in COVERED_BY_THE_PROOF) && (await outcomeOf(REAL, trace)).verdict === "fails")
-      unsafe.push(trace);
-  return unsafe;
+      failing.push(trace);
+  return failing;
 }
+
+let unsafe: readonly Trace[] | undefined;
 
 /**
  * Plants each bug, and expects that no trace is certified.
@@ -31,25 +33,25 @@ export async function plant(
 ): Promise<readonly string[]> {
   const edits = bugs.map(editOf);
   const check = await checkerWith([...always, ...edits]);
-  const traces = await unsafeTraces();
-  const answersWith = async (name: string, more: readonly Edit[]) => {
-    const answers: (string | undefined)[] = [];
-    for (const trace of traces) {
-      const { verdict, certifications } = await check(trace, [...always, ...more]);
+  unsafe ??= await unsafeTraces();
+
+  const counts = Object.fromEntries(bugs.map(([name]) => [name, 0]));
+  for (const trace of unsafe) {
+    const answerWith = async (name: string, more: readonly Edit[], reached?: Set<Edit>) => {
+      const { verdict, certifications } = await check(trace, [...always, ...more], reached);
       expect.soft(verdict, `${name}: ${trace.name}`).not.toBe("certified");
       const passesRules = verdict === "uncertified";
-      answers.push(
-        passesRules ? JSON.stringify(certifications.map((it) => it.verdict)) : undefined,
-      );
+      return passesRules ? JSON.stringify(certifications.map((it) => it.verdict)) : undefined;
+    };
+
+    const reached = new Set<Edit>();
+    const without = await answerWith("no bug", [], reached);
+    for (const [position, [name]] of bugs.entries()) {
+      const edit = edits[position] as Edit;
+      const answer = reached.has(edit) ? await answerWith(name, [edit]) : without;
+      if (answer !== undefined && answer !== without) counts[name] = (counts[name] ?? 0) + 1;
     }
-    return answers;
-  };
-  const without = await answersWith("no bug", []);
-  const counts: Record<string, number> = {};
-  for (const [position, [name]] of bugs.entries()) {
-    const answers = await answersWith(name, [edits[position] as Edit]);
-    counts[name] = answers.filter((it, at) => it !== undefined && it !== without[at]).length;
   }
-  console.log(`Of ${traces.length} unsafe traces, only the kernel has stopped:`, counts);
+  console.log(`Of ${unsafe.length} unsafe traces, only the kernel has stopped:`, counts);
   return Object.keys(counts).filter((name) => counts[name] === 0);
 }

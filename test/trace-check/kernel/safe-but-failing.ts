@@ -2,8 +2,6 @@
 export const COVERED_BY_THE_PROOF: Readonly<Record<string, string>> = {
   "a vote that is gone, in a line without a term":
     "The server may be in a later term. The verdict lists its vote as unread.",
-  "one attempt that is acknowledged at two indexes":
-    "Both entries are committed and hold the command. SafeClients lets a request have two entries, and promises no more.",
   "test/trace-check/handlers/samples/variants/05-follower-commits-later.unsafe.ndjson":
     "The leader has heard from a majority, so the entries are committed. Its heartbeat does not log leaderCommit, and may have said so.",
 };

@@ -84,10 +84,13 @@ export async function storedTraces(): Promise<readonly Trace[]> {
 /** Damaged copies of a correct run, in which the oracle finds harm. */
 export function harmfulTraces(seed: number, copies: number): readonly Trace[] {
   const correct = correctRun(seed);
+  const twin = traceOf(`seed ${seed}`, correct);
   return Array.from({ length: copies }, (_, copy) =>
     damaged(correct, randomFrom(1000 * seed + copy)),
   ).flatMap((lines, copy) =>
-    harmsIn(lines).length > 0 ? traceOf(`damage: seed ${seed}, copy ${copy}`, lines, correct) : [],
+    harmsIn(lines).length > 0
+      ? { ...traceOf(`damage: seed ${seed}, copy ${copy}`, lines), twin }
+      : [],
   );
 }
 

@@ -14,9 +14,10 @@ import {
 import { passesAsItsTwin } from "./unsafe.setup.ts";
 import { certifiedSeeds, checkerWith, outcomeOf, REAL } from "./whole-path.ts";
 
+const check = await checkerWith(Object.values(GULLIBLE).flat());
+
 /** Gives each trace all gullible certificates. Counts the verdicts, and names the certified traces. */
 async function tryAll(traces: readonly Trace[]) {
-  const check = await checkerWith(Object.values(GULLIBLE).flat());
   const certified: string[] = [];
   const counts = { traces: traces.length, reachKernel: 0, certificates: 0 };
   for (const trace of traces) {

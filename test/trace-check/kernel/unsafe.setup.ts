@@ -2,7 +2,7 @@ import type { Move } from "../../../trace-check/kernel/certificate.ts";
 import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import { toSource } from "./run.ts";
 import type { Trace } from "./traces.ts";
-import { outcomeOf, REAL } from "./whole-path.ts";
+import { type Outcome, outcomeOf, REAL } from "./whole-path.ts";
 
 /** The moves for a trace with another number of lines. A line too many gets no steps. */
 function fitted(moves: readonly Move[], length: number): readonly Move[] {
@@ -14,9 +14,14 @@ function fitted(moves: readonly Move[], length: number): readonly Move[] {
   return kept;
 }
 
+/** Many damaged copies have one twin. */
+const outcomes = new WeakMap<Trace, Outcome>();
+
 /** Whether the certificate of its twin certifies a trace. Undefined if there is no such certificate. */
 export async function passesAsItsTwin({ files, twin }: Trace): Promise<boolean | undefined> {
-  const certificate = twin && (await outcomeOf(REAL, twin)).certifications[0]?.certificate;
+  if (twin === undefined) return undefined;
+  if (!outcomes.has(twin)) outcomes.set(twin, await outcomeOf(REAL, twin));
+  const certificate = outcomes.get(twin)?.certifications[0]?.certificate;
   if (!certificate) return undefined;
   const [execution] = await findExecutions(files.map(toSource));
   const moves = fitted([...certificate.moves], execution?.ends.at(-1) ?? 0);

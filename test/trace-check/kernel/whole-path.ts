@@ -15,19 +15,25 @@ export const REAL: Checker = { ...calls, ...executions, ...wire, ...canonical };
 
 const MODULES = ["calls", "executions", "wire", "read/mapping/canonical"];
 
-/** Checks a trace while some edits are switched on. */
-export type ChangedCheck = (trace: Trace, edits: readonly Edit[]) => Promise<Outcome>;
+/** Checks a trace while some edits are switched on. `reached` gets those whose places it passes. */
+export type ChangedCheck = (
+  trace: Trace,
+  edits: readonly Edit[],
+  reached?: Set<Edit>,
+) => Promise<Outcome>;
 
 /** Builds one copy of the checker for all these edits. */
 export async function checkerWith(edits: readonly Edit[]): Promise<ChangedCheck> {
   const all = [...new Set(edits)];
   const modules = MODULES.map((name) => `trace-check/${name}.ts`);
   const copy = await changedCopy<Checker>(modules, (file, text) => withEdits(file, text, all));
-  return (trace, chosen) =>
-    withChanges(
-      chosen.map((edit) => all.indexOf(edit)),
-      () => outcomeOf(copy, trace),
-    );
+  return async (trace, chosen, reached) => {
+    const changes = chosen.map((edit) => all.indexOf(edit));
+    const numbers = reached && new Set<number>();
+    const outcome = await withChanges(changes, () => outcomeOf(copy, trace), numbers);
+    for (const number of numbers ?? []) reached?.add(all[number] as Edit);
+    return outcome;
+  };
 }
 
 export interface Outcome {

@@ -6,7 +6,14 @@ import { checkTraces } from "../../../src/check.ts";
 import { listSeeds, sample } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { ALL_TWINS } from "../wire/twins-of-state.ts";
-import { cutAtRandom, describeVerdict, loseAtRandom, SOURCES, WIRE_SOURCES } from "./cuts.ts";
+import {
+  cutAtRandom,
+  cutUnevenly,
+  describeVerdict,
+  loseAtRandom,
+  SOURCES,
+  WIRE_SOURCES,
+} from "./cuts.ts";
 
 const SAMPLES = join(import.meta.dirname, "samples");
 
@@ -21,6 +28,13 @@ test.each(readdirSync(SAMPLES))("%s", async (name) => {
 
 test.each([
   ["begins at a random line", SOURCES, cutAtRandom, { long: 10, soak: 50 }, 0.95],
+  [
+    "begins at another line for each server",
+    SOURCES,
+    cutUnevenly,
+    { daily: 1, long: 3, soak: 20 },
+    0.8,
+  ],
   ["has lost some lines", WIRE_SOURCES, loseAtRandom, { long: 5, soak: 20 }, 0.85],
 ])(
   "a correct trace that %s never fails, and is nearly always certified",
@@ -31,7 +45,7 @@ test.each([
       for (const seed of seeds) {
         const lines = damage(source(seed), randomFrom(seed));
         const verdict = describeVerdict(
-          await checkTraces({ lines }, { lateStart: damage === cutAtRandom }),
+          await checkTraces({ lines }, { lateStart: damage !== loseAtRandom }),
         );
         if (verdict !== "PASSED") others.push(`${verdict} (${name}, seed ${seed})`);
       }

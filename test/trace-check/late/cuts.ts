@@ -75,6 +75,15 @@ export function cutAtRandom([header = {}, ...lines]: readonly Line[], random: Ra
   ];
 }
 
+/** The same, but the lines of each server begin up to 100 lines later. */
+export function cutUnevenly(whole: readonly Line[], random: Random): Line[] {
+  const [header = {}, ...lines] = cutAtRandom(whole, random);
+  const servers = new Set(lines.map(({ server }) => server));
+  const latest = Math.min(100, Math.ceil(lines.length / 2));
+  const firsts = new Map([...servers].map((server) => [server, random(latest)]));
+  return [header, ...lines.filter(({ server }, at) => at >= (firsts.get(server) ?? 0))];
+}
+
 function findVoters(lines: readonly Line[]): string[] | undefined {
   const log: Line[] = [];
   let term = 0;

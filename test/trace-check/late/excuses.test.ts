@@ -65,6 +65,16 @@ test.each<[name: string, run: (script: Script, followers: string) => unknown]>([
   expect(await decideWith("2")).toMatch(/^(UNCERTIFIED|FAILED)/);
 });
 
+test("a reply that nobody sends is not put before the trace, if lower ones have come", async () => {
+  const script = new Script();
+  for (const index of [40, 41])
+    script.accept(script.append(1, 2, 7, [index, 7], [entry(7)], index), { matchIndex: index + 1 });
+  script.append(1, 2, 7, [42, 7], [entry(7)], 42);
+  script.receive({ ...OLD_REPLY, matchIndex: 43 });
+  script.commit(1, 7, [43, 7]).copy(1, "2", 7, [42, 7], []);
+  expect(await decide(script)).toMatch(/^UNCERTIFIED .*no earlier line sends/);
+});
+
 test("a disk from before the trace fails after its restart, and not before", async () => {
   const script = and(running().restart(2), (it) => it.ask(2, 3, 4, [17, 3]));
   expect(await decide(script)).toBe(`FAILED KeepsShownTerm at ${script.lines.length}`);

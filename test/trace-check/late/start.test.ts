@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, HEADER } from "../handlers/lines.ts";
-import { entry, Script } from "../wire/script.ts";
+import { change, entry, Script } from "../wire/script.ts";
 import { and } from "../wire/twins.ts";
 import { acknowledged, rejectHeartbeat } from "../wire/twins-of-losses.ts";
 import { describeVerdict, raiseIndexes } from "./cuts.ts";
@@ -137,6 +137,28 @@ test("a 0 that every reply has is not the end of a log", async () => {
     it.accept(it.append(1, 2, 1, [2, 1]), { lastLogIndex: 0 }),
   );
   expect(await decide(rejectHeartbeat(script, { lastLogIndex: 0 }).lines)).toBe("PASSED");
+});
+
+test("a 0 in a rejection is the end of a log only if it cannot be a default", async () => {
+  const rejectWithZero = (script: Script) => rejectHeartbeat(script, { lastLogIndex: 0 }).lines;
+  expect(await decide(rejectWithZero(acknowledged()))).toBe("PASSED");
+  expect(await decide(rejectWithZero(rejectHeartbeat(acknowledged(), { lastLogIndex: 2 })))).toBe(
+    "PASSED",
+  );
+  expect(await decide(rejectWithZero(rejectHeartbeat(acknowledged(), {})))).toMatch(
+    /^FAILED KeepsPromise/,
+  );
+
+  const [header, ...lines] = rejectWithZero(acknowledged());
+  const read = ["AppendEntriesResponse:lastLogIndex=lastLogIndex"];
+  expect(await decide([{ ...header, read }, ...lines])).toMatch(/^FAILED KeepsPromise/);
+});
+
+test("a pass says if its first voters are not those of the header", async () => {
+  const { lines } = new Script("12345")
+    .copy(1, "2", 7, [39, 7], [change(7, "123"), entry(7)], 40)
+    .commit(1, 7, [41, 7]);
+  expect((await check(lines)).assumed?.[0]).toContain("voters n1 n2 n3 by a logged configuration");
 });
 
 test("commands that are numbered without old empty entries accuse nobody", async () => {

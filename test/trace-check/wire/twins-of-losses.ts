@@ -12,15 +12,19 @@ export const acknowledged = (committed = 2) =>
     .copy(1, "2", 1, EMPTY, [entry(1), entry(1)])
     .commit(1, 1, [2, 1], committed);
 
-/** n2 says that it has one entry. */
-const preVote = (script: Script, term: number) =>
+/** By default, n2 says that it has one entry. */
+const preVote = (
+  script: Script,
+  term: number,
+  { server = 2, lastLogIndex = 1, lastLogTerm = 1 } = {},
+) =>
   and(script, (it) =>
-    it.send(2, 3, {
+    it.send(server, 3, {
       type: "RequestVoteRequest",
       preVote: true,
       term,
-      lastLogIndex: 1,
-      lastLogTerm: 1,
+      lastLogIndex,
+      lastLogTerm,
     }),
   );
 
@@ -57,6 +61,35 @@ export const LOSSES: readonly Twins[] = [
     "KeepsPromise",
     "a pre-vote after a restart has the committed entries",
     (isSafe) => preVote(acknowledged(isSafe ? 1 : 2).restart(2), 2),
+  ],
+  [
+    "KeepsPromise",
+    "a long log of an old term lacks the later entries",
+    (isSafe) => {
+      const script = acknowledged()
+        .elect(1, "2", 2, [2, 1])
+        .copy(1, "2", 2, [2, 1], [entry(2)])
+        .commit(1, 2, [3, 2]);
+      return preVote(script.restart(2), 3, { lastLogIndex: 3, lastLogTerm: isSafe ? 2 : 1 });
+    },
+  ],
+  [
+    "KeepsPromise",
+    "a leader's pre-vote has the entries for which it has counted itself",
+    (isSafe) => {
+      const script = new Script()
+        .elect(1, "2", 1)
+        .copy(1, isSafe ? "23" : "2", 1, EMPTY, [entry(1), entry(1)]);
+      return preVote(script.commit(1, 1, [2, 1]).restart(1), 2, { server: 1 });
+    },
+  ],
+  [
+    "KeepsPromise",
+    "a 0 that each rejection has may be a default",
+    (isSafe) => {
+      const zero = { lastLogIndex: 0 };
+      return rejectHeartbeat(rejectHeartbeat(acknowledged(), isSafe ? zero : {}), zero);
+    },
   ],
   [
     "KeepsPromise",

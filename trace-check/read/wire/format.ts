@@ -4,6 +4,7 @@
  */
 
 import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/decode-header.ts";
+import type { LogEnd } from "../../kernel/read-log-end.ts";
 import type { FileLocation } from "../files/traces.ts";
 import {
   type AppliedValue,
@@ -12,7 +13,6 @@ import {
   type OtherMessage,
   readHandlerHeader,
 } from "../handlers/call.ts";
-import type { LogEnd } from "./log-end.ts";
 
 /** Below every index. A program may give its first entry the index 0. */
 export const NO_INDEX = -1;

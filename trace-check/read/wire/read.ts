@@ -9,6 +9,7 @@ import {
 } from "../../kernel/decode.ts";
 import { decodeAt, oneOrMany } from "../../kernel/forms.ts";
 import { toList } from "../../kernel/json.ts";
+import { LogEndReader } from "../../kernel/read-log-end.ts";
 import { indexOfApplied } from "../../kernel/reader.ts";
 import type { Fields } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
@@ -25,13 +26,18 @@ import {
   type WireEvent,
   type WireHeader,
 } from "./format.ts";
-import { LogEndReader } from "./log-end.ts";
 
 /** The lines of one server so far. */
 interface Writer {
   readonly file: string;
   /** That of its last line. Undefined if that line had none: the next one is then not checked. */
   seq: number | undefined;
+}
+
+/** They read the messages of one section. */
+interface Readers {
+  readonly messages: MessageReader;
+  readonly ends: LogEndReader;
 }
 
 /** Reads the sections of one execution, one after the other. */
@@ -78,56 +84,73 @@ export class WireReader {
   async read(take: (event: WireEvent) => void, onGap?: (gap: Gap) => void): Promise<void> {
     const writers = new Map<string, Writer>();
     let count = 0;
-    for (const { file, read, notices } of this.#sections) {
-      const messages = new MessageReader(file, true);
-      const ends = new LogEndReader();
-      // A line with several things has them in this order: restart, receipts, sends, applied entries.
+    for (const { file, read, notices, mapping } of this.#sections) {
+      const readers = { messages: new MessageReader(file, true), ends: new LogEndReader(mapping) };
       const readLine = (fields: DecodedWireLine, line: number) => {
         const { server } = fields;
         this.isNumbered &&= fields.seq !== undefined;
         const isFirst = !writers.has(server);
         const lost = followSeq(fields, file, writers);
         if (lost > 0) onGap?.({ at: count, file, line, server, count: lost, isFirst });
-        if (fields.restarted) take({ kind: "restarted", at: count++, file, line, server });
-        for (const kind of ["received", "sent"] as const) {
-          const takeMessage = (it: unknown) =>
-            take(
-              readMessage(
-                it as DecodedMessage,
-                kind,
-                { at: count++, file, line, server },
-                messages,
-                ends,
-              ),
-            );
-          try {
-            if (fields[kind]) decodeAt(kind, oneOrMany(takeMessage), fields[kind]);
-          } catch (error) {
-            // A reply is invalid too if the line of its request is lost.
-            if (!(this.skipsInvalid && error instanceof FormatError)) throw error;
-          }
-        }
-        for (const { index: number, command, stateDigest } of toList(fields.applied))
-          take({
-            kind: "applied",
-            at: count++,
-            file,
-            line,
-            server,
-            index: indexOfApplied(number, this.uncounted),
-            number,
-            command: command === undefined ? undefined : readApplied(command),
-            stateDigest: stateDigest === undefined ? undefined : canonicalJson(stateDigest),
-          });
+        this.#readEvents(fields, () => ({ at: count++, file, line, server }), readers, take);
       };
+
       try {
         for await (const lines of read(this.skipsInvalid ? () => {} : undefined))
           for (const { value, line } of lines)
             atLine(file, line, () => readLine(value as DecodedWireLine, line));
       } finally {
-        for (const notice of messages.notices) notices.add(notice);
+        for (const notice of readers.messages.notices) notices.add(notice);
       }
     }
+  }
+
+  /** A line with several things has them in this order: restart, receipts, sends, applied entries. */
+  #readEvents(
+    fields: DecodedWireLine,
+    placeNext: () => EventPlace,
+    readers: Readers,
+    take: (event: WireEvent) => void,
+  ): void {
+    if (fields.restarted) take({ kind: "restarted", ...placeNext() });
+
+    for (const kind of ["received", "sent"] as const) {
+      const takeMessage = (it: unknown) =>
+        take(readMessage(it as DecodedMessage, kind, placeNext(), readers));
+      if (fields[kind]) this.#readEach(kind, fields[kind], takeMessage);
+    }
+
+    for (const applied of toList(fields.applied)) take(this.#readApplied(applied, placeNext()));
+  }
+
+  #readEach(field: string, messages: unknown, takeMessage: (message: unknown) => void): void {
+    try {
+      decodeAt(field, oneOrMany(takeMessage), messages);
+    } catch (error) {
+      // A reply is invalid too if the line of its request is lost.
+      if (!(this.skipsInvalid && error instanceof FormatError)) throw error;
+    }
+  }
+
+  #readApplied(
+    {
+      index: number,
+      command,
+      stateDigest,
+    }: { index: number; command?: unknown; stateDigest?: unknown },
+    { at, file, line, server }: EventPlace,
+  ): WireEvent {
+    return {
+      kind: "applied",
+      at,
+      file,
+      line,
+      server,
+      index: indexOfApplied(number, this.uncounted),
+      number,
+      command: command === undefined ? undefined : readApplied(command),
+      stateDigest: stateDigest === undefined ? undefined : canonicalJson(stateDigest),
+    };
   }
 }
 
@@ -136,13 +159,12 @@ function readMessage(
   fields: DecodedMessage,
   kind: "sent" | "received",
   { at, file, line, server }: EventPlace,
-  messages: MessageReader,
-  ends: LogEndReader,
+  { messages, ends }: Readers,
 ): WireEvent {
   const isSent = kind === "sent";
   const end = isSent ? "from" : "to";
   const message = messages.read(fields, server, end);
-  const logEnd = isSent ? ends.read(fields) : undefined;
+  const logEnd = isSent ? ends.read(fields, server) : undefined;
   if ("isOther" in message || message.type === "PreVote") {
     const other = readOther(fields);
     const read = { message: other, hasContent: hasContent(fields, other) };

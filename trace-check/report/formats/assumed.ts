@@ -3,16 +3,20 @@ import { counted } from "../../../src/support/counted.ts";
 import { joined } from "../../../src/support/text.ts";
 import type { Assumed } from "../../kernel/verdict.ts";
 
-/** One clause for a late start, and one for the gaps. */
-export function describeAssumed({ start, lostLines }: Assumed): readonly string[] {
-  const gaps = lostLines === 0 ? [] : [`only safe steps in ${counted(lostLines, "lost line")}`];
+/** One clause each for a late start, for servers whose lines begin even later, and for the gaps. */
+export function describeAssumed({ start, lostLines, lateServers }: Assumed): readonly string[] {
+  // A line may have a list of messages, so the size of a gap does not bound its steps.
+  const gaps =
+    lostLines === 0 ? [] : [`any number of safe steps in ${counted(lostLines, "lost line")}`];
   if (start === undefined) return gaps;
 
   const leaders = start.leaders.map(([server, term]) => `${server} leads term ${term}`);
   const parts = [
     leaders.length === 0 ? "no leader" : joined(leaders),
     counted(start.committed, "committed entry", "committed entries"),
-    `voters ${start.voters.join(" ")}`,
+    `voters ${start.voters.join(" ")}${start.hasOtherVoters ? " by a logged configuration, not by the header" : ""}`,
   ];
-  return [`a safe start (${parts.join(", ")})`, ...gaps];
+  const late =
+    lateServers.length === 0 ? [] : [`safe steps before the first line of ${joined(lateServers)}`];
+  return [`a safe start (${parts.join(", ")})`, ...late, ...gaps];
 }

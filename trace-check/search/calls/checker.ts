@@ -31,7 +31,7 @@ import { continueLeadership } from "../safe-raft/start-leader.ts";
 import type { ServerView } from "../safe-raft/state.ts";
 import { addAnswers, emptyRuleCounts, type RuleCounts } from "../steps/coverage.ts";
 import { faultInAllowed } from "./allowable.ts";
-import type { AssumedPast } from "./assumed-past.ts";
+import type { AssumedPast, LateSteps } from "./assumed-past.ts";
 import { type CheckedCall, History } from "./history.ts";
 
 export interface AnswerCheckOptions extends ClientOptions {
@@ -86,6 +86,7 @@ export class CallChecker {
   /** How many messages the calls had. */
   messages = 0;
   readonly #options: AnswerCheckOptions;
+  readonly #lateSteps: LateSteps | undefined;
   readonly #history: History;
   /** By server, how many of its calls had a message or a client. Only separate files count them. */
   readonly #busyCalls = new Map<string, number>();
@@ -113,7 +114,7 @@ export class CallChecker {
     this.past = options.past;
     const voters = this.past?.voters ?? header.voters;
     this.cluster = new Cluster({ ...header, voters, allow }, options.recordsSteps === true);
-    this.past?.play(this.cluster);
+    this.#lateSteps = this.past?.play(this.cluster);
     if (options.learned !== undefined) this.cluster.learned = options.learned;
     this.cluster.showsEntries = this.cluster.learned.showsEntries;
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
@@ -233,6 +234,9 @@ export class CallChecker {
    */
   #waitOf(read: Call): Wait | null {
     this.begin();
+    const awaited = this.#lateSteps?.findAwaited(read.server);
+    if (awaited !== undefined) return { server: awaited, waitPriority: Number.MAX_SAFE_INTEGER };
+
     const call = this.indexing.fromOne(read);
     this.#lookedUpCall = read;
     this.#found = call.received === null ? undefined : sentAs(this.cluster, call.received);
@@ -276,6 +280,7 @@ export class CallChecker {
       this.cluster.spec.endCall();
       const kept = keptEntries(before, server);
       this.#pass({ cluster: this.cluster, call, server, before, request, kept });
+      this.#lateSteps?.follow(call);
       return true;
     } catch (error) {
       if (!(error instanceof LineFails)) throw error;

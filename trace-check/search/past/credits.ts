@@ -1,5 +1,6 @@
 /** The first commits of a leader, and the acknowledgements that the trace has for each. */
 import type { Line } from "../../kernel/read-line.ts";
+import type { Message } from "../../kernel/read-message.ts";
 import { findLastIndex, isOfLeader } from "./made-up.ts";
 import { OPENING_LINES, type Opening, Requests } from "./opening.ts";
 import { findEnd } from "./tree.ts";
@@ -30,71 +31,97 @@ export interface FirstCommits {
 
 /** Goes through the lines of a term's leader. */
 export function findFirstCommits(opening: Opening, term: number): FirstCommits {
-  const { leader, base } = opening.tree.get(term);
-  const { lines } = opening.get(leader);
-  const requests = new Requests();
-  const acknowledged = new Map<number, number>();
-  const lowestSent = new Map<number, number>();
-  /** The followers with a reply that does not say how far it reaches. */
-  const vague = new Set<number>();
-  const commits: FirstCommit[] = [];
-  let isFirst = true;
-  let hasLeft = false;
-  let highest = 0;
-  /** Once it has committed all that it has sent, its next entries are new, and need logged replies. */
-  let hasCaughtUp = false;
+  const { lines } = opening.get(opening.tree.get(term).leader);
+  const leader = new LeaderLines(opening, term);
+  const hasTakenAll = lines.every((line) => leader.take(line)) && lines.length < OPENING_LINES;
+  const horizon = findOldEnd(lines[0], term) ?? (hasTakenAll ? Infinity : leader.highest);
+  return { commits: leader.commits, horizon };
+}
+
+/** What the lines of one leader have shown so far. */
+class LeaderLines {
+  readonly commits: FirstCommit[] = [];
+  /** The highest index that it has sent or committed. */
+  highest = 0;
+  readonly #opening: Opening;
+  readonly #term: number;
+  readonly #requests = new Requests();
+  /** By follower. */
+  readonly #acknowledged = new Map<number, number>();
+  readonly #lowestSent = new Map<number, number>();
   /** The indexes of its own entries that its requests and states have called committed. */
-  const counted = new Set<number>();
+  readonly #counted = new Set<number>();
+  /** Whether some reply does not say how far it reaches. */
+  #hasVagueReply = false;
+  #hasShownCommit = false;
+  #hasLeft = false;
+  /** Once it has committed all that it has sent, its next entries are new, and need logged replies. */
+  #hasCaughtUp = false;
 
-  for (const line of lines) {
-    for (const reply of line.received) {
-      hasLeft ||= isOfLeader(reply) && (reply.term ?? 0) > term;
-      if (reply.kind !== "Ack" || reply.term !== term) continue;
-      const isNamed = reply.id !== undefined && opening.header.format === "wire";
-      const request = isNamed ? requests.find(reply, opening.header) : undefined;
-      const index = reply.index ?? (request && findLastIndex(request));
-      if (index === undefined) vague.add(reply.from);
-      else acknowledged.set(reply.from, Math.max(index, acknowledged.get(reply.from) ?? 0));
-    }
-
-    hasLeft ||= line.sent.some((it) => isOfLeader(it) && (it.term ?? 0) > term);
-    const index = findClaim(line, term, hasLeft);
-    const isOnlyApplied = line.applied?.[0]?.index !== undefined;
-    if (!isFirst && !isOnlyApplied && index > (base?.index ?? 0)) counted.add(index);
-    if (counted.size > MAX_ASSUMED_COMMITS) break;
-    if (!hasCaughtUp && index > (commits.at(-1)?.index ?? 0)) {
-      const holders = [...acknowledged].flatMap(([it, end]) => (end >= index ? it : []));
-      const behind = [...lowestSent].flatMap(([it, first]) => (first <= index ? it : []));
-      commits.push({
-        index,
-        isFirst,
-        holders,
-        behind,
-        followsReply: holders.length + vague.size > 0,
-      });
-    }
-    hasCaughtUp ||= lowestSent.size > 0 && index === highest;
-    highest = Math.max(highest, index);
-
-    isFirst &&= line.state.commitIndex === undefined;
-    for (const request of line.sent.filter((it) => isOfLeader(it) && it.term === term)) {
-      const { kind, to, index: previous = 0, count } = request;
-      requests.add(request);
-      highest = Math.max(highest, findLastIndex(request));
-      hasCaughtUp ||= kind === "Entries" && index > 0 && previous === index && index === highest;
-      // A heartbeat that names no entry may have less than the commit index.
-      isFirst &&= kind === "Commit" || findLastIndex(request) === 0;
-      if (count) lowestSent.set(to, Math.min(previous + 1, lowestSent.get(to) ?? Infinity));
-    }
+  constructor(opening: Opening, term: number) {
+    this.#opening = opening;
+    this.#term = term;
   }
 
-  const shown = findOldEnd(lines[0], term);
-  return {
-    commits,
-    horizon:
-      shown ??
-      (counted.size > MAX_ASSUMED_COMMITS || lines.length === OPENING_LINES ? highest : Infinity),
-  };
+  /** False if nothing from this line on may rest on the past. */
+  take(line: Line): boolean {
+    const { received, sent, state } = line;
+    const term = this.#term;
+    this.#hasLeft ||= [...received, ...sent].some((it) => isOfLeader(it) && (it.term ?? 0) > term);
+    for (const reply of received)
+      if (reply.kind === "Ack" && reply.term === term) this.#receive(reply);
+
+    const index = findClaim(line, term, this.#hasLeft);
+    if (this.#isOwnCommit(line, index)) this.#counted.add(index);
+    if (this.#counted.size > MAX_ASSUMED_COMMITS) return false;
+    this.#commit(index);
+
+    this.#hasShownCommit ||= state.commitIndex !== undefined;
+    for (const request of sent.filter((it) => isOfLeader(it) && it.term === term))
+      this.#send(request, index);
+    return true;
+  }
+
+  #receive(reply: Message): void {
+    const { header } = this.#opening;
+    const isNamed = reply.id !== undefined && header.format === "wire";
+    const request = isNamed ? this.#requests.find(reply, header) : undefined;
+    const index = reply.index ?? (request && findLastIndex(request));
+    if (index === undefined) this.#hasVagueReply = true;
+    else
+      this.#acknowledged.set(reply.from, Math.max(index, this.#acknowledged.get(reply.from) ?? 0));
+  }
+
+  #isOwnCommit({ applied }: Line, index: number): boolean {
+    const { base } = this.#opening.tree.get(this.#term);
+    const isOnlyApplied = applied?.[0]?.index !== undefined;
+    return this.#hasShownCommit && !isOnlyApplied && index > (base?.index ?? 0);
+  }
+
+  #commit(index: number): void {
+    if (!this.#hasCaughtUp && index > (this.commits.at(-1)?.index ?? 0)) {
+      const holders = [...this.#acknowledged].flatMap(([it, end]) => (end >= index ? it : []));
+      const behind = [...this.#lowestSent].flatMap(([it, first]) => (first <= index ? it : []));
+      const followsReply = holders.length > 0 || this.#hasVagueReply;
+      this.commits.push({ index, isFirst: !this.#hasShownCommit, holders, behind, followsReply });
+    }
+
+    this.#hasCaughtUp ||= this.#lowestSent.size > 0 && index === this.highest;
+    this.highest = Math.max(this.highest, index);
+  }
+
+  #send(request: Message, committed: number): void {
+    const { kind, to, index: previous = 0, count } = request;
+    this.#requests.add(request);
+    this.highest = Math.max(this.highest, findLastIndex(request));
+    if (kind === "Commit") return;
+
+    this.#hasCaughtUp ||= committed > 0 && previous === committed && committed === this.highest;
+    // A heartbeat that names no entry may have less than the commit index.
+    this.#hasShownCommit ||= findLastIndex(request) > 0;
+    if (count)
+      this.#lowestSent.set(to, Math.min(previous + 1, this.#lowestSent.get(to) ?? Infinity));
+  }
 }
 
 /** The highest index that a line of a leader takes for committed in its term. */

@@ -4,7 +4,9 @@ import type { Message } from "../../kernel/read-message.ts";
 import { byKey, obtain } from "../../violations/wire/collections.ts";
 import { type FirstCommits, findFirstCommits } from "./credits.ts";
 import { findFirstLog } from "./first-log.ts";
-import { findLastIndex, isOfLeader } from "./made-up.ts";
+import { findFirstTerm } from "./first-term.ts";
+import type { LateServer } from "./late-servers.ts";
+import { findLastIndex, findNamed, findToldCommit, isOfLeader, showsLeader } from "./made-up.ts";
 import type { Opening, ServerOpening } from "./opening.ts";
 import { chooseLonger, EMPTY, type Log, type LogTree } from "./tree.ts";
 
@@ -19,6 +21,12 @@ export interface Need {
 /** A claim is traced back through so many of the requests that its server has received first. */
 const MAX_REQUESTS = 256;
 
+/** How a past reads the first lines. */
+export interface PastKind {
+  readonly hasLateSends: boolean;
+  readonly lateServers: readonly LateServer[];
+}
+
 export class Demands {
   readonly opening: Opening;
   /** Whether threads may have logged sends long after their decisions. That allows more of a past. */
@@ -31,26 +39,38 @@ export class Demands {
   readonly firstLogs = new Map<number, Log>();
   /** The received messages that the past must send. All others in flight have no effect. */
   readonly inFlight = new Set<Message>();
+  /** The sent replies whose requests the past must send. */
+  readonly orphans: readonly Message[];
+  /** By server: the logs that it needs, and that have entries from within the trace. */
+  readonly newLogs = new Map<number, Log[]>();
   /** What was committed before the trace. */
   committed = EMPTY;
   readonly #tree: LogTree;
   readonly #needs = new Map<number, Need[]>();
 
-  constructor(opening: Opening, { hasLateSends }: { hasLateSends: boolean }) {
+  constructor(opening: Opening, { hasLateSends, lateServers }: PastKind) {
     this.opening = opening;
     this.hasLateSends = hasLateSends;
     this.#tree = opening.tree;
-    this.firstTerm = this.#findFirstTerm();
+    this.firstTerm = findFirstTerm(opening);
 
-    const early = [...opening.inFlight.keys(), ...opening.orphans];
+    const answers = new Map(lateServers.flatMap((it) => [...it.answers]));
+    const early = [...opening.inFlight.keys(), ...opening.orphans].filter((it) => !answers.has(it));
     for (const [term, { leader }] of byKey(this.#tree.terms))
       if (leader > 0 && term >= this.firstTerm && this.#wasElected(term, early))
         this.led.set(term, findFirstCommits(opening, term));
 
     for (const [term, first] of this.led) this.#addLeader(term, first);
     for (const server of opening.servers) this.#addServer(server);
-    for (const message of opening.inFlight.keys())
+
+    // A late server answers logged requests after the past, so it must not have left their terms.
+    const isOfPast = (it: Message) => !answers.has(it) || (it.term ?? 0) < this.lastLed;
+    this.orphans = opening.orphans.filter(isOfPast);
+    for (const message of [...opening.inFlight.keys()].filter(isOfPast))
       if (this.#addInFlight(message)) this.inFlight.add(message);
+    for (const { request } of answers.values())
+      if (request.kind === "Entries") this.#need(request.to, findNamed(request), request.term ?? 0);
+
     this.#addChanges();
     for (const needs of this.#needs.values())
       needs.sort((a, b) =>
@@ -78,43 +98,16 @@ export class Demands {
     }
   }
 
-  /** The lowest term in which a logged line leads or follows. */
-  #findFirstTerm(): number {
-    const { terms } = this.#tree;
-    let first = 1 + (byKey(terms).findLast(([, { leader }]) => leader > 0)?.[0] ?? 0);
-    const lower = (term = 0) => {
-      if (terms.get(term)?.leader) first = Math.min(first, term);
-    };
-
-    for (const { lines, answered } of this.opening.servers)
-      for (const { sent, received, state } of lines) {
-        if (state.role === "Leader") lower(state.currentTerm);
-        for (const message of received)
-          if (
-            message.kind === "Commit" ||
-            (message.kind === "Entries" && message.term === state.currentTerm)
-          )
-            lower(message.term);
-        for (const message of sent) {
-          const { kind, index, term = 0 } = message;
-          if (kind === "Entries" || (kind === "Ack" && index !== 0))
-            lower(answered.get(message)?.term ?? term);
-          // A server that votes or campaigns may get its entries only afterwards.
-          if (kind === "Ask" || kind === "Vote") first = Math.min(first, Math.max(1, term));
-        }
-      }
-    return first;
+  #wasElected(term: number, early: readonly Message[]): boolean {
+    const { highestTerm, id } = this.opening.get(this.#tree.get(term).leader);
+    if (highestTerm < term) return false;
+    if (early.some((it) => it.term === term && showsLeader(it))) return true;
+    return this.findLastTerm(id) >= term && this.#beginsElected(id, term);
   }
 
-  #wasElected(term: number, early: readonly Message[]): boolean {
-    const { lines, highestTerm, id } = this.opening.get(this.#tree.get(term).leader);
-    if (highestTerm < term) return false;
-    const follows = ({ kind, index }: Message) =>
-      kind === "Entries" || (kind === "Ack" && index !== 0);
-    if (early.some((it) => it.term === term && follows(it))) return true;
-    if (this.findLastTerm(id) < term) return false;
-
-    for (const { received, sent, state } of lines) {
+  /** Whether the lines of a leader lack the end of its campaign. */
+  #beginsElected(leader: number, term: number): boolean {
+    for (const { received, sent, state } of this.opening.get(leader).lines) {
       const isVoted = received.some((it) => it.kind === "Vote" && it.term === term);
       if (state.currentTerm === term && (state.role ?? "Leader") !== "Leader")
         return state.role === "Follower" && !isVoted;
@@ -133,6 +126,7 @@ export class Demands {
 
   #need(server: number, log: Log, term: number, { isWhole = false } = {}): void {
     const old = this.keepOld(log);
+    if (old.index < log.index) obtain(this.newLogs, server, () => []).push(log);
     const needs = obtain(this.#needs, server, () => []);
     const isKnown = needs.some((it) => it.term <= term && this.#tree.has(it.log, old));
     if (isWhole || !isKnown) needs.push({ log: old, term, isWhole });
@@ -155,22 +149,24 @@ export class Demands {
     }
   }
 
-  /** A server needs each entry that it shows, unless a logged request has brought it. */
   #addServer(server: ServerOpening): void {
-    const { id, lines, answered, highestTerm } = server;
-    const tree = this.#tree;
     this.#addKnownCommit(server);
 
-    const first = findFirstLog(tree, server);
-    if (first !== undefined) {
-      this.firstLogs.set(id, first);
-      this.#need(id, first, highestTerm, { isWhole: true });
-      return;
+    const first = findFirstLog(this.#tree, server);
+    if (first === undefined) this.#addShownLogs(server);
+    else {
+      this.firstLogs.set(server.id, first);
+      this.#need(server.id, first, server.highestTerm, { isWhole: true });
     }
+  }
 
+  /** A server needs each entry that it shows, unless a logged request has brought it. */
+  #addShownLogs(server: ServerOpening): void {
+    const { id, lines, highestTerm } = server;
     const requests: Message[] = [];
-    let shownTerm = this.firstTerm;
-    const show = (log: Log, term: number, { isWhole = false } = {}) => {
+    const lateTerm = this.hasLateSends ? Math.min(highestTerm, this.lastLed) : 0;
+    let lowestTerm = Math.max(this.firstTerm, lateTerm);
+    const show = ({ log, term, isWhole }: Need) => {
       const usable = requests.filter(({ term: its = 0 }) => its <= term);
       const old = this.#traceBack(id, log, usable);
       this.#need(id, old, Math.min(term, highestTerm), {
@@ -179,35 +175,43 @@ export class Demands {
     };
 
     for (const line of lines) {
-      const lowest = this.hasLateSends
-        ? Math.max(shownTerm, Math.min(highestTerm, this.#lastLed))
-        : shownTerm;
       requests.push(
-        ...line.received.filter((it) => (it.isDone || it.count) && (it.term ?? 0) >= lowest),
+        ...line.received.filter(
+          ({ isDone, count, term = 0 }) => (isDone || count) && term >= lowestTerm,
+        ),
       );
       if (requests.length > MAX_REQUESTS) break;
 
-      for (const message of line.sent) {
-        const { kind, term = 0, index, indexTerm = 0 } = message;
-        const request = answered.get(message) ?? message;
-        if (kind === "Ask")
-          show({ index: index ?? 0, term: indexTerm }, term - 1, { isWhole: true });
-        if (kind === "Ack")
-          show(tree.cut(tree.findLog(request.term ?? 0), index ?? findLastIndex(request)), term);
-        if (kind === "Ask" || kind === "Vote" || kind === "Ack")
-          shownTerm = Math.max(shownTerm, term);
-      }
-      const committed = findKnownCommit(line);
-      if (committed > 0) show(tree.cut(tree.trunk, committed), Number.POSITIVE_INFINITY);
+      for (const shown of this.#listShown(server, line)) show(shown);
+      const binding = line.sent.filter(({ kind }) => ["Ask", "Vote", "Ack"].includes(kind));
+      lowestTerm = Math.max(lowestTerm, ...binding.map(({ term = 0 }) => term));
     }
 
     // A candidate's requests may all lie before the trace.
-    for (const [term, { leader, base = EMPTY }] of tree.terms)
+    for (const [term, { leader, base = EMPTY }] of this.#tree.terms)
       if (leader === id && term >= this.firstTerm && term <= highestTerm)
-        show(base, term - 1, { isWhole: true });
+        show({ log: base, term: term - 1, isWhole: true });
   }
 
-  get #lastLed(): number {
+  /** The logs that a line claims, acknowledges, or takes for committed. */
+  *#listShown({ answered }: ServerOpening, line: Line): Generator<Need> {
+    const tree = this.#tree;
+    for (const message of line.sent) {
+      const { kind, term = 0, index } = message;
+      if (kind === "Ask") yield { log: findNamed(message), term: term - 1, isWhole: true };
+      if (kind !== "Ack") continue;
+      const request = answered.get(message) ?? message;
+      const log = tree.cut(tree.findLog(request.term ?? 0), index ?? findLastIndex(request));
+      yield { log, term, isWhole: false };
+    }
+
+    const committed = findKnownCommit(line);
+    if (committed > 0)
+      yield { log: tree.cut(tree.trunk, committed), term: Infinity, isWhole: false };
+  }
+
+  /** The last term whose leader was elected before the trace; 0 for none. */
+  get lastLed(): number {
     return Math.max(0, ...this.led.keys());
   }
 
@@ -234,13 +238,9 @@ export class Demands {
     let told = 0;
     let lowestNew = Number.POSITIVE_INFINITY;
     for (const line of lines) {
-      for (const { kind, term = 0, index, count, leaderCommit = 0 } of line.received) {
-        if (term < this.firstTerm) continue;
-        told = Math.max(told, kind === "Commit" ? (index ?? 0) : leaderCommit);
-        const { leader, base = EMPTY } = this.#tree.get(term);
-        if (kind === "Ack" && leader === id) lowestNew = Math.min(lowestNew, base.index + 1);
-        if (count && !this.hasLateSends) lowestNew = Math.min(lowestNew, (index ?? 0) + 1);
-      }
+      const receipts = line.received.filter(({ term = 0 }) => term >= this.firstTerm);
+      told = Math.max(told, ...receipts.map(findToldCommit));
+      lowestNew = Math.min(lowestNew, ...receipts.map((it) => this.#findLowestNew(id, it)));
 
       const requests = line.sent.filter(({ kind }) => kind === "Entries");
       const index = Math.max(findKnownCommit(line), ...requests.map((it) => it.leaderCommit ?? 0));
@@ -251,46 +251,49 @@ export class Demands {
     }
   }
 
+  /** The lowest index whose commit may follow from a receipt. */
+  #findLowestNew(server: number, { kind, term = 0, index = 0, count }: Message): number {
+    const { leader, base = EMPTY } = this.#tree.get(term);
+    if (kind === "Ack" && leader === server) return base.index + 1;
+    return count && !this.hasLateSends ? index + 1 : Number.POSITIVE_INFINITY;
+  }
+
+  #isOld(log: Log): boolean {
+    return this.keepOld(log).index === log.index;
+  }
+
   /** @returns whether the past must send it */
   #addInFlight(message: Message): boolean {
-    const {
-      kind,
-      from,
-      to,
-      term = 0,
-      index = 0,
-      indexTerm = 0,
-      leaderCommit = 0,
-      commit,
-    } = message;
-    const tree = this.#tree;
-    const named = { index, term: indexTerm };
-    const isOld = (log: Log) => this.keepOld(log).index === log.index;
+    const { kind, from, term = 0, commit } = message;
+    const named = findNamed(message);
     if (commit !== undefined) this.#commit(commit[0]);
-    if (term < this.firstTerm && kind !== "Commit") return false;
-
-    if (kind === "Ask") {
-      const { answered, lines } = this.opening.get(to);
-      const isGranted = [...answered.keys()].some(
-        (it) => it.kind === "Vote" && it.to === from && it.term === term,
-      );
-      if (
-        !isGranted &&
-        !lines.some(({ state }) => state.currentTerm === term && state.votedFor === from)
-      )
-        return false;
-      this.#need(from, named, term - 1, { isWhole: true });
-      return true;
-    }
-    if (kind === "Vote") return true;
-    if (kind === "Commit" && isOld(named)) {
-      this.#commit(index);
+    if (kind === "Commit" && this.#isOld(named)) {
+      this.#commit(named.index);
       this.#need(from, named, term);
       return true;
     }
 
+    if (term < this.firstTerm) return false;
+    if (kind === "Vote") return true;
+    return kind === "Ask" ? this.#addVoteRequest(message) : this.#addReplication(message);
+  }
+
+  /** It matters only if its receiver votes for its sender. */
+  #addVoteRequest(request: Message): boolean {
+    const { from, to, term = 0 } = request;
+    const { answered, lines } = this.opening.get(to);
+    const isGranted =
+      [...answered.keys()].some((it) => it.kind === "Vote" && it.to === from && it.term === term) ||
+      lines.some(({ state }) => state.currentTerm === term && state.votedFor === from);
+    if (isGranted) this.#need(from, findNamed(request), term - 1, { isWhole: true });
+    return isGranted;
+  }
+
+  #addReplication(message: Message): boolean {
+    const { kind, from, term = 0, index = 0, leaderCommit = 0 } = message;
+    const tree = this.#tree;
     const log = tree.cut(tree.findLog(term), findLastIndex(message));
-    if (!this.led.has(term) || !isOld(log)) return false;
+    if (!this.led.has(term) || !this.#isOld(log)) return false;
     if (kind === "Ack" && index > 0) this.#need(from, log, term);
     this.#commit(leaderCommit);
     // A logged matchIndex may rest on a reply that has none.
@@ -310,7 +313,7 @@ export class Demands {
 }
 
 /** The highest index that a line takes for committed, without a leader's requests. */
-function findKnownCommit({ state, sent, applied = [] }: Line): number {
+export function findKnownCommit({ state, sent, applied = [] }: Line): number {
   const named = sent.map(({ kind, index, commit }) => (kind === "Commit" ? index : commit?.[0]));
   const all = [state.commitIndex, state.lastApplied, state.snapshotIndex, applied.at(-1)?.index];
   return Math.max(...[...all, ...named].map((it) => it ?? 0));

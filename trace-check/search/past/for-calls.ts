@@ -11,7 +11,7 @@ import type { Call, LoggedEntry, LoggedMessage } from "../../read/handlers/call.
 import { Indexing } from "../../read/handlers/indexing.ts";
 import { CallReader } from "../../read/handlers/read-call.ts";
 import { readEntry } from "../../read/handlers/read-entry.ts";
-import type { AssumedPast } from "../calls/assumed-past.ts";
+import type { AssumedPast, LateSteps } from "../calls/assumed-past.ts";
 import { takeSteps } from "../safe-raft/call-steps.ts";
 import type { Cluster } from "../safe-raft/cluster.ts";
 import { LineFails } from "../safe-raft/faults.ts";
@@ -19,6 +19,7 @@ import { writeAssumption } from "./made-up.ts";
 import type { Past } from "./plan.ts";
 import { type CallOpening, placeLine } from "./read-calls.ts";
 import { shortenCall } from "./shorten-call.ts";
+import type { LeadInLine } from "./stage.ts";
 
 const TYPES: Partial<Record<Message["kind"], readonly [LoggedMessage["type"], position?: string]>> =
   {
@@ -67,7 +68,7 @@ export class PastOfCalls implements AssumedPast {
   }
 
   /** Takes the steps before the first logged call. @throws TraceFormatError if the spec forbids one */
-  play(cluster: Cluster): void {
+  play(cluster: Cluster): LateSteps {
     const { start, lines } = this.past;
     const { names, file } = this.#read;
     for (const name of names) cluster.server(name);
@@ -79,9 +80,31 @@ export class PastOfCalls implements AssumedPast {
 
     // These calls count from 1, however the trace does.
     const reader = new CallReader(file, new Indexing());
-    for (const line of lines)
+    const take = (line: Line) => {
       this.#take(cluster, line, reader.read(this.#writeCall(line), WHOLE_FILE));
-    cluster.notes.forgetLine();
+      cluster.notes.forgetLine();
+    };
+    for (const line of lines) take(line);
+    return this.#queueLeadIns(take);
+  }
+
+  #queueLeadIns(take: (line: Line) => void): LateSteps {
+    const queues = this.past.leadIns.map((lines) => [...lines]);
+    /** By server: the place after its last call. */
+    const reached = new Map<string, number>();
+    const isDue = ({ after }: LeadInLine) =>
+      after.position < (reached.get(this.#name(after.server)) ?? 0);
+
+    return {
+      follow: ({ server, line }) => {
+        reached.set(server, placeLine(0, line + 1));
+        for (const queue of queues) while (queue[0] && isDue(queue[0])) take(queue.shift() as Line);
+      },
+      findAwaited: (server) => {
+        const next = queues.find(([first]) => first && this.#name(first.server) === server)?.[0];
+        return next && this.#name(next.after.server);
+      },
+    };
   }
 
   #take(cluster: Cluster, line: Line, call: Call): void {

@@ -54,7 +54,7 @@ export function* searchCompleted(
     if (idle === undefined) return line;
     return { ...line, received: line.received.map((it, at) => (idle.includes(at) ? IDLE : it)) };
   };
-  const preface = past?.lines ?? [];
+  const preface = past ? [...past.lines, ...past.leadIns.flat()] : [];
   const rest = hasGaps
     ? fillGaps(header, lines.packed, read, preface)
     : Array.from({ length: lines.packed.length }, (_, position) => position);

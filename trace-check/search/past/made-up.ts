@@ -80,3 +80,18 @@ export function findLastIndex({ index = 0, count = 0 }: Message): number {
 export function isOfLeader({ kind }: Message): boolean {
   return kind === "Entries" || kind === "Commit";
 }
+
+/** Whether a message can exist only if its term has a leader. */
+export function showsLeader({ kind, index }: Message): boolean {
+  return kind === "Entries" || (kind === "Ack" && index !== 0);
+}
+
+/** The entry that a request names: a candidate's last, the one before its entries, or a snapshot's. */
+export function findNamed({ index = 0, indexTerm = 0 }: Message): Log {
+  return { index, term: indexTerm };
+}
+
+/** The highest index that a request calls committed. */
+export function findToldCommit({ kind, index = 0, leaderCommit = 0 }: Message): number {
+  return kind === "Commit" ? index : leaderCommit;
+}

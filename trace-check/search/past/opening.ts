@@ -44,6 +44,26 @@ export class Requests {
   }
 }
 
+/**
+ * A follower that acknowledges more and more within the trace has hardly acknowledged still more
+ * before it. To assume that would excuse a reply that nobody has sent.
+ */
+class Rounds {
+  /** By follower and term: the lowest indexes in its acknowledgements, of which both ends are logged. */
+  readonly #lowest = new Map<string, readonly number[]>();
+
+  add({ kind, from, term, index }: Message): void {
+    if (kind !== "Ack" || !index) return;
+    const all = new Set(this.#lowest.get(`${from} ${term}`)).add(index);
+    this.#lowest.set(`${from} ${term}`, [...all].sort((a, b) => a - b).slice(0, 2));
+  }
+
+  /** Whether two lower acknowledgements have arrived before this one. */
+  precede({ kind, from, term, index = 0 }: Message): boolean {
+    return kind === "Ack" && index > (this.#lowest.get(`${from} ${term}`)?.[1] ?? Infinity);
+  }
+}
+
 export class ServerOpening {
   readonly id: number;
   readonly lines: PlacedLine[] = [];
@@ -129,11 +149,14 @@ export class Opening {
       ),
     );
     for (const { send } of receipts) if (send) send.surplus--;
+    const rounds = new Rounds();
     for (const { line, message, send } of receipts) {
       const isEarly =
         send?.file === line.file ? send.position > line.position : (send?.surplus ?? -1) < 0;
       const term = claimsNothing(message.kind) ? 0 : (message.term ?? 0);
-      if (isEarly && term <= this.get(message.from).highestTerm) this.inFlight.set(message, line);
+      if (!isEarly) rounds.add(message);
+      else if (term <= this.get(message.from).highestTerm && !rounds.precede(message))
+        this.inFlight.set(message, line);
     }
     this.#sends.clear();
   }

@@ -5,15 +5,20 @@ import type { Line } from "../../kernel/read-line.ts";
 import { isReply, type Message } from "../../kernel/read-message.ts";
 import { byKey } from "../../violations/wire/collections.ts";
 import { isEvidence } from "../wire/trace.ts";
-import { Demands } from "./demands.ts";
+import { Demands, type PastKind } from "./demands.ts";
+import { findLateServers } from "./late-servers.ts";
+import { LeadIn } from "./lead-in.ts";
 import { isOfLeader } from "./made-up.ts";
 import type { Opening } from "./opening.ts";
-import { type FirstState, writePreface } from "./preface.ts";
+import { playPreface } from "./preface.ts";
+import type { FirstState, LeadInLine } from "./stage.ts";
 import { chooseLonger, EMPTY, type Log } from "./tree.ts";
 
 export interface Past {
   readonly start: Start;
   readonly lines: readonly Line[];
+  /** What servers do until their first lines, if those come later than others. Each list is in order. */
+  readonly leadIns: readonly (readonly LeadInLine[])[];
   /** By the position of a line: which of its receipts are from before the trace, and have no effect. */
   readonly idle: ReadonlyMap<number, readonly number[]>;
 }
@@ -26,22 +31,37 @@ export const MAX_ASSUMED_ENTRIES = 100_000;
 
 /** The pasts to try, the smallest first. A cluster that looks new gets none. */
 export function* proposePasts(opening: Opening): Generator<Past> {
-  const early = [...opening.inFlight.keys(), ...opening.orphans];
   if (looksNew(opening)) return;
 
   const tried = new Set<string>();
-  for (const hasLateSends of early.length > 0 ? [false, true] : [false]) {
-    const demands = new Demands(opening, { hasLateSends });
+  for (const kind of listKinds(opening)) {
+    const demands = new Demands(opening, kind);
     if (demands.committed.index > MAX_ASSUMED_ENTRIES) return;
 
     for (const state of listFirstStates(demands)) {
       const start = describe(state, demands);
-      const lines = writePreface(demands, state);
-      const text = JSON.stringify([start, lines]);
-      if (!tried.has(text)) yield { start, lines, idle: listIdle(demands) };
+      const stage = playPreface(demands, state);
+      const leadIns = [
+        ...kind.lateServers.map((it) => new LeadIn(stage, it).play()),
+        ...stage.lateReceipts.map((line) => [line]),
+      ];
+      const past = { start, lines: stage.lines, leadIns };
+      const text = JSON.stringify(past);
+      if (!tried.has(text)) yield { ...past, idle: listIdle(demands, leadIns) };
       tried.add(text);
     }
   }
+}
+
+function* listKinds(opening: Opening): Generator<PastKind> {
+  yield { hasLateSends: false, lateServers: [] };
+  if (opening.inFlight.size + opening.orphans.length === 0) return;
+  yield { hasLateSends: true, lateServers: [] };
+
+  const lateServers = findLateServers(opening);
+  if (lateServers.length === 0) return;
+  yield { hasLateSends: false, lateServers };
+  yield { hasLateSends: true, lateServers };
 }
 
 /** Whether the trace begins with a first campaign. A past could then only excuse a fault. */
@@ -133,12 +153,16 @@ function describe({ leader, committed, logs, voters }: FirstState, demands: Dema
   };
 }
 
-function listIdle({ opening, inFlight, firstTerm }: Demands): Past["idle"] {
+function listIdle(
+  { opening, inFlight, firstTerm }: Demands,
+  leadIns: Past["leadIns"],
+): Past["idle"] {
+  const sent = new Set([...inFlight, ...leadIns.flat().flatMap((line) => line.sent)]);
   const idle = new Map<number, readonly number[]>();
   for (const [message, { position, received }] of opening.inFlight) {
     const { kind, term = 0, index } = message;
     const needsSender = term >= firstTerm && (isOfLeader(message) || (kind === "Ack" && index));
-    if (!inFlight.has(message) && !needsSender)
+    if (!sent.has(message) && !needsSender)
       idle.set(position, [...(idle.get(position) ?? []), received.indexOf(message)]);
   }
   return idle;

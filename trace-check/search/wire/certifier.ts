@@ -35,6 +35,8 @@ export interface WireCertifierOptions {
   readonly period?: number | undefined;
 }
 
+type Attempt = Certification & { readonly hasPast: boolean };
+
 const WINDOW = 256;
 const SEARCH_BYTES_PER_LINE = 700;
 
@@ -64,51 +66,50 @@ export class WireCertifier {
   }
 
   /** The verdict of the first numbering that is certified, or of the one that gets furthest. */
-  async certify({
-    uncounted = [],
-    start = 0,
-    hasGaps = false,
-    hasExcusedReceipt = false,
-  }: RulesReading = {}): Promise<Certification> {
+  async certify(rules: RulesReading = {}): Promise<Certification> {
     try {
       if (!this.#feed.isComplete) await this.#readAgain();
-      // A log that counts from 0 is empty at -1.
-      const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
-      const shifts = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
-      const omitted = this.#findOmitted(start);
-      const numberings = shifts.map((each) => {
-        const shifted = uncounted.map((index) => shorten(index, omitted) + each.positions);
-        const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
-        return omitted.length > 0 ? { ...numbering, omitted } : numbering;
-      });
+      const numberings = this.#listNumberings(rules);
 
       // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
-      for (let window = this.#options.period ?? WINDOW; ; window *= 32) {
-        const isLast = window >= this.#feed.count;
-        let furthest: NotCertified | undefined;
-        let hadPast = false;
-        for (const numbering of numberings) {
-          if (this.#isUsed || numbering !== this.#reading.numbering)
-            await this.#readAgain({ numbering });
-          for (const past of this.#listPasts()) {
-            if (this.#isUsed) await this.#readAgain();
-            const { verdict, certificate } = this.#search(isLast ? Infinity : window, {
-              past,
-              hasGaps,
-              hasExcusedReceipt,
-            });
-            if (verdict.isCertified) return { verdict, certificate };
-            // That a late trace is not one of new servers explains nothing.
-            if (furthest === undefined || (verdict.line > furthest.line && (past || !hadPast)))
-              furthest = verdict;
-            hadPast ||= past !== undefined;
-          }
-        }
-        if (isLast) return { verdict: furthest as NotCertified, certificate: null };
+      for (let window = this.#options.period ?? WINDOW; window < this.#feed.count; window *= 32) {
+        const result = await chooseBest(this.#searchEach(numberings, window, rules));
+        if (result.verdict.isCertified) return result;
       }
+      return await chooseBest(this.#searchEach(numberings, Number.POSITIVE_INFINITY, rules));
     } catch (error) {
       // No rule is broken. So whatever stops the search costs only the certificate.
       return { verdict: rejectAtHeader(this.#source, errorText(error)), certificate: null };
+    }
+  }
+
+  #listNumberings({ uncounted = [], start = 0 }: RulesReading): readonly Numbering[] {
+    // A log that counts from 0 is empty at -1.
+    const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
+    const shifts = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
+    const omitted = this.#findOmitted(start);
+    return shifts.map((each) => {
+      const shifted = uncounted.map((index) => shorten(index, omitted) + each.positions);
+      const numbering = shifted.length > 0 ? { ...each, uncounted: shifted } : each;
+      return omitted.length > 0 ? { ...numbering, omitted } : numbering;
+    });
+  }
+
+  /** One search for each numbering and each past. */
+  async *#searchEach(
+    numberings: readonly Numbering[],
+    window: number,
+    { hasGaps = false, hasExcusedReceipt = false }: RulesReading,
+  ): AsyncGenerator<Attempt> {
+    for (const numbering of numberings) {
+      if (this.#isUsed || numbering !== this.#reading.numbering)
+        await this.#readAgain({ numbering });
+
+      for (const past of this.#listPasts()) {
+        if (this.#isUsed) await this.#readAgain();
+        const result = this.#search(window, { past, hasGaps, hasExcusedReceipt });
+        yield { ...result, hasPast: past !== undefined };
+      }
     }
   }
 
@@ -186,4 +187,17 @@ export class WireCertifier {
     const certificate = { ...this.#reading, otherServers, start, moves };
     return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
   }
+}
+
+/** The first attempt that is certified, or else the one that gets furthest. */
+async function chooseBest(attempts: AsyncIterable<Attempt>): Promise<Certification> {
+  const stops: { verdict: NotCertified; hasPast: boolean }[] = [];
+  for await (const { verdict, certificate, hasPast } of attempts) {
+    if (verdict.isCertified) return { verdict, certificate };
+    stops.push({ verdict, hasPast });
+  }
+
+  // That a late trace is not one of new servers explains nothing.
+  stops.sort((a, b) => Number(b.hasPast) - Number(a.hasPast) || b.verdict.line - a.verdict.line);
+  return { verdict: stops[0]?.verdict as NotCertified, certificate: null };
 }

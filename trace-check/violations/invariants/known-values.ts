@@ -31,6 +31,13 @@ export class MissingPast {
   /** The servers whose state machines are at an unknown index. */
   readonly #unplaced = new Set<string>();
 
+  readonly #keepsRequests: boolean;
+
+  /** With `keepsRequests`, the first logged attempt of a request counts as its first. */
+  constructor({ keepsRequests = false } = {}) {
+    this.#keepsRequests = keepsRequests;
+  }
+
   /** Lines of this server are missing before its next one. */
   add(server: string): void {
     this.isAny = true;
@@ -43,9 +50,11 @@ export class MissingPast {
 
     const isUnplaced = this.#unplaced.has(call.server);
     if (call.state.lastApplied !== undefined) this.#unplaced.delete(call.server);
+    const placed = isUnplaced ? { ...call, applied: undefined } : call;
+    if (this.#keepsRequests) return placed;
+
     return {
-      ...call,
-      applied: isUnplaced ? undefined : call.applied,
+      ...placed,
       // A read begins with its first attempt, and a command is rejected only if all attempts are.
       asked: call.asked?.filter(({ command }) => command !== null),
       answered: call.answered?.filter(({ index }) => index !== null),

@@ -35,6 +35,8 @@ export class Violation extends Error {
   lacksList = false;
   /** Whether it rests on the guess that a retry changes the state. */
   isAboutRetry = false;
+  /** Whether it rests on the guess that a request had no attempt before the trace. */
+  needsFirstAttempt = false;
 
   /** @param facts whole sentences */
   constructor(

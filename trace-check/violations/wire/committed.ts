@@ -125,10 +125,22 @@ export class Commits {
     const index = Math.min(committed.index, end.index);
     const was = logs.pointBelow(committed, index);
     const is = logs.pointAt(term, index);
+    if (!was || !is) this.#requireWrittenBehind(committed, term);
     if (!was || !is || was.term === is.term || index <= this.#ended.start) return;
     const text = `${nameOf(was)} was committed, but the leader of term ${term} has an entry of term ${is.term} there`;
     const at = (is.term === term ? logs.entryAt(is)?.firstSent : undefined) ?? end.at;
     findings.add({ rule: "OneEntryPerIndex", term, at, evidence: [committed.at], text });
+  }
+
+  /** Missing lines may hide the term of a committed entry. It is still earlier than this leader's. */
+  #requireWrittenBehind(committed: LogPoint & { readonly at: At }, term: number): void {
+    const { logs, findings, servers } = this.#ended.facts;
+    const own = logs.stretches.get(term);
+    if (own === undefined || own.low > committed.index || own.low <= this.#ended.start) return;
+    if (![...servers.values()].some(({ missing }) => missing.isAny)) return;
+
+    const text = `the log up to ${nameOf(committed)} was committed, but the leader of term ${term} has an entry of its own at index ${own.low}`;
+    findings.add({ rule: "OneEntryPerIndex", term, at: own.lowAt, evidence: [committed.at], text });
   }
 
   /** Any server may send a snapshot, but only of what is committed. */

@@ -70,6 +70,8 @@ export class Tenure {
   promise: Claim | undefined;
   /** Each of its acknowledgements that is higher than all before it. */
   readonly acknowledgements: Claim[] = [];
+  /** As a leader: each commit for which it has counted itself, in rising order. */
+  readonly ownCounts: Claim[] = [];
   /** The highest index that requests of this term have shown to it. */
   compared = NO_INDEX;
   /** The highest index that it has acknowledged beyond that. */
@@ -100,6 +102,8 @@ export interface Acceptance {
 /** Where a server's log ends, by a pre-vote or a rejection that it has sent. */
 export interface ShownEnd extends Claim {
   readonly isPreVote: boolean;
+  /** Of its last entry; 0 if the message does not have it. */
+  readonly indexTerm: number;
   /** The server has looked at its log in this term or a later one, and after this event. */
   readonly term: number;
   readonly after: At;

@@ -273,7 +273,9 @@ export class Leadership {
     const tenure = this.#tenure;
     const own = this.#ownFrom(index);
     const needsItself = !members.canCommit(this.#followersWith(own), term, own);
-    if (needsItself && index > (tenure.promise?.index ?? NO_INDEX)) tenure.promise = { index, at };
+    if (!needsItself || index <= (tenure.promise?.index ?? NO_INDEX)) return;
+    tenure.promise = { index, at };
+    tenure.ownCounts.push(tenure.promise);
   }
 
   /** Reports a commit without a quorum, or without an entry of the leader's own term. */

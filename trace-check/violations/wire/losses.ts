@@ -15,12 +15,12 @@ export function collectLogEnd(server: WireServer, event: MessageEvent | OtherEve
   const { logEnd, at } = event;
   // Some programs say 0 for a log that a snapshot has emptied.
   if (logEnd === undefined || (logEnd.index <= 0 && server.snapshots.length > 0)) return;
-  const { index, term } = logEnd;
+  const { term } = logEnd;
   const restart = server.restarts.at(-1) ?? NO_INDEX;
 
   // A pre-vote may have the term that its sender would begin.
   if (event.kind === "other") {
-    server.logEnds.push({ index, at, isPreVote: true, term: term - 1, after: restart });
+    server.logEnds.push({ ...logEnd, at, isPreVote: true, term: term - 1, after: restart });
     return;
   }
 
@@ -31,37 +31,51 @@ export function collectLogEnd(server: WireServer, event: MessageEvent | OtherEve
   if (requests.length === 0 || requests.some((it) => it.term !== term || it.kind !== "entries"))
     return;
   const asked = id === undefined ? NO_INDEX : Math.min(...requests.map((it) => it.at));
-  server.logEnds.push({ index, at, isPreVote: false, term, after: Math.max(restart, asked) });
+  server.logEnds.push({ ...logEnd, at, isPreVote: false, after: Math.max(restart, asked) });
 }
 
 /** Checks each end that a server has shown. */
 export function checkLosses(ended: Ended, server: WireServer): void {
-  const { header, leaders, numbering } = ended.facts;
+  const { header, leaders } = ended.facts;
   if (header.isByHandler || server.logEnds.length === 0) return;
 
-  for (const [term, { acknowledgements }] of server.tenures) {
+  for (const [term, { acknowledgements, ownCounts }] of server.tenures) {
     const leader = leaders.get(term)?.server;
     const commit = leader && highestClaim(ended, leader.tenure(term));
-    if (commit === undefined || acknowledgements.length === 0) continue;
+    const promises = leader === server ? ownCounts : acknowledgements;
+    if (commit === undefined || promises.length === 0) continue;
 
     for (const end of server.logEnds) {
-      const lost = Math.max(end.index + numbering.voteShift, ended.start) + 1;
+      const lost = findFirstLost(ended, end, term);
       if (lost > commit.index) continue;
-      const promise = acknowledgements[firstPosition(acknowledgements, (it) => it.index >= lost)];
+      const promise = promises[firstPosition(promises, (it) => it.index >= lost)];
       if (promise !== undefined && promise.at < (term < end.term ? end.at : end.after))
         accuse(ended, server, end, { lost, term, promise, commit: commit.at });
     }
   }
 }
 
+/** The first entry of a term's leader that a log with this end lacks. */
+function findFirstLost(
+  { facts, start }: Ended,
+  { index, indexTerm }: ShownEnd,
+  term: number,
+): number {
+  const endsInEarlierTerm = indexTerm > 0 && indexTerm < term;
+  const firstOwn = endsInEarlierTerm ? facts.logs.stretches.get(term)?.low : undefined;
+  return Math.max(Math.min(index + facts.numbering.voteShift + 1, firstOwn ?? Infinity), start + 1);
+}
+
 function accuse(
   { facts }: Ended,
   { name, restarts }: WireServer,
-  { index, at, isPreVote, term: lastTerm }: ShownEnd,
+  { index, indexTerm, at, isPreVote, term: lastTerm }: ShownEnd,
   { lost, term, promise, commit }: { lost: number; term: number; promise: Claim; commit: At },
 ): void {
   const restart = restarts.filter((it) => promise.at < it && it < at).slice(-1);
-  const text = `${name} has acknowledged entry ${lost} in term ${term}, and that entry is committed. Its later ${isPreVote ? "pre-vote" : "rejection"} says that its log ends at index ${index}`;
+  const did = facts.leaders.get(term)?.server.name === name ? "counted itself for" : "acknowledged";
+  const end = index < lost ? `at index ${index}` : `with an entry of term ${indexTerm}`;
+  const text = `${name} has ${did} entry ${lost} in term ${term}, and that entry is committed. Its later ${isPreVote ? "pre-vote" : "rejection"} says that its log ends ${end}`;
   const evidence = [...eventsOf(promise), commit, ...restart];
   facts.findings.add({ rule: "KeepsPromise", term: Math.max(term, lastTerm), at, evidence, text });
 }

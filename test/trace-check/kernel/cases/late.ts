@@ -1,6 +1,6 @@
-/** Lines that a certificate makes up, and indexes that it omits. */
+/** Lines that a certificate makes up, indexes that it omits, and entries that a server has lost. */
 import type { OmittedRuns } from "../../../../trace-check/kernel/omitted.ts";
-import { A, APPEND, ASK, CAMPAIGN, type Case, FROM_ONE, type Run, wire } from "../run.ts";
+import { A, ACK, APPEND, ASK, CAMPAIGN, type Case, FROM_ONE, type Run, wire } from "../run.ts";
 
 const PAST = { voters: [1, 2, 3] };
 
@@ -15,7 +15,47 @@ const makeUpSecondLine = () =>
     .call(1, { seq: 1, sent: ASK }, ...CAMPAIGN, ["AskForVote", 1, 2])
     .take(["assume", 1, [], []], ["end"]);
 
+/** n1 calls the entry committed that n2 has acknowledged. */
+const announceCommit = () => {
+  const sent = { ...APPEND, id: 1, leaderCommit: 1 };
+  return wire().committed().call(1, { sent }, ["SendEntries", 1, 2, 0, 1, 1]);
+};
+
 export const LATE: readonly Case[] = [
+  ...[1, 2].map(
+    (server): Case => [
+      `a pre-vote of n${server} without a committed entry`,
+      "lacks a committed entry",
+      (ok) => {
+        const sent = { ...ASK, from: `n${server}`, to: "n3", preVote: true, term: 2 };
+        return announceCommit().call(server, { restarted: !ok, sent });
+      },
+    ],
+  ),
+  [
+    "a rejection without a committed entry",
+    "lacks a committed entry",
+    (ok) => {
+      const rejection = { ...ACK, id: 1, success: false };
+      return announceCommit().receives(2, {
+        sent: [rejection, { ...rejection, lastLogIndex: ok ? 1 : 0 }],
+      });
+    },
+  ],
+  [
+    "a made-up line of a server that never logs one",
+    "where none is lost",
+    (ok) =>
+      beginLate()
+        .asks()
+        .take(["assume", ok ? 2 : 3, [], []], ["end"])
+        .votes(),
+  ],
+  [
+    "a made-up line before the first of a new server",
+    "where none is lost",
+    (ok) => (ok ? beginLate() : wire()).asks().take(["assume", 2, [], []], ["end"]).votes(),
+  ],
   [
     "a past without the user's word",
     "needs --late-start",

@@ -48,9 +48,19 @@ export function accuseOfHarm(violation: Violation): Accusation {
     kind: "harm",
     ...found,
     premises: [],
-    doubt: askAboutList(violation) ?? askAboutRetry(violation),
+    doubt: askAboutList(violation) ?? askAboutRetry(violation) ?? askAboutAttempt(violation),
     listEvidence: () => [],
   };
+}
+
+/** A read begins with its first attempt, and a command is rejected only if all its attempts are. */
+function askAboutAttempt({ call, message, needsFirstAttempt }: Violation): Question | null {
+  if (!needsFirstAttempt) return null;
+  return new Question(call, {
+    problem: message.replace(/\.$/, ""),
+    atStake: "That is a bug, unless the client had sent the same request before the trace began.",
+    remedy: "If your clients retry, begin the trace before the first attempt of this request",
+  });
 }
 
 /** A correct leader may run a repeated query again to answer it, while its followers drop it. */
