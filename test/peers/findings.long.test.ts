@@ -21,6 +21,9 @@ const RATIS_FAULTS = [
   "joint-phase",
 ];
 
+/** These programs end before the optimizing compiler has paid for itself. */
+const SHORT_LIVED_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+
 /** The arguments of each replay on the page. The last is its file. */
 const REPLAYS = [...PAGE.matchAll(/`npx lockstep ([^`]+)`/g)].map(([, command = ""]) =>
   [...command.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word),
@@ -82,6 +85,14 @@ async function buildGoTests(library: string) {
   return { names, command: (name: string) => [program, `-test.run=^${name}$`] };
 }
 
+/** Returns the path of the program that has a library's tests. */
+async function buildRustTests(library: string): Promise<string> {
+  const args = ["test", "--locked", "--lib", "--no-run", "--message-format=json"];
+  const built = await run(join(FINDINGS, library), "cargo", ...args);
+  expect(built.failed, built.output).toBe(false);
+  return JSON.parse(/"executable":("[^"]+")/.exec(built.output)?.[1] ?? "");
+}
+
 /** Returns the arguments of `java` that give it a library and its tests. */
 async function buildJavaTests(library: string, ...mavenOptions: string[]) {
   const folder = mkdtempSync(join(home, `${library}-`));
@@ -96,7 +107,7 @@ async function buildJavaTests(library: string, ...mavenOptions: string[]) {
     const built = await run(join(FINDINGS, library), program, ...args);
     expect(built.failed, built.output).toBe(false);
   }
-  return ["-cp", classPath];
+  return [...SHORT_LIVED_JVM, "-cp", classPath];
 }
 
 async function buildRatisTests(version: string) {
@@ -113,6 +124,7 @@ describe("the findings", { timeout: 3_600_000 }, () => {
       const { exitCode, stdout, stderr } = await lockstep(args, { cwd: home });
       expect.soft(exitCode, `${args.join(" ")}: ${stdout}${stderr}`).toBe(1);
       expect.soft(stdout, args.join(" ")).toMatch(/^FAILED /m);
+      expect.soft(stdout, args.join(" ")).not.toContain("fits a safe design");
     }
   });
 
@@ -122,11 +134,10 @@ describe("the findings", { timeout: 3_600_000 }, () => {
   });
 
   test.each(["raft-rs", "openraft", "openraft-0.9"])("do harm in %s alone", async (library) => {
-    const args = ["test", "--locked", "--lib", "--"];
-    const listed = await run(join(FINDINGS, library), "cargo", ...args, "--list");
-    expect(listed.failed, listed.output).toBe(false);
+    const program = await buildRustTests(library);
+    const listed = await run(home, program, "--list");
     const names = listed.output.match(/^\S+(?=: test$)/gm) ?? [];
-    await expectHarm(library, names, (name) => ["cargo", ...args, "--exact", name]);
+    await expectHarm(library, names, (name) => [program, "--exact", name]);
   });
 
   test("do harm in dragonboat alone", async () => {

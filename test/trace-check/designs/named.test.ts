@@ -65,6 +65,14 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
     },
   ],
   [
+    "ownVoteNotRecorded",
+    "LeaderVotedForItself",
+    (isSafe) => {
+      const run = new Script({ voters: ["n1"] }).call("n1", { currentTerm: 1 });
+      return run.call("n1", { currentTerm: isSafe ? 2 : 1, role: "Leader" });
+    },
+  ],
+  [
     "largeChange",
     "MayFollow",
     (isSafe) => {

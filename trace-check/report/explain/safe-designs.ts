@@ -35,7 +35,7 @@ export const SAFE_DESIGNS = {
     instead: "To stay within the proof, become a follower before you install a snapshot.",
   },
   ownVoteNotRecorded: {
-    design: "A candidate counts its own vote without recording it.",
+    design: "A candidate or a sole voter counts its own vote without recording it.",
     safety:
       "That is safe only if it never grants a vote in that term, also after it has stepped down or restarted.",
     rules: ["LeaderVotedForItself"],

@@ -26,7 +26,10 @@ type Tests = Partial<Record<DesignName, (failed: Case) => boolean>>;
 const TESTS: Readonly<Record<string, Tests>> = {
   VoteIsRecorded: { voteForKnownLeader: votesForStoredLeader },
   LogIsUpToDate: { voteForKnownLeader: votesForStoredLeader },
-  IsCandidate: { candidateTakesSnapshot: hasOnlyTakenSnapshot },
+  IsCandidate: {
+    candidateTakesSnapshot: hasOnlyTakenSnapshot,
+    ownVoteNotRecorded: leadsNewTermAlone,
+  },
   MayElect: { ownVoteNotRecorded: lacksOnlyOwnVote },
   MayFollow: { largeChange: ({ facts }) => facts.endsWith(TOO_MANY_SERVERS) },
   HasWholeLog: { resumesWithoutUnsent: hasLostOnlyUnsent },
@@ -85,6 +88,13 @@ function lacksOnlyOwnVote({ server }: Case): boolean {
   return voterSets(server.configuration()).every(
     (voters) => 2 * voters.filter((id) => votes.includes(id)).length > voters.length,
   );
+}
+
+/** A sole voter has nobody to ask, so it may skip the election. It must still begin a new term. */
+function leadsNewTermAlone(failed: Case): boolean {
+  const { server, before, step, call } = failed;
+  const isOwnTerm = server.term > before.term && call.received?.term !== server.term;
+  return step.action === "Lead" && isOwnTerm && lacksOnlyOwnVote(failed);
 }
 
 function hasLostOnlyUnsent(failed: Case): boolean {
