@@ -9,6 +9,7 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "../../src/fuzz/adapter/campaign.ts";
+import { OpenQuestion } from "../../src/fuzz/adapter/checked-trace.ts";
 import { ChildAdapter } from "../../src/fuzz/adapter/child.ts";
 import { counterexampleOf } from "../../src/fuzz/adapter/counterexample.ts";
 import { counterexampleText } from "../../src/fuzz/adapter/counterexample-text.ts";
@@ -110,21 +111,28 @@ async function expectToSurvive(program: string) {
 }
 
 /** One run with a stored seed. A soak makes the whole search, shrinks, and goes on to the harm. */
-function findBug(program: string, library: string, planted: string) {
+function findBug(program: string, library: string, planted: string, rule: RegExp) {
   return withAdapter(program, { planted }, async (subject) => {
     if (isSoak) return (await search(subject, MAX_RUNS_FOR_A_BUG, 1)).failures[0];
 
     const parametersOf = adapterParameters(ADAPTER_SIZES, subject.offers);
     return await SEEDS.find(`${library}: ${planted}`, MAX_RUNS_FOR_A_BUG, async (seed) => {
-      const { world } = await runSeed({ ...subject, checksLate: true }, parametersOf(seed), seed);
-      return world.violation && (await counterexampleOf(world));
+      try {
+        const { world } = await runSeed({ ...subject, checksLate: true }, parametersOf(seed), seed);
+        // In some runs, a bug makes the library panic before it breaks its rule.
+        return rule.test(world.violation?.property ?? "") ? await counterexampleOf(world) : null;
+      } catch (error) {
+        // A run in which nobody asks for a vote does not show the name of that request.
+        if (error instanceof OpenQuestion) return null;
+        throw error;
+      }
     });
   });
 }
 
 async function expectFound(program: string, library: string, plants: readonly Plant[]) {
   for (const { name, rule } of plants)
-    expect.soft((await findBug(program, library, name))?.property ?? "", name).toMatch(rule);
+    expect.soft((await findBug(program, library, name, rule))?.property ?? "", name).toMatch(rule);
 }
 
 /** A library's schedules in a folder. Their names begin with that of the library. */
@@ -184,7 +192,7 @@ describe("etcd's raft", LONG, () => {
 
   test("confirms a repeated read by old replies in v3.6.0, and not in v3.7.0", async () => {
     const old = await buildDriver(newFolder(), ETCD_3_6_ADAPTER);
-    const failure = await findBug(old, "etcd", REPEATED_READ);
+    const failure = await findBug(old, "etcd", REPEATED_READ, /LeaderIsConfirmed/);
     expect(failure).toMatchObject({ property: "LeaderIsConfirmed" });
     const fixed = await etcd();
     expect(await replay(fixed, failure?.schedule ?? "")).toMatchObject({ failures: [] });
