@@ -69,6 +69,18 @@ test("the example passes, and stores its state in its own folder", async () => {
 });
 
 describe.skipIf(process.platform === "win32")("a node in sh", () => {
+  test("--keep-going gives each exception a row", async () => {
+    const which = 'case "$LOCKSTEP_NODE_DIR" in */run-1/*) e=full;; *) e="index $$";; esac';
+    const script = `${INIT_OK}; ${which}; echo "panic: $e" >&2; exit 5`;
+    const args = ["fuzz", "--maelstrom=sh node.sh", "--runs=3", "--keep-going", "--scenarios=none"];
+    const { exitCode, stdout } = await lockstepAgain(args, { cwd: withScript(script) });
+    expect(exitCode).toBe(1);
+    expect(stdout).toMatch(/1 +crash +2 +NeverExits.*panic: index.*2 +crash +1 .*panic: full/s);
+    expect(stdout).toMatch(
+      /--scenarios none --servers 3 --runs 10\n\nFAILED {2}2 causes in 3 runs/,
+    );
+  });
+
   test.each([
     ["echo no such module >&2; exit 4", 2, /exit code 4 before it answered init.*no such module/s],
     ["echo oh >&2; echo Listening; sleep 600", 2, /not JSON: Listening/],

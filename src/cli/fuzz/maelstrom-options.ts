@@ -29,7 +29,7 @@ const SNAPSHOT_INTERVALS = [3, 10, 0];
 export const LABRPC_OPTIONS = {
   "labrpc DIR": `build the Raft in or below this folder with Go, and run it like a node of Maelstrom,
     but with snapshots and restarts, and ${LABRPC_WORKERS} clusters at a time. --faults also takes restart. All
-    files are kept, in ${LABRPC_FOLDER} or in --out. Without --runs and --for, it also ends at a failure, or after ${LABRPC_RUNS} runs.
+    files are kept, in ${LABRPC_FOLDER} or in --out. Without --runs and --for, it also ends after ${LABRPC_RUNS} runs, or at a failure without --keep-going.
     A pass then has at least ${LEAST_LABRPC_RUNS} whole runs`,
   "snapshot-every N": `call Snapshot after every N commands, up to 10; 0 for never (${SNAPSHOT_INTERVALS.join(", ")} in turn).
     With --maelstrom: your node takes a snapshot within N commands, up to ${MAX_SNAPSHOT_INTERVAL} (seen in its messages)`,
@@ -154,7 +154,7 @@ export function maelstromOptions(values: Values, shared: Shared) {
     // Either limit may be given alone. With neither, the search ends after the default time.
     runs: shared.runs ?? (isDefaultLab ? LABRPC_RUNS : Number.POSITIVE_INFINITY),
     leastRuns: isDefaultLab ? LEAST_LABRPC_RUNS : 0,
-    endsAtFailure: isDefaultLab,
+    endsAtFailure: isDefaultLab && !values["keep-going"],
     duration: shared.duration ?? (shared.runs === null ? DEFAULT_SECONDS : null),
     workers: shared.workers ?? (isLab ? LABRPC_WORKERS : 1),
     ...chooseScenarios(values, faults, shared.sizes ?? [3, 5]),

@@ -1,14 +1,21 @@
 /** The reports of `lockstep fuzz --maelstrom`. All are made from the same runs, so they agree. */
-import { allowedLines, type Outline, type ReportedFailure } from "../../../trace-check/index.ts";
+import { allowedLines, type Outline } from "../../../trace-check/index.ts";
 import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
+import { type CauseRow, KEEP_GOING_ADVICE } from "../../fuzz/causes/table.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
+import type { NodeFailure } from "../../fuzz/maelstrom/causes.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
-import { allowText } from "../check/allow.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
-import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
+import { quoted } from "../quoted.ts";
+import {
+  type CauseTable,
+  outlineTable,
+  renderTablePage,
+  renderTableText,
+} from "./cause-reports.ts";
 import {
   certificateLines,
   certificatesJson,
@@ -18,8 +25,10 @@ import {
 } from "./certificates.ts";
 import { fuzzOutline, OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
 import type { BuiltSolution } from "./labrpc.ts";
-import { describeReplay, type Replay } from "./labrpc-replay.ts";
+import type { ReplayedCause } from "./maelstrom-causes.ts";
+import { CHECKERS, checkCommands, failuresOf } from "./maelstrom-failures.ts";
 import { readingLines } from "./maelstrom-reading.ts";
+import { describeTrial, type Replay } from "./maelstrom-replay.ts";
 import type { ExecFormat } from "./options.ts";
 import { describeReachedCases, describeTestedRules } from "./tested-rules.ts";
 
@@ -28,6 +37,8 @@ export interface MaelstromResult {
   /** Null unless the nodes are a solution of MIT's lab. */
   readonly lab: Pick<BuiltSolution, "findsRaces" | "whyRealTime"> | null;
   readonly replays: readonly Replay[];
+  /** Null without `--keep-going`. */
+  readonly causes: readonly ReplayedCause[] | null;
   /** Whether the user has chosen the scenarios. */
   readonly hasOwnSchedule: boolean;
   readonly allow: readonly string[];
@@ -40,7 +51,6 @@ export interface MaelstromResult {
   readonly requiresCertificate: boolean;
 }
 
-const CHECKERS = ["messages", "answers", "progress"] as const;
 const WORDS = { holds: "passed", violated: "FAILED", undecided: "undecided" } as const;
 const NO_RESTARTS = {
   maelstrom: "No node was restarted. If yours stores its state, add --restarts.",
@@ -50,12 +60,6 @@ const NO_RACE_DETECTOR = "Data races were not looked for: go build -race does no
 const PASS_NOTE =
   "Messages show less than handlers: a pass covers only these runs, and no state that stayed inside a node.";
 
-/**
- * The section "or logged" of a failure, as trace-check/report/formats lays it out. The user has written
- * no logger, so `otherCauses` takes its place.
- */
-const ADVICE_FOR_LOGGERS = /^ {2}or logged .*(?:\n {13}.*)*/m;
-
 /** The report in one format. @param io decides whether it has colours */
 export function maelstromReport(
   format: ExecFormat,
@@ -63,6 +67,16 @@ export function maelstromReport(
   io: CommandIo,
 ): string {
   if (format === "json") return jsonText(documentOf(result));
+  if (result.causes?.length) {
+    const table = makeTable(result, result.causes);
+    // A run does not repeat, so the text has the whole report of each example.
+    if (format === "text")
+      return [...table.details.map(({ text }) => text), renderTableText(table, io)].join("\n\n");
+    if (format === "html") return renderTablePage(table);
+    return OUTLINE_REPORTS[format](
+      fuzzOutline(outlineTable(table), null, table.notes, allowedIn(result.runs)),
+    );
+  }
   if (format === "text") return textOf(result, io);
   const outline = outlineOf(result);
   if (format === "html") return textPage(outline.verdict, textOf(result, { ...io, color: false }));
@@ -104,14 +118,6 @@ export function runLine(run: CheckedRun): string {
   return `${run.folder}: ${run.servers} servers, ${verdicts.join(", ")}${fault}`;
 }
 
-/** What a node did, with the end of its standard error. */
-export function nodeFaultText(fault: NonNullable<CheckedRun["nodeFault"]>): string {
-  const { kind, message, server, stderr, stderrFile } = fault;
-  if (kind === "KeepsInterface" || kind === "SnapshotMatchesLog") return `${message}.`;
-  if (stderr === "") return `${message}.\n${server} wrote nothing to standard error.`;
-  return `${message}.\n${kind === "NeverRaces" ? "From" : "The end of"} ${stderrFile}:\n${stderr.replace(/^/gm, "  ")}`;
-}
-
 function countsOf(runs: readonly CheckedRun[], checker: (typeof CHECKERS)[number]) {
   const count = (verdict: RunVerdict) =>
     runs.filter((run) => run[checker].verdict === verdict).length;
@@ -125,13 +131,6 @@ function totals(counts: readonly Readonly<Record<string, number>>[]): Record<str
   return sums;
 }
 
-function checkCommands({ traceFile, historyFile }: CheckedRun, allow: readonly string[]) {
-  return {
-    messages: `${LOCKSTEP} check${allowText(allow)} ${quoted(traceFile)}`,
-    answers: `${LOCKSTEP} check --history ${quoted(historyFile)}`,
-  };
-}
-
 function documentOf(result: MaelstromResult): object {
   const { runs, allow } = result;
   return {
@@ -142,6 +141,7 @@ function documentOf(result: MaelstromResult): object {
     hardCases: totals(runs.map(({ hardCases }) => hardCases)),
     tested: totals(runs.map(({ tested }) => tested)),
     replays: result.replays,
+    ...(result.causes && { causes: result.causes.map(makeRow) }),
     runs: runs.map((run) => ({
       verdict: verdictOfRun(run),
       ...run,
@@ -150,92 +150,35 @@ function documentOf(result: MaelstromResult): object {
   };
 }
 
-/** The first failure of each kind. An undecided run is listed too, with the reason. */
-function failuresOf({
-  runs,
-  lab,
-  replays,
-  allow,
-  args,
-  isInterrupted,
-}: MaelstromResult): readonly ReportedFailure[] {
-  const first = new Map<string, ReportedFailure>();
-  for (const run of runs) {
-    const { nodeFault, messages, folder, traceFile, historyFile } = run;
-    const check = checkCommands(run, allow);
-    const add = (kind: string, title: string, file: string, text: string, line = 0) => {
-      const replay = replays.filter(({ failure }) => failure === kind).map(describeReplay);
-      const whole = [text.trimEnd(), ...replay].join("\n");
-      if (!first.has(kind)) first.set(kind, { kind, title, file, line, text: whole });
-    };
-    if (nodeFault !== null) {
-      const { kind, message, stderrFile } = nodeFault;
-      add(kind, `${kind}: ${message}`, stderrFile, `${kind}: ${nodeFaultText(nodeFault)}`);
-    }
-    if (messages.failure !== null) {
-      const { title, text, line } = messages.failure;
-      const whole = [
-        `The messages of ${folder} break a rule:`,
-        text.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
-        `timeline  ${check.messages} --open`,
-      ].join("\n");
-      add(messages.rule ?? "messages", title, traceFile, whole, line);
-    }
-    if (run.answers.verdict === "violated") {
-      const text = `The answers of ${folder} are not linearizable:\n${run.answers.explanation}\nagain     ${check.answers}`;
-      add("Linearizable", "the answers are not linearizable", historyFile, text);
-    }
-    if (run.progress.verdict === "violated") {
-      const text = `${folder} made no progress:\n${run.progress.explanation}.`;
-      add("Progress", "the cluster made no progress", traceFile, text);
-    }
-    for (const checker of CHECKERS) {
-      const { verdict, explanation } = run[checker];
-      const isUnread = checker === "messages" && messages.isUnread;
-      // A node's fault ends the run early, which explains an undecided verdict. It does not explain
-      // messages that were sent and cannot be read.
-      const isByEarlyEnd = nodeFault !== null && !(isUnread && run.sent > 0);
-      if (verdict !== "undecided" || isByEarlyEnd) continue;
-      const title = isUnread ? "the messages cannot be read" : `no verdict on the ${checker}`;
-      const retry = isUnread ? retryLines(run, args) : [];
-      const text = [`In ${folder}, ${title}:`, explanation, ...retry].join("\n");
-      add(`undecided ${checker}`, title, traceFile, text);
-    }
-  }
-  if (isInterrupted && first.size === 0) {
-    const title = "the runs were interrupted";
-    return [{ kind: "interrupted", title, file: "", line: 0, text: "The runs were interrupted." }];
-  }
-  return [...first.values()];
+function makeRow({ row, replay }: ReplayedCause): CauseRow {
+  return { ...row, schedule: replay.scenarios, replay: replay.command };
 }
 
-/** The command with a `--read` for each field that was not found. Empty if nothing fits. */
-function retryLines(
-  { reading: { proposals }, messages, traceFile }: CheckedRun,
-  args: readonly string[],
-): string[] {
-  if (proposals.length === 0) return [];
-  const words = [...args, ...proposals.flatMap((text) => ["--read", text])];
-  return [
-    `If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`,
-    // A new search may not meet the failure again. The kept trace was written with the guesses.
-    ...(messages.explanation.includes("of the trace would break")
-      ? [`To see that failure now, run: ${LOCKSTEP} check ${quoted(traceFile)}`]
-      : []),
-  ];
-}
+function makeTable(result: MaelstromResult, causes: readonly ReplayedCause[]): CauseTable {
+  const report = ({ run, property }: NodeFailure) =>
+    failuresOf({
+      ...result,
+      allow: [...new Set([...result.allow, ...run.messages.allowed.map(({ rule }) => rule)])],
+      runs: [run],
+      replays: [],
+    }).filter(({ kind }) => kind === property);
+  const details = causes.map(({ example, harm }) => {
+    const reports = [example, harm ?? []].flat().flatMap(report);
+    const { file = "", line = 0 } = reports[0] ?? {};
+    return { file, line, text: reports.map(({ text }) => text).join("\n\n") };
+  });
 
-/** How a correct node can look as if it broke a rule. */
-function otherCauses({ faults, messages }: CheckedRun, isLab: boolean): string {
-  const misread = 'Lockstep may have misread a field. Compare the lines "read" with your code.';
-  const noDisk = "A node that does not store its state must not run with --restarts.";
-  const promise = "If a reply promises more than its request shows, add --read matchIndex=PATH.";
-  const causes = [
-    misread,
-    ...(messages.rule === "IsCommitted" ? [promise] : []),
-    ...(faults.restart > 0 && !isLab ? [noDisk] : []),
+  const undecided = failuresOf(result).filter(({ kind }) => kind.startsWith("undecided"));
+  const notes = [
+    ...undecided.map(({ text }) => `${text}\n`),
+    ...coverageLines(result),
+    ...checkLines(result.runs),
+    ...causes.map(
+      ({ example, replay }, index) =>
+        `${`row ${index + 1}`.padEnd(10)}Its example is kept in ${example.run.folder}. ${describeTrial(replay)}`,
+    ),
   ];
-  return `  or         ${causes.join(`\n${" ".repeat(13)}`)}`;
+  return { rows: causes.map(makeRow), runs: result.runs.length, details, notes };
 }
 
 function coverageLines(result: MaelstromResult): readonly string[] {
@@ -280,6 +223,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
       ? ["The command starts only in this folder, so all nodes ran in it."]
       : []),
     ...(verdictOf(result) === "holds" ? [PASS_NOTE] : []),
+    ...(verdictOf(result) === "violated" && result.causes === null ? [KEEP_GOING_ADVICE] : []),
   ];
   return [
     counts.join(", "),

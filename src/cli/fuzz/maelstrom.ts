@@ -1,5 +1,6 @@
 /** `lockstep fuzz --maelstrom`: an unchanged node of Maelstrom's `lin-kv` under faults. */
 import { certifyRun, joinCertificates, NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
+import { Deadline } from "../../fuzz/causes/deadline.ts";
 import {
   type CheckedRun,
   isBadInput,
@@ -13,12 +14,13 @@ import { interruption } from "../signals.ts";
 import { lacksRequiredCertificate } from "./certificates.ts";
 import { withReports } from "./exec-reports.ts";
 import { type BuiltSolution, buildSolution } from "./labrpc.ts";
-import { findReplay, type Replay } from "./labrpc-replay.ts";
+import { listNodeCauses, type ReplayedCause } from "./maelstrom-causes.ts";
+import { nodeFaultText } from "./maelstrom-failures.ts";
 import type { MaelstromOptions } from "./maelstrom-options.ts";
+import { findReplay, type Replay } from "./maelstrom-replay.ts";
 import {
   type MaelstromResult,
   maelstromReport,
-  nodeFaultText,
   passedRuns,
   runLine,
   verdictOf,
@@ -30,6 +32,8 @@ import type { FuzzOptions } from "./options.ts";
 const LESSER_FAILURES = ["NeverRaces", "SnapshotMatchesLog"];
 /** At most so many failures get a short schedule. */
 const MAX_REPLAYS = 3;
+/** With --keep-going and a failure, the search leaves the rest of --for to the short schedules. */
+const SHARE_FOR_SEARCH = 0.6;
 
 export async function fuzzMaelstrom(
   settings: MaelstromOptions,
@@ -66,11 +70,14 @@ function buildAndRun(
 async function runAll(
   settings: MaelstromOptions,
   lab: BuiltSolution | null,
-  { allow, args, requiresCertificate }: FuzzOptions,
+  { allow, args, requiresCertificate, keepsGoing, duration }: FuzzOptions,
   io: CommandIo,
 ): Promise<MaelstromResult> {
   outFolder(settings.out);
   const { signal, end } = interruption(() => io.stderr("Stopping the nodes, to check the run.\n"));
+  const deadline = new Deadline(1000 * (duration ?? Infinity), signal);
+  const searchTime = deadline.share(SHARE_FOR_SEARCH);
+  let hasFailed = false;
   const onRun = (run: CheckedRun) => {
     if (!isBadInput(run)) io.stderr(`${runLine(run)}\n`);
   };
@@ -78,16 +85,22 @@ async function runAll(
   io.stderr(`Running the nodes in ${time} time. The files of each run go to ${settings.out}.\n`);
   if (time === "simulated" && lab?.findsRaces)
     io.stderr("The first run looks for data races, in real time.\n");
-  const isLast = (run: CheckedRun) =>
-    settings.endsAtFailure && listFailures(run).some((each) => !LESSER_FAILURES.includes(each));
+  const isLast = (run: CheckedRun) => {
+    const failures = listFailures(run);
+    hasFailed ||= failures.length > 0;
+    if (keepsGoing) return hasFailed && searchTime.isOver();
+    return settings.endsAtFailure && failures.some((each) => !LESSER_FAILURES.includes(each));
+  };
   const campaign = { ...settings, env: io.env, ...lab?.campaign, allow, signal, isLast, onRun };
   const replays: Replay[] = [];
   let runs: readonly CheckedRun[];
+  let causes: readonly ReplayedCause[] | null = null;
   try {
     runs = await runCampaign(campaign);
+    if (keepsGoing) causes = await listNodeCauses(runs, { lab, campaign, args, deadline }, io);
     // With --scenarios, the user has a schedule already.
     for (const failed of settings.scenarios === null ? listFirstFailures(runs) : []) {
-      if (lab === null || signal.aborted) break;
+      if (lab === null || keepsGoing || signal.aborted) break;
       io.stderr(`Looking for a short schedule for ${failed.failure}. Ctrl-C skips that.\n`);
       const replay = await findReplay(failed, lab, campaign, args);
       if (!signal.aborted) replays.push(replay);
@@ -103,7 +116,8 @@ async function runAll(
   const result = {
     runs,
     lab,
-    replays,
+    replays: causes?.map(({ replay }) => replay) ?? replays,
+    causes,
     hasOwnSchedule: settings.scenarios !== null,
     allow,
     args,

@@ -75,9 +75,12 @@ export async function explainGroups(
   );
 
   const unavoidable = await listUnavoidableRules(subject, groups, clusterOf(0));
+  const isHarmless = ({ counterexample }: Example) =>
+    counterexample.firstWrongStep?.safeDesign !== undefined;
   const rows = foldConsequences(
     groups,
-    ({ property }, { example }) => isHarm(property) || !unavoidable.includes(example.property),
+    ({ property }, { example }) =>
+      !isHarmless(example) && (isHarm(property) || !unavoidable.includes(example.property)),
   );
 
   const rules = rows.filter(({ example }) => classify(example.counterexample) === "rule");
@@ -104,9 +107,9 @@ export async function explainGroups(
     ...(await explain(findOf(own, counterexample), clusterOf)),
   }));
 
-  const listed = rows
-    .map(({ example }) => example.property)
-    .filter((it) => !unavoidable.includes(it));
+  const listed = rows.flatMap(({ example }) =>
+    isHarmless(example) || unavoidable.includes(example.property) ? [] : example.property,
+  );
   return rows.map((row) => describeGroup(row, listed)).sort((a, b) => compareRows(a.row, b.row));
 }
 

@@ -33,13 +33,11 @@ interface Obstacle {
 }
 
 export class Detours {
-  readonly #causes = new Set<string>();
   /** By cause and property, because a run skips properties. */
   readonly #obstacles = new Map<string, Obstacle>();
 
   /** Counts a failed run. @param moves all that it has made */
   note(key: string, { property }: Counterexample, moves: readonly Move[]): void {
-    this.#causes.add(key);
     const id = `${key} ${property}`;
     const known = this.#obstacles.get(id);
     const made = new Set(moves.map(({ type }) => type));
@@ -71,7 +69,7 @@ export class Detours {
     return {
       ...plan,
       start,
-      keepsGoing: { skips: [...skips], known: [...this.#causes] },
+      keepsGoing: { skips: [...skips], hasFailed: this.#obstacles.size > 0 },
     };
   }
 }

@@ -15,21 +15,24 @@ export function listOtherRules({ lines, cause, harm }: RunTrace): readonly strin
   if (cause === null || harm === null) return [];
   const [header, ...calls] = lines.slice(0, harm.line);
   const broken = new Set([cause.rule]);
-  const listOthers = () => [...broken].slice(1);
+  // One wrong move may break several rules, as a restart that loses both a term and a log does.
+  const others = new Set<string>();
 
   for (;;) {
     const checker = new HandlerChecker(header, { allow: listRules([...broken]) });
     const isRead = checkAll(checker, calls);
-    for (const { rule, count } of checker.allowed) if (count > 0) broken.add(rule);
+    for (const { rule, first } of checker.allowed)
+      if (first !== null && first.line !== cause.line && rule !== cause.rule) others.add(rule);
 
     const { failure } = checker;
     if (failure !== null && !isHarm(failure.rule) && !broken.has(failure.rule)) {
       broken.add(failure.rule);
+      if (failure.line !== cause.line) others.add(failure.rule);
       continue;
     }
 
     const hasReachedHarm = isRead && (failure === null || failure.line === harm.line);
-    return hasReachedHarm || broken.size > 1 ? listOthers() : null;
+    return hasReachedHarm || others.size > 0 ? [...others] : null;
   }
 }
 

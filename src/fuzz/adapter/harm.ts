@@ -29,8 +29,8 @@ const MAX_SEEDS = 200;
 const MOVES_FOR_SEEDS = 3000;
 const SHARE_FOR_SEEDS = 0.15;
 
-/** After harm that needs another broken rule, so many moves look for harm that needs none. */
-const MOVES_FOR_OWN_HARM = 10_000;
+/** After harm that needs another broken rule, the search goes on to so many times its moves. */
+const FACTOR_FOR_OWN_HARM = 3;
 
 /** Where a failure comes from. */
 export interface Origin {
@@ -85,7 +85,7 @@ export async function searchForHarm(
     if (isHarmed && (await keepsCause(subject, world))) {
       if (listOtherRules(trace)?.length === 0) return { world, moves };
       shared ??= world;
-      limit = Math.min(limit, moves + MOVES_FOR_OWN_HARM);
+      limit = Math.min(limit, FACTOR_FOR_OWN_HARM * moves);
     }
     if (moves >= limit || subject.deadline?.isOver()) break;
   }

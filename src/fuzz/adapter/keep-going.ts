@@ -108,6 +108,9 @@ export class CauseSearch implements Target<RunSummary, never> {
       harmMoves,
       clusterOf,
     });
+    for (const [index, { counterexample }] of causes.entries())
+      if (counterexample.warning !== null)
+        this.notes.push(`Row ${index + 1}: ${counterexample.warning}`);
     if (deadline.wasReached)
       this.notes.push("With more time, schedules may get shorter, and more harm may be found.");
     return causes;

@@ -1,13 +1,13 @@
 /** One command lists most of five bugs, in few rows. docs/fuzzing.md has the result of a soak. */
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { expect, test } from "vitest";
-import { type CauseRow, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
+import { expect, test, vi } from "vitest";
+import { type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { Random, scatter } from "../../../src/support/random.ts";
 import { MAIN, runProgram } from "../../cli/program.ts";
-import { chooseCount, listSeeds } from "../../sample.ts";
+import { isSoak, listSeeds } from "../../sample.ts";
 import { cwd } from "./exec.setup.ts";
-import { buildAdapter } from "./keep-going.setup.ts";
+import { buildAdapter } from "./five-bugs.setup.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
 /** Each flaw that is a bug. A set has at most one of a list, because one disables the code of the next. */
@@ -30,7 +30,9 @@ const BUGS: readonly (Flaw | readonly Flaw[])[] = [
   "needs s2 to commit",
 ];
 
-const CPU_SECONDS = chooseCount({ long: 30, soak: 45 });
+/** A function needs no pipes, so it gets as far in much less time. */
+const CPU_SECONDS = { command: 120, function: 30 };
+const MILLISECONDS_BETWEEN_LOOKS = 20;
 
 function drawBugs(seed: number): readonly Flaw[] {
   const random = new Random(scatter(seed));
@@ -55,22 +57,47 @@ async function blame(bugs: readonly Flaw[], replay: string, property: string) {
   return blamed;
 }
 
-async function measure(bugs: readonly Flaw[]) {
+async function fuzzFunction(bugs: readonly Flaw[]): Promise<FuzzReport> {
+  // The time limit then counts CPU time, as in cpu-clock.mjs. A spy would keep each call.
+  const { now } = performance;
+  let [lookedAt, usage] = [0, process.cpuUsage()];
+  performance.now = () => {
+    if (Date.now() - lookedAt > MILLISECONDS_BETWEEN_LOOKS)
+      [lookedAt, usage] = [Date.now(), process.cpuUsage()];
+    return (usage.user + usage.system) / 1000;
+  };
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  try {
+    const options = { keepGoing: true, timeLimit: 1000 * CPU_SECONDS.function, onFailure() {} };
+    return await fuzzRaft(smallRaft(bugs), options).catch(
+      (error) => error.cause ?? Promise.reject(error),
+    );
+  } finally {
+    vi.useRealTimers();
+    performance.now = now;
+  }
+}
+
+async function fuzzCommand(bugs: readonly Flaw[]): Promise<FuzzReport> {
   const clock = ["--import", join(import.meta.dirname, "cpu-clock.mjs")];
   const args = ["--exec", buildAdapter(cwd, bugs), "--keep-going", "--workers=1", "--json"];
   const { stdout, stderr, exitCode } = await runProgram(
     process.execPath,
-    [...clock, MAIN, "fuzz", ...args, `--for=${CPU_SECONDS}s`],
+    [...clock, MAIN, "fuzz", ...args, `--for=${CPU_SECONDS.command}s`],
     { cwd },
   );
   expect(exitCode, stderr).toBe(1);
-  const { causes, failures, runs } = JSON.parse(stdout);
+  const report = JSON.parse(stdout);
+  for (const failure of report.failures)
+    failure.schedule = readFileSync(resolve(cwd, failure.scheduleFile), "utf8");
+  return report;
+}
 
+async function countBugs(bugs: readonly Flaw[], { causes = [], failures, runs }: FuzzReport) {
   const listed = new Set<Flaw | undefined>();
   const lines: string[] = [];
-  for (const [index, { kind, property, schedule }] of (causes as CauseRow[]).entries()) {
-    const replay = readFileSync(resolve(cwd, failures[index].scheduleFile), "utf8");
-    const blamed = await blame(bugs, replay, property);
+  for (const [index, { kind, property, schedule }] of causes.entries()) {
+    const blamed = await blame(bugs, failures[index]?.schedule ?? "", property);
     // A row that fits several bugs counts for none.
     if (blamed.length === 1) listed.add(blamed[0]);
     lines.push(`  ${kind} ${property}, ${schedule.length} moves: ${blamed.join(" | ")}`);
@@ -80,16 +107,19 @@ async function measure(bugs: readonly Flaw[]) {
   console.log(
     [`${listed.size} bugs, ${causes.length} rows, ${runs} runs`, ...lines, ...missed].join("\n"),
   );
-  return { listed: listed.size, rows: causes.length as number };
+  return { listed: listed.size, rows: causes.length };
 }
 
-test.runIf(process.platform === "linux")(
-  "in the median, at least four of five bugs are listed, in at most eight rows",
-  { timeout: 3_600_000 },
-  async () => {
+const WAYS = [{ name: "fuzzRaft", fuzz: fuzzFunction }];
+if (isSoak && process.platform === "linux") WAYS.push({ name: "the command", fuzz: fuzzCommand });
+
+test.for(WAYS)(
+  "in the median, $name lists at least four of five bugs, in at most eight rows",
+  { timeout: 7_200_000 },
+  async ({ fuzz }) => {
     const results = [];
-    for (const seed of listSeeds({ long: 1, soak: 10 }))
-      results.push(await measure(drawBugs(seed)));
+    for (const bugs of listSeeds({ long: 1, soak: 10 }).map(drawBugs))
+      results.push(await countBugs(bugs, await fuzz(bugs)));
 
     const half = results.length / 2;
     expect(results.filter(({ listed }) => listed >= 4).length).toBeGreaterThan(half);

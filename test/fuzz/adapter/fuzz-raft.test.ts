@@ -9,13 +9,16 @@ test("a correct Raft passes, and the same seed gives the same report", async () 
   const raft = alone();
   const report = await fuzzRaft(raft, OPTIONS);
   expect(report.faults.restart).toBeGreaterThan(0);
+  expect(report.certificates).toMatchObject({ tried: 1, certified: 1 });
   expect(report.commands).toBeGreaterThan(0);
   expect(await fuzzRaft(async (request: Request) => raft(request), OPTIONS)).toEqual(report);
 });
 
 test("a failure rejects with its counterexample, and its schedule repeats it", async () => {
   const error = await fuzzRaft(alone()).catch((thrown) => thrown);
-  expect(error.message).toMatch(/^IsMajority[\s\S]*timeout s1 +<- the cause[\s\S]*Repeat it with/);
+  expect(error.message).toMatch(
+    /^IsMajority[\s\S]*timeout s1 +<- the cause[\s\S]*keepGoing.*\nRepeat it with/,
+  );
   const replay = (error.cause as FuzzReport).failures[0]?.schedule ?? "";
   await expect(fuzzRaft(alone(), { replay })).rejects.toThrow("timeout s1");
 });
@@ -66,7 +69,7 @@ test("a Raft that saves nothing to its disk fails", async () => {
   ).rejects.toThrow("restart s1");
 });
 
-test.each([{ runs: 0 }, { seed: 1.5 }, { servers: [] }, { servers: [8] }])(
+test.each([{ runs: 0 }, { seed: 1.5 }, { servers: [] }, { servers: [8] }, { timeLimit: 0 }])(
   "%j is invalid",
   async (options) => {
     await expect(fuzzRaft(alone(), options)).rejects.toThrow(RangeError);

@@ -74,6 +74,17 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       expect(stdout, stderr).toMatch(/^progress +passed/m);
     });
 
+    test("--keep-going lists a rule that another one hides", async () => {
+      const names = ["one vote in a term", "a follower stores its entries"];
+      const edits = REMOVED_RULES.flatMap(([name, , edits]) => (names.includes(name) ? edits : []));
+      const args = ["--keep-going", "--runs=4", "--servers=3", "--scenarios=restart-all,rivals"];
+      const { causes } = await fuzzSimulated(labWith(...edits), ...args);
+      const named = JSON.stringify(causes);
+      expect(named).toContain("VoteIsFree");
+      expect(named).toContain("KeepsPromise");
+      expect(causes[0].replay).toMatch(/fuzz --labrpc .* --scenarios restart-all/);
+    });
+
     test("a Raft may call itself, and add an entry of its own", async () => {
       const src = labWith(
         [/if peer == rf.me \{\s+continue\s+\}/, ""],

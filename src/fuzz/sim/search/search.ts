@@ -23,8 +23,8 @@ export interface Plan {
   readonly keepsGoing?: {
     /** The failures that this run goes past. */
     readonly skips: readonly string[];
-    /** The causes that earlier runs have failed by. */
-    readonly known: readonly string[];
+    /** Whether an earlier run has failed. */
+    readonly hasFailed: boolean;
   };
 }
 
