@@ -75,12 +75,11 @@ export async function explainGroups(
   );
 
   const unavoidable = await listUnavoidableRules(subject, groups, clusterOf(0));
-  const isHarmless = ({ counterexample }: Example) =>
-    counterexample.firstWrongStep?.safeDesign !== undefined;
+  const isBystander = ({ property, counterexample }: Example) =>
+    unavoidable.includes(property) || counterexample.firstWrongStep?.safeDesign !== undefined;
   const rows = foldConsequences(
     groups,
-    ({ property }, { example }) =>
-      !isHarmless(example) && (isHarm(property) || !unavoidable.includes(example.property)),
+    ({ property }, { example }) => isHarm(property) || !isBystander(example),
   );
 
   const rules = rows.filter(({ example }) => classify(example.counterexample) === "rule");
@@ -107,9 +106,7 @@ export async function explainGroups(
     ...(await explain(findOf(own, counterexample), clusterOf)),
   }));
 
-  const listed = rows.flatMap(({ example }) =>
-    isHarmless(example) || unavoidable.includes(example.property) ? [] : example.property,
-  );
+  const listed = rows.flatMap(({ example }) => (isBystander(example) ? [] : example.property));
   return rows.map((row) => describeGroup(row, listed)).sort((a, b) => compareRows(a.row, b.row));
 }
 
@@ -169,8 +166,10 @@ function describeGroup(
 ): ListedCause {
   const { counterexample, property, after } = example;
   const { explanation, diagnosis, schedule } = counterexample;
-  const harm = counterexample.harm?.property ?? null;
-  const others = new Set([...after, ...(counterexample.harm?.alsoBroken ?? [])]);
+  // Without time for a search, the harm of a run that has skipped the rule still counts.
+  const seen = consequences.find((each) => isHarm(each.property));
+  const harm = (counterexample.harm ?? seen)?.property ?? null;
+  const others = new Set([...after, ...(counterexample.harm?.alsoBroken ?? seen?.after ?? [])]);
   const alsoBroken = [...others].filter((rule) => rule !== property);
   const later = new Set(consequences.map((each) => each.property));
 

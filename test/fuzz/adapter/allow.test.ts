@@ -17,7 +17,9 @@ const reportOf = (run: Promise<FuzzReport>): Promise<FuzzReport> => run.catch(({
 test("the run continues after an allowed rule is false, until the invariant check finds a violation", async () => {
   const rafts = new Map(["s1", "s2", "s3"].map((server) => [server, alone()]));
   const eachAlone = (request: Request) => rafts.get(request.server)?.(request) ?? {};
-  const report = await reportOf(fuzzRaft(eachAlone, { allow: ["IsMajority"], servers: [3] }));
+  const report = await reportOf(
+    fuzzRaft(eachAlone, { allow: ["IsMajority"], servers: [3], onFailure() {} }),
+  );
   expect(report).toMatchObject({ coveredByProof: false, allowed: [{ rule: "IsMajority" }] });
   const [counterexample] = report.failures;
   expect(counterexample?.property).toMatch(/^One(LeaderPerTerm|EntryPerIndex)$/);
@@ -37,7 +39,9 @@ test("a command that is never listed as applied fails the run at its end", async
     if (applied.length > 0) listed.add(request.server);
     return { state: { ...answer.state, lastApplied: commitIndex }, applied };
   };
-  const { failures } = await reportOf(fuzzRaft(listsOnce, { servers: [1], runs: 3 }));
+  const { failures } = await reportOf(
+    fuzzRaft(listsOnce, { servers: [1], runs: 3, onFailure() {} }),
+  );
   expect(failures[0]?.property).toBe("applied");
   const again = await reportOf(fuzzRaft(listsOnce, { replay: failures[0]?.schedule ?? "" }));
   expect(again.failures[0]?.property).toBe("applied");

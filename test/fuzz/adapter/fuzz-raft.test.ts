@@ -3,7 +3,8 @@ import { type AdapterRequest, type FuzzReport, fuzzRaft } from "../../../src/che
 import { alone } from "./alone.mjs";
 
 type Request = Parameters<ReturnType<typeof alone>>[0];
-const OPTIONS = { servers: [1], runs: 3 };
+const QUIET = { onFailure() {} };
+const OPTIONS = { ...QUIET, servers: [1], runs: 3 };
 
 test("a correct Raft passes, and the same seed gives the same report", async () => {
   const raft = alone();
@@ -15,7 +16,7 @@ test("a correct Raft passes, and the same seed gives the same report", async () 
 });
 
 test("a failure rejects with its counterexample, and its schedule repeats it", async () => {
-  const error = await fuzzRaft(alone()).catch((thrown) => thrown);
+  const error = await fuzzRaft(alone(), QUIET).catch((thrown) => thrown);
   expect(error.message).toMatch(
     /^IsMajority[\s\S]*timeout s1 +<- the cause[\s\S]*keepGoing.*\nRepeat it with/,
   );
@@ -42,14 +43,14 @@ test("a failure with five servers is shrunk to three, and shows no vote if the a
     if (2 * (heard.get(by)?.add(to).size ?? 0) > servers.length) throw new Error("a majority");
     return { state };
   };
-  const { message } = await fuzzRaft(raft, { servers: [5] }).catch((thrown) => thrown);
+  const { message } = await fuzzRaft(raft, { ...QUIET, servers: [5] }).catch((thrown) => thrown);
   expect(message).toContain("It takes 3 moves with 3 servers");
   expect(message).toContain("s1: Follower, term 0, last index 0");
 });
 
 test("a Raft that does nothing fails", async () => {
   const state = { currentTerm: 0, votedFor: null, role: "Follower", log: [], commitIndex: 0 };
-  await expect(fuzzRaft(() => ({ state }))).rejects.toThrow(/^LeaderIsElected/);
+  await expect(fuzzRaft(() => ({ state }), QUIET)).rejects.toThrow(/^LeaderIsElected/);
 });
 
 test("a Raft without a disk is not restarted, and the report says so", async () => {

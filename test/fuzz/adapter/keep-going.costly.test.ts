@@ -11,6 +11,7 @@ import { lockstepAgain } from "../../cli/program.ts";
 import { alone } from "./alone.mjs";
 import { cwd } from "./exec.setup.ts";
 import { ELECTION, failureOf } from "./harm.setup.ts";
+import { queuedRaft } from "./queued-raft.ts";
 import { failureOf as failureOfMoves, type Raft } from "./reports.setup.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
@@ -54,7 +55,7 @@ test("a stall in every run hides no later one", async () => {
       answered: (answer.answered ?? []).map(({ id }) => ({ id, refused: true })),
     };
   };
-  expect(listProperties((await failureOf(rejecting, OPTIONS)).report)).toEqual([
+  expect(listProperties((await failureOf(rejecting, { ...OPTIONS, runs: 2 })).report)).toEqual([
     "ClientsAreAnswered",
     "ReadsAreServed",
   ]);
@@ -93,23 +94,14 @@ test("one rule has two causes if only one of them needs a failed write", async (
 });
 
 test("a question gets the last row, and alone it gives no verdict", async () => {
-  const raft = smallRaft();
-  const withOwnName: Raft = (call) => {
-    if (call.do === "start" && call.seed === 2) throw new Error("bad settings");
-    const answer = raft(
-      call.do === "receive" ? { ...call, message: Reflect.get(call.message, "wire") } : call,
-    );
-    const sent = answer.sent?.map((wire) => {
-      const { prevLogIndex: index, prevLogTerm: term, ...rest } = wire as Record<string, unknown>;
-      return { ...rest, wire, behind: index ? { index, term } : undefined };
-    });
-    return { ...answer, sent: sent ?? [] };
-  };
-  const { report } = await failureOf(withOwnName, { runs: 2, keepGoing: true });
-  expect(report.causes).toMatchObject([{ kind: "crash" }, { kind: "question", count: 1 }]);
-  await expect(fuzzRaft(withOwnName, { ...OPTIONS, servers: [3], runs: 1 })).rejects.toThrow(
+  const raft = queuedRaft("has its own name for the previous entry") as unknown as Raft;
+  await expect(fuzzRaft(raft, { ...OPTIONS, servers: [3], runs: 1 })).rejects.toThrow(
     /^The run has no verdict/,
   );
+
+  const throwing: Raft = (call) => (call.server === "s4" ? { error: "too many" } : raft(call));
+  const { report } = await failureOf(throwing, { ...OPTIONS, servers: [3, 4], runs: 4 });
+  expect(report.causes).toMatchObject([{ kind: "crash" }, { kind: "question" }]);
 });
 
 /** It throws at one command, and loses its log in a restart. */
