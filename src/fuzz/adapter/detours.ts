@@ -15,6 +15,15 @@ const TOLERATED_SHARE = 0.08;
 
 /** In thousandths: how often a fault is left out, if the failure could also be skipped. */
 const LEAVE_OUT_RATE = 300;
+/** Before so many runs, little is known of what a failure needs. */
+const RUNS_BEFORE_LEAVING_OUT = 40;
+
+/**
+ * In thousandths: the runs after a failure that end with their first phase without faults, and those
+ * of them with servers down. A whole run costs several times as much, and its failure is longer.
+ */
+const SHORT_RATE = 800;
+const DOWN_RATE = 300;
 
 /** The parameters of a run without one kind of move. */
 const WITHOUT: Partial<Record<Move["type"], Partial<SimulationParameters>>> = {
@@ -59,17 +68,24 @@ export class Detours {
       if (count <= TOLERATED_SHARE * runs) continue;
       // The moves with which a run begins need their own cluster.
       const canLeaveOut = needs.length > 0 && plan.start.moves.length === 0;
-      if (canLeaveOut && (skip === null || random.happens(LEAVE_OUT_RATE)))
+      if (
+        canLeaveOut &&
+        (skip === null || (runs >= RUNS_BEFORE_LEAVING_OUT && random.happens(LEAVE_OUT_RATE)))
+      )
         parameters = { ...parameters, ...WITHOUT[random.pick(needs)] };
       else if (skip !== null) skips.add(skip);
     }
+
+    const hasFailed = this.#obstacles.size > 0;
+    const isShort = hasFailed && plan.newMoves > 0 && random.happens(SHORT_RATE);
+    const short = isShort ? { hasDown: random.happens(DOWN_RATE) } : undefined;
 
     // The corpus folder knows its schedules by their identity.
     const start = parameters === plan.start.parameters ? plan.start : { ...plan.start, parameters };
     return {
       ...plan,
       start,
-      keepsGoing: { skips: [...skips], hasFailed: this.#obstacles.size > 0 },
+      keepsGoing: { skips: [...skips], hasFailed, short },
     };
   }
 }

@@ -1,14 +1,18 @@
 /** One command lists most of five bugs, in few rows. docs/fuzzing.md has the result of a soak. */
-import { readFileSync } from "node:fs";
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { expect, test, vi } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { Random, scatter } from "../../../src/support/random.ts";
 import { MAIN, runProgram } from "../../cli/program.ts";
 import { isSoak, listSeeds } from "../../sample.ts";
-import { cwd } from "./exec.setup.ts";
 import { buildAdapter } from "./five-bugs.setup.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "lockstep-five-bugs-"));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 /** Each flaw that is a bug. A set has at most one of a list, because one disables the code of the next. */
 const BUGS: readonly (Flaw | readonly Flaw[])[] = [

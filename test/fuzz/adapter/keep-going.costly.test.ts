@@ -1,7 +1,9 @@
 /** `--keep-going` and `keepGoing`. Most Rafts here have one server, which makes their runs cheap. */
-import { readFileSync, writeFileSync } from "node:fs";
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { type CauseRow, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
 import { identifyCause } from "../../../src/fuzz/adapter/failure-cause.ts";
@@ -9,11 +11,13 @@ import { replay } from "../../../src/fuzz/adapter/replay.ts";
 import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { alone } from "./alone.mjs";
-import { cwd } from "./exec.setup.ts";
 import { ELECTION, failureOf } from "./harm.setup.ts";
 import { queuedRaft } from "./queued-raft.ts";
 import { failureOf as failureOfMoves, type Raft } from "./reports.setup.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "lockstep-keep-going-"));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const OPTIONS = { servers: [1], runs: 3, harmMoves: 0, keepGoing: true };
 
