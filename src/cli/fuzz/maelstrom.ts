@@ -91,7 +91,16 @@ async function runAll(
     if (keepsGoing) return hasFailed && searchTime.isOver();
     return settings.endsAtFailure && failures.some((each) => !LESSER_FAILURES.includes(each));
   };
-  const campaign = { ...settings, env: io.env, ...lab?.campaign, allow, signal, isLast, onRun };
+  const campaign = {
+    ...settings,
+    env: io.env,
+    ...lab?.campaign,
+    allow,
+    keepsGoing,
+    signal,
+    isLast,
+    onRun,
+  };
   const replays: Replay[] = [];
   let runs: readonly CheckedRun[];
   let causes: readonly ReplayedCause[] | null = null;

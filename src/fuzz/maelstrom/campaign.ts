@@ -45,6 +45,8 @@ export interface CampaignOptions extends Pick<RunOptions, "snapshotEvery"> {
   readonly mapping: readonly string[];
   readonly allow: readonly string[];
   readonly signal: AbortSignal;
+  /** Whether to go on after a node has failed before the first message. */
+  readonly keepsGoing?: boolean;
   /** What differs from run to run. It is called before each one. */
   prepare?(): PreparedRun;
   /** Whether this run ends the campaign. Those that run beside it are stopped, and count only if they fail. */
@@ -90,6 +92,8 @@ export interface CheckedRun
 
 /** With less time than so many election timeouts, a further run would see nearly no fault. */
 const LEAST_TIMEOUTS = 8;
+/** A node that fails so often before the first message will show nothing else. */
+const MAX_SILENT_RUNS = 10;
 
 /** Whether the run shows that the command is not a node for Maelstrom, or cannot be tested. */
 export function isBadInput({ nodeFault }: CheckedRun): boolean {
@@ -120,6 +124,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
   const runs: CheckedRun[] = [];
   let { electionTimeout } = options;
   let started = 0;
+  let silentRuns = 0;
   let sharesFolder = false;
   let isOver = false;
   const hasTime = () => REAL_CLOCK.now() + LEAST_TIMEOUTS * (electionTimeout ?? 0) < deadline;
@@ -160,7 +165,12 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
       // With them, later runs can aim their faults.
       for (const guess of run.guesses) guesses.add(guess);
       electionTimeout ??= run.electionTimeout;
-      isOver ||= isBadInput(run) || run.messages.isUnread || run.nodeFault?.kind === "NeverFloods";
+      const isSilent = run.nodeFault !== null && run.sent === 0;
+      const triesAgain = options.keepsGoing && isSilent && ++silentRuns < MAX_SILENT_RUNS;
+      isOver ||=
+        isBadInput(run) ||
+        (run.messages.isUnread && !triesAgain) ||
+        run.nodeFault?.kind === "NeverFloods";
       runs.push(run);
       options.onRun(run);
     } while (!isOver && !signal.aborted && (started < leastRuns || hasTime()));
