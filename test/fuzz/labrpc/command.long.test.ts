@@ -82,7 +82,7 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       const named = JSON.stringify(causes);
       expect(named).toContain("VoteIsFree");
       expect(named).toContain("KeepsPromise");
-      expect(causes[0].replay).toMatch(/fuzz --labrpc .* --scenarios restart-all/);
+      expect(causes[0].replay).toMatch(/fuzz --labrpc .* --scenarios \S+ --servers 3/);
     });
 
     test("a Raft may call itself, and add an entry of its own", async () => {
