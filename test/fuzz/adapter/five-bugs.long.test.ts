@@ -38,8 +38,11 @@ const BUGS: readonly (Flaw | readonly Flaw[])[] = [
 const CPU_SECONDS = { command: 120, function: 30 };
 const MILLISECONDS_BETWEEN_LOOKS = 20;
 
+/** The sets of the first seeds were seen while the search was tuned. */
+const UNSEEN_SEEDS = 100;
+
 function drawBugs(seed: number): readonly Flaw[] {
-  const random = new Random(scatter(seed));
+  const random = new Random(scatter(UNSEEN_SEEDS + seed));
   const lists = new Set<(typeof BUGS)[number]>();
   while (lists.size < 5) lists.add(random.pick(BUGS));
   return [...lists].map((list) => random.pick([list].flat()));

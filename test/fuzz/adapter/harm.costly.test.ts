@@ -5,7 +5,7 @@ import { explainFailure } from "../../../src/fuzz/adapter/find.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
 import { isLong } from "../../sample.ts";
 import { alone } from "./alone.mjs";
-import { ELECTION, expectHarm, failureOf, harmFrom } from "./harm.setup.ts";
+import { ELECTION, expectHarm, failureOf, harmFrom } from "./searches.ts";
 import { type Request, smallRaft } from "./small-raft.ts";
 
 /** From the failure of this seed, few moves lead to the harm. */

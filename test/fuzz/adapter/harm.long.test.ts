@@ -1,6 +1,6 @@
 /** The long cases of harm.costly.test.ts. */
 import { expect, test } from "vitest";
-import { ELECTION, expectHarm, failureOf, harmFrom } from "./harm.setup.ts";
+import { ELECTION, expectHarm, failureOf, harmFrom } from "./searches.ts";
 import { smallRaft } from "./small-raft.ts";
 
 test("a Raft that acknowledges before it writes goes on to a lost write", () =>

@@ -11,9 +11,9 @@ import { replay } from "../../../src/fuzz/adapter/replay.ts";
 import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { alone } from "./alone.mjs";
-import { ELECTION, failureOf } from "./harm.setup.ts";
 import { queuedRaft } from "./queued-raft.ts";
-import { failureOf as failureOfMoves, type Raft } from "./reports.setup.ts";
+import { failureOf as failureOfMoves, type Raft } from "./replays.ts";
+import { ELECTION, failureOf } from "./searches.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "lockstep-keep-going-"));

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { withSender } from "../../../src/fuzz/adapter/answer.ts";
 import { renumber } from "../../../src/fuzz/adapter/counterexample-indexes.ts";
-import { ELECTION } from "./harm.setup.ts";
-import { failureOf, play, type Raft } from "./reports.setup.ts";
+import { failureOf, play, type Raft } from "./replays.ts";
+import { ELECTION } from "./searches.ts";
 import { smallRaft } from "./small-raft.ts";
 
 const ELECTED = [...ELECTION, "flush s2", "deliver s2 to s1 RequestVoteResponse"];

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { counterexamplePage } from "../../../src/fuzz/adapter/counterexample-page.ts";
-import { failureOf, play, type Raft } from "./reports.setup.ts";
+import { failureOf, play, type Raft } from "./replays.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
 /** The small Raft, with other answers. */

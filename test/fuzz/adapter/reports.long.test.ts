@@ -1,7 +1,7 @@
 /** The long cases of reports.costly.test.ts. */
 import { expect, test } from "vitest";
 import { withNoise } from "./noise.ts";
-import { failureOf, play } from "./reports.setup.ts";
+import { failureOf, play } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 
 // The test of a late reply also has a phase whose first moves are left out.

@@ -1,4 +1,4 @@
-/** What harm.costly.test.ts and its long cases share. */
+/** Searches for a failure and its harm, for the tests of this folder. */
 import { expect } from "vitest";
 import {
   checkTraces,

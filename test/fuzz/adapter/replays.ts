@@ -1,4 +1,4 @@
-/** What reports.costly.test.ts and its long cases share. */
+/** Replays of given moves, for the tests of this folder. */
 import { expect } from "vitest";
 import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import type { Counterexample } from "../../../src/fuzz/adapter/counterexample.ts";
