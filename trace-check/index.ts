@@ -35,6 +35,7 @@ export { Receipts } from "./read/steps/receipts.ts";
 export { minimiseCalls } from "./report/explain/calls/minimise.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
+export type { KnownDesign } from "./report/explain/safe-designs.ts";
 export { describeDesign } from "./report/explain/safe-designs.ts";
 export { readWords } from "./report/explain/words.ts";
 export {

@@ -98,7 +98,7 @@ export function stateText(state: Summary): string {
     `term ${term}`,
     ...(vote === undefined ? [] : [`vote ${vote ?? "none"}`]),
     `last index ${lastIndex}`,
-    `commit ${commitIndex}`,
+    `commit ${commitIndex < 0 ? "none" : commitIndex}`,
     ...((lastApplied ?? commitIndex) === commitIndex ? [] : [`applied ${lastApplied}`]),
     ...(snapshotIndex > 0 ? [`snapshot ${snapshotIndex}`] : []),
   ].join(", ");

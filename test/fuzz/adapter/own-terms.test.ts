@@ -30,8 +30,8 @@ test("a Raft that counts from 0 gets a report that does", async () => {
     moves,
   );
   expect(text).toContain("s2 lost entry 0,");
-  expect(text).toContain("Candidate, term 1, vote s1, last index -1, commit -1");
-  expect(text).toContain("Leader, term 1, vote s1, last index 0, commit -1");
+  expect(text).toContain("Candidate, term 1, vote s1, last index -1, commit none");
+  expect(text).toContain("Leader, term 1, vote s1, last index 0, commit none");
   expect(counterexample.pictures.at(-1)?.[0]?.log).toMatchObject([{ index: 0 }]);
 });
 
