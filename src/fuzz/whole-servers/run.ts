@@ -5,10 +5,11 @@ import { tap } from "./contract/monitor.ts";
 import { ALL_OPERATIONS } from "./operations/rounds.ts";
 import { Operator } from "./operator.ts";
 import { enter } from "./platform.ts";
+import { chooseSubject, type Subject } from "./subject.ts";
 import { BAD_DISKS } from "./tasks/bad-disks.ts";
 import { CONNECTIONS } from "./tasks/connections.ts";
 import { DAMAGED_FILES } from "./tasks/damaged-files.ts";
-import { DISASTERS } from "./tasks/disasters.ts";
+import { DISASTERS, RECOVERY } from "./tasks/disasters.ts";
 import { FOREIGN_FILES } from "./tasks/foreign-files.ts";
 import { HUNG_MACHINES } from "./tasks/hung-machines.ts";
 import { MISTAKES } from "./tasks/mistakes.ts";
@@ -65,8 +66,6 @@ const DISK_TASKS = [
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
 const TASKS_PER_RUN = 4;
-/** A run whose seed is a multiple of this has only the task ALL_OPERATIONS. */
-const OPERATIONS_EVERY = 3;
 const MAX_RUN_MILLISECONDS = 600_000;
 
 /** Takes over the thread: see `platform.ts`. */
@@ -77,7 +76,8 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   tap(world.monitor);
   kernel.hasFlock = random.happens(800);
   network.delay = random.pick([2, 2, 20]);
-  const isTraced = random.happens(250);
+  const subject = chooseSubject(seed);
+  const isTraced = random.happens(250) && subject !== "recovery";
   const operator = new Operator(world, random.pick(sizes), isTraced ? traces : null);
   const tasks: string[] = [];
   const crash = (error: unknown): void => {
@@ -86,7 +86,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   };
   process.on("uncaughtException", crash);
   let isDone = false;
-  operate(operator, { isTraced, isAboutOperations: seed % OPERATIONS_EVERY === 0 }, tasks).then(
+  operate(operator, { isTraced, subject }, tasks).then(
     () => {
       isDone = true;
     },
@@ -105,12 +105,12 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
 /** @param names gets the name of each task before it runs, so a failed task is the last one */
 async function operate(
   operator: Operator,
-  { isTraced, isAboutOperations }: { isTraced: boolean; isAboutOperations: boolean },
+  { isTraced, subject }: { isTraced: boolean; subject: Subject },
   names: string[],
 ): Promise<void> {
   const { world, clients } = operator;
   const upgrade =
-    !isAboutOperations && world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
+    subject === "any" && world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
   const isPossible = ({ members = 1, endsTraces }: Task): boolean =>
     operator.members.length >= members && !(isTraced && endsTraces);
   const perform = async (task: Task): Promise<void> => {
@@ -129,8 +129,9 @@ async function operate(
   const isAboutDisks = !isTraced && operator.members.length >= 3 && world.random.happens(500);
   // At least one task is about disks. An upgrade takes the first place.
   const diskTaskAt = world.random.between(upgrade === null ? 0 : 1, TASKS_PER_RUN - 1);
-  if (isAboutOperations) await perform(ALL_OPERATIONS);
-  for (let done = 0; !isAboutOperations && done < TASKS_PER_RUN; done++) {
+  if (subject === "operations") await perform(ALL_OPERATIONS);
+  if (subject === "recovery" && isPossible(RECOVERY)) await perform(RECOVERY);
+  for (let done = 0; subject !== "operations" && done < TASKS_PER_RUN; done++) {
     const tasks = isAboutDisks || done === diskTaskAt ? DISK_TASKS : TASKS;
     await perform((done === 0 && upgrade) || world.random.pick(tasks.filter(isPossible)));
   }

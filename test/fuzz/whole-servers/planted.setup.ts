@@ -7,6 +7,7 @@ import { transformSync } from "esbuild";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
+import { chooseSubject, type Subject } from "../../../src/fuzz/whole-servers/subject.ts";
 import { ROOT } from "../../../tools/build/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
 import { StoredSeeds } from "../../stored-seeds.ts";
@@ -41,6 +42,11 @@ async function simulatorWith(name: string, folder: string): Promise<Simulator> {
   return new module.Simulator();
 }
 
+function subjectThatFinds(name: string): Subject {
+  if (name.startsWith("operations:")) return "operations";
+  return /recover(?! does not notice)/.test(name) ? "recovery" : "any";
+}
+
 export async function expectFound(name: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-planted-"));
   const simulator = await simulatorWith(name, folder);
@@ -49,8 +55,7 @@ export async function expectFound(name: string): Promise<void> {
     rmSync(traces, { recursive: true, force: true });
     return simulator.run({ seed, sizes: DEFAULT_SIZES, traces });
   };
-  // Each third run is only about operations, and takes longest.
-  const isPromising = (seed: number) => (seed % 3 === 0) === name.startsWith("operations:");
+  const isPromising = (seed: number) => chooseSubject(seed) === subjectThatFinds(name);
   const cpuBefore = process.cpuUsage();
   try {
     await SEEDS.find(

@@ -209,6 +209,13 @@ async function recover(operator: Operator): Promise<void> {
   await operator.underFaults(() => world.pause(1000, 2000));
 }
 
+export const RECOVERY: Task = {
+  name: "recover from the loss of servers",
+  members: 2,
+  endsTraces: true,
+  run: recover,
+};
+
 export const DISASTERS: readonly Task[] = [
   {
     name: "restore a backup beside an old server",
@@ -242,5 +249,5 @@ export const DISASTERS: readonly Task[] = [
       await trial.stop();
     },
   },
-  { name: "recover from the loss of servers", members: 2, endsTraces: true, run: recover },
+  RECOVERY,
 ];
