@@ -1,5 +1,5 @@
 /** The specification opens in TLC without Lockstep, by the commands of spec/README.md. */
-import { copyFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
@@ -7,6 +7,7 @@ import { locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
 import { sampled } from "../sample.ts";
+import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
 const [OF_SPEC = "", ...OTHERS] = README.match(/^java .*/gm) ?? [];
@@ -58,17 +59,23 @@ test.each([
   expect(await runJava(/java .*/.exec(stdout)?.[0] ?? "", folder)).toContain(verdict);
 });
 
+const sany = warmSanyOf(await locateModelChecker(process.env));
+
 sampled(readManifest(), ({ name }) => name === "Smoke")(
   "the export of $name has all its modules",
   async ({ name, module }) => {
     const folder = makeFolder();
     await lockstepAgain(["model", name, "--export", folder]);
-    // The long run starts this JVM for each model, so it must start quickly.
-    const sany = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp tla2tools.jar tla2sany.SANY";
-    const printed = await runJava(`${sany} ${module}.tla`, folder);
-    expect(printed.trimEnd()).toMatch(new RegExp(`Semantic processing of module ${module}$`));
+    expect(await sany(join(folder, `${module}.tla`), [])).not.toBeInstanceOf(Error);
   },
 );
+
+test("that SANY finds no module outside of the export", async () => {
+  const folder = makeFolder();
+  await lockstepAgain(["model", "Smoke", "--export", folder]);
+  rmSync(join(folder, "Raft.tla"));
+  expect(await sany(join(folder, "MCSmoke.tla"), [])).toBeInstanceOf(Error);
+});
 
 test("an export replaces no edited file", async () => {
   const folder = makeFolder();

@@ -1,10 +1,11 @@
 /** The long cases of checkpoints.test.ts. */
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { latestCheckpoint } from "../../../src/tla/model-check/checkpoints.ts";
+import { locateJava } from "../../../src/tla/setup/java.ts";
 import { lockstep, MAIN, ROOT } from "../../cli/program.ts";
 
 let folder: string;
@@ -17,22 +18,47 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+/** The home of a Java whose TLC takes one minute between checkpoints for one second. */
+async function makeHastyJava(): Promise<string> {
+  const { java } = await locateJava();
+  const home = join(folder, "java");
+  const script = `#!/bin/bash
+args=()
+while [ $# -gt 0 ]; do
+  if [ "$1 $2" = "-checkpoint 1" ]; then
+    args=(-Dtlc2.TLCGlobals.chkpt=1000 -Dtlc2.TLC.progressInterval=1 "\${args[@]}")
+    shift
+  else
+    args+=("$1")
+  fi
+  shift
+done
+exec "${java}" "\${args[@]}"
+`;
+  mkdirSync(join(home, "bin"), { recursive: true });
+  writeFileSync(join(home, "bin", "java"), script, { mode: 0o755 });
+  return home;
+}
+
 test("a run that is killed half way gives the counts of one that was not", async () => {
-  const args = [MAIN, "model", "Reduced3x3"];
-  const first = spawn(
-    process.execPath,
-    [...args, "--checkpoints", folder, "--every", "1", "--json"],
-    { cwd: ROOT, stdio: "ignore" },
-  );
-  while (latestCheckpoint(folder) === null) {
+  const saved = join(folder, "checkpoints");
+  const args = ["model", "Smoke", "--workers", "2", "--json"];
+  const env = { ...process.env, JAVA_HOME: await makeHastyJava() };
+  const first = spawn(process.execPath, [MAIN, ...args, "--checkpoints", saved, "--every", "1"], {
+    cwd: ROOT,
+    env,
+    stdio: "ignore",
+  });
+  while (latestCheckpoint(saved) === null) {
     expect(first.exitCode).toBeNull();
-    await new Promise((resolve) => setTimeout(resolve, 1000));
+    await new Promise((resolve) => setTimeout(resolve, 50));
   }
+
   first.kill("SIGTERM");
   await new Promise((resolve) => first.once("exit", resolve));
-  const second = await lockstep([...args.slice(1), "--resume", folder, "--json"]);
+  const second = await lockstep([...args, "--resume", saved]);
   expect(second.exitCode).toBe(0);
   expect(JSON.parse(second.stdout)).toMatchObject({
-    models: [{ result: "pass", distinctStates: 1_123_081, ok: true }],
+    models: [{ result: "pass", distinctStates: 34_970, ok: true }],
   });
 }, 1_200_000);
