@@ -111,6 +111,8 @@ function BlockView({ block, file, files }: BlockProps) {
       return <p>{line(block.text)}</p>;
     case "figure": {
       if (block.file === ELECTIONS_FIGURE) return <Elections caption={block.caption} />;
+      // The README has a screenshot of this page, which its reader does not need.
+      if (block.file.endsWith("book.png")) return null;
       const svg = files[pathFromBook(packagePathOf(block.file, file))] ?? "";
       return <Figure svg={svg} caption={block.caption} />;
     }
