@@ -1,9 +1,9 @@
 import { type TestOptions, test } from "vitest";
 
-/** Whether this is the long run, or a soak. There, each test takes all of its cases. */
+/** Whether this is the long run, or a soak. There, a {@link sample} has all cases. */
 export const isLong = process.env.LOCKSTEP_LONG === "1";
 
-/** Whether `npm run test:soak` runs this file. It runs each test file that uses one of the next four. */
+/** Whether `npm run test:soak` runs this file. It runs each test file that uses one of the next five, or `thinned`. */
 export const isSoak = process.env.LOCKSTEP_SOAK !== undefined;
 
 /** A test adds this to its seeds. It is 0, except in a soak, where each round has a new one. */
@@ -27,6 +27,12 @@ export function chooseCount({ long, soak, daily = long }: Counts): number {
 /** Consecutive seeds for this run. They begin with 1, except in a soak. */
 export function listSeeds(counts: Counts): number[] {
   return Array.from({ length: chooseCount(counts) }, (_, position) => SEED_OFFSET + position + 1);
+}
+
+/** For a table that takes minutes: all cases in a soak, and otherwise `count` evenly spread ones. */
+export function thin<const Case>(cases: readonly Case[], count: number): readonly Case[] {
+  if (isSoak) return cases;
+  return cases.filter((_, position) => (position * count) % cases.length < count);
 }
 
 /** All cases in the long run, and otherwise the chosen ones. */
@@ -61,4 +67,15 @@ export function sampled<const Case>(
     for (const each of sample(cases, isChosen))
       Reflect.apply(test.each([each]), undefined, definition);
   };
+}
+
+/** As {@link sampled}, but the long run adds only the `count` cases that {@link thin} takes. */
+export function thinned<const Case>(
+  cases: readonly Case[],
+  isChosen: (each: Case, position: number) => boolean,
+  count: number,
+): DefineEach<Case> {
+  const daily = cases.filter(isChosen);
+  const taken = new Set([...daily, ...thin(cases, count)]);
+  return sampled([...taken], (each) => daily.includes(each));
 }

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { isLong, sampled } from "../sample.ts";
+import { isLong, thin } from "../sample.ts";
 import type { Observer } from "./defect.ts";
 import { CHAPTERS, DEFECTS, TESTED_CHAPTERS, TESTED_DEFECTS } from "./defects/index.ts";
 import {
@@ -105,7 +105,8 @@ describe("a violation that shows early is seen again", () => {
     const events = seenBy === "trace check" ? CHECKED_EVENTS : SEEN_EVENTS;
     return [{ name, defect, observer: seenBy, events, isDaily }];
   });
-  const chosen = trials.filter(({ isDaily }) => isLong || isDaily);
+  const more = isLong ? thin(trials, 20) : [];
+  const chosen = trials.filter((each) => each.isDaily || more.includes(each));
   let innocent: readonly TrialResult[] = [];
   let again: readonly TrialResult[] = [];
   beforeAll(async () => {
@@ -118,7 +119,7 @@ describe("a violation that shows early is seen again", () => {
     expect(innocent.map(({ seen }) => seen)).toEqual([null, null, null]);
   });
 
-  sampled(trials, ({ isDaily }) => isDaily)("$name by the $observer", ({ name }) => {
+  test.each(chosen)("$name by the $observer", ({ name }) => {
     const result = again[chosen.findIndex((each) => each.name === name)];
     expect(result, "this trial, or one before it, did not end").toBeDefined();
     expect(result?.seen).not.toBeNull();

@@ -23,7 +23,7 @@ const MAX_HOURS = 500;
 
 /** These names of test/sample.ts say what a file does in a soak. */
 const TAKES_NEW_SEEDS = /^import \{[^}]*\b(SEED_OFFSET|listSeeds)\b/m;
-const TAKES_MORE_CASES = /^import \{[^}]*\b(isSoak|chooseCount)\b/m;
+const TAKES_MORE_CASES = /^import \{[^}]*\b(isSoak|chooseCount|thin|thinned)\b/m;
 
 interface SoakFile {
   readonly path: string;

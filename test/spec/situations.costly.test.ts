@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
-import { sampled } from "../sample.ts";
+import { thinned } from "../sample.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { unreached } from "./situations.ts";
 
@@ -30,7 +30,11 @@ test("the model Complete has every action of CompleteNext", () => {
 describe.skipIf(typeof checker === "string")("situations", { timeout: TLC_MILLISECONDS }, () => {
   if (typeof checker === "string") return;
 
-  sampled(passing, ({ name }) => name === "Smoke")("$name reaches its own", async (model) => {
+  thinned(
+    passing,
+    ({ name }) => name === "Smoke",
+    8,
+  )("$name reaches its own", async (model) => {
     const { reaches = [] } = model;
     expect(await unreached(model, reaches, checker)).toEqual([]);
   });

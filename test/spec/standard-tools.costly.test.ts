@@ -6,7 +6,7 @@ import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
-import { sampled } from "../sample.ts";
+import { thinned } from "../sample.ts";
 import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
@@ -61,14 +61,15 @@ test.each([
 
 const sany = warmSanyOf(await locateModelChecker(process.env));
 
-sampled(readManifest(), ({ name }) => name === "Smoke")(
-  "the export of $name has all its modules",
-  async ({ name, module }) => {
-    const folder = makeFolder();
-    await lockstepAgain(["model", name, "--export", folder]);
-    expect(await sany(join(folder, `${module}.tla`), [])).not.toBeInstanceOf(Error);
-  },
-);
+thinned(
+  readManifest(),
+  ({ name }) => name === "Smoke",
+  12,
+)("the export of $name has all its modules", async ({ name, module }) => {
+  const folder = makeFolder();
+  await lockstepAgain(["model", name, "--export", folder]);
+  expect(await sany(join(folder, `${module}.tla`), [])).not.toBeInstanceOf(Error);
+});
 
 test("that SANY finds no module outside of the export", async () => {
   const folder = makeFolder();

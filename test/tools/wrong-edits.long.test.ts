@@ -1,5 +1,6 @@
 /** A reader breaks something, and runs the README's commands at once. up-to-date.costly.test.ts is quicker. */
 import { expect, test } from "vitest";
+import { isSoak } from "../sample.ts";
 import { useCopiedClone } from "./copied-clone.ts";
 
 const { edit, lockstep, node } = useCopiedClone();
@@ -103,6 +104,9 @@ async function expectPass(command: string): Promise<void> {
   expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
 }
 
+/** Outside a soak, one pass of a command shows that it does not always fail. */
+const passed = new Set<string>();
+
 test.each(EDITS)("nothing passes if $name", HALF_AN_HOUR, async ({ change, direct }) => {
   const undo = edit(...change);
   try {
@@ -112,7 +116,10 @@ test.each(EDITS)("nothing passes if $name", HALF_AN_HOUR, async ({ change, direc
   }
   // A pass of npm start takes minutes, so the last test runs it once for all edits.
   const commands = Object.keys(direct).filter((each) => each !== START);
-  for (const command of commands) await expectPass(command);
+  for (const command of commands) {
+    if (isSoak || !passed.has(command)) await expectPass(command);
+    passed.add(command);
+  }
 });
 
 test("npm start passes once all edits are undone", HALF_AN_HOUR, () => expectPass(START));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { lockstepAgain } from "../../cli/program.ts";
-import { isSoak } from "../../sample.ts";
+import { isSoak, thin } from "../../sample.ts";
 import { CHECKS, named } from "./designs.setup.ts";
 import { boundsOf, designsIn, largerModel, termsNeeded } from "./designs.ts";
 
@@ -47,7 +47,12 @@ function chooseRuns({ runs, servers, entries }: (typeof CHECKS)[number]): number
   return isSoak || isQuick ? runs : FEW_RUNS;
 }
 
-test.each(CHECKS.map((check) => [JSON.stringify(check), check] as const))(
+test.each(
+  thin(
+    CHECKS.map((check) => [JSON.stringify(check), check] as const),
+    12,
+  ),
+)(
   "the design holds: %s",
   async (_, check) => {
     const design = named(check.name);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckedRun } from "../../../src/fuzz/maelstrom/campaign.ts";
 import { lockstepAgain, ROOT, runProgram } from "../../cli/program.ts";
+import { thin } from "../../sample.ts";
 import { folder, labWith } from "./command.setup.ts";
 import { type Edit, REMOVED_RULES } from "./removed-rules.ts";
 
@@ -163,18 +164,23 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       return expectFinding(src, /KeepsPromise|ClaimsOwnLog/, "--scenarios=snapshot,snapshot");
     });
 
-    test.each(REMOVED_RULES)("finds a removed rule: %s, by %s", async (_, scenario, edits) => {
-      const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
-      const src = labWith(...edits);
-      // A snapshot also saves the log, and so can hide that an entry was not stored.
-      const snapshots = `--snapshot-every=${scenario.includes("snapshot") ? 3 : 0}`;
-      const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
-        messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
-      let isFound = false;
-      for (let tries = 0; tries < 10 && !isFound; tries++)
-        isFound = (await fuzzSimulated(src, scenarios, snapshots, "--runs=2")).runs.some(isUnsafe);
-      expect(isFound).toBe(true);
-    });
+    test.each(thin(REMOVED_RULES, 10))(
+      "finds a removed rule: %s, by %s",
+      async (_, scenario, edits) => {
+        const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
+        const src = labWith(...edits);
+        // A snapshot also saves the log, and so can hide that an entry was not stored.
+        const snapshots = `--snapshot-every=${scenario.includes("snapshot") ? 3 : 0}`;
+        const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
+          messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
+        let isFound = false;
+        for (let tries = 0; tries < 10 && !isFound; tries++)
+          isFound = (await fuzzSimulated(src, scenarios, snapshots, "--runs=2")).runs.some(
+            isUnsafe,
+          );
+        expect(isFound).toBe(true);
+      },
+    );
 
     test("a failure gets a schedule, and its command fails again", async () => {
       const src = labWith([" && rf.termAt(index) == rf.Term", ""]);

@@ -4,5 +4,5 @@ import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { expectPassed } from "./command.setup.ts";
 
 test("whole servers hold", { timeout: 3_600_000 }, () =>
-  expectPassed(SEED_OFFSET + 1, chooseCount({ long: 60, soak: 250 })),
+  expectPassed(SEED_OFFSET + 1, chooseCount({ long: 30, soak: 250 })),
 );

@@ -10,7 +10,7 @@ import { WRONG_FOR_HOSTS } from "../../mutants/proof/for-hosts.ts";
 import { WRONG_INSIDE } from "../../mutants/proof/inside.ts";
 import { WRONG_SHORTCUTS } from "../../mutants/proof/shortcuts.ts";
 import { WRONG_UNSEEN } from "../../mutants/proof/unseen.ts";
-import { sampled } from "../../sample.ts";
+import { thinned } from "../../sample.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 import { type Edit, edited } from "./translation/tools.ts";
 
@@ -32,16 +32,16 @@ test("each wrong change still fits the core", () => {
 
 // `.ci/run` has a few that are rejected before z3 starts, and one that z3 rejects at once.
 // subset.test.ts has each rule of the subset.
-sampled(CHANGES, ({ name }) => /^(FieldOfEntry|Declared|Foreign|LeftForgetsEarlier)/.test(name))(
-  "$name is not proved",
-  { timeout: 1_200_000 },
-  async (change) => {
-    const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-    const options = { ...Z3, only: change.only, attempts: 1, stopsEarly: true };
-    const why = await proveCode(coreWith(change), tree, options).then(
-      ({ functions }) => functions.flatMap(({ lost }) => lost.map(({ name }) => name)).join("\n"),
-      (error) => (error instanceof RefusedError ? error.message : Promise.reject(error)),
-    );
-    expect(why).toMatch(change.why);
-  },
-);
+thinned(
+  CHANGES,
+  ({ name }) => /^(FieldOfEntry|Declared|Foreign|LeftForgetsEarlier)/.test(name),
+  16,
+)("$name is not proved", { timeout: 1_200_000 }, async (change) => {
+  const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
+  const options = { ...Z3, only: change.only, attempts: 1, stopsEarly: true };
+  const why = await proveCode(coreWith(change), tree, options).then(
+    ({ functions }) => functions.flatMap(({ lost }) => lost.map(({ name }) => name)).join("\n"),
+    (error) => (error instanceof RefusedError ? error.message : Promise.reject(error)),
+  );
+  expect(why).toMatch(change.why);
+});

@@ -9,6 +9,7 @@ import { type Explanation, explainerOf } from "../../../src/prove/code-replay/co
 import { packageFolder } from "../../../src/support/environment.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { DEFECTS } from "../../mutants/defects/index.ts";
+import { thin } from "../../sample.ts";
 import { treeOf } from "../prover/tools.ts";
 import { CORE, type Edit, edited } from "./translation/tools.ts";
 
@@ -83,7 +84,7 @@ const defects = Object.entries(SHOWN).flatMap(([name, all]) =>
   Object.entries(all).map(([defect, what]) => [defect, name, what] as const),
 );
 
-test.each(defects)("%s is shown in %s", async (defect, name, what) => {
+test.each(thin(defects, 6))("%s is shown in %s", async (defect, name, what) => {
   const { counterexample } = await explained(withDefect(defect), name);
   expect(counterexample?.differences.map((each) => each.what).join()).toMatch(new RegExp(what));
 });

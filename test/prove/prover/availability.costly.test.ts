@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { isLong, thinned } from "../../sample.ts";
 import { LOST, lostOf, planted, TEN_MINUTES } from "./availability.setup.ts";
 
 const BUGS = [
@@ -52,7 +52,7 @@ const BUGS = [
   },
 ] as const;
 
-sampled(BUGS, (_, position) => position === 0)(
+thinned(BUGS, (_, position) => position === 0, 3)(
   "$lost is lost if $bug",
   TEN_MINUTES,
   async ({ lost, change: [module, right, wrong] }) => {

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { prove } from "../../../src/prove/prover/prove.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { isLong, thinned } from "../../sample.ts";
 import { treeOf, Z3 } from "./tools.ts";
 
 /** For each rule an obligation that is false without it, as LEMMA:ACTION. */
@@ -69,13 +69,14 @@ test("every safety rule has its obligation here", () => {
   expect(CASES.map(({ rule }) => rule)).toEqual(expect.arrayContaining(safety));
 });
 
-sampled(CASES, ({ rule }) => rule === "EntryIsOfThisTerm")(
-  "$proof loses $obligation without $rule",
-  async ({ proof, rule, obligation }) => {
-    const tree = await treeOf(proof);
-    const options = { ...Z3, only: new RegExp(`^${obligation}$`), attempts: isLong ? 3 : 1 };
-    // With the rule the same effort is enough, so it is the rule that is missing, and not time.
-    expect((await prove(tree, options)).notProved).toEqual([]);
-    expect((await prove(tree, { ...options, forgotten: rule })).notProved).toHaveLength(1);
-  },
-);
+thinned(
+  CASES,
+  ({ rule }) => rule === "EntryIsOfThisTerm",
+  15,
+)("$proof loses $obligation without $rule", async ({ proof, rule, obligation }) => {
+  const tree = await treeOf(proof);
+  const options = { ...Z3, only: new RegExp(`^${obligation}$`), attempts: isLong ? 3 : 1 };
+  // With the rule the same effort is enough, so it is the rule that is missing, and not time.
+  expect((await prove(tree, options)).notProved).toEqual([]);
+  expect((await prove(tree, { ...options, forgotten: rule })).notProved).toHaveLength(1);
+});

@@ -14,7 +14,7 @@ import { Translator } from "../../../src/prove/prover/translator.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { readClaims } from "../../docs/claims/claims.ts";
-import { isLong, isSoak, sampled } from "../../sample.ts";
+import { isSoak, sample, sampled, thin } from "../../sample.ts";
 import { treeOf, Z3 } from "./tools.ts";
 
 const AN_HOUR = { timeout: 3_600_000 };
@@ -131,15 +131,16 @@ sampled(proofNames(), (name) => name === "Raft")(
         if (f.free.length === 0) hypotheses.add(f);
     }
     // Together with the guard of an action, they would make all its obligations trivial.
-    const contradictions = [...guards]
-      .filter(([action]) => isLong || action === "AdvanceCommitIndex")
-      .map(([action, guard]) => ({
-        lemma: "FALSE",
-        action,
-        arms: [],
-        given: [...hypotheses, guard],
-        goals: [FALSE],
-      }));
+    const contradictions = thin(
+      sample([...guards], ([action]) => action === "AdvanceCommitIndex"),
+      3,
+    ).map(([action, guard]) => ({
+      lemma: "FALSE",
+      action,
+      arms: [],
+      given: [...hypotheses, guard],
+      goals: [FALSE],
+    }));
     const outcomes = await discharge(contradictions.values(), { ...Z3, attempts: 1 });
     expect(outcomes).not.toEqual([]);
     expect(outcomes.filter(({ provedBy }) => provedBy !== null)).toEqual([]);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { DEFAULT_ATTEMPTS } from "../../../src/prove/prover/discharge.ts";
 import { prove } from "../../../src/prove/prover/prove.ts";
+import { thin } from "../../sample.ts";
 import { CLIENT_RULES } from "../../spec/client-rules.ts";
 import { LOST } from "./safe-raft-rules.setup.ts";
 import { treeOf, Z3 } from "./tools.ts";
@@ -18,9 +19,9 @@ async function isLostWithout(rule: string, obligation: string): Promise<void> {
   expect.unreachable(`${obligation} is not proved with ${rule} either`);
 }
 
-test.each(Object.entries(LOST))("without %s, SafeRaft loses %s", isLostWithout);
+test.each(thin(Object.entries(LOST), 6))("without %s, SafeRaft loses %s", isLostWithout);
 
-test.each(Object.entries(CLIENT_RULES))(
+test.each(thin(Object.entries(CLIENT_RULES), 2))(
   "without %s, SafeClients loses an obligation",
   (rule, { lost }) => isLostWithout(rule, lost),
 );

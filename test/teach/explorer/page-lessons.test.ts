@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import type { Question } from "../../../src/teach/explorer/lessons/lesson.ts";
 import { playLesson } from "../../../src/teach/explorer/model/script.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { isLong, thinned } from "../../sample.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { namesIn } from "./lesson-claims.ts";
 import { PAGE_URL, shownPage } from "./shown-page.ts";
@@ -119,7 +119,11 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
   let page: Page;
 
   // `npm test` reads the first lessons in a browser. It plays all of them without one.
-  sampled(RUNS, (_, position) => position === 0)(
+  thinned(
+    RUNS,
+    (_, position) => position === 0,
+    3,
+  )(
     "the lessons from %s are read by keyboard at %i x %i, %s: no step is skipped, and nothing is hidden",
     async (first, width, height, colorScheme, begin) => {
       page = await chromium.open(begin === 0 ? "#n=3" : `#lesson=${first}`, { width, height });

@@ -16,6 +16,7 @@ import { workAddress } from "../../../src/teach/explorer/page/book/work/work-lin
 import { lockstepAgain } from "../../cli/program.ts";
 import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
 import { consoleBlocks } from "../../docs/documents.ts";
+import { thin } from "../../sample.ts";
 import {
   accessibilityFaults,
   CHROMIUM,
@@ -58,42 +59,48 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
   });
 
   describe.each(["laptop", "phone"] as const)("on a %s", (screen) => {
-    test.each(EXERCISES)("fails and solves exercise $id", async ({ id, chapter, kind }) => {
-      const page = await visit(`${PAGE_URL}#book=${chapter}`, SCREENS[screen]);
-      const bench = benchOf(page, `Exercise ${id}`);
-      const answer = (text: string) =>
-        kind === "choice"
-          ? bench.getByRole("radio", { name: text, exact: true }).check()
-          : write(bench, text);
-      const right = ANSWERS.find(({ exercise }) => exercise === id)?.answer ?? "";
-      const wrong = OTHER_ANSWERS[id]?.wrong[0]?.[0] ?? "";
-      const start = kind === "definition" ? `${(await textIn(bench)).split("==")[0]}== ` : "";
-      await answer(start + wrong);
-      expect(await check(bench)).toBe("wrong");
-      const width = await page.evaluate(() => document.documentElement.scrollWidth);
-      expect(width).toBe(SCREENS[screen].viewport.width);
-      await answer(right);
-      expect(await check(bench)).toBe("right");
-    });
+    test.each(thin(EXERCISES, 3))(
+      "fails and solves exercise $id",
+      async ({ id, chapter, kind }) => {
+        const page = await visit(`${PAGE_URL}#book=${chapter}`, SCREENS[screen]);
+        const bench = benchOf(page, `Exercise ${id}`);
+        const answer = (text: string) =>
+          kind === "choice"
+            ? bench.getByRole("radio", { name: text, exact: true }).check()
+            : write(bench, text);
+        const right = ANSWERS.find(({ exercise }) => exercise === id)?.answer ?? "";
+        const wrong = OTHER_ANSWERS[id]?.wrong[0]?.[0] ?? "";
+        const start = kind === "definition" ? `${(await textIn(bench)).split("==")[0]}== ` : "";
+        await answer(start + wrong);
+        expect(await check(bench)).toBe("wrong");
+        const width = await page.evaluate(() => document.documentElement.scrollWidth);
+        expect(width).toBe(SCREENS[screen].viewport.width);
+        await answer(right);
+        expect(await check(bench)).toBe("right");
+      },
+    );
   });
 
-  test.each(WITH_MODELS)("gets the book's verdict for each model of %s", async (chapter) => {
-    const page = await visit(`${PAGE_URL}#book=${chapter}`);
-    for (const { command, output } of consoleBlocks(FILES[chapter] ?? "")) {
-      if (!command.startsWith("npx lockstep model")) continue;
-      const bench = page
-        .locator(".runnable")
-        .filter({ hasText: `${command}\n` })
-        .first();
-      const printed = output.find((line) => /^[✓✗]/.test(line)) ?? "";
-      const holds = printed.includes("every property holds");
-      expect(await check(bench), command).toBe(holds ? "holds" : "violated");
-      const [, fact = "Deadlock"] =
-        (holds ? /([\d,]+ distinct)/ : /(\w+ is violated)/).exec(printed) ?? [];
-      expect(await bench.locator(".result").innerText(), command).toContain(fact);
-      expect(await bench.locator(".state").count()).toBe(holds ? 0 : 1);
-    }
-  });
+  test.each(thin(WITH_MODELS, 3))(
+    "gets the book's verdict for each model of %s",
+    async (chapter) => {
+      const page = await visit(`${PAGE_URL}#book=${chapter}`);
+      for (const { command, output } of consoleBlocks(FILES[chapter] ?? "")) {
+        if (!command.startsWith("npx lockstep model")) continue;
+        const bench = page
+          .locator(".runnable")
+          .filter({ hasText: `${command}\n` })
+          .first();
+        const printed = output.find((line) => /^[✓✗]/.test(line)) ?? "";
+        const holds = printed.includes("every property holds");
+        expect(await check(bench), command).toBe(holds ? "holds" : "violated");
+        const [, fact = "Deadlock"] =
+          (holds ? /([\d,]+ distinct)/ : /(\w+ is violated)/).exec(printed) ?? [];
+        expect(await bench.locator(".result").innerText(), command).toContain(fact);
+        expect(await bench.locator(".state").count()).toBe(holds ? 0 : 1);
+      }
+    },
+  );
 
   test.each(["laptop", "phone"] as const)(
     "removes fairness on a %s, and sees the loop of split votes",

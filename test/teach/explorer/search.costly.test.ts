@@ -9,7 +9,7 @@ import {
 import type { RuleWords, Sources } from "../../../src/teach/explorer/model/sources.ts";
 import { RULE } from "../../../src/trace/protocol/index.ts";
 import { readSources } from "../../../tools/build/page.mjs";
-import { sampled } from "../../sample.ts";
+import { thinned } from "../../sample.ts";
 
 const sources: Sources = readSources();
 /** For other rules the search takes up to a million steps. */
@@ -42,21 +42,22 @@ async function find(rule: RuleWords, maxSteps: number, seed = 1): Promise<Search
 
 describe("a search from the beginning, with a rule forgotten", () => {
   const cases = harmful.map((rule) => [rule.name, rule] as const);
-  sampled(cases, ([name]) => QUICKLY_FOUND.includes(name))(
-    "finds a violation without %s, and spec and code take the same steps",
-    async (_name, rule) => {
-      const { found } = await find(rule, 3_000_000);
-      if (found === null) throw new Error("nothing found");
-      const { session, broken } = found;
-      expect(frameOf(session).forgotten?.rule).toBe(rule.name);
-      expect(session.path.divergesAt).toBeNull();
-      expect([...session.path.violatedAt(session.position).keys()]).toEqual(
-        expect.arrayContaining([...broken]),
-      );
-      expect(broken.filter((name) => !RESTATEMENTS.includes(name))).not.toEqual([]);
-      expect(frameOf(session).broken).not.toEqual([]);
-    },
-  );
+  thinned(
+    cases,
+    ([name]) => QUICKLY_FOUND.includes(name),
+    4,
+  )("finds a violation without %s, and spec and code take the same steps", async (_name, rule) => {
+    const { found } = await find(rule, 3_000_000);
+    if (found === null) throw new Error("nothing found");
+    const { session, broken } = found;
+    expect(frameOf(session).forgotten?.rule).toBe(rule.name);
+    expect(session.path.divergesAt).toBeNull();
+    expect([...session.path.violatedAt(session.position).keys()]).toEqual(
+      expect.arrayContaining([...broken]),
+    );
+    expect(broken.filter((name) => !RESTATEMENTS.includes(name))).not.toEqual([]);
+    expect(frameOf(session).broken).not.toEqual([]);
+  });
 
   test("finds the same from the same seed", async () => {
     const rule = harmful.find(({ name }) => name === "VoteIsFree");

@@ -6,7 +6,7 @@ import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { RAFT_STAGES, STAGES } from "../../../src/teach/lab/stages.ts";
 import { medianOf } from "../../../tools/bench/measuring.ts";
 import { lockstepAgain } from "../../cli/program.ts";
-import { isSoak } from "../../sample.ts";
+import { isSoak, thin } from "../../sample.ts";
 import { BUGS } from "./bugs.ts";
 import { firstFailure, replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
@@ -118,7 +118,7 @@ describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
 
   test("is found by random runs, and shown in few moves", async () => {
     const moves: number[] = [];
-    for (const { name, note, files } of planted) {
+    for (const { name, note, files } of thin(planted, 9)) {
       const { stdout } = await lockstepAgain(
         ["fuzz", "--exec", LANGUAGES.python.command, "--json", ...HARM_OPTIONS],
         { cwd: join(cwd, await folderWith("python", files)) },

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { STAGES } from "../../../src/teach/lab/stages.ts";
-import { chooseCount } from "../../sample.ts";
+import { chooseCount, thin } from "../../sample.ts";
 import { type Files, firstFailure, replaced } from "./first-failure.ts";
 import { IS_HERE, LONG } from "./folders.ts";
 
@@ -124,13 +124,16 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
 };
 
 describe.runIf(IS_HERE.python)("a correct solution passes", LONG, () => {
-  test.each(Object.entries(VARIANTS))("if it %s", async (_, [stage, raft, service = []]) => {
-    const files = { ...edited("raft.py", raft), ...edited("service.py", service) };
-    const stages = STAGES.filter(({ name }) => name === stage).map((each) => ({
-      ...each,
-      runs: chooseCount({ long: 4, soak: each.runs }),
-    }));
-    expect(await firstFailure(files, { hasRandomRuns: false })).toBeNull();
-    expect(await firstFailure(files, { stages, hasScenarios: false })).toBeNull();
-  });
+  test.each(thin(Object.entries(VARIANTS), 7))(
+    "if it %s",
+    async (_, [stage, raft, service = []]) => {
+      const files = { ...edited("raft.py", raft), ...edited("service.py", service) };
+      const stages = STAGES.filter(({ name }) => name === stage).map((each) => ({
+        ...each,
+        runs: chooseCount({ long: 4, soak: each.runs }),
+      }));
+      expect(await firstFailure(files, { hasRandomRuns: false })).toBeNull();
+      expect(await firstFailure(files, { stages, hasScenarios: false })).toBeNull();
+    },
+  );
 });

@@ -16,7 +16,7 @@ import { chooseCount, SEED_OFFSET } from "../../sample.ts";
 import { randomExpressions } from "./random-expressions.ts";
 
 /** TLC gets the failing expressions one at a time. */
-const COUNT = Number(process.env.LOCKSTEP_EXPRESSIONS ?? chooseCount({ long: 1000, soak: 10_000 }));
+const COUNT = Number(process.env.LOCKSTEP_EXPRESSIONS ?? chooseCount({ long: 500, soak: 10_000 }));
 const ERRORS = Math.ceil(COUNT / 100);
 const BATCH = 500;
 

@@ -19,7 +19,7 @@ import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { exploreEachWay } from "../engine/each-way.ts";
 import { randomModel } from "./random-models.ts";
 
-const COUNT = chooseCount({ daily: 25, long: 200, soak: 1000 });
+const COUNT = chooseCount({ daily: 25, long: 75, soak: 1000 });
 /** LOCKSTEP_RANDOM_MODELS=FIRST-LAST names the seeds. */
 const SEEDS = process.env.LOCKSTEP_RANDOM_MODELS ?? `${SEED_OFFSET + 1}-${SEED_OFFSET + COUNT}`;
 const [FIRST = 1, LAST = FIRST] = SEEDS.split("-").map(Number);

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { expect } from "vitest";
 import { explore } from "../../../src/tla/engine/search.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
-import { sampled } from "../../sample.ts";
+import { thinned } from "../../sample.ts";
 import { compiled, exploredByEngine, summary } from "./explored.ts";
 
 interface Entry {
@@ -42,10 +42,11 @@ function modelOf(entry: Entry) {
   };
 }
 
-sampled(
+thinned(
   chosen,
   ({ name, distinctStates = Infinity }) =>
     distinctStates <= MAX_DAILY_STATES || DAILY.includes(name),
+  12,
 )(
   "$name: the engine finds what the manifest says TLC finds",
   {

@@ -8,7 +8,7 @@ import { exploreModel } from "../../../src/tla/model-check/compiled/explore-mode
 import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
 import { type Model, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
-import { isLong, sampled } from "../../sample.ts";
+import { isLong, sampled, thinned } from "../../sample.ts";
 import { TLC_MILLISECONDS } from "../../spec/checker.ts";
 import { compare, sanyOf, warmSanyOf } from "../parser/against-sany.ts";
 
@@ -37,7 +37,11 @@ describe("our parser on the models", async () => {
     for (const module of modules) expect((await compiler.treeOf(module)).rootModule).toBe(module);
   });
 
-  sampled(modules, (module) => COMPARED.includes(module))("%s has SANY's tree", async (module) => {
+  thinned(
+    modules,
+    (module) => COMPARED.includes(module),
+    20,
+  )("%s has SANY's tree", async (module) => {
     const comparison = await compare(sany, specFile(`${module}.tla`), specFolders());
     expect(comparison).toEqual({ outcome: "same tree", detail: "" });
   });

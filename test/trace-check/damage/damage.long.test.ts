@@ -6,7 +6,7 @@ import { CLAIM, expectRightVerdicts } from "./damage.setup.ts";
 test(CLAIM, { timeout: 3_600_000 }, async () => {
   const seeds = {
     first: SEED_OFFSET + 1,
-    last: SEED_OFFSET + chooseCount({ long: 25, soak: 125 }),
+    last: SEED_OFFSET + chooseCount({ long: 15, soak: 125 }),
   };
   console.log(await expectRightVerdicts(seeds, 100));
 });
