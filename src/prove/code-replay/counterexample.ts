@@ -61,7 +61,7 @@ const STATES = 3000;
 const MORE_STATES = 300;
 
 /** Explains the results of a proof. It has no explanation for a lemma, or for PackedEntries. */
-export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
+export function explainerOf(sources: Sources, tree: ProofTree, seed: number, states = STATES) {
   const subject = { program: load(sources), spec: specOf(tree) };
   let core: RealCore | undefined;
   return (result: Pick<FunctionResult, "name" | "lost">): Explanation | undefined => {
@@ -77,7 +77,7 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
       }
       const checker = checkerOf(subject, node, messageType);
       const variables = result.lost.map(({ name }) => [name, checker.variablesIn(name)]);
-      const found = search(name, checker, core, namedTerms(sources), seed);
+      const found = search(name, checker, core, namedTerms(sources), { seed, states });
       return { variables: Object.fromEntries(variables), ...found, failure: null };
     } catch (error) {
       // A core may keep its state in another form. That must not hide the verdict.
@@ -95,13 +95,19 @@ function namedTerms(sources: Sources): number[] {
 }
 
 /** Calls the function on random states, and returns the counterexample with the shortest text. */
-function search(name: string, checker: Checker, core: RealCore, terms: number[], seed: number) {
+function search(
+  name: string,
+  checker: Checker,
+  core: RealCore,
+  terms: number[],
+  { seed, states }: { seed: number; states: number },
+) {
   const random = new Random(seed);
   let best: Counterexample | null = null;
   // The other fields of the best state. They are added at the end, so their length does not count.
   let others: Record<string, string> = {};
   let tried = 0;
-  for (let count = 0, end = STATES; count < end; count++) {
+  for (let count = 0, end = states; count < end; count++) {
     const size = 1 + random.below(Math.min(MAX_SIZE, 1 + Math.floor(count / STATES_PER_SIZE)));
     // Some logs begin at a term that the source names, or up to two terms before it.
     const isLate = terms.length > 0 && count > STATES_WITH_EARLY_TERMS && random.happens(300);

@@ -9,13 +9,16 @@ import { type Explanation, explainerOf } from "../../../src/prove/code-replay/co
 import { packageFolder } from "../../../src/support/environment.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { DEFECTS } from "../../mutants/defects/index.ts";
-import { thin } from "../../sample.ts";
+import { chooseCount, thin } from "../../sample.ts";
 import { treeOf } from "../prover/tools.ts";
 import { CORE, type Edit, edited } from "./translation/tools.ts";
 
-async function explained(sources: Sources, name: string): Promise<Explanation> {
+/** For a search that finds nothing, and so tries all of its states. */
+const STATES = chooseCount({ long: 600, soak: 3000 });
+
+async function explained(sources: Sources, name: string, states?: number): Promise<Explanation> {
   const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
-  const explanation = explainerOf(sources, tree, 0)({ name, lost: [] });
+  const explanation = explainerOf(sources, tree, 0, states)({ name, lost: [] });
   if (explanation === undefined) throw new Error(`${name} is not a function.`);
   return explanation;
 }
@@ -26,9 +29,9 @@ function withDefect(name: string): Sources {
 }
 
 test("states outside the hypotheses are not counted", async () => {
-  const { tried } = await explained(CORE, "handleRequestVoteResponse");
+  const { tried } = await explained(CORE, "handleRequestVoteResponse", STATES);
   expect(tried).toBeGreaterThan(0);
-  expect(tried).toBeLessThan(3000);
+  expect(tried).toBeLessThan(STATES);
 });
 
 /** For each function: defects of test/mutants, each with a pattern for what must be shown to differ. */
@@ -96,14 +99,22 @@ test.each([
   ["a change outside of an action", "server.votedFor = null;", /votedFor +code: +none +\(step-/],
   ["a disabled action", "stepDown(server);", /it called stepDown.*throws ActionNotEnabled/s],
   ["a fault in one term", "if (currentTerm === 1_000_003) server.round++;", /Term +1000003/],
-  ["a loop that does not end", "while (server.round >= 0) {}", /No state was found: on \d+ small/],
 ])("a step function with %s is explained", async (_, text, shown) => {
   const explanation = await explained(edited(beforeHandOver(text)), "handOver");
   expect(explanationLines(explanation).join("\n")).toMatch(shown);
 });
 
+test("a step function with a loop that does not end gets no state", async () => {
+  const sources = edited(beforeHandOver("while (server.round >= 0) {}"));
+  const lines = explanationLines(await explained(sources, "handOver", STATES));
+  expect(lines.join("\n")).toMatch(/No state was found: on \d+ small/);
+});
+
 test("the right code gets no state", async () => {
-  expect(await explained(CORE, "timeout")).toMatchObject({ counterexample: null, failure: null });
+  expect(await explained(CORE, "timeout", STATES)).toMatchObject({
+    counterexample: null,
+    failure: null,
+  });
 });
 
 test("the command prints what the manual shows", () => {
