@@ -43,6 +43,8 @@ test.each([
   ["one-client", /"r1","index":1/, '"r1","index":0', /^FAILED.*AnswerRead/],
   ["begins-late", /\n/, `\n${EMPTY_STATES}`, /^FAILED.*IsMajority/s],
   ["one-write", /commitIndex/g, "commit", /^PASSED.*guessed/s],
+  ["own-names", /decided/g, "upto", /^UNCERTIFIED.*leaderCommit=upto/s],
+  ["one-election", /"Leader"/, "2", /^NO VERDICT/],
   ["votes-twice", /"log"/g, '"commit":0,"log"', /^FAILED.*VoteIsFree/s],
 ])("%s with a change of %s", async (name, find, replacement, report) => {
   expect(await check(readExample(name).replace(find, replacement))).toMatch(report);

@@ -25,7 +25,7 @@ interface Beginning {
   firstLeaderTerm: number;
 }
 
-/** The search lets a server begin empty. That is only a default, and the lines may speak against it. */
+/** The search lets a server begin empty. That is only a default, and the lines may show a past. */
 export class Start implements Unknown {
   readonly #voters: readonly string[];
   readonly #isLate: boolean;

@@ -22,7 +22,7 @@ interface FirstTerm {
   claimedTerm: number;
 }
 
-/** The rules let all servers begin new. The first requests may speak against that. */
+/** The rules let all servers begin new. The first requests may show that they have run before. */
 export class WireStart implements Unknown {
   readonly #header: Header;
   #first: FirstTerm | undefined;

@@ -27,7 +27,7 @@ interface Used {
   readonly objects: readonly Sighting[];
 }
 
-/** The note for a trace that fails with the user's entries, if it speaks against one. */
+/** The note for a trace that fails with the user's entries, if one of them looks wrong. */
 export async function doubtNumbers(
   census: Census,
   { plain, stated, challenge }: Trials,

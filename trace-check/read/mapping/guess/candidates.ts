@@ -1,4 +1,4 @@
-/** The unknown paths that may be a missing field, and whether their values speak for that. */
+/** The unknown paths that may be a missing field, and whether their values fit that field. */
 import { findValueType } from "../../../kernel/canonical.ts";
 import { type Fields, isObject } from "../../../kernel/json.ts";
 import type { Sighting } from "../census.ts";

@@ -1,4 +1,4 @@
-/** What the guesser makes: an entry of a mapping, and how much speaks for it. */
+/** What the guesser makes: an entry of a mapping, and the evidence for it. */
 import { requireRule } from "../../../kernel/mapping.ts";
 import type { Rule } from "../../../kernel/notation.ts";
 import { remember } from "../remember.ts";
@@ -8,7 +8,7 @@ export type Evidence =
   | "name"
   /** A needed field is missing, and these values fit it. */
   | "values"
-  /** Nothing rules it out, so only a trial can speak for it. */
+  /** Nothing rules it out, so the only test is to check the trace with it. */
   | "none";
 
 export interface Guess extends Rule {
@@ -24,7 +24,7 @@ export function makeGuess(entry: string, example: unknown, evidence: Evidence = 
   return { ...parseOnce(entry), example, evidence };
 }
 
-/** Whether more than a trial speaks for a guess. */
+/** Whether the name or the values of a field suggest this guess. */
 export function hasEvidence({ evidence }: Guess): boolean {
   return evidence !== "none";
 }

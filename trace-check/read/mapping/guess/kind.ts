@@ -39,7 +39,7 @@ interface Signs extends Shape {
   readonly asked: Topic | undefined;
 }
 
-/** The RPC that a name speaks of. */
+/** The RPC that a name mentions. */
 export const findTopic = remember((name: string): Topic | undefined => {
   const words = splitName(name);
   if (/\b(client|forward\w*|propos\w*|read|command|transfer|join|fetch|pull)\b/.test(words))
@@ -51,7 +51,7 @@ export const findTopic = remember((name: string): Topic | undefined => {
     : undefined;
 });
 
-/** Undefined if nothing speaks for a kind. */
+/** Undefined if nothing suggests a kind. */
 export function guessKind(
   { name, logged, plan, request }: Sighting,
   label: string,

@@ -30,7 +30,7 @@ export interface Lessons extends SpellingOptions {
   readonly refuted?: readonly string[];
 }
 
-/** Guesses in rounds, until nothing speaks for a further entry. */
+/** Guesses in rounds, until nothing suggests a further entry. */
 export function propose(sample: Sample, stated: readonly Rule[], lessons: Lessons = {}): Proposal {
   const { accepted = [], refuted = [] } = lessons;
   const guesses = [...accepted];

@@ -16,7 +16,7 @@ const ENOUGH_REPLIES = 10;
 interface Match extends Pick<Candidate, "path" | "words"> {
   readonly field: string;
   readonly values: readonly unknown[];
-  /** Whether its name speaks for the field. */
+  /** Whether its name suggests the field. */
   readonly isNamed: boolean;
 }
 
