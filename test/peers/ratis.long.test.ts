@@ -9,7 +9,7 @@ import { chooseCount, SEED_OFFSET } from "../sample.ts";
 import { RATIS_CORRECTIONS } from "./ratis-corrections.ts";
 import { buildRatis, countEvents, driveRatis, runJava } from "./ratis-driver.ts";
 
-const RUNS = chooseCount({ long: 16, soak: 200 });
+const RUNS = chooseCount({ long: 8, soak: 200 });
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-ratis-"));
 const newFolder = () => mkdtempSync(join(home, "part-"));

@@ -2,6 +2,7 @@
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { thin } from "../../sample.ts";
 import { run } from "../wire/folder.ts";
 import { applyDiff, writtenLines } from "../wire/manual.ts";
 import { createProject, readBlock } from "./user.ts";
@@ -28,7 +29,7 @@ test("hashicorp/raft gets a verdict", SLOW, () => {
   expect(output).toMatch(status === 0 ? /PASSED|UNCERTIFIED/ : /FAILED/);
 });
 
-test.each(["", "one-leader-per-term"])(
+test.each(thin(["", "one-leader-per-term"], 1))(
   "openraft with the features [%s] is certified, and a bad store fails",
   SLOW,
   (features) => {
