@@ -1,5 +1,6 @@
 /** The long cases of against-tlc.costly.test.ts. */
 import { expect, test } from "vitest";
+import { isSoak } from "../../sample.ts";
 import { Command, compare } from "./against-tlc.setup.ts";
 import { type Data, SERVERS, SUBSETS } from "./interpretation.ts";
 
@@ -24,7 +25,7 @@ test("TLC agrees with the translation on every branch of RaftComplete", {
   await compare("RaftComplete", [CHANGING, { ...CHANGING, GoesByApplied: true }, fixed]);
 });
 
-test("TLC agrees with the translation on every branch of SafeRaft", {
+test("TLC agrees with the translation of SafeRaft, and in a soak on every branch", {
   timeout: 1_800_000,
 }, async () => {
   const each = (data: Data) => Object.fromEntries(SERVERS.map((s) => [s, data]));
@@ -49,12 +50,16 @@ test("TLC agrees with the translation on every branch of SafeRaft", {
       Start,
       Dialect: { ...dialect, goesByApplied },
     })),
+    // The walks to its rarest branches take minutes.
+    { takesEveryBranch: isSoak },
   );
 });
 
 test.each(["VoteIsFree", "PreviousTermMatches", "MayApply"])(
   "TLC disagrees with a translation that lacks %s",
   async (rule) => {
-    await expect(compare("Raft", [{ Command }], rule)).rejects.toThrow(/^a result .*TLC/);
+    await expect(compare("Raft", [{ Command }], { forgotten: rule })).rejects.toThrow(
+      /^a result .*TLC/,
+    );
   },
 );

@@ -13,13 +13,14 @@ export const Command = new Set(["c1"]);
 export async function compare(
   name: string,
   choices: readonly Fields[],
-  forgotten?: string,
+  { forgotten, takesEveryBranch = true }: { forgotten?: string; takesEveryBranch?: boolean } = {},
 ): Promise<void> {
   const translator = new Translator(new Syntax(await treeOf(name), forgotten));
   const samplers = choices.map(
     (constants, k) => new Sampler(translator, constants, k + 1, choices),
   );
-  await coverBranches(samplers);
+  for (const sampler of samplers) for (let walk = 0; walk < 4; walk++) sampler.walk(100, true);
+  if (takesEveryBranch) await coverBranches(samplers);
   for (const [k, sampler] of samplers.entries()) {
     const { samples } = sampler;
     const ours = new Set(
@@ -47,7 +48,6 @@ export async function compare(
 
 /** Walks until the samples take every branch, except those whose guard z3 shows to be false. */
 async function coverBranches(samplers: readonly Sampler[]): Promise<void> {
-  for (const sampler of samplers) for (let walk = 0; walk < 4; walk++) sampler.walk(100, true);
   const branches = samplers[0]?.branches ?? [];
   const isTaken = (k: number) => samplers.some((each) => each.branches[k]?.isTaken);
   const impossible = branches.map(({ action, arms, guard }, k) => ({
