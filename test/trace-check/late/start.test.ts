@@ -154,6 +154,14 @@ test("a 0 in a rejection is the end of a log only if it cannot be a default", as
   expect(await decide([{ ...header, read }, ...lines])).toMatch(/^FAILED KeepsPromise/);
 });
 
+test("a rejection shows a loss also if a RequestVote had its id", async () => {
+  const { lines } = rejectHeartbeat(acknowledged(), { lastLogIndex: 1 });
+  const messages = lines.flatMap((line) => line.sent ?? line.received ?? []);
+  const { id } = messages.at(-1);
+  for (const message of messages) if (message.type.startsWith("RequestVote")) message.id = id;
+  expect(await decide(lines)).toMatch(/^FAILED KeepsPromise/);
+});
+
 test("a pass says if its first voters are not those of the header", async () => {
   const { lines } = new Script("12345")
     .copy(1, "2", 7, [39, 7], [change(7, "123"), entry(7)], 40)

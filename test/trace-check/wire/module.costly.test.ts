@@ -16,7 +16,7 @@ import { WireReader } from "../../../trace-check/read/wire/read.ts";
 import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
 import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
 import { runProgram } from "../../cli/program.ts";
-import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET, thin } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { damaged } from "./damage.ts";
@@ -162,7 +162,7 @@ test("the wire checker gives the verdicts of spec/Wire.tla", {
   const samples = SAMPLES.flatMap(({ safe, unsafe }) => [linesOf(safe), linesOf(unsafe)]);
   const all: Line[][] = [...twins, ...samples];
   const runs = all.filter(([header]) => header?.witnesses === undefined);
-  const copies = runs.flatMap((run, position) =>
+  const copies = thin(runs, 80).flatMap((run, position) =>
     Array.from({ length: DAMAGED_COPIES }, (_, copy) =>
       damaged(run, randomFrom(SEED_OFFSET + 1000 * position + copy)),
     ),

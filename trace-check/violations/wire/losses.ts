@@ -27,7 +27,9 @@ export function collectLogEnd(server: WireServer, event: MessageEvent | OtherEve
   // The rejection of a stale request need not look at the log.
   const { to, id } = event.message;
   const route = server.route(false, to);
-  const requests = id === undefined ? [route.lastOfLeader ?? []].flat() : route.named(id);
+  const named = id === undefined ? [route.lastOfLeader ?? []].flat() : route.named(id);
+  // Each type of request may count its ids by itself.
+  const requests = named.filter(({ kind }) => kind === "entries" || kind === "snapshot");
   if (requests.length === 0 || requests.some((it) => it.term !== term || it.kind !== "entries"))
     return;
   const asked = id === undefined ? NO_INDEX : Math.min(...requests.map((it) => it.at));
