@@ -137,13 +137,19 @@ fn handle(servers: &mut HashMap<String, Server>, call: &Value) -> Value {
     }
 }
 
+/// With --keep-going, each different text gets its own row.
+fn describe_panic(panic: &dyn std::any::Any) -> String {
+    let formatted = panic.downcast_ref::<String>().map(String::as_str);
+    let text = formatted.or(panic.downcast_ref::<&str>().copied());
+    format!("a panic: {}", text.unwrap_or("without a text"))
+}
+
 fn main() -> std::io::Result<()> {
     let mut servers = HashMap::new();
     for line in std::io::stdin().lines() {
         let call: Value = serde_json::from_str(&line?)?;
-        // The text of a panic goes to standard error, and Lockstep shows it with the move.
         let answer = catch_unwind(AssertUnwindSafe(|| handle(&mut servers, &call)))
-            .unwrap_or_else(|_| json!({ "error": "a panic" }));
+            .unwrap_or_else(|panic| json!({ "error": describe_panic(&*panic) }));
         println!("{answer}");
     }
     Ok(())

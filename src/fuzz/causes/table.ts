@@ -50,7 +50,10 @@ export function isHarm(property: string): boolean {
 
 /** The first line of an explanation, short enough for a row. */
 export function summarize(explanation: string): string {
-  const [line = ""] = explanation.split("\n", 1);
+  const [first = "", ...others] = explanation.split("\n");
+  // Python names the exception after its stack, which is indented.
+  const exception = others.find((each) => /^\S/.test(each));
+  const line = first.replace(/Traceback \(most recent call last\):/, (head) => exception ?? head);
   return line.length > MAX_SUMMARY_LENGTH ? `${line.slice(0, MAX_SUMMARY_LENGTH)}…` : line;
 }
 
@@ -84,7 +87,7 @@ export function describeCause({ kind, property, harm, alsoBroken }: CauseRow): s
       : `${property}, then ${harm}`;
 
   const cause = others ? `${property}, after ${others}` : property;
-  if (kind === "design") return `${cause} (a known safe design)`;
+  if (kind === "design") return `${cause} (fits a safe design)`;
   return kind === "rule" ? `${cause} (no harm seen)` : cause;
 }
 
