@@ -16,6 +16,7 @@ import { formatMove } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { fitsDesign } from "./failure-cause.ts";
 import { findOf, harmFindOf } from "./find.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
@@ -77,9 +78,11 @@ export async function explainGroups(
   const unavoidable = await listUnavoidableRules(subject, groups, clusterOf(0));
   const isBystander = ({ property, counterexample }: Example) =>
     unavoidable.includes(property) || counterexample.firstWrongStep?.safeDesign !== undefined;
-  const rows = foldConsequences(
-    groups,
-    ({ property }, { example }) => isHarm(property) || !isBystander(example),
+  const rows = mergeRefutedDesigns(
+    foldConsequences(
+      groups,
+      ({ property }, { example }) => isHarm(property) || !isBystander(example),
+    ),
   );
 
   const rules = rows.filter(({ example }) => classify(example.counterexample) === "rule");
@@ -108,6 +111,30 @@ export async function explainGroups(
 
   const listed = rows.flatMap(({ example }) => (isBystander(example) ? [] : example.property));
   return rows.map((row) => describeGroup(row, listed)).sort((a, b) => compareRows(a.row, b.row));
+}
+
+/**
+ * Some steps of a bug fit a safe design by chance. If a rule of the design is also broken in
+ * another way, its `--allow` would hide that. So the design's runs count for that row.
+ */
+function mergeRefutedDesigns(rows: readonly Group<Example>[]): readonly Group<Example>[] {
+  const others = rows.filter(({ example }) => !fitsDesign(example.key));
+  const merged = new Set<Group<Example>>();
+
+  for (const design of rows.filter(({ example }) => fitsDesign(example.key))) {
+    const { property, counterexample } = design.example;
+    const rules = counterexample.firstWrongStep?.safeDesign?.allow ?? [property];
+    // A failure after the design's own step may be a part of the design.
+    const bug = others.find(
+      ({ example }) => rules.includes(example.property) && !example.after.includes(property),
+    );
+    if (bug === undefined) continue;
+
+    bug.count += design.count;
+    merged.add(design);
+    bug.consequences.push(...design.consequences);
+  }
+  return rows.filter((row) => !merged.has(row));
 }
 
 /** Replaces the example of each group. Short ones go first, and leave their time to the long ones. */
@@ -187,10 +214,19 @@ function describeGroup(
     schedule: parseSchedule(schedule).moves.map(formatMove),
   };
 
+  if (row.kind === "harm") return { row, counterexample: omitAllowAdvice(counterexample) };
+
   const design = counterexample.firstWrongStep?.safeDesign;
   if (design === undefined || row.kind !== "rule") return { row, counterexample };
   const summary = describeDesign(design, { hasHarm: harm !== null }).join(" ");
   return { row: { ...row, kind: "design", summary }, counterexample };
+}
+
+/** If only another run has shown the harm, the example must not call its step harmless. */
+function omitAllowAdvice(counterexample: Counterexample): Counterexample {
+  const { movesWithoutHarm: _, firstWrongStep, ...others } = counterexample;
+  if (counterexample.harm !== null || firstWrongStep === null) return counterexample;
+  return { ...others, firstWrongStep: { ...firstWrongStep, safeDesign: undefined } };
 }
 
 /** The row of runs without a verdict. It accuses nobody, so it has no counterexample. */

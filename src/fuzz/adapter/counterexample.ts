@@ -22,6 +22,12 @@ export type { Counterexample, CounterexampleMove, Harm, ServerPicture };
 
 const MAX_COMMAND_LENGTH = 20;
 
+/**
+ * This design is safe only if no other server can ever be elected. A simulated cluster has other
+ * servers only to make them voters. And with one or two voters, the usual bug fits it too.
+ */
+const NEEDS_FIXED_VOTERS = "allVotersHold";
+
 /** The moves of a failed run, numbered from 1. The first starts of the servers have no number. */
 class NumberedMoves {
   readonly records: readonly MoveRecord[];
@@ -107,7 +113,8 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const numbered = new NumberedMoves(world);
   const { indexes } = numbered;
   // The lab asks for the paper's design, and has no --allow.
-  const explained = await trace.explain({ namesDesigns: world.extraChecker === undefined });
+  const namesDesigns = world.extraChecker === undefined && trace.safeDesign !== NEEDS_FIXED_VOTERS;
+  const explained = await trace.explain({ namesDesigns });
   const firstWrongStep = explained && withOwnIndexes(explained, indexes);
 
   // After a lack of progress, the moves that follow the schedule are shown apart, as the ending.

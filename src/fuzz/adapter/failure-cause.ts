@@ -13,6 +13,13 @@ import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
 /** If a follower gets no entries, chance decides which of these is missed first. */
 const NEED_REPLICATION = ["CommandsCommit", "FollowersCatchUp", "ChangesComplete"];
 
+const DESIGN = "the design ";
+
+/** Whether the wrong step of this cause, taken alone, fits a safe design. */
+export function fitsDesign(key: string): boolean {
+  return key.startsWith(DESIGN);
+}
+
 /** A key that is equal for failures with the same cause. Null if the run has not failed. */
 export async function identifyCause(subject: Subject, world: AdapterWorld): Promise<string | null> {
   const { violation, trace, records } = world;
@@ -24,7 +31,7 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
   if (isHarm(property)) return property;
   if (PROGRESS_PROPERTIES.includes(property)) return identifyStall(world);
 
-  if (trace.safeDesign !== undefined) return `the design ${trace.safeDesign}`;
+  if (trace.safeDesign !== undefined) return DESIGN + trace.safeDesign;
 
   const position = trace.cause
     ? records.findIndex(({ lines }) => lines?.some(({ line }) => line === trace.cause?.line))

@@ -5,19 +5,24 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "../../../src/fuzz/adapter/campaign.ts";
+import { explainGroups, makeExample } from "../../../src/fuzz/adapter/cause-rows.ts";
+import { counterexampleOf } from "../../../src/fuzz/adapter/counterexample.ts";
 import { counterexampleText } from "../../../src/fuzz/adapter/counterexample-text.ts";
+import { identifyCause } from "../../../src/fuzz/adapter/failure-cause.ts";
 import { PROGRESS_LIMITS } from "../../../src/fuzz/adapter/progress.ts";
 import { reachLines } from "../../../src/fuzz/adapter/reach.ts";
-import { scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
 import {
   adapterParameters,
   emptySchedule,
   runPlan,
   runSeed,
 } from "../../../src/fuzz/adapter/run.ts";
+import { Deadline } from "../../../src/fuzz/causes/deadline.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { type Habit, queuedRaft } from "./queued-raft.ts";
+import { failureOf, type Raft } from "./replays.ts";
 
 const RUNS = chooseCount({ long: 4, soak: 300 });
 
@@ -173,6 +178,60 @@ describe("a safe design", () => {
     const { failures } = await replayReport(await connect(["votes twice"]), LATE_REQUEST);
     expect(failures).toMatchObject([{ property: "VoteIsFree" }]);
     expect(failures.map(counterexampleText).join()).not.toContain("safe design");
+  });
+
+  async function makeGroup(habit: Habit) {
+    const subject = await connect([habit]);
+    const world = await replay(subject, LATE_REQUEST);
+    const key = (await identifyCause(subject, world)) ?? "";
+    return { count: 1, example: makeExample(key, await counterexampleOf(world)), consequences: [] };
+  }
+
+  async function listRows(...groups: Awaited<ReturnType<typeof makeGroup>>[]) {
+    const limits = { deadline: new Deadline(0), harmMoves: 0, clusterOf: () => LATE_REQUEST };
+    return await explainGroups(await connect([]), groups, limits);
+  }
+
+  test("gets a row only if its option hides no other row", async () => {
+    const design = await makeGroup("stores its leader as its vote");
+    expect(await listRows(design)).toMatchObject([{ row: { kind: "design" } }]);
+    expect(await listRows(design, await makeGroup("votes twice"))).toMatchObject([
+      { row: { kind: "rule", property: "VoteIsFree", count: 2 } },
+    ]);
+  });
+
+  test("is not advised if another run has shown harm after its rule", async () => {
+    const design = await makeGroup("stores its leader as its vote");
+    const harm = { key: "OneLeaderPerTerm", property: "OneLeaderPerTerm", after: ["VoteIsFree"] };
+    const rows = await listRows(design, { ...design, example: { ...design.example, ...harm } });
+    expect(rows).toMatchObject([{ row: { kind: "harm" } }]);
+    expect(rows.map((each) => counterexampleText(each.counterexample)).join()).not.toContain(
+      "--allow",
+    );
+  });
+
+  test("is not named for an old entry that all voters hold, since the voters may change", async () => {
+    // s1 is the only voter. After a restart it commits its old entry, without one of its new term.
+    let term = 0;
+    let log: object[] = [];
+    const raft: Raft = (call) => {
+      if (call.do === "start" && call.disk === null) [term, log] = [0, []];
+      if (call.do === "timeout") term++;
+      if (call.do === "propose") log.push({ term, command: call.command });
+      const role = call.do === "start" ? "Follower" : "Leader";
+      const state = {
+        term,
+        role,
+        log,
+        votedFor: term > 0 ? "s1" : null,
+        commitIndex: term > 1 ? 1 : 0,
+      };
+      return { state, disk: term, offers: { members: "append" } };
+    };
+    const moves = ["timeout s1", "ask c1 s1", "restart s1", "timeout s1"];
+    const { text } = await failureOf(raft, moves, false, { firstVoters: 1 });
+    expect(text).toMatch(/^EntryIsOfThisTerm/);
+    expect(text).not.toContain("safe design");
   });
 
   test("with an unread field gets a question that names it", async () => {
