@@ -6,6 +6,7 @@ import { connectAdapter } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts";
+import { TriedSenders } from "../../fuzz/adapter/senders.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts";
 import type { Plan, Runner } from "../../fuzz/sim/search/search.ts";
@@ -19,7 +20,7 @@ export type Job =
   | {
       readonly kind: "adapter";
       readonly child: ChildOptions;
-      readonly checkOptions: Omit<Subject, "adapter" | "offers">;
+      readonly checkOptions: Omit<Subject, "adapter" | "offers" | "senders">;
       readonly runner: RunnerOptions;
     };
 
@@ -41,7 +42,8 @@ async function openRunner(job: Job): Promise<Runner<unknown>> {
   }
   adapter = new ChildAdapter(job.child, await BlockingPipe.open());
   const subject = await connectAdapter(adapter, job.checkOptions.checkMode);
-  const run = adapterRunner({ ...subject, ...job.checkOptions }, job.runner);
+  const senders = new TriedSenders(subject);
+  const run = adapterRunner({ ...subject, ...job.checkOptions, senders }, job.runner);
   return (plan) => run(plan).finally(collectYoungGarbage);
 }
 

@@ -319,10 +319,7 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   return isSorted ? messages : messages.sort((one, other) => one.to.localeCompare(other.to));
 }
 
-/**
- * A message as its receiver gets it. One that names its sender stays as it is, because a strict
- * decoder would reject a further field.
- */
+/** A copy of a message with `from`; or the message itself, if it names its sender. */
 export function withSender(content: Fields, from: string): Fields {
   if (content.from === null || content.from === "") return { ...content, from };
   for (const name in content) if (SENDER_FIELDS.includes(normalizeName(name))) return content;

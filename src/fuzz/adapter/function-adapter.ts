@@ -1,27 +1,52 @@
 /** An adapter that is a function in this process. */
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
-import { type Adapter, AdapterError, Interrupted } from "./protocol.ts";
+import { type Adapter, AdapterError, excerpt, Interrupted } from "./protocol.ts";
 
 /** Promises alone would starve the timers of the test runner, and that of the time limit. */
 const MILLISECONDS_BETWEEN_YIELDS = 20;
+
+/** As long as the command waits for an answer by default. */
+const SECONDS_FOR_AN_ANSWER = 5;
+
+interface FunctionAdapter extends Adapter {
+  /**
+   * Waits for the call that was interrupted, if there is one. Otherwise a Raft with a deadlock
+   * would pass by the runs before it.
+   *
+   * @param signal ends the wait
+   * @throws Error if the answer does not come
+   */
+  requireLastAnswer(signal?: AbortSignal): Promise<void>;
+}
 
 /** After the signal, each call rejects with `Interrupted`. So does one that still waits. */
 export function adaptFunction<Request>(
   answer: (call: Request) => unknown,
   signal: AbortSignal,
-): Adapter {
+): FunctionAdapter {
   let yieldedAt = performance.now();
   let stopWaiting = (_: unknown) => {};
+  let last: { call: string; since: number; result: Promise<unknown> } | null = null;
   signal.addEventListener("abort", () => stopWaiting(null), { once: true });
 
   const ask = (call: string) =>
     new Promise((resolve, reject) => {
       stopWaiting = resolve;
-      Promise.resolve(answer(JSON.parse(call))).then(resolve, reject);
+      const result = Promise.resolve(answer(JSON.parse(call)));
+      last = { call, since: performance.now(), result };
+      result.then(resolve, reject);
     });
 
   return {
     takeOutput: async () => "",
+    requireLastAnswer: async (stop) => {
+      if (last === null || !signal.aborted || stop?.aborted) return;
+      const left = last.since + 1000 * SECONDS_FOR_AN_ANSWER - performance.now();
+      if (await isLate(last.result, Math.max(0, left), stop))
+        throw new Error(
+          `NeverHangs: the time limit has passed, and a call got no answer within ${SECONDS_FOR_AN_ANSWER} s. Look for a deadlock, or a promise that is never resolved.\nThe call: ${excerpt(last.call)}`,
+        );
+    },
     call: async (call) => {
       if (performance.now() - yieldedAt > MILLISECONDS_BETWEEN_YIELDS) {
         await yieldToEventLoop();
@@ -39,6 +64,24 @@ export function adaptFunction<Request>(
       }
     },
   };
+}
+
+/** Whether the time passes before the promise settles, and before the signal. */
+function isLate(
+  result: Promise<unknown>,
+  milliseconds: number,
+  signal?: AbortSignal,
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      resolve(false);
+    };
+    const timer = setTimeout(resolve, milliseconds, true);
+    signal?.addEventListener("abort", end);
+    result.then(end, end);
+  });
 }
 
 function shortStackOf(error: unknown): string {

@@ -25,6 +25,7 @@ import { CauseSearch } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
 import { adapterParameters } from "./run.ts";
+import { TriedSenders } from "./senders.ts";
 import type { Subject } from "./subject.ts";
 
 /** The work is planned for this share of a time limit. The rest is for its last replays. */
@@ -83,15 +84,13 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
 
   try {
     const adapter = adaptFunction(answer, ending.signal);
-    const subject = {
-      ...(await connectAdapter(adapter, strict ? "strict" : "safety")),
-      allow,
-      deadline,
-    };
+    const connected = await connectAdapter(adapter, strict ? "strict" : "safety");
+    const subject = { ...connected, allow, deadline, senders: new TriedSenders(connected) };
     const report =
       replay === undefined
         ? await search(subject, options)
         : await replayReport(subject, parseSchedule(replay), harmMoves, true);
+    if (report.failures.length === 0) await adapter.requireLastAnswer(signal);
     return requirePass(report, options, deadline);
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;

@@ -8,6 +8,7 @@ import {
   checkProgressWithout,
   PROGRESS_LIMITS,
   PROGRESS_PROPERTIES,
+  type ProgressLimits,
   subsetsOf,
 } from "./progress.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
@@ -20,11 +21,21 @@ type Script = (stage: Stage, world: AdapterWorld) => Iterable<Move>;
  *
  * @param script gives the moves, in place of the schedule
  */
-export async function replay(
+export function replay(
   subject: Subject,
   schedule: Schedule,
   script: Script = () => schedule.moves,
   limits = PROGRESS_LIMITS,
+): Promise<AdapterWorld> {
+  const run = () => makeReplay(subject, schedule, script, limits);
+  return subject.senders?.settle(run) ?? run();
+}
+
+async function makeReplay(
+  subject: Subject,
+  schedule: Schedule,
+  script: Script,
+  limits: ProgressLimits,
 ): Promise<AdapterWorld> {
   const { parameters, adapter } = schedule;
   let world = await makeMoves(subject, schedule, script);

@@ -95,7 +95,12 @@ export function endsWithSlowWrite(records: readonly MoveRecord[]): boolean {
 }
 
 /** Makes one run of a search, and checks its progress. */
-export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
+export function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
+  const run = () => makeRun(subject, plan, short);
+  return subject.senders?.settle(run) ?? run();
+}
+
+async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
   const scheduler = new Scheduler(scheduledCluster(world), parameters, plan.choices);

@@ -81,6 +81,29 @@ test("without a failure, the runs before the time limit pass", async () => {
   expect(notes).toContain("Only 1 of 200 runs were made.");
 });
 
+test.each([
+  [10, "holds"],
+  [1_000_000, "NeverHangs"],
+])("a call that waits at the time limit for %i ms more gives %s", async (delay, expected) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const timeLimit = 3_600_000;
+  const raft = alone();
+  const slowInSecondRun = async (request: Request & { seed?: number }) => {
+    if (request.seed === 2) {
+      vi.advanceTimersByTime(timeLimit);
+      setImmediate(() => void vi.advanceTimersByTimeAsync(5000));
+      await new Promise((resolve) => setTimeout(resolve, delay));
+    }
+    return { ...raft(request), offers: { seed: true } };
+  };
+  const outcome = await fuzzRaft(slowInSecondRun, { servers: [1], timeLimit }).then(
+    ({ verdict }) => verdict,
+    ({ message }) => message,
+  );
+  expect(outcome).toContain(expected);
+});
+
 test("no pass comes of no run, or of a signal", async () => {
   await expect(fuzzRaft(() => NEVER, { timeLimit: 1 })).rejects.toThrow("No run ended within");
   const stop = new AbortController();

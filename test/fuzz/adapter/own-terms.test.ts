@@ -18,6 +18,27 @@ test("a message that names no sender arrives with from", async () => {
   expect(withSender({ Sender: 1 }, "s1")).toEqual({ Sender: 1 });
 });
 
+test.each([
+  ["rejects", true],
+  ["drops", false],
+])("a Raft that %s a changed message gets each as it was sent", async (_, throws) => {
+  const makeStrict =
+    (raft: Raft): Raft =>
+    (call) => {
+      const isChanged = call.do === "receive" && "from" in call.message;
+      if (isChanged)
+        return throws ? { error: "unknown field" } : raft({ do: "tick", server: call.server });
+
+      const { wire } = (call.do === "receive" ? call.message : {}) as { wire?: string };
+      const answer = raft(wire ? { ...call, do: "receive", message: JSON.parse(wire) } : call);
+      const pack = (each: object) => ({ ...each, from: undefined, wire: JSON.stringify(each) });
+      return { ...answer, sent: (answer.sent ?? []).map(pack) };
+    };
+  expect((await play(makeStrict(smallRaft()), ELECTED)).events).toBe(ELECTED.length);
+  // This one fails its trial with the field, and without it.
+  expect((await play(makeStrict(smallRaft("never answers")), ELECTED)).events).toBe(ELECTED.length);
+});
+
 test("a Raft that counts from 0 gets a report that does", async () => {
   const raft = smallRaft("acknowledges before it writes");
   const shift = (value: object, by: number) =>
