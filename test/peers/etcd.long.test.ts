@@ -131,8 +131,10 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
       for (const each of [...others, member]) cluster.start(each);
       await waitFor(() => cluster.put(member));
     });
-    expect(report.divergences).toMatchObject([
-      { property: "KeepsPromise", server: BigInt(member.id).toString(16) },
+    // If two other members lag too, its vote can elect a leader that lacks a committed entry.
+    const property = expect.stringMatching(/^(KeepsPromise|LogIsUpToDate)$/);
+    expect(report.divergences, JSON.stringify(report.divergences)).toMatchObject([
+      { property, server: BigInt(member.id).toString(16) },
     ]);
   });
 });

@@ -162,6 +162,18 @@ test("a rejection shows a loss also if a RequestVote had its id", async () => {
   expect(await decide(lines)).toMatch(/^FAILED KeepsPromise/);
 });
 
+test("an old disk that elects a wrong leader is blamed, and not a server that obeys it", async () => {
+  const script = acknowledged()
+    .restart(2)
+    .elect(3, "2", 2)
+    .copy(3, "1", 2, [0, 0], [entry(2)]);
+  const end = { lastLogIndex: 1, lastLogTerm: 2 };
+  script.send(3, 2, { type: "RequestVoteRequest", preVote: true, term: 3, ...end });
+  expect((await check(script.lines)).divergences).toMatchObject([
+    { property: "LogIsUpToDate", server: "n2" },
+  ]);
+});
+
 test("a pass says if its first voters are not those of the header", async () => {
   const { lines } = new Script("12345")
     .copy(1, "2", 7, [39, 7], [change(7, "123"), entry(7)], 40)

@@ -21,9 +21,11 @@ export interface WireFinding {
   readonly isBetweenApplied?: boolean;
   /** Whether the fault is that a leader has decided without a majority. */
   readonly lacksMajority?: boolean;
+  /** Whether another fault of its term may have caused it. It then comes after those. */
+  readonly isConsequence?: boolean;
 }
 
-type Place = Pick<WireFinding, "rule" | "term" | "at">;
+type Place = Pick<WireFinding, "rule" | "term" | "at" | "isConsequence">;
 
 const ORDER = Object.keys(WIRE_RULES);
 
@@ -31,6 +33,7 @@ const ORDER = Object.keys(WIRE_RULES);
 function compare(one: Place, other: Place): number {
   return (
     one.term - other.term ||
+    Number(one.isConsequence === true) - Number(other.isConsequence === true) ||
     ORDER.indexOf(one.rule) - ORDER.indexOf(other.rule) ||
     one.at - other.at
   );

@@ -2,7 +2,7 @@
  * `LosesCommitted` of spec/Wire.tla: a pre-vote or a rejection shows that a server has lost a
  * committed entry which it has acknowledged. No leader can have told it to remove such an entry.
  */
-import { type At, type MessageEvent, NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
+import { type MessageEvent, NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
 import { firstPosition } from "./collections.ts";
 import { type Claim, eventsOf, type ShownEnd, type WireServer } from "./facts.ts";
 import { type Ended, highestClaim } from "./leaders.ts";
@@ -52,7 +52,7 @@ export function checkLosses(ended: Ended, server: WireServer): void {
       if (lost > commit.index) continue;
       const promise = promises[firstPosition(promises, (it) => it.index >= lost)];
       if (promise !== undefined && promise.at < (term < end.term ? end.at : end.after))
-        accuse(ended, server, end, { lost, term, promise, commit: commit.at });
+        accuse(ended, server, end, { lost, term, promise, commit });
     }
   }
 }
@@ -72,12 +72,17 @@ function accuse(
   { facts }: Ended,
   { name, restarts }: WireServer,
   { index, indexTerm, at, isPreVote, term: lastTerm }: ShownEnd,
-  { lost, term, promise, commit }: { lost: number; term: number; promise: Claim; commit: At },
+  { lost, term, promise, commit }: { lost: number; term: number; promise: Claim; commit: Claim },
 ): void {
   const restart = restarts.filter((it) => promise.at < it && it < at).slice(-1);
   const did = facts.leaders.get(term)?.server.name === name ? "counted itself for" : "acknowledged";
   const end = index < lost ? `at index ${index}` : `with an entry of term ${indexTerm}`;
   const text = `${name} has ${did} entry ${lost} in term ${term}, and that entry is committed. Its later ${isPreVote ? "pre-vote" : "rejection"} says that its log ends ${end}`;
-  const evidence = [...eventsOf(promise), commit, ...restart];
-  facts.findings.add({ rule: "KeepsPromise", term: Math.max(term, lastTerm), at, evidence, text });
+  const evidence = [...eventsOf(promise), commit.at, ...restart];
+
+  // A leader that lacks the entry removes it from correct servers. Its election is the earlier fault.
+  const firstOwn = lastTerm > term ? facts.logs.stretches.get(lastTerm)?.low : undefined;
+  const isConsequence = firstOwn !== undefined && firstOwn <= commit.index;
+  const place = { term: Math.max(term, lastTerm), isConsequence, at };
+  facts.findings.add({ rule: "KeepsPromise", ...place, evidence, text });
 }
