@@ -70,6 +70,7 @@ test("the generated tests reach the branches of the compiler", { timeout: 600_00
   // What is left throws, or serves the options of our own specs: shapes, alternatives, foreign
   // definitions and typed output. test/trace-check compares those with TLC. Some branches of the
   // cached code are left too: test/tla/engine compares that code with the plain code on whole
-  // specs. For a new line, add a text to constructs.ts.
+  // specs. So are those that only name the steps of a counterexample.
+  // For a new line, add a text to constructs.ts.
   await expect(`${unreached.sort().join("\n")}\n`).toMatchFileSnapshot("unreached.txt");
 });
