@@ -86,12 +86,9 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   };
   process.on("uncaughtException", crash);
   let isDone = false;
-  operate(operator, { isTraced, subject }, tasks).then(
-    () => {
-      isDone = true;
-    },
-    crash,
-  );
+  operate(operator, { isTraced, subject }, tasks).then(() => {
+    isDone = true;
+  }, crash);
   clock.after(MAX_RUN_MILLISECONDS, () => world.fail("ServesAgain", "the last command never ends"));
   await clock.run(() => isDone || world.violation !== null);
   process.off("uncaughtException", crash);

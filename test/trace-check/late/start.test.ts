@@ -163,10 +163,13 @@ test("a rejection shows a loss also if a RequestVote had its id", async () => {
 });
 
 test("an old disk that elects a wrong leader is blamed, and not a server that obeys it", async () => {
-  const script = acknowledged()
+  const script = new Script("12345")
+    .elect(1, "23", 1)
+    .copy(1, "23", 1, [0, 0], [entry(1), entry(1)])
+    .commit(1, 1, [2, 1])
     .restart(2)
-    .elect(3, "2", 2)
-    .copy(3, "1", 2, [0, 0], [entry(2)]);
+    .elect(4, "25", 2)
+    .copy(4, "3", 2, [0, 0], [entry(2)]);
   const end = { lastLogIndex: 1, lastLogTerm: 2 };
   script.send(3, 2, { type: "RequestVoteRequest", preVote: true, term: 3, ...end });
   expect((await check(script.lines)).divergences).toMatchObject([
