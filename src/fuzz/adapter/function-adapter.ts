@@ -1,5 +1,6 @@
 /** An adapter that is a function in this process. */
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
+import type { FuzzSignal } from "../causes/signal.ts";
 import { type Adapter, AdapterError, excerpt, Interrupted } from "./protocol.ts";
 
 /** Promises alone would starve the timers of the test runner, and that of the time limit. */
@@ -16,7 +17,7 @@ interface FunctionAdapter extends Adapter {
    * @param signal ends the wait
    * @throws Error if the answer does not come
    */
-  requireLastAnswer(signal?: AbortSignal): Promise<void>;
+  requireLastAnswer(signal?: FuzzSignal): Promise<void>;
 }
 
 /** After the signal, each call rejects with `Interrupted`. So does one that still waits. */
@@ -70,7 +71,7 @@ export function adaptFunction<Request>(
 function isLate(
   result: Promise<unknown>,
   milliseconds: number,
-  signal?: AbortSignal,
+  signal?: FuzzSignal,
 ): Promise<boolean> {
   return new Promise((resolve) => {
     const end = () => {

@@ -2,6 +2,7 @@
 import { requireAllowable } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { Deadline } from "../causes/deadline.ts";
+import type { FuzzSignal } from "../causes/signal.ts";
 import { describeTotal, formatTable, summarize } from "../causes/table.ts";
 import { MAX_SERVERS } from "../sim/cluster.ts";
 import { explain, firstFailure } from "../sim/driver/campaign.ts";
@@ -55,7 +56,7 @@ export interface FuzzRaftOptions {
    */
   readonly timeLimit?: number;
   /** Ends it early. It rejects with the best counterexample so far, or else with the signal's reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: FuzzSignal;
   /** Gets each failure of the search before it is shrunk. By default, it goes to standard error. */
   readonly onFailure?: (failure: Counterexample) => void;
   /** Whether to reject if a run that was tried has no certificate. */

@@ -1,13 +1,15 @@
+import type { FuzzSignal } from "./signal.ts";
+
 /** The end of the time for some work. A part of that work can get a share of the time. */
 export class Deadline {
   /** Whether any work was cut short by it, or by one of its shares. */
   wasReached = false;
   readonly #end: number;
-  readonly #signal: AbortSignal | undefined;
+  readonly #signal: FuzzSignal | undefined;
   #whole: Deadline | null = null;
 
   /** @param signal ends the time early */
-  constructor(milliseconds = Number.POSITIVE_INFINITY, signal?: AbortSignal) {
+  constructor(milliseconds = Number.POSITIVE_INFINITY, signal?: FuzzSignal) {
     this.#end = performance.now() + milliseconds;
     this.#signal = signal;
   }
