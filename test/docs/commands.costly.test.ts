@@ -47,7 +47,6 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep prove AnySizeProof/, "test/docs/book/broken-designs.test.ts"],
   [/^npx lockstep prove Raft --forget/, "test/prove/prover/forgotten-rules.costly.test.ts"],
   [/^npx lockstep prove Code\b/, "test/prove/code-proof/whole-proof.costly.test.ts"],
-  [/^npx lockstep (verify |check .*--certificate )/, "test/cli/verify.test.ts"],
   [/^npx lockstep recover/, "test/server/advice.costly.test.ts"],
   [/^npx lockstep restore /, "test/cli/serve-restore.costly.test.ts"],
   [/^LOCKSTEP_MEASURE=.* test\/mutants/, "test/mutants/mutants.costly.test.ts"],
