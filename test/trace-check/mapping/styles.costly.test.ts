@@ -78,6 +78,14 @@ describe.each([true, false])("a wire trace: %s", (isWire) => {
   });
 });
 
+test("a proposal has the mark of a restart, even if a later line has a fault", async () => {
+  const known = addFault(recordRun(1, false));
+  const lines = known.map(({ restarted, ...line }) => ({ ...line, fresh: restarted }));
+  const { verdict, proposal } = await check(lines);
+  expect([verdict, proposal]).toEqual(["no verdict", ["line.restarted=fresh"]]);
+  expect((await check(lines, proposal)).verdict).toBe((await check(known)).verdict);
+});
+
 test.each([
   [
     /"restarted":true/g,

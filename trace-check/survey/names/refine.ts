@@ -49,12 +49,23 @@ export async function findProposal(
     const otherTrial = other.guesses.some(matters)
       ? await trials.challenge(trial, entries)
       : trials.plain;
-    if (isBetter(otherTrial, trial)) [lessons, best, trial] = [next, other, otherTrial];
+    const excuses = mayExplainFailure(change) && failsLater(otherTrial, trial);
+    if (excuses || isBetter(otherTrial, trial)) [lessons, best, trial] = [next, other, otherTrial];
     else if (otherTrial.result !== "certified") remarks.set(change.text, otherTrial.clause);
   }
 
   const suspects = listSuspects(best).filter(({ text }) => remarks.has(text) || !tried.has(text));
   return { ...best, trial, remarks, suspects, failure: passes(trial) ? null : trial.clause };
+}
+
+/**
+ * Whether a trial gets past the fault that an open one asks about. For example, the mark of a restart
+ * answers that question, even if a later line has a real fault.
+ */
+function failsLater(trial: Trial, open: Trial): boolean {
+  const [doubted] = open.accusations;
+  if (open.result !== "open" || trial.result !== "failed" || doubted === undefined) return false;
+  return trial.accusations.every(({ line }) => line > doubted.line);
 }
 
 /** An entry without evidence is added. A guess by values is taken away. */
