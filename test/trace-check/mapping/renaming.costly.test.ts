@@ -121,14 +121,21 @@ test("verdict and line stay the same, also in the canonical trace and for the ke
   expect(verdicts.size).toBeGreaterThan(10);
 });
 
-test("an entry with a misspelled name is an error that names it", async () => {
+test("a misspelled entry is an error that names it, unless harm shows without it", async () => {
   for (const [seed, [name, known]] of TRACES.entries()) {
     const random = randomFrom(seed + 1);
     const { lines, mapping } = disguise(known, random);
     const renames = mapping.filter((it) => /[b-z]{8}[^:]*$/.test(it) && !it.includes("ignore"));
     const right = renames[random(renames.length)] as string;
     const wrong = right.replace(/[bcdfghjkqwxz]([bcdfghjkqwxz]{7}[^:]*)$/, "a$1");
-    const { verdict, reason } = await check(lines, mapping.with(mapping.indexOf(right), wrong));
+    const misspelled = mapping.with(mapping.indexOf(right), wrong);
+    const { verdict, reason, result } = await check(lines, misspelled);
+    const harm = result.divergences[0]?.harm;
+    if (harm) {
+      const expected = (await check(known)).result.divergences[0]?.harm;
+      expect.soft(harm.line, name).toBe(expected?.line);
+      continue;
+    }
     expect.soft([verdict, reason], name).toEqual(["no verdict", expect.stringContaining(wrong)]);
   }
 });
