@@ -40,62 +40,69 @@ export function checkCommands({ traceFile, historyFile }: CheckedRun, allow: rea
 }
 
 /** The first failure of each kind. An undecided run is listed too, with the reason. */
-export function failuresOf({
-  runs,
-  lab,
-  replays,
-  allow,
-  args,
-  isInterrupted,
-}: FailedRuns): readonly ReportedFailure[] {
+export function failuresOf(result: FailedRuns): readonly ReportedFailure[] {
   const first = new Map<string, ReportedFailure>();
-  for (const run of runs) {
-    const { nodeFault, messages, folder, traceFile, historyFile } = run;
-    const check = checkCommands(run, allow);
-    const add = (kind: string, title: string, file: string, text: string, line = 0) => {
-      const replay = replays.filter(({ failure }) => failure === kind).map(describeReplay);
-      const whole = [text.trimEnd(), ...replay].join("\n");
-      if (!first.has(kind)) first.set(kind, { kind, title, file, line, text: whole });
-    };
-    if (nodeFault !== null) {
-      const { kind, message, stderrFile } = nodeFault;
-      add(kind, `${kind}: ${message}`, stderrFile, `${kind}: ${nodeFaultText(nodeFault)}`);
-    }
-    if (messages.failure !== null) {
-      const { title, text, line } = messages.failure;
-      const whole = [
-        `The messages of ${folder} break a rule:`,
-        text.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
-        `timeline  ${check.messages} --open`,
-      ].join("\n");
-      add(messages.rule ?? "messages", title, traceFile, whole, line);
-    }
-    if (run.answers.verdict === "violated") {
-      const text = `The answers of ${folder} are not linearizable:\n${run.answers.explanation}\nagain     ${check.answers}`;
-      add("Linearizable", "the answers are not linearizable", historyFile, text);
-    }
-    if (run.progress.verdict === "violated") {
-      const text = `${folder} made no progress:\n${run.progress.explanation}.`;
-      add("Progress", "the cluster made no progress", traceFile, text);
-    }
-    for (const checker of CHECKERS) {
-      const { verdict, explanation } = run[checker];
-      const isUnread = checker === "messages" && messages.isUnread;
-      // A node's fault ends the run early, which explains an undecided verdict. It does not explain
-      // messages that were sent and cannot be read.
-      const isByEarlyEnd = nodeFault !== null && !(isUnread && run.sent > 0);
-      if (verdict !== "undecided" || isByEarlyEnd) continue;
-      const title = isUnread ? "the messages cannot be read" : `no verdict on the ${checker}`;
-      const retry = isUnread ? retryLines(run, args) : [];
-      const text = [`In ${folder}, ${title}:`, explanation, ...retry].join("\n");
-      add(`undecided ${checker}`, title, traceFile, text);
+  for (const run of result.runs) {
+    for (const failure of [...listViolations(run, result), ...listUndecided(run, result)]) {
+      if (!first.has(failure.kind)) first.set(failure.kind, addReplays(failure, result));
     }
   }
-  if (isInterrupted && first.size === 0) {
+  if (result.isInterrupted && first.size === 0) {
     const title = "the runs were interrupted";
     return [{ kind: "interrupted", title, file: "", line: 0, text: "The runs were interrupted." }];
   }
   return [...first.values()];
+}
+
+function addReplays(failure: ReportedFailure, { replays }: FailedRuns): ReportedFailure {
+  const own = replays.filter((replay) => replay.failure === failure.kind);
+  return { ...failure, text: [failure.text.trimEnd(), ...own.map(describeReplay)].join("\n") };
+}
+
+function* listViolations(run: CheckedRun, { lab, allow }: FailedRuns): Iterable<ReportedFailure> {
+  const { nodeFault, messages, answers, progress, folder, traceFile, historyFile } = run;
+  const check = checkCommands(run, allow);
+
+  if (nodeFault !== null) {
+    const { kind, message, stderrFile } = nodeFault;
+    const text = `${kind}: ${nodeFaultText(nodeFault)}`;
+    yield { kind, title: `${kind}: ${message}`, file: stderrFile, line: 0, text };
+  }
+  if (messages.failure !== null) {
+    const { title, text: report, line } = messages.failure;
+    const text = [
+      `The messages of ${folder} break a rule:`,
+      report.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
+      `timeline  ${check.messages} --open`,
+    ].join("\n");
+    yield { kind: messages.rule ?? "messages", title, file: traceFile, line, text };
+  }
+  if (answers.verdict === "violated") {
+    const title = "the answers are not linearizable";
+    const text = `The answers of ${folder} are not linearizable:\n${answers.explanation}\nagain     ${check.answers}`;
+    yield { kind: "Linearizable", title, file: historyFile, line: 0, text };
+  }
+  if (progress.verdict === "violated") {
+    const title = "the cluster made no progress";
+    const text = `${folder} made no progress:\n${progress.explanation}.`;
+    yield { kind: "Progress", title, file: traceFile, line: 0, text };
+  }
+}
+
+function* listUndecided(run: CheckedRun, { args }: FailedRuns): Iterable<ReportedFailure> {
+  for (const checker of CHECKERS) {
+    const { verdict, explanation } = run[checker];
+    const isUnread = checker === "messages" && run.messages.isUnread;
+    // A node's fault ends the run early, which explains an undecided verdict. It does not explain
+    // messages that were sent and cannot be read.
+    const isByEarlyEnd = run.nodeFault !== null && !(isUnread && run.sent > 0);
+    if (verdict !== "undecided" || isByEarlyEnd) continue;
+
+    const title = isUnread ? "the messages cannot be read" : `no verdict on the ${checker}`;
+    const retry = isUnread ? retryLines(run, args) : [];
+    const text = [`In ${run.folder}, ${title}:`, explanation, ...retry].join("\n");
+    yield { kind: `undecided ${checker}`, title, file: run.traceFile, line: 0, text };
+  }
 }
 
 /** The command with a `--read` for each field that was not found. Empty if nothing fits. */
