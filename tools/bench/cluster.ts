@@ -1,6 +1,6 @@
 import { counted } from "../../src/support/counted.ts";
 import { findProgram } from "../../src/support/environment.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { buildLoad, drive, type LoadResult } from "./cluster/drive.ts";
 import { buildGoProgram } from "./cluster/peer-programs.ts";
 import { etcdPeer, hashicorpPeer, lockstepPeer } from "./cluster/peers.ts";
@@ -28,15 +28,17 @@ export const clusterBenchmark: Pick<Benchmark, "measure"> = {
       "lockstep traced": traced,
       ...(etcd === undefined ? {} : { etcd: etcdPeer(etcd) }),
     };
+    const seconds = sized(bench, SECONDS);
     const figures: Figure[] = [];
     for (const clients of CLIENTS) {
       const who = counted(clients, "client");
       const validated: Figure[] = [];
       const results = await alternating(bench, who, peers, (peer, run) =>
-        drive(bench, { peer, load, clients, seconds: SECONDS }, async (traces, seconds) => {
+        drive(bench, { peer, load, clients, seconds }, async (traces, underLoad) => {
           // Only the traces of the last run with this number of clients are checked.
           if (peer !== traced || clients !== VALIDATED_CLIENTS || run < bench.runs) return;
-          validated.push(...validationFigures(await measureValidation(traces, { seconds }), who));
+          const validation = await measureValidation(traces, { seconds: underLoad });
+          validated.push(...validationFigures(validation, who));
         }),
       );
       figures.push(...clusterFigures(new Results(who, results), clients), ...validated);

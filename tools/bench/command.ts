@@ -91,8 +91,8 @@ const OPTIONS = {
   "samples FILE": "write the samples of hour, one every ten seconds, as CSV",
   "curves FILE": "draw the curves of elections, as SVG",
   "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
-  small: `a hundredth of the work of core, sim, check, explore, restart and elections: it shows
-    that they run, and the figures mean nothing`,
+  small: `a hundredth of the work of core, sim, check, explore, restart and elections, and a shorter
+    load in cluster, tracing and validation: it shows that they run, and the figures mean nothing`,
   list: "list the benchmarks, and run none",
   ...JSON_OPTION,
 };

@@ -1,5 +1,5 @@
 import { counted } from "../../src/support/counted.ts";
-import type { Bench, Benchmark, Figure } from "./benchmark.ts";
+import { type Bench, type Benchmark, type Figure, sized } from "./benchmark.ts";
 import { buildLoad, type Load } from "./cluster/drive.ts";
 import { lockstepPeer } from "./cluster/peers.ts";
 import { Cluster } from "./cluster/processes.ts";
@@ -38,12 +38,12 @@ async function takeTurns(bench: Bench, load: Load, clients: number): Promise<Res
     cluster.startAll();
     bench.progress("warming up");
     // One client alone would take minutes for it.
-    await load(cluster, { seconds: WARMUP_SECONDS, clients: Math.max(64, clients) });
+    await load(cluster, { seconds: sized(bench, WARMUP_SECONDS), clients: Math.max(64, clients) });
     return cluster;
   };
   const clusters = { untraced: await warmedUp(false), traced: await warmedUp(true) };
   const who = counted(clients, "client");
-  const turn = { clients, seconds: TURN_SECONDS };
+  const turn = { clients, seconds: sized(bench, TURN_SECONDS) };
   const results = await alternating(bench, who, clusters, (cluster) => load(cluster, turn));
   for (const cluster of Object.values(clusters)) await cluster.close();
   return new Results(who, results);

@@ -19,7 +19,7 @@ const SLOW = [
   "members",
   "failover",
 ];
-const SMALL = "--small --runs 1 --seconds 10 --megabytes 1 --json".split(" ");
+const SMALL = "--small --runs 1 --seconds 5 --megabytes 1 --json".split(" ");
 
 sampled([...QUICK, ...SLOW], (name) => QUICK.includes(name))(
   "bench %s gives figures",

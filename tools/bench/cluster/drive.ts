@@ -1,4 +1,4 @@
-import type { Bench } from "../benchmark.ts";
+import { type Bench, sized } from "../benchmark.ts";
 import { runForResult } from "../measuring.ts";
 import { buildGoProgram } from "./peer-programs.ts";
 import type { Peer } from "./peers.ts";
@@ -64,9 +64,10 @@ export async function drive<Inspected>(
 ): Promise<LoadResult & { readonly inspected: Inspected }> {
   const cluster = await Cluster.of(peer, bench);
   cluster.startAll();
-  const secondsUnderLoad = WARMUP_SECONDS + seconds;
+  const warmup = sized(bench, WARMUP_SECONDS);
+  const secondsUnderLoad = warmup + seconds;
   const [result] = await Promise.all([
-    load(cluster, { clients, seconds, warmup: WARMUP_SECONDS }),
+    load(cluster, { clients, seconds, warmup }),
     disturb?.(cluster, secondsUnderLoad),
   ]);
   await cluster.stop("SIGTERM");
