@@ -18,9 +18,12 @@ test.each(["IsMajority", "VoteIsGranted", "LogIsUpToDate"])(
   "the example fails without %s",
   async (rule) => {
     const flags = `--timeout 150 --forget ${rule}`;
-    const { exitCode, stdout } = await fuzzExample(flags, "--runs=4", "--workers=2");
-    expect(exitCode).toBe(1);
-    expect(JSON.parse(stdout).judges.messages.violated).toBeGreaterThan(0);
+    // Runs do not repeat, so the search goes on until one fails. Each has a time limit, because two
+    // leaders of one term can exchange messages for minutes.
+    for (let tries = 0; tries < 30; tries++) {
+      const { exitCode, stdout } = await fuzzExample(flags, "--runs=1", "--for=15s");
+      if (JSON.parse(stdout).judges.messages.violated > 0) return expect(exitCode).toBe(1);
+    }
+    expect.fail("no run broke a rule");
   },
-  600_000,
 );

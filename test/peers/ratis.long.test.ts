@@ -25,11 +25,17 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
   };
 
   test("commits without a majority, as it is", async () => {
-    const out = newFolder();
-    await driveRatis(await buildRatis(newFolder()), out, "-runs", "24", "-changes", "false");
-    const { divergences, malformed } = await checkTraces(out);
-    expect(malformed).toEqual([]);
-    expect(divergences.map(({ property }) => property)).toContain("IsCommitted");
+    const program = await buildRatis(newFolder());
+    const broken: unknown[] = [];
+    // Its threads decide which run shows the fault, so the search goes on until one does.
+    for (let seed = 1; seed < 100 && !broken.includes("IsCommitted"); seed += 8) {
+      const out = newFolder();
+      await driveRatis(program, out, "-runs", "8", "-seed", `${seed}`, "-changes", "false");
+      const { divergences, malformed } = await checkTraces(out);
+      expect(malformed).toEqual([]);
+      broken.push(...divergences.map(({ property }) => property));
+    }
+    expect(broken).toContain("IsCommitted");
   });
 
   test("passes once its faults are corrected", async () => {
