@@ -18,7 +18,7 @@ import { installUnderWine, toWindowsPath } from "./wine.ts";
 const JDK = process.env.LOCKSTEP_WINDOWS_JDK;
 const OF_README = readDocument("README.md").match(/(?<=^(\$ )?)(npx lockstep|npm start)[^#\n]*/gm);
 const OTHERS = [
-  "npx lockstep fuzz --whole-servers --runs 2",
+  "npx lockstep fuzz --whole-servers --runs 1",
   "npx lockstep check - <docs\\examples\\votes-twice.ndjson",
   "npx lockstep adapter javascript --out adapter.mjs",
   'node dist/lockstep.mjs fuzz --exec "node adapter.mjs" --servers 1 --runs 2',

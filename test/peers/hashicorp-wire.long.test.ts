@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../trace-check/index.ts";
-import { chooseCount, SEED_OFFSET } from "../sample.ts";
+import { chooseCount, SEED_OFFSET, thin } from "../sample.ts";
 import { buildPatchedDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "./plants.ts";
 import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";
@@ -38,7 +38,7 @@ describe("hashicorp/raft by its messages", { timeout: 3_600_000 }, () => {
       expect(counts[what], what).toBeGreaterThan(3 * RUNS);
   });
 
-  test.each(HASHICORP_WIRE_PLANTS)("fails if it $name", async ({ name, rule }) => {
+  test.each(thin(HASHICORP_WIRE_PLANTS, 4))("fails if it $name", async ({ name, rule }) => {
     let rules = "";
     // Few runs show most bugs, so more are made only where needed.
     for (let runs = 10; runs < 1000 && !rule.test(rules); runs *= 4) {

@@ -5,4 +5,4 @@ test.each(NAMES)("can be planted: %s", (name) => {
   expect(sourcesWith(name).size).toBeGreaterThan(0);
 });
 
-test.each(QUICK)("is found, and again with the same seed: %s", expectFound);
+test.each(QUICK)("is found, and again with the same seed: %s", (name) => expectFound(name));

@@ -47,7 +47,8 @@ function subjectThatFinds(name: string): Subject {
   return /recover(?! does not notice)/.test(name) ? "recovery" : "any";
 }
 
-export async function expectFound(name: string): Promise<void> {
+/** With `isReplayed`, the seed must also give the same failure a second time. */
+export async function expectFound(name: string, { isReplayed = true } = {}): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-planted-"));
   const simulator = await simulatorWith(name, folder);
   const run = (seed: number) => {
@@ -70,7 +71,7 @@ export async function expectFound(name: string): Promise<void> {
         const [rule] = BROKEN_HOSTS[name] ?? [];
         if (rule !== undefined) expect(result.violation.what).toMatch(`rule ${rule}: `);
         await simulator.close();
-        expect(await run(seed)).toEqual(result);
+        if (isReplayed) expect(await run(seed)).toEqual(result);
         if (process.env.LOCKSTEP_MEASURE) {
           const seconds = ((user + system) / 1e6).toFixed(1);
           console.log(`${name}: seed ${seed}, ${seconds} s of CPU, ${result.violation.what}`);

@@ -5,7 +5,7 @@ import { packageFolder } from "../../../src/support/environment.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { EDITION, STAGES } from "../../../src/teach/lab/stages.ts";
-import { isLong } from "../../sample.ts";
+import { isLong, isSoak } from "../../sample.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
@@ -37,7 +37,7 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
       edition: EDITION,
     });
     if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
-    const runs = isLong ? [] : ["--runs", "1"];
+    const runs = isSoak ? [] : ["--runs", isLong ? "5" : "1"];
     const solved = await lab("test", language, "--junit", "results.xml", ...runs);
     expect(solved.exitCode, solved.stdout + solved.stderr).toBe(0);
     expect(solved.stdout).not.toContain("note:");

@@ -172,7 +172,8 @@ describe.runIf(IS_HERE.go)("the Raft with four faults", LONG, () => {
   });
 
   test("passes with --strict once all four are repaired", async () => {
-    const { exitCode, stdout } = await lab("test", await repairedExcept(""), "--strict");
+    const runs = isSoak ? [] : ["--runs", "5"];
+    const { exitCode, stdout } = await lab("test", await repairedExcept(""), "--strict", ...runs);
     expect(exitCode, stdout).toBe(0);
   });
 });

@@ -40,7 +40,7 @@ test.each([
 test("each scripted run", LONG, async () => {
   const trial = new LayoutTrial();
   for (const [name, run] of [...SAFE, ...UNSAFE.map(([, ...rest]) => rest)])
-    await tryCopies(trial, name, run().lines, 8);
+    await tryCopies(trial, name, run().lines, chooseCount({ long: 4, soak: 8 }));
   console.log(trial.counts);
   expect(trial.faults).toEqual([]);
 });

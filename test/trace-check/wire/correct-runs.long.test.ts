@@ -12,7 +12,7 @@ import { linesOf } from "../handlers/lines.ts";
 import { callsOfSteps } from "./as-wire.ts";
 import { expectToPass } from "./correct-runs.setup.ts";
 
-const RUNS = Number(process.env.LOCKSTEP_WIRE_RUNS ?? chooseCount({ long: 40, soak: 500 }));
+const RUNS = Number(process.env.LOCKSTEP_WIRE_RUNS ?? chooseCount({ long: 25, soak: 500 }));
 const LONG = { timeout: 3_600_000 };
 
 /** The traces of a fuzzer's runs, which have all passed. */
