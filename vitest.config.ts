@@ -53,14 +53,14 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       globalSetup: "test/run/built.ts",
-      // Tests of clusters and of the page mostly wait. The long run has more tests that compute.
-      maxWorkers: availableParallelism() + (isLong ? 1 : 2),
+      // Tests of clusters and of the page mostly wait.
+      maxWorkers: availableParallelism() + 2,
       ...(isLong && { sequence: { sequencer: LongestFirst } }),
       reporters: ["default", "./test/run/skipped-reporter.ts", "./test/run/times-reporter.ts"],
       projects: [
         ...defineTier("quick", ".test.ts", ["**/*.{costly,long}.test.ts"]),
         ...defineTier("costly", ".costly.test.ts", []),
-        // They take an hour, so a plain `vitest` does not start them.
+        // They take over an hour, so a plain `vitest` does not start them.
         ...(isLong ? defineTier("long", ".long.test.ts", mode === "tlaps" ? [] : [OF_TLAPS]) : []),
       ],
     },
