@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/index.ts";
 import { until } from "../server/cluster.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";

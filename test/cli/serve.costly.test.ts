@@ -17,7 +17,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
 let folder: string;

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
 import { until } from "../server/cluster.ts";
 import { readDocument } from "./documents.ts";

@@ -6,6 +6,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Recorder } from "../../loggers/etcd-recorder.mjs";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import type { Line } from "../trace-check/damage/correct-runs.ts";
 
 export interface Member {
@@ -33,18 +34,8 @@ export async function waitFor<Result>(
   throw new Error(`etcd makes no progress: ${attempt}`);
 }
 
-/** Below the ports that the system hands out, so that no connection takes that of a killed member. */
-let nextPort = 20_000 + (process.pid % 50) * 200;
-
 export async function findFreeUrl(): Promise<string> {
-  const port = nextPort++;
-  const server = createServer().listen(port, HOST);
-  const isFree = await once(server, "listening").then(
-    () => true,
-    () => false,
-  );
-  if (!isFree) return await findFreeUrl();
-  await once(server.close(), "close");
+  const [port] = await freePorts(1);
   return `http://${HOST}:${port}`;
 }
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/index.ts";
 import { until } from "./cluster.ts";
 import { closeRaw, dialRaw, hello } from "./transport/raw.ts";

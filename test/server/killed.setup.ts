@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect } from "vitest";
-import { freePorts } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { StoreClient } from "../../src/server/client/index.ts";
 import { lockstepAgain } from "../cli/program.ts";
 

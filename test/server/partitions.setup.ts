@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect } from "vitest";
-import { type Condition, freePorts, Network } from "../../src/fuzz/cluster/network/network.ts";
+import { type Condition, Network } from "../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../src/fuzz/cluster/network/ports.ts";
 import { KeyValueMachine, type NodeServer, StoreClient, startServer } from "../../src/index.ts";
 import { until } from "./cluster.ts";
 

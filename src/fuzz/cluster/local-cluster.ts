@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePorts, Network } from "./network/network.ts";
+import { Network } from "./network/network.ts";
+import { freePorts } from "./network/ports.ts";
 import { builtProgram } from "./processes/programs.ts";
 import { type ServerConfig, ServerProcess } from "./processes/server-process.ts";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
 import { lockstepAgain, MAIN, runProgram } from "../../cli/program.ts";
 import {

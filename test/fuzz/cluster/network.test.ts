@@ -2,7 +2,8 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Condition, freePorts, Network } from "../../../src/fuzz/cluster/network/network.ts";
+import { type Condition, Network } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 
 /** Servers that answer each byte they get with the same byte in upper case. */
 let echoes: readonly Server[];

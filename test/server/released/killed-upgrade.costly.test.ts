@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { ClientError, SessionClient } from "../../../src/index.ts";
 import { sampled } from "../../sample.ts";
 import { until } from "../cluster.ts";

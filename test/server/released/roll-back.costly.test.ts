@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
 import { sample } from "../../sample.ts";
 import { Register, until } from "../cluster.ts";

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import * as current from "../../../src/index.ts";
 import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { freePorts } from "../../../src/fuzz/cluster/network/network.ts";
+import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
 import { killChild, startChild } from "../../../src/support/processes/children.ts";
 import type { Bench } from "../benchmark.ts";

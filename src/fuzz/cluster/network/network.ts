@@ -1,6 +1,3 @@
-import { randomInt } from "node:crypto";
-import { once } from "node:events";
-import { createServer } from "node:net";
 import { Link } from "./link.ts";
 
 /** A server's own port, by its id. */
@@ -90,33 +87,4 @@ export class Network {
     if (links === undefined) throw new RangeError(`there is no link from ${from} to ${to}`);
     return links;
   }
-}
-
-/**
- * The range for the servers' ports. It is below the ephemeral ports: while a server is down, an
- * outgoing connection could take one of those, even a connection to that same port.
- */
-const LOWEST = 10_000;
-const HIGHEST = 32_000;
-
-/** Different loopback ports that are free now. Another program may still take them. */
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const found = new Set<number>();
-  while (found.size < count) {
-    const port = randomInt(LOWEST, HIGHEST + 1);
-    if (await isFree(port)) found.add(port);
-  }
-  return [...found];
-}
-
-async function isFree(port: number): Promise<boolean> {
-  const listener = createServer();
-  listener.listen(port, "127.0.0.1");
-  try {
-    await once(listener, "listening");
-  } catch {
-    return false;
-  }
-  await new Promise((resolve) => listener.close(resolve));
-  return true;
 }
