@@ -25,6 +25,8 @@ export const LONGEST = [
   "test/trace-check/search/wire-runs.long.test.ts",
   "test/trace-check/wire/correct-runs.long.test.ts",
   "test/prove/code-proof/translation/core.long.test.ts",
+  "test/fuzz/adapter/reports.long.test.ts",
+  "test/fuzz/whole-servers/command.long.test.ts",
   "test/docs/released/examples.long.test.ts",
   "test/teach/explorer/page-work.long.test.ts",
   "test/teach/exercises/check.test.ts",
