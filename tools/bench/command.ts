@@ -92,7 +92,7 @@ const OPTIONS = {
   "curves FILE": "draw the curves of elections, as SVG",
   "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
   small: `a hundredth of the work of core, sim, check, explore, restart and elections, and a shorter
-    load in cluster, tracing and validation: it shows that they run, and the figures mean nothing`,
+    load in cluster, tracing and validation. It shows that they run. The figures mean nothing`,
   list: "list the benchmarks, and run none",
   ...JSON_OPTION,
 };

@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { codeOf } from "../../../support/system-error.ts";
 
 /**
  * The range for the servers' ports. It is below the ephemeral ports: while a server is down, an
@@ -44,7 +45,7 @@ async function reserve(port: number): Promise<boolean> {
   } catch (error) {
     socket.close();
     // A system that forbids UDP gets its ports without a reservation.
-    return (error as NodeJS.ErrnoException).code !== "EADDRINUSE";
+    return codeOf(error) !== "EADDRINUSE";
   }
 
   reservations.push(socket);
