@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from "vitest";
 import { HeapWatch } from "../../../src/server/monitoring/heap-watch.ts";
-import { LocalCluster, Register } from "../cluster.ts";
+import { LocalCluster, Register, until } from "../cluster.ts";
 import { collectGarbage } from "../collect-garbage.ts";
 
 const MIB = 1024 * 1024;
@@ -13,14 +13,13 @@ afterEach(async () => {
   cluster = null;
 });
 
-/** Runs full collections, and waits for the turn in which observers are notified. */
-async function collectAll(): Promise<void> {
-  const before = watch.alive.fullCollections;
+/** Runs full collections, and waits until the observer has counted each. */
+async function collectAll(count = () => watch.alive.fullCollections): Promise<void> {
   for (let round = 0; round < 2; round++) {
+    const before = count();
     collectGarbage();
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(() => count() > before || null);
   }
-  expect(watch.alive.fullCollections).toBeGreaterThanOrEqual(before + 1);
 }
 
 /** Objects of about this many MiB. */
@@ -78,22 +77,20 @@ test.each([
   cluster = new LocalCluster(1, { limits: { snapshotBytes: 1024 * 1024 }, traceFile: null });
   const server = await cluster.start("s1", {}, machine);
   await cluster.leader();
-  const alive = (): number =>
-    server.metrics().find(({ name }) => name === "lockstep_heap_alive_bytes")?.samples[0]?.value ??
-    Number.NaN;
+  const metric = (wanted: string): number =>
+    server.metrics().find(({ name }) => name === wanted)?.samples[0]?.value ?? Number.NaN;
   const run = async (): Promise<number> => {
     for (let batch = 0; batch < 40; batch++) {
       const texts = Array.from({ length: 64 }, (_, at) => `${batch}.${at} `.repeat(2000));
       await Promise.all(texts.map((text) => server.execute(text)));
     }
-    collectGarbage();
-    collectGarbage();
-    await new Promise((resolve) => setTimeout(resolve, 50));
-    return alive();
+    // A snapshot that is still being written holds another copy of the data.
+    await server.takeSnapshot();
+    await collectAll(() => metric("lockstep_full_collections_total"));
+    return metric("lockstep_heap_alive_bytes");
   };
   const [first, second] = [await run(), await run()];
   const passed = 40 * 64 * 5 * 2000;
-  // The last snapshot is another copy of the retained data.
   if (grows) expect((second - first) / passed).toBeGreaterThan(0.7);
   else expect((second - first) / passed).toBeLessThan(0.3);
 });

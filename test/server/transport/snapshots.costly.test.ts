@@ -43,7 +43,7 @@ describe("a long snapshot", () => {
     const { from, to } = await startPair();
     from.transport.send(snapshot(7, 2_000_000));
     await until(() => to.received.length === 1);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(() => from.transport.peer("s2")?.getsSnapshot === false);
     from.transport.send(snapshot(8, 2_000_000));
     await until(() => to.received.length === 2);
     await until(() => {

@@ -33,20 +33,24 @@ test("results come in the order of the tasks, whichever ends first", async () =>
 });
 
 test("a slow task does not keep the others from starting", async () => {
-  const { tasks } = plan([1, 1, 1, 1, 1], [300, 10, 10, 10, 10]);
+  let endSlowTask = (): void => {};
+  const othersHaveRun = new Promise<void>((resolve) => {
+    endSlowTask = resolve;
+  });
   const order: number[] = [];
-  const recorded = tasks.map(
-    (task, index): Task<number> => ({
+  const recorded = [0, 1, 2, 3, 4].map(
+    (index): Task<number> => ({
       cores: 1,
       run: async () => {
-        const result = await task.run();
+        if (index === 0) await othersHaveRun;
         order.push(index);
-        return result;
+        if (order.length === 4) endSlowTask();
+        return index;
       },
     }),
   );
   await all(shareCores(recorded, 2));
-  expect(order.at(-1)).toBe(0);
+  expect(order).toEqual([1, 2, 3, 4, 0]);
 });
 
 test("a long task starts first, and its result stays in order", async () => {
