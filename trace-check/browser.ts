@@ -4,8 +4,8 @@
  * modules that need Node.
  */
 
-export { HandlerChecker, type LineFailure } from "./handler-checker.ts";
-export { HarmChecker } from "./harm-checker.ts";
+export { HandlerChecker, type LineFailure } from "./live/handler-checker.ts";
+export { HarmChecker } from "./live/harm-checker.ts";
 export { parseJson } from "./read/files/json.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
 export { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./read/files/source.ts";
@@ -13,13 +13,13 @@ export { type MalformedTrace, malformedBy, type TraceToCheck } from "./read/file
 export type { Call } from "./read/handlers/call.ts";
 export { Events } from "./read/steps/events.ts";
 export { Names, NIL } from "./read/steps/names.ts";
-export { loadReadableSteps } from "./readable-steps.ts";
 export { type Explanation, explain } from "./report/explain/explain.ts";
 export { MEANINGS, type Words } from "./report/explain/meanings.ts";
 export { wrapped } from "./report/explain/text.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
 export { changeLog, type Recording } from "./report/formats/recording.ts";
 export { reportSections } from "./report/formats/sections.ts";
+export { loadReadableSteps } from "./run/readable-steps.ts";
 export type { Difference } from "./search/safe-raft/notes.ts";
 export type { Divergence, Value } from "./search/steps/engine.ts";
 export { plainRows, plainValue } from "./search/steps/plain-values.ts";

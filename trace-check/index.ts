@@ -7,17 +7,11 @@
  */
 
 export * from "./browser.ts";
-export { checkPaths } from "./check.ts";
-export type { CheckedTrace, CheckOptions } from "./check-options.ts";
-export { checkExactSteps, decodeExactSteps } from "./exact-steps.ts";
-export { executionKey, hasCalls } from "./executions.ts";
 export { findValueType, type MessageKind } from "./kernel/canonical.ts";
 export { Interpreter } from "./kernel/interpreter.ts";
 export { filterMet, requireRule } from "./kernel/mapping.ts";
 export { parseRule, type Rule, readPath, writePath } from "./kernel/notation.ts";
 export { Rejection } from "./kernel/verdict.ts";
-export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
-export { lintFile } from "./lint.ts";
 export type * from "./public-types.ts";
 export { emptyBasis } from "./read/basis.ts";
 export { canonicalJson } from "./read/files/json.ts";
@@ -79,6 +73,14 @@ export {
   textReport,
 } from "./report/formats/text.ts";
 export { timelineOf } from "./report/formats/timeline.ts";
+export { checkPaths } from "./run/check.ts";
+export type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
+export { executionKey, hasCalls } from "./run/executions.ts";
+export { type CheckTracesOptions, checkTraces, type TraceLines } from "./run/library.ts";
+export { lintFile } from "./run/lint.ts";
+/** @internal Its module names types of Node, which users of the package may not have. */
+export { serveIfWorker } from "./run/threads.ts";
+export { type Verified, verifyFiles } from "./run/verify-files.ts";
 export { allowableRules, faultInAllowed, requireAllowable } from "./search/calls/allowable.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";
 export { coverageGaps, emptyRuleCounts } from "./search/steps/coverage.ts";
@@ -92,10 +94,8 @@ export {
 export { createCompiledEngine, createFileEngine, Watch } from "./search/steps/watch.ts";
 export { createTlcEngine } from "./search/tlc/engine.ts";
 export { locateTlcInstallation, type TlcInstallation } from "./search/tlc/installation.ts";
-export { checkSteps, loadSteps, openSteps } from "./steps.ts";
-/** @internal Its module names types of Node, which users of the package may not have. */
-export { serveIfWorker } from "./threads.ts";
+export { checkExactSteps, decodeExactSteps } from "./steps/exact-steps.ts";
+export { checkSteps, loadSteps, openSteps } from "./steps/steps.ts";
 export { Question } from "./verdict/question.ts";
-export { type Verified, verifyFiles } from "./verify-files.ts";
 export { checkForViewer, recordingOfChecked } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

@@ -2,12 +2,13 @@
  * Chooses the trace that a viewer shows. A page runs this in a worker, so it imports nothing of
  * TLC.
  */
-import { checkPaths } from "./check.ts";
-import type { CheckedTrace } from "./check-options.ts";
+
 import type { Source } from "./read/files/source.ts";
 import { readWords } from "./report/explain/words.ts";
 import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
 import { type Recording, recordingOf, recordingOfMessages } from "./report/formats/recording.ts";
+import { checkPaths } from "./run/check.ts";
+import type { CheckedTrace } from "./run/check-options.ts";
 import { createCompiledEngine } from "./search/steps/watch.ts";
 
 export { notesOf } from "./report/formats/result.ts";

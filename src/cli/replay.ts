@@ -161,7 +161,7 @@ async function replayTrace(sections: readonly Section[], rules: Rules): Promise<
   const options = { rules, ...("loggedBy" in trace && { loggedBy: trace.loggedBy }) };
   const streamed = new TraceReplay(trace.header, options);
   await read((event, { file, line }) => streamed.take(event, { file, line }));
-  // A trace with the logger's own message ids is loaded whole too, as in trace-check/steps.ts.
+  // A trace with the logger's own message ids is loaded whole too, as in trace-check/steps/steps.ts.
   if (streamed.result().divergence === null && references.writtenIds.size === 0)
     return streamed.result();
   const loaded = await loadSteps(sections);

@@ -28,6 +28,11 @@ const LAYERS = [
   "search/",
   "report/explain/",
   "report/formats/",
+  "checks/",
+  "stages/",
+  "steps/",
+  "live/",
+  "run/",
   "",
 ];
 

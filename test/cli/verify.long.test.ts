@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { readCertificates } from "../../trace-check/search/certificate-file.ts";
-import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
 import {
   type Execution,
   findExecutions,
   verify as runKernel,
-} from "../../trace-check/verify-files.ts";
+} from "../../trace-check/run/verify-files.ts";
+import { readCertificates } from "../../trace-check/search/certificate-file.ts";
+import { KernelRun } from "../../trace-check/search/tlc/kernel-run.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 import { certificate, certificateOf, trace, verify } from "./verify.setup.ts";
 

@@ -3,7 +3,6 @@ import { gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { RULES } from "../../src/trace/protocol/index.ts";
 import { traceText } from "../../src/trace/writer.ts";
-import { checkExactExecution } from "../../trace-check/exact-steps.ts";
 import {
   checkExactSteps,
   checkPaths,
@@ -12,6 +11,7 @@ import {
   sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
+import { checkExactExecution } from "../../trace-check/steps/exact-steps.ts";
 import { listSeeds } from "../sample.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";

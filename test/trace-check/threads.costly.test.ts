@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { traceText } from "../../src/trace/writer.ts";
-import { validCounts } from "../../trace-check/executions.ts";
-import { inThreads } from "../../trace-check/threads.ts";
+import { validCounts } from "../../trace-check/run/executions.ts";
+import { inThreads } from "../../trace-check/run/threads.ts";
 import { lockstepAgain, ROOT } from "../cli/program.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
 
 /** Threads run the built JavaScript. */
-const WORKER = pathToFileURL(join(ROOT, "dist", "trace-check", "threads.js"));
+const WORKER = pathToFileURL(join(ROOT, "dist", "trace-check", "run", "threads.js"));
 const CORNERS = join(ROOT, "test", "trace-check", "handlers", "samples", "corners");
 
 /** A worker that ends, or throws, on files of certain names, and answers for all others. */

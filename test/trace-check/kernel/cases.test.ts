@@ -1,6 +1,6 @@
 /** Each case has one thing wrong. checks.long.test.ts shows that each check of the kernel has a case. */
 import { describe, expect, test } from "vitest";
-import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
+import { findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import { answerOf, CASES, CERTIFIED } from "./cases/index.ts";
 
 const KERNEL = { findExecutions, verify };

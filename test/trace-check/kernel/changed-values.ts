@@ -4,7 +4,7 @@ import type { Certificate } from "../../../trace-check/kernel/certificate.ts";
 import { canonical, countValues } from "../../../trace-check/kernel/json.ts";
 import { Mapping } from "../../../trace-check/kernel/mapping.ts";
 import { Reader } from "../../../trace-check/kernel/reader.ts";
-import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
+import { findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
 import { fileOf, toSource } from "./run.ts";
 import { traceOf } from "./traces.ts";

@@ -63,7 +63,7 @@ test("each check of the kernel has a case that fails without it", {
       throw error;
     }
   });
-  const kernel = await changedCopy<Kernel>(["trace-check/verify-files.ts"], (file, text) =>
+  const kernel = await changedCopy<Kernel>(["trace-check/run/verify-files.ts"], (file, text) =>
     withSwitches(file, text, checks),
   );
   // Most checks are noticed before the longest certificate has its turn.

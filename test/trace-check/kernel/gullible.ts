@@ -13,8 +13,8 @@ const BLIND: readonly Edit[] = [
   ["search/safe-raft/phases/apply.ts", "if («actual === undefined || actual === expected») return", "true"],
   ["search/safe-raft/matching.ts", "if («difference !== null») mismatch", "false"],
   ["search/safe-raft/logs.ts", 'if («server.isLoggedAs(server.entryAt(index), entry, "log")») return', "true"],
-  ["wire.ts", "const found = «[broken, ...harms]»", "[]"],
-  ["harm-of-calls.ts", "if («!invariants.hasLists») return", "true"],
+  ["checks/wire.ts", "const found = «[broken, ...harms]»", "[]"],
+  ["checks/harm-of-calls.ts", "if («!invariants.hasLists») return", "true"],
 ];
 
 /** A step is taken although its guard is false. */

@@ -19,5 +19,5 @@ test("each of at least 50 bugs has its place in the source", () => {
 
 test("an edit of an unknown file is an error", () => {
   const edit: Edit = ["gone.ts", "«true»", "false"];
-  expect(() => withEdits("trace-check/wire.ts", "", [edit])).toThrow("does not exist");
+  expect(() => withEdits("trace-check/checks/wire.ts", "", [edit])).toThrow("does not exist");
 });

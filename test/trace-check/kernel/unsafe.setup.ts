@@ -1,5 +1,5 @@
 import type { Move } from "../../../trace-check/kernel/certificate.ts";
-import { findExecutions, verify } from "../../../trace-check/verify-files.ts";
+import { findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import { toSource } from "./run.ts";
 import type { Trace } from "./traces.ts";
 import { type Outcome, outcomeOf, REAL } from "./whole-path.ts";

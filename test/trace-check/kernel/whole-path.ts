@@ -1,11 +1,11 @@
 /** The way from a file to its verdict, in the real source or in a changed copy. */
 
-import * as calls from "../../../trace-check/calls.ts";
-import * as executions from "../../../trace-check/executions.ts";
+import * as calls from "../../../trace-check/checks/calls.ts";
+import * as wire from "../../../trace-check/checks/wire.ts";
 import type { Section } from "../../../trace-check/read/files/sections.ts";
 import * as canonical from "../../../trace-check/read/mapping/canonical.ts";
+import * as executions from "../../../trace-check/run/executions.ts";
 import type { Certification } from "../../../trace-check/search/feed.ts";
-import * as wire from "../../../trace-check/wire.ts";
 import { changedCopy, type Edit, withChanges, withEdits } from "./changed-copy.ts";
 import { type Trace, traceOf } from "./traces.ts";
 

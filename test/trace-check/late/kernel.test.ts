@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import type { Certificate, Move } from "../../../trace-check/kernel/certificate.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
+import { type Execution, findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import { WireCertifier } from "../../../trace-check/search/wire/certifier.ts";
-import { type Execution, findExecutions, verify } from "../../../trace-check/verify-files.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { numberLines } from "./cuts.ts";
 import { running, withGap } from "./running.ts";

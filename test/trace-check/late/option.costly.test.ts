@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { inThreads } from "../../../trace-check/threads.ts";
+import { inThreads } from "../../../trace-check/run/threads.ts";
 import { check } from "../reports/run-check.ts";
 
 const EXAMPLES = ["wire-begins-late", "begins-late"].map((name) =>
@@ -24,7 +24,7 @@ test("a thread assumes a past only with the option, and reports it", async () =>
     files.map((file) => ({ files: [file], execution: null, rules: null, lateStart })),
   );
 
-  const built = new URL("../../../dist/trace-check/threads.js", import.meta.url);
+  const built = new URL("../../../dist/trace-check/run/threads.js", import.meta.url);
   const passed = { certifiedTraces: 1, assumed: [expect.stringContaining("a safe start")] };
   expect(await Promise.all(inThreads(tasks, 2, built))).toMatchObject([passed, passed, null, null]);
 });

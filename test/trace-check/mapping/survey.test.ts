@@ -1,7 +1,7 @@
 /** What rests on a guess or on an unread name is a question. All else gets its verdict. */
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { checkRules } from "../../../trace-check/checks.ts";
+import { checkRules } from "../../../trace-check/checks/checks.ts";
 import { HandlerChecker } from "../../../trace-check/index.ts";
 import { sectionsOf } from "../../../trace-check/read/files/sections.ts";
 import { surveyNames } from "../../../trace-check/survey/names/survey.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { certifyMessages, checkAndCertifyCalls } from "../../../trace-check/certifying.ts";
-import { groupSectionsOf } from "../../../trace-check/executions.ts";
+import { certifyMessages, checkAndCertifyCalls } from "../../../trace-check/checks/certifying.ts";
+import { checkWire } from "../../../trace-check/checks/wire.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
-import { verifyFiles } from "../../../trace-check/verify-files.ts";
-import { checkWire } from "../../../trace-check/wire.ts";
+import { groupSectionsOf } from "../../../trace-check/run/executions.ts";
+import { verifyFiles } from "../../../trace-check/run/verify-files.ts";
 import { listSeeds } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { byHandler } from "../handlers/by-handler.ts";

@@ -1,12 +1,12 @@
 /** The search for wire traces and the rules forget old lines. That may cost a pass, never a verdict. */
 import { expect, test } from "vitest";
-import { certifyMessages } from "../../../trace-check/certifying.ts";
-import { groupSectionsOf } from "../../../trace-check/executions.ts";
+import { certifyMessages } from "../../../trace-check/checks/certifying.ts";
+import { checkWire } from "../../../trace-check/checks/wire.ts";
+import { RECENT_EVENTS } from "../../../trace-check/checks/wire-reading.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
+import { groupSectionsOf } from "../../../trace-check/run/executions.ts";
 import { createKernel } from "../../../trace-check/search/feed.ts";
 import { searchWire } from "../../../trace-check/search/wire/search.ts";
-import { checkWire } from "../../../trace-check/wire.ts";
-import { RECENT_EVENTS } from "../../../trace-check/wire-reading.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { fileOf, toSource } from "../kernel/run.ts";
 import { record } from "../record.ts";

@@ -1,8 +1,8 @@
 /** Runs the search and the kernel on a wire trace, without the rules that come before them. */
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
+import { findExecutions } from "../../../trace-check/run/verify-files.ts";
 import { WireCertifier } from "../../../trace-check/search/wire/certifier.ts";
-import { findExecutions } from "../../../trace-check/verify-files.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { type File, oneFile } from "./wire-styles.ts";
 

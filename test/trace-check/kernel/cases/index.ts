@@ -1,5 +1,5 @@
 /** The table of small cases, and how the kernel is asked about one. */
-import type { findExecutions, verify } from "../../../../trace-check/verify-files.ts";
+import type { findExecutions, verify } from "../../../../trace-check/run/verify-files.ts";
 import { type Case, type Run, toSource } from "../run.ts";
 import { CERTIFICATES } from "./certificates.ts";
 import { CLIENTS } from "./clients.ts";

@@ -13,7 +13,7 @@ export interface CheckedDrop {
 
 async function checkDrop(sources: readonly Source[]): Promise<CheckedDrop> {
   const asOurs = await checkForViewer(sources, undefined);
-  // A page has no options, so it follows the advice of trace-check/executions.ts itself.
+  // A page has no options, so it follows the advice of trace-check/run/executions.ts itself.
   const isOfEtcd = asOurs.result.malformed.some(({ message }) =>
     message.includes("--from etcd-raft"),
   );

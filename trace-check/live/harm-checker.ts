@@ -3,14 +3,14 @@
  * need Node.
  */
 
+import { atLine, HEADER_LINE } from "../read/files/traces.ts";
+import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { CanonicalLines } from "../read/mapping/canonical.ts";
+import { InvariantChecker } from "../violations/invariants/checker.ts";
+import type { Violation } from "../violations/invariants/violation.ts";
 import type { LineFailure } from "./handler-checker.ts";
-import { atLine, HEADER_LINE } from "./read/files/traces.ts";
-import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
-import { Indexing } from "./read/handlers/indexing.ts";
-import { CallReader } from "./read/handlers/read-call.ts";
-import { CanonicalLines } from "./read/mapping/canonical.ts";
-import { InvariantChecker } from "./violations/invariants/checker.ts";
-import type { Violation } from "./violations/invariants/violation.ts";
 
 /** Finds harm in one execution whose lines come in the order of time. */
 export class HarmChecker {

@@ -1,20 +1,20 @@
 /** Asks for the certificate of a trace that breaks no rule, and counts the kernel's answer. */
 
-import { HeapFullError } from "../src/support/heap.ts";
-import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../src/tla/engine/unproved.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
+import { HeapFullError } from "../../src/support/heap.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import { WHOLE_FILE } from "../read/files/traces.ts";
+import { readHandlerHeader } from "../read/handlers/call.ts";
+import { executionName } from "../read/handlers/groups.ts";
+import { describeAssumed } from "../report/formats/assumed.ts";
+import type { CertificateCounts, UncertifiedTrace } from "../report/formats/certification.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import { certificateLines } from "../search/certificate-file.ts";
+import { type Pass, WaitsTooLong } from "../search/certifier.ts";
+import type { Certification } from "../search/feed.ts";
+import type { AllowedRule } from "../search/safe-raft/allowed.ts";
 import { checkCalls, surveyReceipts } from "./calls.ts";
-import type { Section } from "./read/files/sections.ts";
-import { WHOLE_FILE } from "./read/files/traces.ts";
-import { readHandlerHeader } from "./read/handlers/call.ts";
-import { executionName } from "./read/handlers/groups.ts";
-import { describeAssumed } from "./report/formats/assumed.ts";
-import type { CertificateCounts, UncertifiedTrace } from "./report/formats/certification.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import { certificateLines } from "./search/certificate-file.ts";
-import { type Pass, WaitsTooLong } from "./search/certifier.ts";
-import type { Certification } from "./search/feed.ts";
-import type { AllowedRule } from "./search/safe-raft/allowed.ts";
 import type { WireResult } from "./wire.ts";
 
 /** What the kernel's answer adds to a result. */

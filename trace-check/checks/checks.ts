@@ -1,6 +1,16 @@
 /** The third stage: the checks for harm and for rules, the search and the kernel. They only find. */
 
-import { TraceFormatError } from "../src/trace/error.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import { readHandlerHeader } from "../read/handlers/call.ts";
+import { executionName } from "../read/handlers/groups.ts";
+import { beginsLate } from "../read/late-start.ts";
+import { isWireHeader } from "../read/wire/format.ts";
+import { showsState } from "../read/wire/stateless.ts";
+import { accuseCall, accuseOfHarm } from "../report/explain/calls/accusation.ts";
+import { explainHarm } from "../report/explain/calls/explain-harm.ts";
+import type { LineSurvey } from "../survey/lines.ts";
+import { type Finding, isAccusation } from "../verdict/findings.ts";
 import { checkCalls } from "./calls.ts";
 import {
   type CertifiedPart,
@@ -11,16 +21,6 @@ import {
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { findHarmInCalls, findHarmInHindsight, type Reached } from "./harm-of-calls.ts";
 import { checkLateCalls } from "./late-calls.ts";
-import type { Section } from "./read/files/sections.ts";
-import { readHandlerHeader } from "./read/handlers/call.ts";
-import { executionName } from "./read/handlers/groups.ts";
-import { beginsLate } from "./read/late-start.ts";
-import { isWireHeader } from "./read/wire/format.ts";
-import { showsState } from "./read/wire/stateless.ts";
-import { accuseCall, accuseOfHarm } from "./report/explain/calls/accusation.ts";
-import { explainHarm } from "./report/explain/calls/explain-harm.ts";
-import type { LineSurvey } from "./survey/lines.ts";
-import { type Finding, isAccusation } from "./verdict/findings.ts";
 import { checkWire, findHarmInMessages } from "./wire.ts";
 
 /** An error in one of these says that the lines may be of several runs, which cannot be compared. */

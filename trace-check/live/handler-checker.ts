@@ -3,26 +3,26 @@
  * the lines so far, so an accusation in doubt waits for later ones. It does not need Node.
  */
 
-import type { Basis } from "./read/basis.ts";
-import { atLine, HEADER_LINE } from "./read/files/traces.ts";
-import { type Call, readHandlerHeader } from "./read/handlers/call.ts";
-import { CallReader } from "./read/handlers/read-call.ts";
-import { accuseCall } from "./report/explain/calls/accusation.ts";
-import { asEvents } from "./report/explain/calls/as-events.ts";
-import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
-import { explainCall } from "./report/explain/calls/explain-call.ts";
-import { findDesign } from "./report/explain/calls/find-design.ts";
-import type { Explanation } from "./report/explain/explain.ts";
-import { MEANINGS, type Words } from "./report/explain/meanings.ts";
-import { requireAllowable } from "./search/calls/allowable.ts";
-import { CallChecker } from "./search/calls/checker.ts";
-import { basisOf, notesAtEnd } from "./search/calls/summary.ts";
-import type { AllowedRule } from "./search/safe-raft/allowed.ts";
-import type { Difference } from "./search/safe-raft/notes.ts";
-import { LineSurvey } from "./survey/lines.ts";
-import { RunningNames } from "./survey/names/running.ts";
-import { type Decision, decide } from "./verdict/decide.ts";
-import { type Accusation, weigh } from "./verdict/findings.ts";
+import type { Basis } from "../read/basis.ts";
+import { atLine, HEADER_LINE } from "../read/files/traces.ts";
+import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { accuseCall } from "../report/explain/calls/accusation.ts";
+import { asEvents } from "../report/explain/calls/as-events.ts";
+import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import { explainCall } from "../report/explain/calls/explain-call.ts";
+import { findDesign } from "../report/explain/calls/find-design.ts";
+import type { Explanation } from "../report/explain/explain.ts";
+import { MEANINGS, type Words } from "../report/explain/meanings.ts";
+import { requireAllowable } from "../search/calls/allowable.ts";
+import { CallChecker } from "../search/calls/checker.ts";
+import { basisOf, notesAtEnd } from "../search/calls/summary.ts";
+import type { AllowedRule } from "../search/safe-raft/allowed.ts";
+import type { Difference } from "../search/safe-raft/notes.ts";
+import { LineSurvey } from "../survey/lines.ts";
+import { RunningNames } from "../survey/names/running.ts";
+import { type Decision, decide } from "../verdict/decide.ts";
+import { type Accusation, weigh } from "../verdict/findings.ts";
 
 /** The first line that fails. */
 export interface LineFailure {

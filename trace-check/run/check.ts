@@ -3,38 +3,38 @@
  * and is added to the result.
  */
 
-import { EnvironmentError } from "../src/support/environment-error.ts";
-import { HeapFullError } from "../src/support/heap.ts";
-import { type CertifiedPart, NOT_SOUGHT, requireProvedSpec } from "./certifying.ts";
+import { EnvironmentError } from "../../src/support/environment-error.ts";
+import { HeapFullError } from "../../src/support/heap.ts";
+import { type CertifiedPart, NOT_SOUGHT, requireProvedSpec } from "../checks/certifying.ts";
+import { rereadable } from "../read/files/bytes.ts";
+import { listTraces } from "../read/files/list.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
+import { type MalformedTrace, malformedBy } from "../read/files/traces.ts";
+import { groupOf } from "../read/handlers/groups.ts";
+import { decodeEvent } from "../read/steps/event-records.ts";
+import { Names } from "../read/steps/names.ts";
+import { asEvents } from "../report/explain/calls/as-events.ts";
+import { explainCall } from "../report/explain/calls/explain-call.ts";
+import { explain } from "../report/explain/explain.ts";
+import { rulesIn, type Words } from "../report/explain/meanings.ts";
+import { readWords } from "../report/explain/words.ts";
+import { type CheckResult, Tally } from "../report/formats/result.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import { countsOf, runOf } from "../search/calls/summary.ts";
+import { emptyRuleCounts } from "../search/steps/coverage.ts";
+import { EngineError, type Verdict } from "../search/steps/engine.ts";
+import { checkLoadedTrace } from "../search/steps/watch.ts";
+import { completeQuestion } from "../stages/questions.ts";
+import { checkExecution } from "../stages/stages.ts";
+import { checkExactSteps } from "../steps/exact-steps.ts";
+import { stepCounter } from "../steps/step-counter.ts";
+import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "../steps/steps.ts";
+import type { SeenHarm } from "../verdict/findings.ts";
+import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
-import { checkExactSteps } from "./exact-steps.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
-import { completeQuestion } from "./questions.ts";
-import { rereadable } from "./read/files/bytes.ts";
-import { listTraces } from "./read/files/list.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { Source } from "./read/files/source.ts";
-import { type MalformedTrace, malformedBy } from "./read/files/traces.ts";
-import { groupOf } from "./read/handlers/groups.ts";
-import { decodeEvent } from "./read/steps/event-records.ts";
-import { Names } from "./read/steps/names.ts";
-import { asEvents } from "./report/explain/calls/as-events.ts";
-import { explainCall } from "./report/explain/calls/explain-call.ts";
-import { explain } from "./report/explain/explain.ts";
-import { rulesIn, type Words } from "./report/explain/meanings.ts";
-import { readWords } from "./report/explain/words.ts";
-import { type CheckResult, Tally } from "./report/formats/result.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import { countsOf, runOf } from "./search/calls/summary.ts";
-import { emptyRuleCounts } from "./search/steps/coverage.ts";
-import { EngineError, type Verdict } from "./search/steps/engine.ts";
-import { checkLoadedTrace } from "./search/steps/watch.ts";
-import { checkExecution } from "./stages.ts";
-import { stepCounter } from "./step-counter.ts";
-import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "./steps.ts";
 import { inThreads } from "./threads.ts";
-import type { SeenHarm } from "./verdict/findings.ts";
-import { findHarmInSteps } from "./violations/harm-of-steps.ts";
 
 /**
  * What one trace adds to the result. `checked` is there if it diverges, or if its events are

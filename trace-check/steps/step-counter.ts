@@ -1,12 +1,12 @@
 /** Counts what a report says of a step trace, besides its verdict. */
-import { EMPTY_TUPLE, field, fieldName } from "../src/tla/engine/runtime.ts";
-import { FunctionValue, type SetValue, type Value } from "../src/tla/engine/values.ts";
-import { noActions, type TraceHeader, VARIABLES } from "../src/trace/format.ts";
-import { VARIABLE } from "../src/trace/protocol/index.ts";
-import { type Basis, emptyBasis } from "./read/basis.ts";
-import { UnreadValues } from "./read/lenient/unread-values.ts";
-import { AT, type DecodedEvent } from "./read/steps/event-records.ts";
-import { emptyRuleCounts } from "./search/steps/coverage.ts";
+import { EMPTY_TUPLE, field, fieldName } from "../../src/tla/engine/runtime.ts";
+import { FunctionValue, type SetValue, type Value } from "../../src/tla/engine/values.ts";
+import { noActions, type TraceHeader, VARIABLES } from "../../src/trace/format.ts";
+import { VARIABLE } from "../../src/trace/protocol/index.ts";
+import { type Basis, emptyBasis } from "../read/basis.ts";
+import { UnreadValues } from "../read/lenient/unread-values.ts";
+import { AT, type DecodedEvent } from "../read/steps/event-records.ts";
+import { emptyRuleCounts } from "../search/steps/coverage.ts";
 
 /** The variables that spec/traces/TraceRaft.tla compares only in one role, after the step. */
 const ONLY_IN_ROLE = VARIABLES.flatMap((name) => {

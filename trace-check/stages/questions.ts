@@ -1,11 +1,11 @@
 /** Gives a question what a user needs to answer it: its line as it is logged, and one command. */
-import { truncate } from "../src/support/text.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { MalformedTrace } from "./read/files/traces.ts";
-import { quoteWord } from "./report/explain/text.ts";
-import type { MappingOptions } from "./survey/names/survey.ts";
-import { Question } from "./verdict/question.ts";
+import { truncate } from "../../src/support/text.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { MalformedTrace } from "../read/files/traces.ts";
+import { quoteWord } from "../report/explain/text.ts";
+import type { MappingOptions } from "../survey/names/survey.ts";
+import { Question } from "../verdict/question.ts";
 
 const MAX_LINE_LENGTH = 300;
 

@@ -1,11 +1,11 @@
 /** The last stage: gathers what the reports show of a decision. It changes no verdict. */
-import type { TraceFormatError } from "../src/trace/error.ts";
-import { type CertifiedPart, NOT_SOUGHT } from "./certifying.ts";
-import type { Checked, Found, Shown } from "./checked.ts";
-import { locationText } from "./report/formats/certification.ts";
-import type { Decision } from "./verdict/decide.ts";
-import type { Accusation, SeenHarm } from "./verdict/findings.ts";
-import { Question } from "./verdict/question.ts";
+import type { TraceFormatError } from "../../src/trace/error.ts";
+import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
+import type { Checked, Found, Shown } from "../checks/checked.ts";
+import { locationText } from "../report/formats/certification.ts";
+import type { Decision } from "../verdict/decide.ts";
+import type { Accusation, SeenHarm } from "../verdict/findings.ts";
+import { Question } from "../verdict/question.ts";
 
 /** An execution that has a verdict. */
 export type Outcome = Shown & {

@@ -2,28 +2,28 @@
  * Checks a handler trace that begins late. The search goes on from a past that it has made up, so a
  * line at which it stops accuses nobody. A failure needs harm, or messages that break a rule.
  */
-import { withCommas } from "../src/support/counted.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
+import { withCommas } from "../../src/support/counted.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { DecodedCall } from "../kernel/decode.ts";
+import { toList } from "../kernel/json.ts";
+import type { OmittedRuns } from "../kernel/omitted.ts";
+import { Rejection } from "../kernel/verdict.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import type { ParsedLine, Section } from "../read/files/sections.ts";
+import { WHOLE_FILE } from "../read/files/traces.ts";
+import { readHandlerHeader } from "../read/handlers/call.ts";
+import { executionName } from "../read/handlers/groups.ts";
+import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import type { UncertifiedTrace } from "../report/formats/certification.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import { countsOf } from "../search/calls/summary.ts";
+import { PastOfCalls } from "../search/past/for-calls.ts";
+import { proposePasts } from "../search/past/plan.ts";
+import { readCallOpening } from "../search/past/read-calls.ts";
+import { shortenCall } from "../search/past/shorten-call.ts";
+import { surveyEntries } from "../survey/entries.ts";
 import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
-import type { DecodedCall } from "./kernel/decode.ts";
-import { toList } from "./kernel/json.ts";
-import type { OmittedRuns } from "./kernel/omitted.ts";
-import { Rejection } from "./kernel/verdict.ts";
-import { fieldsOf } from "./read/files/fields.ts";
-import type { ParsedLine, Section } from "./read/files/sections.ts";
-import { WHOLE_FILE } from "./read/files/traces.ts";
-import { readHandlerHeader } from "./read/handlers/call.ts";
-import { executionName } from "./read/handlers/groups.ts";
-import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
-import type { UncertifiedTrace } from "./report/formats/certification.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import { countsOf } from "./search/calls/summary.ts";
-import { PastOfCalls } from "./search/past/for-calls.ts";
-import { proposePasts } from "./search/past/plan.ts";
-import { readCallOpening } from "./search/past/read-calls.ts";
-import { shortenCall } from "./search/past/shorten-call.ts";
-import { surveyEntries } from "./survey/entries.ts";
 import { checkWire } from "./wire.ts";
 
 /** Where the search has stopped with one past. */

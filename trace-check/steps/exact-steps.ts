@@ -1,16 +1,16 @@
 /** The fast way for a step trace. It can only pass a trace: `steps.ts` gives any other verdict. */
-import { FormatError, TraceFormatError } from "../src/trace/error.ts";
-import { mergeStreams } from "./read/files/causal-order.ts";
-import { executionOf, isOfExecution } from "./read/files/merge.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { Source } from "./read/files/source.ts";
-import { HEADER_LINE, WHOLE_FILE } from "./read/files/traces.ts";
-import { ExactFile, NotExact } from "./read/scanner/exact-file.ts";
-import type { DecodedEvent } from "./read/steps/event-records.ts";
-import { Names } from "./read/steps/names.ts";
-import { Receipts } from "./read/steps/receipts.ts";
-import { EngineError } from "./search/steps/engine.ts";
-import { Watch } from "./search/steps/watch.ts";
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
+import { mergeStreams } from "../read/files/causal-order.ts";
+import { executionOf, isOfExecution } from "../read/files/merge.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
+import { HEADER_LINE, WHOLE_FILE } from "../read/files/traces.ts";
+import { ExactFile, NotExact } from "../read/scanner/exact-file.ts";
+import type { DecodedEvent } from "../read/steps/event-records.ts";
+import { Names } from "../read/steps/names.ts";
+import { Receipts } from "../read/steps/receipts.ts";
+import { EngineError } from "../search/steps/engine.ts";
+import { Watch } from "../search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 
 interface ExactOptions {

@@ -1,8 +1,9 @@
 /** What the third stage takes, and what it gives. */
+
+import type { Section } from "../read/files/sections.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import type { Accusation, Finding } from "../verdict/findings.ts";
 import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import type { Accusation, Finding } from "./verdict/findings.ts";
 import type { Counted, WireOptions } from "./wire.ts";
 
 export type ChecksOptions = WireOptions & Parameters<typeof checkAndCertifyCalls>[1];

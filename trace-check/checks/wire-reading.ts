@@ -1,14 +1,14 @@
-import { counted } from "../src/support/counted.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
-import type { Section } from "./read/files/sections.ts";
-import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
-import { LATE_START } from "./read/late-start.ts";
-import type { Gap, WireEvent } from "./read/wire/format.ts";
-import type { WireReader } from "./read/wire/read.ts";
-import { faultInAllowed } from "./search/calls/allowable.ts";
-import { Question } from "./verdict/question.ts";
-import { WireChecker } from "./violations/wire/checker.ts";
-import { uncountedEntries } from "./violations/wire/uncounted.ts";
+import { counted } from "../../src/support/counted.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import { LATE_START } from "../read/late-start.ts";
+import type { Gap, WireEvent } from "../read/wire/format.ts";
+import type { WireReader } from "../read/wire/read.ts";
+import { faultInAllowed } from "../search/calls/allowable.ts";
+import { Question } from "../verdict/question.ts";
+import { WireChecker } from "../violations/wire/checker.ts";
+import { uncountedEntries } from "../violations/wire/uncounted.ts";
 
 /**
  * The rules read a correct wire trace once if each reply comes within this many events of its

@@ -1,12 +1,12 @@
 /** What a caller gives to `checkPaths`, and what it gets for each trace. */
 
-import type { CertifiedPart } from "./certifying.ts";
+import type { CertifiedPart } from "../checks/certifying.ts";
+import type { LoadedTrace } from "../read/files/traces.ts";
+import type { Explanation } from "../report/explain/explain.ts";
+import type { Words } from "../report/explain/meanings.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import type { Engine, Verdict } from "../search/steps/engine.ts";
 import type { ConformanceOptions } from "./executions.ts";
-import type { LoadedTrace } from "./read/files/traces.ts";
-import type { Explanation } from "./report/explain/explain.ts";
-import type { Words } from "./report/explain/meanings.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import type { Engine, Verdict } from "./search/steps/engine.ts";
 
 export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;

@@ -2,20 +2,20 @@
  * The one way from the files of an execution to its verdict: read, survey, check, decide, report.
  * `verdict/decide.ts` has the table.
  */
-import { leaveUncertified } from "./certifying.ts";
-import type { Checked, ChecksOptions } from "./checked.ts";
-import { checkHarm, checkInHindsight, checkRules } from "./checks.ts";
+import { leaveUncertified } from "../checks/certifying.ts";
+import type { Checked, ChecksOptions } from "../checks/checked.ts";
+import { checkHarm, checkInHindsight, checkRules } from "../checks/checks.ts";
+import type { Section } from "../read/files/sections.ts";
+import { surveyEntries } from "../survey/entries.ts";
+import { surveyJoinedRuns } from "../survey/joined-runs.ts";
+import { surveyLines } from "../survey/lines.ts";
+import { surveyNames } from "../survey/names/survey.ts";
+import type { Effort, Probe } from "../survey/names/trial.ts";
+import { surveyOmissions } from "../survey/omissions.ts";
+import { decide } from "../verdict/decide.ts";
+import { isAccusation, weigh } from "../verdict/findings.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { type CommandOptions, writeInOneLine } from "./questions.ts";
-import type { Section } from "./read/files/sections.ts";
-import { surveyEntries } from "./survey/entries.ts";
-import { surveyJoinedRuns } from "./survey/joined-runs.ts";
-import { surveyLines } from "./survey/lines.ts";
-import { surveyNames } from "./survey/names/survey.ts";
-import type { Effort, Probe } from "./survey/names/trial.ts";
-import { surveyOmissions } from "./survey/omissions.ts";
-import { decide } from "./verdict/decide.ts";
-import { isAccusation, weigh } from "./verdict/findings.ts";
 
 /**
  * Checks a handler trace or a wire trace.

@@ -1,25 +1,25 @@
 /** Checks only the format of a file. It uses the same decoder as the check. */
 
-import { TraceFormatError } from "../src/trace/error.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
 import {
   errorIn,
   type LintFinding,
   type LintReport,
   MAX_ERRORS,
   warningsIn,
-} from "../src/trace/lint.ts";
-import { WarningCollector } from "../src/trace/lint-collector.ts";
-import type { LintWarning } from "../src/trace/lint-warning.ts";
-import { handlerCalls } from "./calls.ts";
+} from "../../src/trace/lint.ts";
+import { WarningCollector } from "../../src/trace/lint-collector.ts";
+import type { LintWarning } from "../../src/trace/lint-warning.ts";
+import { handlerCalls } from "../checks/calls.ts";
+import type { StepLine } from "../read/files/merge.ts";
+import { type Section, sectionsOf } from "../read/files/sections.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { References } from "../read/lenient/references.ts";
+import { StepReader } from "../read/lenient/steps.ts";
+import { mapSections } from "../read/mapping/canonical.ts";
+import { isWireHeader } from "../read/wire/format.ts";
+import { WireReader } from "../read/wire/read.ts";
 import { formatOf, hasCalls } from "./executions.ts";
-import type { StepLine } from "./read/files/merge.ts";
-import { type Section, sectionsOf } from "./read/files/sections.ts";
-import { Indexing } from "./read/handlers/indexing.ts";
-import { References } from "./read/lenient/references.ts";
-import { StepReader } from "./read/lenient/steps.ts";
-import { mapSections } from "./read/mapping/canonical.ts";
-import { isWireHeader } from "./read/wire/format.ts";
-import { WireReader } from "./read/wire/read.ts";
 
 const NONSTANDARD_FORM = { rule: "writtenOtherwise", line: 0, count: 1 } as const;
 const REMEDY = "spec/TRACE.md has the form that is checked fastest";

@@ -1,22 +1,22 @@
 /** Reads the events of a step trace, and checks them while they are read. */
-import { TraceFormatError } from "../src/trace/error.ts";
-import type { TraceEvent } from "../src/trace/format.ts";
-import { isSeveralSteps } from "../src/trace/lint-steps.ts";
-import { mergeStreams } from "./read/files/causal-order.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { TraceEvent } from "../../src/trace/format.ts";
+import { isSeveralSteps } from "../../src/trace/lint-steps.ts";
+import { mergeStreams } from "../read/files/causal-order.ts";
 import {
   executionOf,
   invalidEmptyExecution,
   isOfExecution,
   type StepLine,
-} from "./read/files/merge.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { FileLocation, LoadedTrace } from "./read/files/traces.ts";
-import { References } from "./read/lenient/references.ts";
-import { mistakeAt, splitSteps } from "./read/lenient/split-steps.ts";
-import { StepReader } from "./read/lenient/steps.ts";
-import type { UnreadValues } from "./read/lenient/unread-values.ts";
-import { Receipts } from "./read/steps/receipts.ts";
-import { checkLoadedTrace, Watch } from "./search/steps/watch.ts";
+} from "../read/files/merge.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { FileLocation, LoadedTrace } from "../read/files/traces.ts";
+import { References } from "../read/lenient/references.ts";
+import { mistakeAt, splitSteps } from "../read/lenient/split-steps.ts";
+import { StepReader } from "../read/lenient/steps.ts";
+import type { UnreadValues } from "../read/lenient/unread-values.ts";
+import { Receipts } from "../read/steps/receipts.ts";
+import { checkLoadedTrace, Watch } from "../search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
 
 /** Decodes the headers of an execution. @throws TraceFormatError */

@@ -1,18 +1,18 @@
 /** Loads a step trace for a viewer. Unlike the check, it keeps the lines before an error. */
-import { TraceFormatError } from "../src/trace/error.ts";
-import type { TraceEvent } from "../src/trace/format.ts";
-import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";
-import { isOfExecution, senderOf } from "./read/files/merge.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { Source } from "./read/files/source.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { TraceEvent } from "../../src/trace/format.ts";
+import { isOfExecution, senderOf } from "../read/files/merge.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
 import {
   invalid,
   type MalformedTrace,
   malformedBy,
   type TraceToCheck,
-} from "./read/files/traces.ts";
-import { checkLoadedTrace } from "./search/steps/watch.ts";
-import { faultsOf, loadSteps } from "./steps.ts";
+} from "../read/files/traces.ts";
+import { checkLoadedTrace } from "../search/steps/watch.ts";
+import { faultsOf, loadSteps } from "../steps/steps.ts";
+import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";
 
 /** What could be read of some files. */
 export interface ReadableSteps {

@@ -1,25 +1,25 @@
 /** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
-import { FormatError } from "../src/trace/error.ts";
-import { CallCounts } from "./call-counts.ts";
-import { CausalOrder, mergeStreams, type Wait } from "./read/files/causal-order.ts";
-import type { Section } from "./read/files/sections.ts";
-import { type Call, type LoggedMessage, readHandlerHeader } from "./read/handlers/call.ts";
-import { Indexing } from "./read/handlers/indexing.ts";
-import { CallReader } from "./read/handlers/read-call.ts";
-import { isSameMessage } from "./read/handlers/same-message.ts";
-import { beginsLate } from "./read/late-start.ts";
-import type { CallChecker } from "./search/calls/checker.ts";
-import type { LineSurvey } from "./survey/lines.ts";
-import { InvariantChecker } from "./violations/invariants/checker.ts";
-import type { Committed } from "./violations/invariants/committed.ts";
-import { Hindsight } from "./violations/invariants/hindsight.ts";
+import { FormatError } from "../../src/trace/error.ts";
+import { CausalOrder, mergeStreams, type Wait } from "../read/files/causal-order.ts";
+import type { Section } from "../read/files/sections.ts";
+import { type Call, type LoggedMessage, readHandlerHeader } from "../read/handlers/call.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { isSameMessage } from "../read/handlers/same-message.ts";
+import { beginsLate } from "../read/late-start.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import type { LineSurvey } from "../survey/lines.ts";
+import { InvariantChecker } from "../violations/invariants/checker.ts";
+import type { Committed } from "../violations/invariants/committed.ts";
+import { Hindsight } from "../violations/invariants/hindsight.ts";
 import {
   MissingPast,
   withoutApplied,
   withoutContents,
-} from "./violations/invariants/known-values.ts";
-import type { Violation } from "./violations/invariants/violation.ts";
-import { obtain } from "./violations/wire/collections.ts";
+} from "../violations/invariants/known-values.ts";
+import type { Violation } from "../violations/invariants/violation.ts";
+import { obtain } from "../violations/wire/collections.ts";
+import { CallCounts } from "./call-counts.ts";
 
 /** A call, and how many lines before it in its file could not be read. */
 type ReadCall = Call & { readonly skipped: number };

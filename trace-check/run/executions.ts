@@ -1,20 +1,20 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
-import { checkExactExecution, checkExactSteps } from "./exact-steps.ts";
-import { fieldsOf } from "./read/files/fields.ts";
-import { firstValueOf, type Section, sectionsOf } from "./read/files/sections.ts";
-import type { Source } from "./read/files/source.ts";
-import { invalid } from "./read/files/traces.ts";
-import { isHandlerHeader } from "./read/handlers/call.ts";
-import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
-import { markLateStart } from "./read/late-start.ts";
-import { fieldNamed } from "./read/lenient/spelling.ts";
-import { readHeaderEntries } from "./read/mapping/canonical.ts";
-import { isWireHeader } from "./read/wire/format.ts";
-import { countsOf } from "./search/calls/summary.ts";
-import { checkExecution } from "./stages.ts";
-import { checkSteps } from "./steps.ts";
-import type { MappingOptions } from "./survey/names/survey.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import { firstValueOf, type Section, sectionsOf } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
+import { invalid } from "../read/files/traces.ts";
+import { isHandlerHeader } from "../read/handlers/call.ts";
+import { groupOf, splitByGroup } from "../read/handlers/groups.ts";
+import { markLateStart } from "../read/late-start.ts";
+import { fieldNamed } from "../read/lenient/spelling.ts";
+import { readHeaderEntries } from "../read/mapping/canonical.ts";
+import { isWireHeader } from "../read/wire/format.ts";
+import { countsOf } from "../search/calls/summary.ts";
+import { checkExecution } from "../stages/stages.ts";
+import { checkExactExecution, checkExactSteps } from "../steps/exact-steps.ts";
+import { checkSteps } from "../steps/steps.ts";
+import type { MappingOptions } from "../survey/names/survey.ts";
 
 /** How traces are read and checked. */
 export interface ConformanceOptions extends MappingOptions {

@@ -2,25 +2,31 @@
  * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
  */
 
-import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../src/tla/engine/unproved.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Certificate, Move } from "../kernel/certificate.ts";
+import { countValues } from "../kernel/json.ts";
+import { Mapping } from "../kernel/mapping.ts";
+import type { Observer } from "../kernel/spec.ts";
+import type { Verdict } from "../kernel/verdict.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import { type Section, sectionsOf } from "../read/files/sections.ts";
+import type { Source } from "../read/files/source.ts";
+import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import { groupOf, splitByGroup } from "../read/handlers/groups.ts";
+import { markLateStart } from "../read/late-start.ts";
+import { mapSections, readHeaderEntries } from "../read/mapping/canonical.ts";
+import { readCertificates } from "../search/certificate-file.ts";
+import {
+  byFile,
+  createKernel,
+  finishKernel,
+  readAllLines,
+  rejectAtHeader,
+} from "../search/feed.ts";
+import type { Engine } from "../search/steps/engine.ts";
+import { KernelRun } from "../search/tlc/kernel-run.ts";
 import { executionKey } from "./executions.ts";
-import type { Certificate, Move } from "./kernel/certificate.ts";
-import { countValues } from "./kernel/json.ts";
-import { Mapping } from "./kernel/mapping.ts";
-import type { Observer } from "./kernel/spec.ts";
-import type { Verdict } from "./kernel/verdict.ts";
-import { fieldsOf } from "./read/files/fields.ts";
-import { type Section, sectionsOf } from "./read/files/sections.ts";
-import type { Source } from "./read/files/source.ts";
-import { invalid, WHOLE_FILE } from "./read/files/traces.ts";
-import { groupOf, splitByGroup } from "./read/handlers/groups.ts";
-import { markLateStart } from "./read/late-start.ts";
-import { mapSections, readHeaderEntries } from "./read/mapping/canonical.ts";
-import { readCertificates } from "./search/certificate-file.ts";
-import { byFile, createKernel, finishKernel, readAllLines, rejectAtHeader } from "./search/feed.ts";
-import type { Engine } from "./search/steps/engine.ts";
-import { KernelRun } from "./search/tlc/kernel-run.ts";
 
 /** The kernel's verdict on one execution. */
 export type Verified = Verdict & { readonly trace: string };

@@ -1,16 +1,16 @@
 /** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
 
+import { parseJson } from "../read/files/json.ts";
+import type { Source } from "../read/files/source.ts";
+import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
+import { readWords } from "../report/explain/words.ts";
+import { requireCertificate as withRequiredCertificate } from "../report/formats/result.ts";
+import { type CheckReport, jsonReport } from "../report/formats/text.ts";
+import { requireAllowable } from "../search/calls/allowable.ts";
+import { createFileEngine } from "../search/steps/watch.ts";
+import { createTlcEngine } from "../search/tlc/engine.ts";
+import { locateTlcInstallation } from "../search/tlc/installation.ts";
 import { checkPaths } from "./check.ts";
-import { parseJson } from "./read/files/json.ts";
-import type { Source } from "./read/files/source.ts";
-import { findFaultInEntry, parseMappingFile } from "./read/mapping/entries.ts";
-import { readWords } from "./report/explain/words.ts";
-import { requireCertificate as withRequiredCertificate } from "./report/formats/result.ts";
-import { type CheckReport, jsonReport } from "./report/formats/text.ts";
-import { requireAllowable } from "./search/calls/allowable.ts";
-import { createFileEngine } from "./search/steps/watch.ts";
-import { createTlcEngine } from "./search/tlc/engine.ts";
-import { locateTlcInstallation } from "./search/tlc/installation.ts";
 
 /** The check runs in the caller's thread, and starts no worker. */
 const THREADS = 1;

@@ -1,14 +1,14 @@
 /** Reads and checks the wire trace of one execution. */
 
-import { TraceFormatError } from "../src/trace/error.ts";
-import type { Section } from "./read/files/sections.ts";
-import type { LoadedTrace } from "./read/files/traces.ts";
-import { executionName, groupOf } from "./read/handlers/groups.ts";
-import { markLateStart } from "./read/late-start.ts";
-import type { At, WireEvent, WireHeader } from "./read/wire/format.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { LoadedTrace } from "../read/files/traces.ts";
+import { executionName, groupOf } from "../read/handlers/groups.ts";
+import { markLateStart } from "../read/late-start.ts";
+import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 
-import { WireReader } from "./read/wire/read.ts";
-import type { Explanation } from "./report/explain/explain.ts";
+import { WireReader } from "../read/wire/read.ts";
+import type { Explanation } from "../report/explain/explain.ts";
 import {
   eventsAt,
   explainFinding,
@@ -17,23 +17,23 @@ import {
   pictureOf,
   snapshotsBefore,
   withOtherEnds,
-} from "./report/explain/wire-evidence.ts";
-import type { CheckResult } from "./report/formats/result.ts";
-import type { Certification } from "./search/feed.ts";
-import type { AllowedRule } from "./search/safe-raft/allowed.ts";
-import type { Verdict } from "./search/steps/engine.ts";
+} from "../report/explain/wire-evidence.ts";
+import type { CheckResult } from "../report/formats/result.ts";
+import type { Certification } from "../search/feed.ts";
+import type { AllowedRule } from "../search/safe-raft/allowed.ts";
+import type { Verdict } from "../search/steps/engine.ts";
 import {
   type RulesReading,
   WireCertifier,
   type WireCertifierOptions,
-} from "./search/wire/certifier.ts";
-import type { Accusation } from "./verdict/findings.ts";
-import { Question } from "./verdict/question.ts";
-import { WireChecker } from "./violations/wire/checker.ts";
-import type { Findings, WireFinding } from "./violations/wire/findings.ts";
-import { appointmentIn, restsOnAbsence } from "./violations/wire/gaps.ts";
-import type { Ended } from "./violations/wire/leaders.ts";
-import { HARMS, LATE_VOTERS, MAY_BE_LOST, UNSENT_CHANGE } from "./violations/wire/rules.ts";
+} from "../search/wire/certifier.ts";
+import type { Accusation } from "../verdict/findings.ts";
+import { Question } from "../verdict/question.ts";
+import { WireChecker } from "../violations/wire/checker.ts";
+import type { Findings, WireFinding } from "../violations/wire/findings.ts";
+import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
+import type { Ended } from "../violations/wire/leaders.ts";
+import { HARMS, LATE_VOTERS, MAY_BE_LOST, UNSENT_CHANGE } from "../violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {

@@ -1,24 +1,24 @@
 /** Checks a handler trace, or a trace of etcd's raft, while its lines are read. */
 
-import { withCommas } from "../src/support/counted.ts";
-import { requireHeap } from "../src/support/heap.ts";
-import { TraceFormatError } from "../src/trace/error.ts";
-import { decodeEtcd } from "./read/etcd-raft/read.ts";
-import { mergeStreams } from "./read/files/causal-order.ts";
-import { requireSame } from "./read/files/merge.ts";
-import type { ParsedLine, Section } from "./read/files/sections.ts";
-import { atLine } from "./read/files/traces.ts";
-import { type Call, type HandlerHeader, readHandlerHeader } from "./read/handlers/call.ts";
-import { executionName } from "./read/handlers/groups.ts";
-import { Indexing } from "./read/handlers/indexing.ts";
-import { CallReader } from "./read/handlers/read-call.ts";
-import { diagnosisOf } from "./report/explain/calls/diagnosis.ts";
-import { type AnswerCheckOptions, CallChecker } from "./search/calls/checker.ts";
-import { notesAtEnd } from "./search/calls/summary.ts";
-import { Certifier, type Pass } from "./search/certifier.ts";
-import { LONG_TRACE, type OnStage } from "./search/feed.ts";
-import { Receipts } from "./search/safe-raft/forgetting.ts";
-import { MAX_INITIAL_INDEX } from "./search/safe-raft/start.ts";
+import { withCommas } from "../../src/support/counted.ts";
+import { requireHeap } from "../../src/support/heap.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
+import { decodeEtcd } from "../read/etcd-raft/read.ts";
+import { mergeStreams } from "../read/files/causal-order.ts";
+import { requireSame } from "../read/files/merge.ts";
+import type { ParsedLine, Section } from "../read/files/sections.ts";
+import { atLine } from "../read/files/traces.ts";
+import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handlers/call.ts";
+import { executionName } from "../read/handlers/groups.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
+import { notesAtEnd } from "../search/calls/summary.ts";
+import { Certifier, type Pass } from "../search/certifier.ts";
+import { LONG_TRACE, type OnStage } from "../search/feed.ts";
+import { Receipts } from "../search/safe-raft/forgetting.ts";
+import { MAX_INITIAL_INDEX } from "../search/safe-raft/start.ts";
 
 /** The headers of one execution must agree on these fields. */
 const SHARED_OPTIONS = [

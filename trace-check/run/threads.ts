@@ -1,8 +1,8 @@
 /** Worker threads find the traces that are valid. The main thread reads all others again. */
 import { existsSync } from "node:fs";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
-import { statsOf } from "../src/support/folders.ts";
-import { SINGLE_FILE } from "../src/support/single-file.ts";
+import { statsOf } from "../../src/support/folders.ts";
+import { SINGLE_FILE } from "../../src/support/single-file.ts";
 import { type Task, validCounts } from "./executions.ts";
 
 /**
