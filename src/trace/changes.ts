@@ -11,7 +11,7 @@ import { ROLE_OF, VARIABLE } from "./protocol/index.ts";
 /** The type of a variable in a server: sets and maps, where a trace has lists and objects. */
 export type ServerValue<Variable extends TraceVariable> = Variable extends "log"
   ? TracedLog
-  : Variable extends "votesGranted"
+  : (typeof VARIABLE)[Variable]["domain"] extends "servers"
     ? ReadonlySet<string>
     : (typeof VARIABLE)[Variable]["isByPeer"] extends true
       ? ReadonlyMap<string, number>
@@ -49,9 +49,32 @@ export interface Shadow {
   readonly values: Record<string, unknown>;
 }
 
+/**
+ * The variables that `isUnchangedLeader` compares by name, and two that it need not compare. Its
+ * caller compares the log, and a leader logs no votesGranted. If a listed variable were not
+ * compared there, a step that changes only that variable would not log it.
+ */
+const BY_NAME = [
+  "role",
+  "currentTerm",
+  "votedFor",
+  "log",
+  "votesGranted",
+  "commitIndex",
+  "lastApplied",
+  "snapshotIndex",
+  "round",
+  "nextIndex",
+  "matchIndex",
+  "confirmedRound",
+];
+const KNOWN_VARIABLES = VARIABLES.filter((name) => BY_NAME.includes(name));
+/** Those of an edited spec. Nothing is assumed about their first values. */
+const ADDED_VARIABLES = VARIABLES.filter((name) => !BY_NAME.includes(name));
+
 /** The variables that a server has in every role, and those that belong to one role. */
-const COMMON_VARIABLES = VARIABLES.filter((variable) => ROLE_OF[variable] === null);
-const ROLE_VARIABLES = VARIABLES.filter((variable) => ROLE_OF[variable] !== null);
+const COMMON_VARIABLES = KNOWN_VARIABLES.filter((variable) => ROLE_OF[variable] === null);
+const ROLE_VARIABLES = KNOWN_VARIABLES.filter((variable) => ROLE_OF[variable] !== null);
 const VARIABLES_BY_ROLE = new Map(
   Array.from(new Set(ROLE_VARIABLES.map((variable) => ROLE_OF[variable])), (role) => [
     role,
@@ -62,7 +85,7 @@ const VARIABLES_BY_ROLE = new Map(
 /** A server before its first step: a follower of term 0 with an empty log. */
 export function initialShadow(servers: number, seq: number): Shadow {
   const values: Record<string, unknown> = {};
-  for (const each of VARIABLES) values[each] = firstValue(each, servers);
+  for (const each of KNOWN_VARIABLES) values[each] = firstValue(each, servers);
   return { seq, lastIndex: 0, values };
 }
 
@@ -93,7 +116,8 @@ export function restartedState(server: TracedServer, shadow: Shadow): TraceChang
   }
   shadow.lastIndex = server.log.lastIndex;
   changed.log = wholeLog(server.log, server.snapshotIndex ?? 0);
-  return changed;
+  for (const variable of ADDED_VARIABLES) shadow.values[variable] = undefined;
+  return { ...changed, ...findAddedChanges(server, shadow) };
 }
 
 /** All entries after the snapshot. */
@@ -103,6 +127,39 @@ function wholeLog(log: TracedLog, snapshotIndex: number): TraceLogChange {
 
 /** The variables that differ from the shadow; null for none. Also updates the shadow. */
 export function changesSince(
+  server: TracedServer,
+  logChangedFrom: number,
+  shadow: Shadow,
+  servers: readonly string[],
+): TraceChanges | null {
+  const known = findKnownChanges(server, logChangedFrom, shadow, servers);
+  const added = ADDED_VARIABLES.length === 0 ? null : findAddedChanges(server, shadow);
+  return added === null ? known : { ...known, ...added };
+}
+
+/** An added variable is logged whole whenever its JSON differs from the shadow's. */
+function findAddedChanges(server: TracedServer, { values }: Shadow): TraceChanges | null {
+  let changed: Record<string, unknown> | null = null;
+  for (const variable of ADDED_VARIABLES) {
+    const isInRole = (ROLE_OF[variable] ?? server.role) === server.role;
+    const value = isInRole ? toLoggedValue(server[variable], server.id) : undefined;
+    const text = JSON.stringify(value);
+    if (value !== undefined && text !== values[variable]) {
+      changed ??= {};
+      changed[variable] = value;
+    }
+    values[variable] = text;
+  }
+  return changed;
+}
+
+function toLoggedValue(value: unknown, self: string): unknown {
+  if (value instanceof Set || Array.isArray(value)) return [...value].sort();
+  if (!(value instanceof Map)) return value;
+  return Object.fromEntries([...value].filter(([peer]) => peer !== self));
+}
+
+function findKnownChanges(
   server: TracedServer,
   logChangedFrom: number,
   shadow: Shadow,
@@ -143,29 +200,6 @@ export function changesSince(
 }
 
 /**
- * The variables that `isUnchangedLeader` compares by name, and two that it need not compare. Its
- * caller compares the log, and a leader logs no votesGranted. If a listed variable were not
- * compared there, a step that changes only that variable would not log it.
- */
-const BY_NAME = [
-  "role",
-  "currentTerm",
-  "votedFor",
-  "log",
-  "votesGranted",
-  "commitIndex",
-  "lastApplied",
-  "snapshotIndex",
-  "round",
-  "nextIndex",
-  "matchIndex",
-  "confirmedRound",
-];
-
-/** All other variables. So a new variable of the spec is still recorded. */
-const NOT_BY_NAME = VARIABLES.filter((name) => !BY_NAME.includes(name));
-
-/**
  * Whether a leader has changed nothing but its log. That holds for most steps, such as accepting a
  * command. Comparing each variable by its name is several times faster than the general loops.
  */
@@ -185,8 +219,7 @@ function isUnchangedLeader(
     server.round === logged.round &&
     areSameIndexes(server.nextIndex, logged.nextIndex, servers) &&
     areSameIndexes(server.matchIndex, logged.matchIndex, servers) &&
-    areSameIndexes(server.confirmedRound, logged.confirmedRound, servers) &&
-    NOT_BY_NAME.every((variable) => server[variable] === logged[variable])
+    areSameIndexes(server.confirmedRound, logged.confirmedRound, servers)
   );
 }
 

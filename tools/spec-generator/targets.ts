@@ -9,13 +9,17 @@ import type { SpecTree } from "../../src/tla/compiler/tree.ts";
 import { CONFIGURATIONS, readCheckerModules } from "../../src/tla/edits/checker-parts.ts";
 import { findEdits, readCopies } from "../../src/tla/edits/find-edits.ts";
 import type { SpecEdits } from "../../src/tla/engine/spec.ts";
+import { readModules } from "../../src/tla/setup/read-modules.ts";
 import { specFile, specFolders, specModules } from "../../src/tla/setup/spec-folders.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
 import { type ExplainedParts, explained, textModule } from "./explained.ts";
+import { NEXT } from "./protocol/steps.ts";
 import { GENERATED, vocabularyText } from "./protocol/text.ts";
 import { traceActions } from "./protocol/trace-actions.ts";
+import { traceFields } from "./protocol/trace-fields.ts";
 import { traceSchema } from "./protocol/trace-schema.ts";
 import { vocabularyOf } from "./protocol/vocabulary.ts";
+import { requireAssigned } from "./unassigned.ts";
 
 /** The module that extends all others, in spec/. */
 const MODULE = "TraceDiagnosis";
@@ -214,8 +218,8 @@ function editsText(edits: SpecEdits): string {
 }
 
 /**
- * Generates the files in a copy of the spec. TraceActions.tla comes first, because the other
- * modules extend it.
+ * Generates the files in a copy of the spec. Its generated modules come first, because others
+ * extend them.
  */
 async function compileIn(
   folder: string,
@@ -230,7 +234,21 @@ async function compileIn(
     join(folder, "Protocol.tla"),
     `---- MODULE Protocol ----\nEXTENDS ${protocol}\n====\n`,
   );
-  const vocabulary = vocabularyOf(await read("Protocol"));
+  const protocolSpec = await read("Protocol");
+  const clients = await read("SafeClients");
+  requireAssigned(protocolSpec, {
+    init: "CompleteInit",
+    next: NEXT,
+    modules: readModules("RaftComplete", [folder]),
+  });
+  requireAssigned(clients, {
+    init: "ClientsInit",
+    next: "ClientsNext",
+    modules: readModules("SafeClients", [folder]),
+  });
+  const vocabulary = vocabularyOf(protocolSpec);
+  const fields = traceFields(vocabulary);
+  await writeFile(join(folder, "TraceFields.tla"), fields);
   const actions = traceActions(vocabulary);
   await writeFile(join(folder, "TraceActions.tla"), actions);
   const spec = await read("TraceShapes");
@@ -239,6 +257,7 @@ async function compileIn(
   const schema = await readFile(join(folder, "trace.schema.json"), "utf8");
   const texts = [
     ["spec/generated/TraceActions.tla", actions],
+    ["spec/generated/TraceFields.tla", fields],
     ...ENGINE_MODULES.map((each): readonly [file: string, text: string] => {
       const overrides = configuration.overrides.filter(
         ({ name }) => !each.notOverridden.includes(name),
@@ -260,7 +279,7 @@ async function compileIn(
     {
       module: "spec/SafeClients.tla",
       file: `src/tla/engine/generated/${SAFE_CLIENTS.name}.ts`,
-      text: engineText(await read("SafeClients"), SAFE_CLIENTS, parseConfiguration(""), folder),
+      text: engineText(clients, SAFE_CLIENTS, parseConfiguration(""), folder),
     },
   ];
 }

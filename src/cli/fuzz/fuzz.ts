@@ -33,7 +33,6 @@ import {
   EXIT,
   type ExitCode,
   type RunVerdict,
-  runVerdict,
 } from "../command.ts";
 import { jsonText, RESERVATION, styled, verdictWord } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
@@ -60,6 +59,7 @@ import {
 import { type OwnRuns, reportOwnRuns } from "./own-reports.ts";
 import { campaignJson, campaignLines, coreFailureText, failureJson, reportText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
+import { findStaleCopy, verdictOnRun } from "./stale-copies.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
 const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
@@ -155,12 +155,12 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
   const failure = await described(counterexample, { ...files, scheduleFile: file }, engine);
   // A run fails if it violates a property, or if the engine rejects one of its steps.
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
-  const verdict = runVerdict(!fails, failure.undecided);
+  const verdict = verdictOnRun(fails ? failure : null, failure.undecided);
   return {
     verdict,
     runs: 1,
     violation: fails ? violationOf(failure) : null,
-    document: { verdict, fails, ...failureJson(failure) },
+    document: { verdict, fails: verdict === "violated", ...failureJson(failure) },
     textOf: (io) => {
       if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`;
       const made = madeText(failure.moves.length, schedule.moves.length);
@@ -171,12 +171,10 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
 }
 
 /** It points to the first wrong step of the saved trace, or else to its last line. */
-function violationOf({
-  property,
-  traceFile,
-  check,
-  events,
-}: ReplayedFailure): OwnRuns["violation"] {
+function violationOf(failure: ReplayedFailure): OwnRuns["violation"] {
+  const { property, traceFile, check, events } = failure;
+  const copy = findStaleCopy(failure);
+  if (copy !== null) return { kind: "SimulatorAgreesWithSpec", file: copy, line: 1 };
   const line = check?.divergences[0]?.line ?? events + 1;
   return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
 }
@@ -244,12 +242,12 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   // The reported speed is the simulator's, so the engine's time is left out.
   const searching = Math.max(1, milliseconds - checkingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
-  const verdict = runVerdict(saved === null, total.undecided);
   const failure = saved && {
     seed: saved.counterexample.seed,
     movesBefore: saved.counterexample.movesBefore,
     ...(await described(saved.counterexample, saved.files, engine)),
   };
+  const verdict = verdictOnRun(failure, total.undecided);
   return {
     verdict,
     isMissed: verdict === "holds" && options.forgotten !== null,
@@ -259,7 +257,8 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
     textOf: (io) => {
       const notes = campaignLines(total, eventsPerSecond);
       const text = failure && coreFailureText(failure, io);
-      return reportText(io, notes, text, noPassLine(options.forgotten, total.runs, verdict, io));
+      if (text !== null) return [`${verdictWord(io, verdict)}  ${text}`, ...notes, ""].join("\n");
+      return reportText(io, notes, null, noPassLine(options.forgotten, total.runs, verdict, io));
     },
     passExitCode: traces.exitCode(),
   };

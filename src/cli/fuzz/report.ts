@@ -3,12 +3,13 @@ import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/sim/campaign.ts";
 import { failureText, moveLine } from "../../fuzz/sim/driver/report.ts";
 import { FAULT_KINDS } from "../../fuzz/sim/faults.ts";
-import { type CommandIo, runVerdict } from "../command.ts";
+import type { CommandIo } from "../command.ts";
 import { RESERVATION, styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
 import { filesText } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
+import { adviseOnCopies, findStaleCopy, verdictOnRun } from "./stale-copies.ts";
 
 type Totals = Omit<CampaignResult, "failure">;
 
@@ -70,17 +71,13 @@ export function wrap(title: string, items: readonly string[]): readonly string[]
 
 /** A failure: the violated property, the moves that it takes, and why the spec forbids the first wrong step. */
 export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string {
-  const { property, explanation, servers, moves, check } = failure;
-  const headline =
-    property === null
-      ? "a step diverges from the spec"
-      : `${styled(io, "bold", property)} is violated: ${explanation}`;
+  const { servers, moves, check } = failure;
   const againstSpec =
     check === null
       ? "The trace was not checked against the spec."
       : `Against the spec:\n${textReport(withoutReplay(check), PLAIN).trimEnd()}`;
   const text = failureText({
-    verdict: [headline],
+    verdict: [writeHeadline(failure, io), ...adviseOnCopies(failure)],
     start: [],
     servers,
     moveCount: moves.length,
@@ -90,6 +87,14 @@ export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string
   return `${text}\n${filesText({ ...failure, replay: styled(io, "bold", failure.replay) })}`;
 }
 
+function writeHeadline(failure: ReplayedFailure, io: CommandIo): string {
+  if (failure.property === null) return "a step diverges from the spec";
+  const property = styled(io, "bold", failure.property);
+  return findStaleCopy(failure) === null
+    ? `${property} is violated: ${failure.explanation}`
+    : `the simulator and the edited spec disagree about ${property}`;
+}
+
 /** Removes the replay command, because the report prints it once, at the end. */
 function withoutReplay(check: CheckResult): CheckResult {
   const divergences = check.divergences.map((divergence) => ({ ...divergence, replay: null }));
@@ -97,8 +102,11 @@ function withoutReplay(check: CheckResult): CheckResult {
 }
 
 /** A failure for `--json`. */
-export function failureJson({ check, ...failure }: ReplayedFailure) {
-  return { ...failure, firstWrongStep: check?.divergences[0] ?? null };
+export function failureJson(replayed: ReplayedFailure) {
+  const { check, ...failure } = replayed;
+  const staleCopy = findStaleCopy(replayed);
+  const firstWrongStep = check?.divergences[0] ?? null;
+  return { ...failure, firstWrongStep, ...(staleCopy !== null && { staleCopy }) };
 }
 
 /** The one document of `--json`. */
@@ -111,7 +119,7 @@ export function campaignJson(
   const { runs, events, commands, faults, actions, undecided } = result;
   const failures = failure === null ? [] : [failureJson(failure)];
   return {
-    verdict: runVerdict(failure === null, undecided),
+    verdict: verdictOnRun(failure, undecided),
     runs,
     events,
     commands,

@@ -178,21 +178,8 @@ export class Translator implements Expressions {
       }
       case "$IfThenElse":
         return this.#conditional(expr, states);
-      case "$Case": {
-        // CASE may take any arm whose guard holds, so exactly one must hold.
-        let taken = FALSE;
-        const arms = all.map((arm) => {
-          const guard = operand(arm, 0);
-          // SANY gives OTHER as this string.
-          const isOther = guard.node.kind === "string" && guard.node.value === "$Other";
-          const holds = isOther ? not(taken) : this.truth(guard, states);
-          need(not(and(taken, holds)));
-          taken = or(taken, holds);
-          return implies(holds, given(holds, operand(arm, 1)));
-        });
-        need(taken);
-        return and(...arms);
-      }
+      case "$Case":
+        return this.#case(all, states);
       case "$RcdConstructor":
         return V.record(pairs());
       case "$SetOfRcds":
@@ -247,6 +234,40 @@ export class Translator implements Expressions {
     }
     const whenTrue = under(condition, () => this.value(operand(expr, 1), states));
     const whenFalse = under(not(condition), () => this.value(operand(expr, 2), states));
+    return this.#choose(condition, whenTrue, whenFalse);
+  }
+
+  /** CASE may take any arm whose guard holds, so exactly one must hold. */
+  #case(pairs: readonly ScopedExpr[], states: States): Value {
+    let taken = FALSE;
+    const arms = pairs.flatMap((pair) => {
+      const guard = operand(pair, 0);
+      // SANY gives OTHER as this string.
+      const isOther = guard.node.kind === "string" && guard.node.value === "$Other";
+      const holds = isOther ? not(taken) : this.truth(guard, states);
+      need(not(and(taken, holds)));
+      taken = or(taken, holds);
+      if (holds === FALSE) return [];
+      return { holds, result: under(holds, () => this.value(operand(pair, 1), states)) };
+    });
+    need(taken);
+
+    if (arms.every(({ result }) => result.kind === "term" && result.sort === "Bool"))
+      return and(...arms.map(({ holds, result }) => implies(holds, V.ofSort("Bool", result))));
+    const nest = (from: number): Value => {
+      const { holds, result } = arms[from] as (typeof arms)[number];
+      if (from === arms.length - 1) return result;
+      const condition = withoutQuantifier(holds);
+      return this.#choose(
+        condition,
+        result,
+        under(not(condition), () => nest(from + 1)),
+      );
+    };
+    return nest(0);
+  }
+
+  #choose(condition: Term, whenTrue: Value, whenFalse: Value): Value {
     if (whenTrue.kind !== "record" && whenFalse.kind !== "record")
       return V.choice(condition, whenTrue, whenFalse);
     // One arm is a record. If the other is a command, it must be a record too where it is taken.

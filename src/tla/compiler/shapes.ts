@@ -24,13 +24,22 @@ export const SERVER = "Server";
 
 /** Gives `declare` each name of `Shapes` with its type, in order: later sets may use earlier names. */
 export function readShapes(
-  { analysis }: ExpressionWriter,
+  writer: ExpressionWriter,
   shapes: Definition,
   elementsOf: (set: Argument) => Type,
   declare: (name: string, type: Type) => void,
 ): void {
+  const { analysis } = writer;
   const { body } = shapes;
   for (const line of body.kind === "apply" && formOf(body) === "and" ? body.operands : [body]) {
+    if (
+      line.kind === "apply" &&
+      line.operator.kind === "definition" &&
+      line.operands.length === 0
+    ) {
+      readShapes(writer, analysis.definition(line.operator.id), elementsOf, declare);
+      continue;
+    }
     const named = line.kind === "apply" && formOf(line) === "member" ? operandAt(line, 0) : null;
     if (line.kind !== "apply" || named?.kind !== "apply" || named.operator.kind === "builtin")
       unsupported("a shape that is not `name \\in set`", line.place);

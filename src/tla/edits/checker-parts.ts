@@ -35,10 +35,12 @@ export function readCheckerModules(folders: readonly string[]) {
 /** The parts of the checker that a folder like `spec/` gives. */
 export function listCheckerParts(home: string): Part[] {
   const folders = specFolders(home);
-  // The build writes it again from the other modules.
-  const generated = join(home, "generated", "TraceActions.tla");
+  // The build writes these again from the other modules.
+  const generated = ["TraceActions.tla", "TraceFields.tla"].map((name) =>
+    join(home, "generated", name),
+  );
   const ofModules = [...readCheckerModules(folders)]
-    .filter(([, { file }]) => file !== generated)
+    .filter(([, { file }]) => !generated.includes(file))
     .flatMap(([module, { text }]) => splitModule(module, text));
 
   const ofConfigurations = CONFIGURATIONS.map((file) => {

@@ -74,6 +74,17 @@ export function outlineModule(module: string, text: string): Outline {
   return { extended, units, declarations };
 }
 
+/** The digest that a definition would have without the disjuncts that use one of the names. */
+export function digestWithout(text: string, unit: Unit, names: ReadonlySet<string>): string {
+  const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+  const disjuncts: Token[][] = [[]];
+  for (const token of tokens) {
+    if (token.text === "\\/") disjuncts.push([]);
+    disjuncts.at(-1)?.push(token);
+  }
+  return digestTokens(disjuncts.filter((each) => !each.some((it) => names.has(it.text))).flat());
+}
+
 /** The tokens of a module, without its comments. */
 export function splitTokens(text: string): Token[] {
   const tokens: Token[] = [];

@@ -8,7 +8,7 @@ import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { RefusedError } from "../engine/errors.ts";
 import { ACCEPTED_FILE, COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
-import type { Unit } from "./outline.ts";
+import { digestWithout, type Unit } from "./outline.ts";
 import { type Modules, Uses } from "./uses.ts";
 
 /** A model, a proof or a trace spec. */
@@ -58,7 +58,10 @@ export function listEvaluated(check: Check): readonly Unit[] {
   return [...new Comparison(check).evaluated];
 }
 
-/** The edits in the modules of a check, and a sentence for each part of the spec that it ignores. */
+/**
+ * The edits in the modules of a check, without the lists that only have new actions. Also a
+ * sentence for each part of the spec that it ignores.
+ */
 export function listEdits(check: Check): { edited: Unit[]; ignored: string[] } {
   return new Comparison(check).listEdits();
 }
@@ -154,10 +157,35 @@ class Comparison {
       .filter((copy) => edited.includes(copy))
       .flatMap((copy) => this.#readField(copy, "restates"));
     const missing = this.#findMissingActions();
-    const ignored = edited
+    const changed = edited.filter((unit) => !this.#onlyGainsActions(unit));
+    const ignored = changed
       .filter((unit) => !missing.has(unit) && !repeated.includes(unit))
       .flatMap((unit) => this.#describeEdit(unit) ?? []);
-    return { edited, ignored: [...[...missing.values()].map(({ text }) => text), ...ignored] };
+    return {
+      edited: changed,
+      ignored: [...[...missing.values()].map(({ text }) => text), ...ignored],
+    };
+  }
+
+  /** Whether a list differs only by new actions. Each of those is compared by itself. */
+  #onlyGainsActions(list: Unit): boolean {
+    const { accepted } = this.#files;
+    const gained = this.#uses
+      .find(list.module, list.words)
+      .filter((unit) => accepted[unit.module]?.[unit.name] === undefined)
+      .filter((unit) => this.#uses.isAction(unit));
+    const isList = [...this.#copies].some(
+      (copy) => this.#listChoices(copy).includes(list) || this.#listOwnChoices(copy).includes(list),
+    );
+    if (!isList || gained.length === 0) return false;
+
+    const text = this.#check.modules.get(list.module)?.text ?? "";
+    const names = new Set(gained.map(({ name }) => name));
+    return digestWithout(text, list, names) === accepted[list.module]?.[list.name];
+  }
+
+  #listOwnChoices(copy: Unit): Unit[] {
+    return this.#findCopy(copy)?.lists ? [...this.#splitRelation(copy).choices] : [];
   }
 
   /** A module elsewhere is a variant of the spec's if it has most of that module's text. */

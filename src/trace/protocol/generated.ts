@@ -133,6 +133,12 @@ export const RULES = [
 /** The rules that `RuleAnswers` lacks, so that no count can say whether a trace has used them. */
 export const UNCOUNTED_RULES: readonly string[] = [];
 
+/** The actions by which an entry becomes committed. */
+export const COMMITTING_ACTIONS: readonly ActionName[] = ["AdvanceCommitIndex"];
+
+/** The actions by which a server wins a term. */
+export const ELECTING_ACTIONS: readonly ActionName[] = ["BecomeLeader"];
+
 /** The parameters that actions have, by the names of the spec. */
 export const PARAMETERS = [
   "m",

@@ -2,7 +2,7 @@
  * Hand-written descriptions and short codes of the spec's actions and messages. A missing one is a
  * compile error.
  */
-import type { ActionName, MessageName } from "./generated.ts";
+import { ACTIONS, type ActionName, type MessageName } from "./generated.ts";
 import type { MessageContent } from "./messages.ts";
 
 export interface ActionWords {
@@ -17,7 +17,7 @@ export interface ActionWords {
   readonly mark: string;
 }
 
-export const ACTION_WORDS: Readonly<Record<ActionName, ActionWords>> = {
+const WRITTEN_WORDS: Readonly<Record<ActionName, ActionWords>> = {
   Timeout: {
     section: "5.2",
     sentence: "An election timeout elapses: a new term, a candidate.",
@@ -179,6 +179,16 @@ export const ACTION_WORDS: Readonly<Record<ActionName, ActionWords>> = {
     mark: "D",
   },
 };
+
+/** The build checks no types, so a new action can be tried before it has its words. */
+export const ACTION_WORDS = Object.fromEntries(
+  ACTIONS.map((action) => [action, WRITTEN_WORDS[action] ?? describeNewAction(action)]),
+) as typeof WRITTEN_WORDS;
+
+function describeNewAction(action: string): ActionWords {
+  const sentence = `A server takes the new action ${action}.`;
+  return { section: "5", sentence, explanation: sentence, mark: action };
+}
 
 export interface MessageWords<Message> {
   /** After the name of its sender or receiver: "s1's vote in term 2". */

@@ -78,6 +78,8 @@ test("proves true claims, and none that is false or has no value", async () => {
     "[<<1, 2>> EXCEPT ![2] = @ + 1, ![2] = @ * 2] = <<1, 6>>",
     '"a b" # "a_b" /\\ "?1" # "?2"',
     "CASE Limit = 0 -> FALSE [] OTHER -> TRUE",
+    '(CASE Limit = 0 -> "a" [] Limit > 2 -> "b" [] OTHER -> "c") = "b"',
+    "(CASE Len(queue) > 0 -> [a |-> queue[1] - queue[1]] [] OTHER -> [a |-> 0]).a = 0",
     "(CHOOSE n \\in {0} \\cup (1 .. Limit) : \\A k \\in {0} \\cup (1 .. Limit) : k <= n) = Limit",
     "HasRoom <=> ENABLED Push",
     "\\A f \\in SUBSET (SUBSET Server) : {Nil} \\notin f /\\ \\A v \\in f : v \\in f /\\ f # {}",
@@ -85,6 +87,7 @@ test("proves true claims, and none that is false or has no value", async () => {
   ];
   const fails = [
     "Limit >= 4",
+    "(CASE Limit = 3 -> 1 [] OTHER -> 2) = 2",
     "~IsFast",
     "\\A f \\in SUBSET (SUBSET Server) : f = {}",
     "\\A f \\in SUBSET (SUBSET Server) : \\A v, w \\in f : v = w",
@@ -104,6 +107,8 @@ test("proves true claims, and none that is false or has no value", async () => {
     "(ENABLED (queue' = <<queue[2]>>)) \\/ TRUE",
     "Cardinality({Nil}) = Cardinality({Nil})",
     "CASE Limit > 0 -> TRUE [] Limit > 1 -> TRUE",
+    "(CASE Limit > 0 -> 1 [] Limit > 1 -> 2) = 1",
+    "(CASE Limit = 0 -> 1 [] Limit = 3 -> 2) = 2",
   ];
   const claims = Object.fromEntries(
     [...holds, ...fails, ...lacksValue].map((f, k) => [`C${k}`, f]),

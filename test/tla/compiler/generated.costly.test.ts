@@ -23,6 +23,7 @@ test("SANY gives the same bytes as the build, which uses our parser", async () =
   const files = await compileSpecs({ parse, specFolder: join(folder, "spec") });
   expect(files.map(({ file }) => file)).toEqual([
     "spec/generated/TraceActions.tla",
+    "spec/generated/TraceFields.tla",
     "src/tla/engine/generated/trace-raft.ts",
     "src/tla/engine/generated/explained-raft.ts",
     "src/trace/protocol/generated.ts",

@@ -22,6 +22,13 @@ export function isLogged({ domain }: VariableType): boolean {
   return domain !== "records";
 }
 
+/** A trace has one role and one log, and only numbers for each peer. The spec computes the rest. */
+function fitsTrace(name: string | undefined, { domain, isByPeer }: VariableType): boolean {
+  if (isByPeer) return domain === "natural" || domain === "positive";
+  if (domain === "role") return name === "role";
+  return domain !== "entries" || name === "log";
+}
+
 /** The type that an invariant gives to one expression. */
 interface Claim {
   readonly subject: Argument;
@@ -85,9 +92,10 @@ export function variableTypes(
     const [value] = operandsOf(subject, "$FcnApply") ?? [];
     const [inner] = operandsOf(value, "$FcnApply") ?? [];
     const variable = variableIn(inner ?? value, spec);
-    if (variable !== null && !types.has(variable)) {
-      types.set(variable, { domain, isByPeer: inner !== undefined });
-    }
+    if (variable === null || types.has(variable)) return;
+    const type = { domain, isByPeer: inner !== undefined };
+    const name = spec.declarations.get(variable)?.name;
+    types.set(variable, fitsTrace(name, type) ? type : { ...type, domain: "records" });
   };
   const visit = (formula: Argument): void => {
     const claim = claimOf(formula, spec);

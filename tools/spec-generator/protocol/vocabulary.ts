@@ -68,6 +68,9 @@ export interface Vocabulary {
   readonly messages: Named<MessageFacts>;
   readonly variables: Named<VariableFacts>;
   readonly rules: Named<RuleFacts>;
+  /** The actions that add to the history `committed`, and to `elections`. */
+  readonly committing: readonly string[];
+  readonly electing: readonly string[];
   /** The initial predicates, except those that a trace supplies. */
   readonly inits: readonly string[];
 }
@@ -126,6 +129,8 @@ class Reader {
         role: roles.get(id) ?? null,
       })),
       rules: factsOf(this.#rules, ({ name }) => this.#rule(name)),
+      committing: this.#listWriters("committed", steps),
+      electing: this.#listWriters("elections", steps),
       inits: this.#inOrder(this.#all)
         .map(({ name }) => name)
         .filter((name) => name.endsWith("Init") && !INITS_FROM_TRACE.includes(name)),
@@ -164,6 +169,14 @@ class Reader {
       writes: named(effects.writes, this.#variables),
       rules: named(effects.rules, this.#rules),
     };
+  }
+
+  #listWriters(variable: string, steps: readonly Definition[]): string[] {
+    const isWriter = (name: string) => {
+      const { writes } = effectsOf([this.#definition(DO + name).body], this.#spec, new Set());
+      return [...writes].some((id) => this.#spec.declarations.get(id)?.name === variable);
+    };
+    return steps.map(({ name }) => name).filter(isWriter);
   }
 
   #rule(name: string): Omit<RuleFacts, keyof DefinedAt> {

@@ -3,8 +3,8 @@
  */
 import { counted, withArticle } from "../../../src/support/counted.ts";
 import { joined } from "../../../src/support/text.ts";
-import type { ServerState } from "../../search/steps/plain-values.ts";
-import type { StepContext } from "./context.ts";
+import { list, plainRows, type ServerState } from "../../search/steps/plain-values.ts";
+import { ifDefined, type StepContext } from "./context.ts";
 import type { DescribeFacts } from "./rules/rule.ts";
 
 const entries = (count: number) => counted(count, "entry", "entries");
@@ -107,27 +107,32 @@ export const snapshot: DescribeFacts = ({ event, state, received }) => {
   return `The snapshot ends with entry ${received.lastIncludedIndex} of term ${received.lastIncludedTerm}; ${event.server} had committed up to index ${state.commitIndex}, and its log has ${there} there.`;
 };
 
+/** The guards of TraceRaft.tla that report the servers which the spec has counted. */
+const MAJORITY_GUARDS: readonly unknown[] = ["IsMajority", "ConfirmersOf", "VoterSets"];
+
 /** Lists the servers that hold an entry, have confirmed a read's round, or have voted. */
-export function majority({ event, trace, state }: StepContext): string {
+export function majority(context: StepContext): string | undefined {
+  const { event, trace, walk, before } = context;
+  const record = context.recordOf(event);
+  const guards = ifDefined(() => plainRows(walk.on(record).Guards(before, record, context.server)));
+  const [, holds, , found] = guards?.find(([name]) => MAJORITY_GUARDS.includes(name)) ?? [];
+  if (found === undefined) return undefined;
+
   const { servers } = trace.header;
   const { action, server: who, index = 0, round = 0 } = event;
-  const reaching = (of: Readonly<Record<string, number>>, bound: number) =>
-    servers.filter((server) => server === who || (of[server] ?? 0) >= bound);
-  let agreeing = state.votesGranted;
+  const agreeing = servers.filter((each) => list(found).includes(context.names.server(each)));
   let what = "voted for it";
-  if (action === "AnswerRead") {
-    agreeing = reaching(state.confirmedRound, round);
-    what = `confirmed round ${round}, or a later one`;
-  }
-  if (action === "AdvanceCommitIndex") {
-    agreeing = reaching(state.matchIndex, index);
+  if (action === "AnswerRead") what = `confirmed round ${round}, or a later one`;
+  if (action === "AdvanceCommitIndex")
     what = `${agreeing.length < 2 ? "holds" : "hold"} entry ${index}, as far as ${who} knows`;
-  }
   // The current voters are not known here. The guard VoterSets reports their count.
   const { voters = servers } = trace.header;
   const hasChanges = trace.events.some((each) => each.action === "ChangeConfiguration");
-  if (voters.length < servers.length || hasChanges) return `${joined(agreeing) || "None"} ${what}.`;
   const needed = Math.floor(servers.length / 2) + 1;
+  // An edited spec may need another number.
+  const isPlainMajority = holds === agreeing.length >= needed;
+  if (voters.length < servers.length || hasChanges || !isPlainMajority)
+    return `${joined(agreeing) || "None"} ${what}.`;
   const names =
     agreeing.length === 0
       ? "None"

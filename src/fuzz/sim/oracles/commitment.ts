@@ -1,12 +1,13 @@
 import type { Index } from "../../../core/index.ts";
 import { byNumber } from "../../../support/counted.ts";
+import { COMMITTING_ACTIONS, ELECTING_ACTIONS } from "../../../trace/protocol/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, entryText, isSameEntry, type ServerView } from "./cluster-view.ts";
 
 /** Checks the properties of committed entries on one step. */
 export function checkCommitment(view: ClusterView, before: ServerView, after: StepRecord): void {
   // This comes first, because the checks below compare with `view.committed`, which it extends.
-  if (after.action === "AdvanceCommitIndex") recordCommit(view, before, after);
+  if (COMMITTING_ACTIONS.includes(after.action)) recordCommit(view, before, after);
   if (after.commitIndex !== before.commitIndex) checkCommitIndex(view, before, after);
   if (after.lastApplied !== before.lastApplied) checkLastApplied(view, before, after);
   if (after.lastApplied > after.commitIndex) {
@@ -16,14 +17,14 @@ export function checkCommitment(view: ClusterView, before: ServerView, after: St
     );
   }
   if (after.logChangedFrom > 0) checkChangedLog(view, before, after);
-  if (after.action === "BecomeLeader")
+  if (ELECTING_ACTIONS.includes(after.action))
     checkLeaderIsComplete(view, after.serverIndex, after.currentTerm);
   if (after.lastApplied !== before.lastApplied || after.logChangedFrom > 0) {
     checkAppliedAgree(view, before, after);
   }
 }
 
-/** Records the entries that a leader has just committed, and checks them. */
+/** Records the entries that a server has just committed, and checks them. */
 function recordCommit(view: ClusterView, before: ServerView, after: StepRecord): void {
   const { committed } = view;
   const log = view.logs[after.serverIndex] ?? [];

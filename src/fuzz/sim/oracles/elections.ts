@@ -1,10 +1,11 @@
 import { withArticle } from "../../../support/counted.ts";
+import { ELECTING_ACTIONS } from "../../../trace/protocol/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import type { ClusterView, ServerView } from "./cluster-view.ts";
 
 /** Checks the properties of terms, votes and leaders on one step. */
 export function checkElections(view: ClusterView, before: ServerView, after: StepRecord): void {
-  if (after.action === "BecomeLeader") checkElectionSafety(view, after);
+  if (ELECTING_ACTIONS.includes(after.action)) checkElectionSafety(view, after);
   // A new term may clear the vote. Within a term, a vote must stay, also across a restart.
   if (after.currentTerm !== before.currentTerm) checkTerm(view, before, after);
   else if (before.votedFor !== null && after.votedFor !== before.votedFor) {

@@ -1,4 +1,5 @@
 import type { Entry, ServerId } from "../../../core/index.ts";
+import { COMMITTING_ACTIONS } from "../../../trace/protocol/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, entryText, isSameEntry } from "./cluster-view.ts";
 
@@ -24,7 +25,7 @@ export function checkMembers(view: ClusterView, after: StepRecord): void {
   if (after.action === "Timeout" || after.action === "HandleTimeoutNow") {
     checkCandidate(view, after);
   }
-  if (after.logChangedFrom === 0 && after.action !== "AdvanceCommitIndex") return;
+  if (after.logChangedFrom === 0 && !COMMITTING_ACTIONS.includes(after.action)) return;
   checkDurable(view);
   if (after.action === "ChangeConfiguration") checkChange(view, after);
 }

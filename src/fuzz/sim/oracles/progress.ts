@@ -1,10 +1,11 @@
+import { ELECTING_ACTIONS } from "../../../trace/protocol/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, isSameEntry, type ServerView } from "./cluster-view.ts";
 
 /** Checks on one step that a leader's matchIndex and nextIndex are right (Figure 2). */
 export function checkProgress(view: ClusterView, before: ServerView, after: StepRecord): void {
   const size = view.names.length;
-  if (after.action === "BecomeLeader") {
+  if (ELECTING_ACTIONS.includes(after.action)) {
     // `view.matchIndex` is a flat table, with one row of `size` peers for each leader.
     view.matchIndex.fill(0, after.serverIndex * size, (after.serverIndex + 1) * size);
   } else if (after.peer >= 0) {
