@@ -53,7 +53,7 @@ const base = record({ seed: 41, events: 500, timeouts: 60, crashes: 15, servers:
 /** The section of a file, which yields a fixed number of lines at a time. */
 async function opened({ file, header, events }: Trace, size: number, onPiece = () => {}) {
   const [section] = await sectionsOf({ file, content: Buffer.from(traceText(header, events)) });
-  async function* read() {
+  function* read() {
     const lines = events.map((value, position) => ({ value, line: position + 2 }));
     for (let at = 0; at < lines.length; at += size) {
       onPiece();

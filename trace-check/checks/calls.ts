@@ -8,6 +8,7 @@ import { mergeStreams } from "../read/files/causal-order.ts";
 import { requireSame } from "../read/files/merge.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { atLine } from "../read/files/traces.ts";
+import { type Batches, mapBatches, receive, type Work } from "../read/files/work.ts";
 import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
@@ -32,7 +33,7 @@ const SHARED_OPTIONS = [
 ] as const;
 
 /** Decodes the calls of a section. @throws TraceFormatError */
-export async function* handlerCalls(section: Section, indexing: Indexing): AsyncGenerator<Call[]> {
+export function* handlerCalls(section: Section, indexing: Indexing): Batches<Call> {
   const { file } = section;
   const reader = new CallReader(file, indexing);
   const decode = ({ value, line }: ParsedLine) =>
@@ -40,8 +41,9 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
   const initial = new Set(section.initial.map(({ line }) => line));
   try {
     yield section.initial.map(decode);
-    for await (const lines of section.read())
-      yield lines.filter(({ line }) => !initial.has(line)).map(decode);
+    yield* mapBatches(section.read(), (lines) =>
+      lines.filter(({ line }) => !initial.has(line)).map(decode),
+    );
   } finally {
     for (const notice of reader.notices) section.notices.add(notice);
   }
@@ -54,20 +56,20 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
  * @param pass if it is given, the kernel follows the calls
  * @throws TraceFormatError
  */
-export async function checkCalls(
+export function* checkCalls(
   sections: readonly Section[],
   options: Omit<AnswerCheckOptions, "name"> & {
     readonly from?: "etcd-raft" | undefined;
     readonly onStage?: OnStage | undefined;
   },
   pass?: Pass,
-): Promise<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
+): Work<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
   const certifier = pass && new Certifier(sections, pass);
   const logged = certifier?.feed.sections ?? sections;
   const fed = options.past?.adapt(logged) ?? logged;
   const first = sections[0] as Section;
   // A file of etcd's raft has no header. `decodeEtcd` makes one, and also decodes the calls.
-  const etcd = options.from && (await decodeEtcd(sections, fed));
+  const etcd = options.from && (yield* decodeEtcd(sections, fed));
   const headers = etcd ? [] : sections.map(withHeader);
   requireSame(headers, SHARED_OPTIONS);
   const header = (etcd || headers[0])?.header as HandlerHeader;
@@ -88,10 +90,11 @@ export async function checkCalls(
     () => new CallChecker(header, checkerOptions),
   );
   const memory = new MemoryCheck(checker);
-  const callsOf = async function* (file: string) {
+  const callsOf = function* (file: string) {
     for (const section of fed.filter((each) => each.file === file)) {
       const batches = etcd?.calls ?? handlerCalls(section, checker.indexing);
-      for await (const calls of batches) {
+      for (const batch of batches) {
+        const calls = yield* receive(batch);
         memory.beforeAdmitting(calls);
         certifier?.admit(calls);
         if (!certifier && checker.calls >= LONG_TRACE)
@@ -102,7 +105,7 @@ export async function checkCalls(
     }
   };
 
-  await mergeStreams(files.map(callsOf), checker.order, (call) => {
+  yield* mergeStreams(files.map(callsOf), checker.order, (call) => {
     memory.beforeCall();
     const passes = checker.take(call);
     if (passes) certifier?.follow(checker);
@@ -114,26 +117,23 @@ export async function checkCalls(
   if (checker.failure === null && deferred.length > 0) {
     // A confirmed failure is never deferred again. So the recursion ends.
     const confirmedFailures = new Set([...(options.confirmedFailures ?? []), ...deferred]);
-    return await checkCalls(sections, { ...options, confirmedFailures }, pass);
+    return yield* checkCalls(sections, { ...options, confirmedFailures }, pass);
   }
   const notices = sections.flatMap((section) => [...section.notices]);
   return { checker, certifier, notes: notesAtEnd(first.file, checker, notices) };
 }
 
 /** Reads the files of one execution, and notes where each message is received last. */
-export async function surveyReceipts(
-  sections: readonly Section[],
-  isEtcd: boolean,
-): Promise<Receipts> {
+export function* surveyReceipts(sections: readonly Section[], isEtcd: boolean): Work<Receipts> {
   const receipts = new Receipts();
   const indexing = new Indexing();
   const files = isEtcd
-    ? [(await decodeEtcd(sections)).calls]
+    ? [(yield* decodeEtcd(sections)).calls]
     : sections.map((it) => handlerCalls(it, indexing));
   try {
     for (const file of files)
-      for await (const calls of file)
-        for (const call of calls) receipts.add(indexing.fromOne(call));
+      for (const batch of file)
+        for (const call of yield* receive(batch)) receipts.add(indexing.fromOne(call));
   } catch (error) {
     // The check reports a malformed line, unless an earlier one fails.
     if (!(error instanceof TraceFormatError)) throw error;

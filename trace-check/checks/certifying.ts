@@ -5,6 +5,7 @@ import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
+import type { Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
 import { describeAssumed } from "../report/formats/assumed.ts";
@@ -57,10 +58,10 @@ interface CertifiedCalls {
  *
  * @throws TraceFormatError
  */
-export async function checkAndCertifyCalls(
+export function* checkAndCertifyCalls(
   sections: readonly Section[],
   options: CallOptions,
-): Promise<CertifiedCalls> {
+): Work<CertifiedCalls> {
   const { keepsCertificate, onStage } = options;
   const keepsAll = { period: Number.POSITIVE_INFINITY };
   let next: Pass = options.recordsSteps ? keepsAll : { period: options.period ?? RECENT_CALLS };
@@ -68,11 +69,11 @@ export async function checkAndCertifyCalls(
   try {
     const isLong = sections.some(({ lineCount }) => lineCount > 2 * RECENT_CALLS);
     const quick =
-      isLong && next.period === RECENT_CALLS ? await tryQuickPass(sections, options) : null;
+      isLong && next.period === RECENT_CALLS ? yield* tryQuickPass(sections, options) : null;
     if (quick !== null) return quick;
 
     for (let number = 1; ; number++) {
-      const outcome = await runPass(sections, options, {
+      const outcome = yield* runPass(sections, options, {
         ...next,
         keepsCertificate,
         onStage: (text) => onStage?.(() => `${text()}${number > 1 ? ` in pass ${number}` : ""}`),
@@ -83,7 +84,7 @@ export async function checkAndCertifyCalls(
         ? keepsAll
         : {
             ...outcome,
-            awaited: await surveyReceipts(
+            awaited: yield* surveyReceipts(
               options.past?.adapt(sections) ?? sections,
               options.from !== undefined,
             ),
@@ -95,7 +96,7 @@ export async function checkAndCertifyCalls(
     reason = error.message;
   }
   // Without the kernel the trace may fit, and still get a verdict.
-  const { checker, notes } = await checkCalls(sections, options);
+  const { checker, notes } = yield* checkCalls(sections, options);
   return {
     checker,
     notes,
@@ -104,12 +105,12 @@ export async function checkAndCertifyCalls(
 }
 
 /** Null unless a pass that keeps very few messages settles the trace. */
-async function tryQuickPass(
+function* tryQuickPass(
   sections: readonly Section[],
   options: CallOptions,
-): Promise<CertifiedCalls | null> {
+): Work<CertifiedCalls | null> {
   const { keepsCertificate, onStage } = options;
-  const outcome = await runPass(sections, options, {
+  const outcome = yield* runPass(sections, options, {
     period: QUICK_CALLS,
     isTry: true,
     keepsCertificate,
@@ -120,25 +121,25 @@ async function tryQuickPass(
 }
 
 /** The result, or what the next pass should know. */
-async function runPass(
+function* runPass(
   sections: readonly Section[],
   options: CallOptions,
   pass: Pass,
-): Promise<CertifiedCalls | Pass> {
-  const outcome = await followCalls(sections, options, pass);
+): Work<CertifiedCalls | Pass> {
+  const outcome = yield* followCalls(sections, options, pass);
   if (outcome !== "may fail") return outcome;
   // Only a search that has forgotten nothing may accuse a program, or call its trace invalid.
-  const { checker, notes } = await checkCalls(sections, options);
+  const { checker, notes } = yield* checkCalls(sections, options);
   return checker.failure === null ? pass : { checker, notes, part: NOT_SOUGHT };
 }
 
-async function followCalls(
+function* followCalls(
   sections: readonly Section[],
   options: CallOptions,
   pass: Pass,
-): Promise<CertifiedCalls | Pass | "may fail"> {
+): Work<CertifiedCalls | Pass | "may fail"> {
   try {
-    const { checker, notes, certifier } = await checkCalls(sections, options, pass);
+    const { checker, notes, certifier } = yield* checkCalls(sections, options, pass);
     const { name, cluster, failure } = checker;
     if (failure !== null && certifier?.hasForgotten)
       return failure.fault.kind === "notSent" && pass.awaited === undefined ? pass : "may fail";
@@ -164,16 +165,16 @@ function withoutMemory([first]: readonly Section[], { name }: CallChecker, reaso
 }
 
 /** Certifies a trace that was checked by its messages, if they break no rule. */
-export async function certifyMessages({
+export function* certifyMessages({
   name,
   counts,
   accusations,
   certify,
-}: WireResult): Promise<CertifiedPart> {
+}: WireResult): Work<CertifiedPart> {
   if (accusations.length > 0) return NOT_SOUGHT;
   const allowed = ifAllowed(name, counts.allowed);
   if (allowed !== null) return allowed;
-  return partOf(name, await certify());
+  return partOf(name, yield* certify());
 }
 
 /** A step that an allowed rule has let through is not a step of the specification. */

@@ -1,6 +1,7 @@
 /** What the third stage takes, and what it gives. */
 
 import type { Section } from "../read/files/sections.ts";
+import type { Work } from "../read/files/work.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { Accusation, Finding } from "../verdict/findings.ts";
 import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
@@ -13,7 +14,7 @@ export type Shown = { readonly ready: Counted } | { readonly checker: CallChecke
 
 /** An accusation that can explain itself. */
 export interface Found extends Accusation {
-  show(): Promise<Shown>;
+  show(): Work<Shown>;
 }
 
 /** What the checks have found, and what a report needs besides. */

@@ -2,6 +2,7 @@
 
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
+import { finished, type Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
 import { beginsLate } from "../read/late-start.ts";
@@ -32,24 +33,21 @@ const FIELDS_OF_ONE_RUN = ["execution", "initial", "server", "servers"];
  *
  * @param sections canonical ones
  */
-export async function checkRules(
-  sections: readonly Section[],
-  options: ChecksOptions,
-): Promise<Checked> {
+export function* checkRules(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
   if (isWireHeader(sections[0]?.header.value))
-    return await orInvalid(checkAsMessages(sections, options));
+    return yield* orInvalid(checkAsMessages(sections, options));
 
   const late =
-    (await needsPast(sections, options)) && (await orInvalid(checkLateCalls(sections, options)));
+    (yield* needsPast(sections, options)) && (yield* orInvalid(checkLateCalls(sections, options)));
   if (late) return late;
 
-  const asCalls = await orInvalid(checkAsCalls(sections, options));
+  const asCalls = yield* orInvalid(checkAsCalls(sections, options));
   const doubt = describeDoubtOfThreads(asCalls);
-  const areWholeCalls = async () => options.from || options.strict || (await showsState(sections));
-  if (doubt === null || (await areWholeCalls())) return asCalls;
+  if (doubt === null || options.from || options.strict || (yield* showsState(sections)))
+    return asCalls;
 
   // Nothing says that a line is a whole call. The rules for messages hold with any threads.
-  const asMessages = await orInvalid(checkAsMessages(sections, options));
+  const asMessages = yield* orInvalid(checkAsMessages(sections, options));
   const [first] = asMessages.findings;
   if (first?.kind === "invalid") return asCalls;
   if (first && isAccusation(first))
@@ -61,28 +59,28 @@ export async function checkRules(
  * Looks for harm up to the end of the trace, among the values that are known. `checkRules` does
  * that on its way, so this reads the files only if that has stopped.
  */
-export async function checkHarm(
+export function* checkHarm(
   sections: readonly Section[],
   survey: LineSurvey | null,
   { findings, shown, forHarm }: Checked,
-): Promise<readonly Found[]> {
+): Work<readonly Found[]> {
   const [first] = sections;
   const [stop] = findings;
   if (!first || survey === null || !(stop || forHarm) || stop?.kind === "certificate") return [];
   if (stop?.kind === "invalid" && FIELDS_OF_ONE_RUN.includes(stop.question.field)) return [];
   // The rules for messages read to the end of a valid trace.
   if (shown !== null && "ready" in shown && !forHarm) return [];
-  if (isWireHeader(first.header.value)) return await findHarmInMessages(sections);
+  if (isWireHeader(first.header.value)) return yield* findHarmInMessages(sections);
 
-  const reached = await findHarmInCalls(forHarm ?? sections, survey);
+  const reached = yield* findHarmInCalls(forHarm ?? sections, survey);
   return reached === null ? [] : [toFinding(first, reached)];
 }
 
 /** Compares the applied commands with all other lines, if the rules for calls have found nothing. */
-export async function checkInHindsight(
+export function* checkInHindsight(
   sections: readonly Section[],
   { findings, shown }: Checked,
-): Promise<readonly Found[]> {
+): Work<readonly Found[]> {
   const [first] = sections;
   if (!first || shown === null || "ready" in shown) return [];
   if (beginsLate(sections) || findings.some(({ kind }) => kind !== "certificate")) return [];
@@ -91,7 +89,7 @@ export async function checkInHindsight(
   const isCertified = findings.length > 0;
   if (isCertified && !shown.checker.invariants.mayHideRejected) return [];
 
-  const reached = await findHarmInHindsight(sections, shown.checker);
+  const reached = yield* findHarmInHindsight(sections, shown.checker);
   if (reached === null || (isCertified && reached.violation.property !== "RefusedNeverRuns"))
     return [];
   return [{ ...toFinding(first, reached), premises: ["emptyStart", "commandsAsInEntries"] }];
@@ -100,46 +98,40 @@ export async function checkInHindsight(
 function toFinding(first: Section, { violation, counts }: Reached): Found {
   const header = readHandlerHeader(first.header.value);
   const name = executionName(first, header);
-  const show = async () => {
+  const show = () => {
     const checked = explainHarm(name, header.servers, violation, counts.findNumber(violation.call));
-    return {
+    return finished({
       ready: { name, counts: { allowed: [], events: counts.calls, basis: counts.basis }, checked },
-    };
+    });
   };
   return { ...accuseOfHarm(violation), show };
 }
 
 /** Whether a trace begins late. If each server has an initial state, only messages can be missing. */
-async function needsPast(sections: readonly Section[], options: ChecksOptions): Promise<boolean> {
+function* needsPast(sections: readonly Section[], options: ChecksOptions): Work<boolean> {
   if (!beginsLate(sections)) return false;
   const { servers } = readHandlerHeader(sections[0]?.header.value);
   if (sections.flatMap(({ initial }) => initial).length < servers.length) return true;
 
-  const [stop] = (await orInvalid(checkAsCalls(sections, options))).findings;
+  const [stop] = (yield* orInvalid(checkAsCalls(sections, options))).findings;
   if (stop?.kind === "invalid") return stop.question.field === "state.snapshotIndex";
   return stop === undefined || (isAccusation(stop) && stop.premises.includes("allSendsLogged"));
 }
 
-async function checkAsCalls(
-  sections: readonly Section[],
-  options: ChecksOptions,
-): Promise<Checked> {
+function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
   const { checker, notes, part } = options.skipsCertificates
-    ? { ...(await checkCalls(sections, options)), part: NOT_SOUGHT }
-    : await checkAndCertifyCalls(sections, options);
+    ? { ...(yield* checkCalls(sections, options)), part: NOT_SOUGHT }
+    : yield* checkAndCertifyCalls(sections, options);
   const shown = { checker };
   if (checker.failure === null) return { findings: listCertificate(part), part, notes, shown };
 
-  const found = { ...accuseCall(checker, checker.failure), show: async () => shown };
+  const found = { ...accuseCall(checker, checker.failure), show: () => finished(shown) };
   return { findings: [found], part, notes, shown };
 }
 
-async function checkAsMessages(
-  sections: readonly Section[],
-  options: ChecksOptions,
-): Promise<Checked> {
-  const wire = await checkWire(sections, options);
-  const part = options.skipsCertificates ? NOT_SOUGHT : await certifyMessages(wire);
+function* checkAsMessages(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
+  const wire = yield* checkWire(sections, options);
+  const part = options.skipsCertificates ? NOT_SOUGHT : yield* certifyMessages(wire);
   const advice =
     part.counts.uncertified && options.lateQuestion ? [options.lateQuestion.message] : [];
   const findings = [...wire.accusations, ...listCertificate(part)];
@@ -156,9 +148,9 @@ function listCertificate({ counts }: CertifiedPart): Finding<Found>[] {
 }
 
 /** Invalid input is a finding like any other. */
-async function orInvalid<Result>(checking: Promise<Result>): Promise<Result | Checked> {
+function* orInvalid<Result>(checking: Work<Result>): Work<Result | Checked> {
   try {
-    return await checking;
+    return yield* checking;
   } catch (question) {
     if (!(question instanceof TraceFormatError)) throw question;
     return { findings: [{ kind: "invalid", question }], part: NOT_SOUGHT, notes: [], shown: null };

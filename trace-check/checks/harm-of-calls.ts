@@ -2,6 +2,7 @@
 import { FormatError } from "../../src/trace/error.ts";
 import { CausalOrder, mergeStreams, type Wait } from "../read/files/causal-order.ts";
 import type { Section } from "../read/files/sections.ts";
+import { type Batches, receive, type Work } from "../read/files/work.ts";
 import { type Call, type LoggedMessage, readHandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
@@ -34,30 +35,30 @@ export interface Reached {
 }
 
 /** The first harm that rests on none of the survey's unknowns. */
-export async function findHarmInCalls(
+export function* findHarmInCalls(
   sections: readonly Section[],
   survey: LineSurvey,
-): Promise<Reached | null> {
+): Work<Reached | null> {
   const views = survey.commands.differ ? [withoutApplied, withoutContents] : [(call: Call) => call];
   for (const view of views) {
-    const reached = await findInEachNumbering(sections, survey, view);
+    const reached = yield* findInEachNumbering(sections, survey, view);
     if (reached !== null) return reached;
   }
   return null;
 }
 
 /** The harm that shows only when all lines are known. @param checker it has taken all, and found none */
-export async function findHarmInHindsight(
+export function* findHarmInHindsight(
   sections: readonly Section[],
   { cluster, indexing, invariants }: CallChecker,
-): Promise<Reached | null> {
+): Work<Reached | null> {
   if (!invariants.hasLists) return null;
   const hindsight = new Hindsight(cluster.header, indexing, invariants);
   const counts = new CallCounts();
 
   const files = sections.map((section) => readCalls(section, indexing));
   const order = new CausalOrder<ReadCall>(new SendsFirst(sections.length === 1));
-  await mergeStreams(files, order, (read) => {
+  yield* mergeStreams(files, order, (read) => {
     const call = indexing.fromOne(read);
     counts.take(call);
     return hindsight.take(call);
@@ -68,12 +69,12 @@ export async function findHarmInHindsight(
 }
 
 /** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
-async function findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
+function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
   const found: Reached[] = [];
   const isUnknown =
     (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
   for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing()]) {
-    const reached = await findHarm(sections, survey, view, indexing);
+    const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;
     found.push(reached);
@@ -94,23 +95,23 @@ interface Pass {
 }
 
 /** After a late start, the search accuses nobody. So two more passes find what it would report. */
-async function findHarm(
+function* findHarm(
   sections: readonly Section[],
   survey: LineSurvey,
   view: View,
   indexing: Indexing,
-): Promise<Reached | null> {
+): Work<Reached | null> {
   const run = (pass: Pass) => runPass(sections, survey, view, indexing, pass);
-  const first = await run({});
+  const first = yield* run({});
   if (first.reached !== null || !beginsLate(sections)) return first.reached;
 
   if (first.invariants.hasLists) {
-    const { reached } = await run({ known: first.invariants.committed });
+    const { reached } = yield* run({ known: first.invariants.committed });
     if (reached?.violation.property === "AppliedInOrder") return reached;
   }
 
-  const hasTime = sections.length === 1 && (await isInterleaved(sections[0] as Section));
-  const { reached } = await run({ keepsRequests: true, hasTime });
+  const hasTime = sections.length === 1 && (yield* isInterleaved(sections[0] as Section));
+  const { reached } = yield* run({ keepsRequests: true, hasTime });
   return reached && keepHarmToClient(reached);
 }
 
@@ -125,10 +126,10 @@ function keepHarmToClient(reached: Reached): Reached | null {
 }
 
 /** False if a file has all lines of one server, then all of the next, and so on. */
-async function isInterleaved(section: Section): Promise<boolean> {
+function* isInterleaved(section: Section): Work<boolean> {
   const servers: string[] = [];
-  for await (const calls of readCalls(section, new Indexing()))
-    for (const { server, isInitial } of calls) {
+  for (const batch of readCalls(section, new Indexing()))
+    for (const { server, isInitial } of yield* receive(batch)) {
       if (isInitial || server === servers.at(-1)) continue;
       if (servers.includes(server)) return true;
       servers.push(server);
@@ -136,13 +137,13 @@ async function isInterleaved(section: Section): Promise<boolean> {
   return false;
 }
 
-async function runPass(
+function* runPass(
   sections: readonly Section[],
   { start, slips, omissions }: LineSurvey,
   view: View,
   indexing: Indexing,
   { known, keepsRequests = false, hasTime = false }: Pass,
-): Promise<{ reached: Reached | null; invariants: InvariantChecker }> {
+): Work<{ reached: Reached | null; invariants: InvariantChecker }> {
   const header = readHandlerHeader(sections[0]?.header.value);
   const invariants = new InvariantChecker(header, indexing, undefined, known);
   const order = new SendsFirst(sections.length === 1);
@@ -176,7 +177,7 @@ async function runPass(
   let violation: Violation | null = null;
   const counts = new CallCounts();
   const files = sections.map((section) => readCalls(section, indexing));
-  await mergeStreams(files, new CausalOrder<ReadCall>(hasTime ? AS_LOGGED : order), (read) => {
+  yield* mergeStreams(files, new CausalOrder<ReadCall>(hasTime ? AS_LOGGED : order), (read) => {
     if (followsGap(read) || omissions?.handlers.mayPrecede(read)) {
       past.add(read.server);
       invariants.forget(read.server);
@@ -196,12 +197,13 @@ async function runPass(
 }
 
 /** The calls of a file that can be read. */
-async function* readCalls({ file, read }: Section, indexing: Indexing): AsyncGenerator<ReadCall[]> {
+function* readCalls({ file, read }: Section, indexing: Indexing): Batches<ReadCall> {
   const reader = new CallReader(file, indexing);
   const invalidLines: number[] = [];
   let skipped = 0;
 
-  for await (const lines of read(({ line }) => invalidLines.push(line))) {
+  for (const batch of read(({ line }) => invalidLines.push(line))) {
+    const lines = yield* receive(batch);
     invalidLines.sort((a, b) => b - a);
     const calls: ReadCall[] = [];
     for (const { value, line } of lines) {

@@ -11,6 +11,7 @@ import { Rejection } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
+import { mapBatches, type Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
 import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
@@ -36,22 +37,22 @@ interface Stop extends Omit<UncertifiedTrace, "trace"> {
  * @returns null if the cluster looks new, and so gets no past
  * @throws TraceFormatError
  */
-export async function checkLateCalls(
+export function* checkLateCalls(
   sections: readonly Section[],
   options: ChecksOptions,
-): Promise<Checked | null> {
+): Work<Checked | null> {
   const first = sections[0] as Section;
   const stops: Stop[] = [];
   let hasChanges = false;
   let omitted: OmittedRuns = [];
   try {
-    const read = await readCallOpening(sections);
+    const read = yield* readCallOpening(sections);
     hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
     omitted = read.omitted;
     for (const proposed of proposePasts(read.opening)) {
       const past = new PastOfCalls(read, proposed);
-      const learned = await surveyEntries(past.adapt(sections));
-      const result = await tryPast(sections, { ...options, past, learned });
+      const learned = yield* surveyEntries(past.adapt(sections));
+      const result = yield* tryPast(sections, { ...options, past, learned });
       if ("findings" in result) return result;
       stops.push(result);
     }
@@ -65,7 +66,7 @@ export async function checkLateCalls(
   const { checker, ...stop } = furthest;
   const name = executionName(first, readHandlerHeader(first.header.value));
   const hasTakenAll = checker?.failure === null;
-  const findings = hasTakenAll ? [] : await accuseMessages(sections, options, { hasChanges });
+  const findings = hasTakenAll ? [] : yield* accuseMessages(sections, options, { hasChanges });
   const part =
     findings.length > 0 ? NOT_SOUGHT : { counts: { uncertified: [{ trace: name, ...stop }] } };
   const counts = checker ? countsOf(checker) : { allowed: [] };
@@ -94,8 +95,8 @@ function prepareForHarm(
   const forHarm = sections.map(
     (section): Section => ({
       ...section,
-      async *read(onError) {
-        for await (const lines of section.read(onError)) yield lines.map(shorten);
+      *read(onError) {
+        yield* mapBatches(section.read(onError), (lines) => lines.map(shorten));
       },
     }),
   );
@@ -106,12 +107,9 @@ function prepareForHarm(
   return { notes, forHarm };
 }
 
-async function tryPast(
-  sections: readonly Section[],
-  options: ChecksOptions,
-): Promise<Checked | Stop> {
+function* tryPast(sections: readonly Section[], options: ChecksOptions): Work<Checked | Stop> {
   try {
-    const { checker, notes, part } = await checkAndCertifyCalls(sections, options);
+    const { checker, notes, part } = yield* checkAndCertifyCalls(sections, options);
     if (checker.failure !== null) {
       const { file, line } = checker.failure.call;
       const [rule] = diagnosisOf(checker, checker.failure);
@@ -133,23 +131,23 @@ async function tryPast(
 }
 
 /** The rules for messages assume no start. */
-async function accuseMessages(
+function* accuseMessages(
   sections: readonly Section[],
   options: ChecksOptions,
   { hasChanges }: { hasChanges: boolean },
-): Promise<readonly Found[]> {
+): Work<readonly Found[]> {
   const asMessages = sections.map((section) => ({
     ...section,
     header: {
       ...section.header,
       value: { ...fieldsOf(section.header.value), votersChange: hasChanges },
     },
-    async *read() {
-      for await (const lines of section.read()) yield lines.map(keepMessages);
+    *read() {
+      yield* mapBatches(section.read(), (lines) => lines.map(keepMessages));
     },
   }));
   try {
-    const { accusations } = await checkWire(asMessages, { ...options, skipsCertificates: true });
+    const { accusations } = yield* checkWire(asMessages, { ...options, skipsCertificates: true });
     return accusations.filter(({ doubt }) => doubt === null);
   } catch (error) {
     if (error instanceof TraceFormatError) return [];

@@ -2,6 +2,7 @@ import { counted } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import type { ResultOf } from "../read/files/work.ts";
 import { LATE_START } from "../read/late-start.ts";
 import type { Gap, WireEvent } from "../read/wire/format.ts";
 import type { WireReader } from "../read/wire/read.ts";
@@ -27,7 +28,7 @@ const UNCOUNTED =
  *
  * @throws TraceFormatError if the trace cannot be checked
  */
-export async function checkBestReading(
+export function* checkBestReading(
   sections: readonly Section[],
   reader: WireReader,
   options: { readonly needsEvents?: boolean | undefined },
@@ -36,21 +37,22 @@ export async function checkBestReading(
     checkEvents(sections, reader, options.needsEvents === true, forget);
   let hasForgotten = false;
   // Only rules that have forgotten nothing may accuse a program, or call its trace invalid.
-  const first = await attempt(({ facts }) => {
-    hasForgotten = true;
-    for (const server of facts.servers.values()) server.forget();
-  }).then(
-    (it) => (hasForgotten && it.checker.facts.findings.firsts.length > 0 ? undefined : it),
-    (error: unknown) => {
-      if (!hasForgotten || !(error instanceof TraceFormatError)) throw error;
-    },
-  );
-  const checked = first ?? (await attempt());
+  let first: ResultOf<typeof checkEvents> | undefined;
+  try {
+    first = yield* attempt(({ facts }) => {
+      hasForgotten = true;
+      for (const server of facts.servers.values()) server.forget();
+    });
+    if (hasForgotten && first.checker.facts.findings.firsts.length > 0) first = undefined;
+  } catch (error) {
+    if (!hasForgotten || !(error instanceof TraceFormatError)) throw error;
+  }
+  const checked = first ?? (yield* attempt());
   if (reader.header.isByHandler || checked.checker.facts.findings.countOf("MayApply") === 0)
     return checked;
   reader.uncounted = uncountedEntries(checked.ended, checked.commits);
   if (reader.uncounted.length === 0) return checked;
-  const again = await attempt();
+  const again = yield* attempt();
   return { ...again, notes: [UNCOUNTED, ...again.notes] };
 }
 
@@ -59,7 +61,7 @@ export async function checkBestReading(
  *
  * @throws TraceFormatError if the trace cannot be checked
  */
-async function checkEvents(
+function* checkEvents(
   sections: readonly Section[],
   reader: WireReader,
   keepsEvents: boolean,
@@ -81,7 +83,7 @@ async function checkEvents(
       throw new Question(gap, { field: "seq", problem, ...LATE_START });
     }
   };
-  await reader.read((event) => {
+  yield* reader.read((event) => {
     checker.take(event);
     if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
     if (keepsEvents) all.push(event);

@@ -3,10 +3,10 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
+import type { ResultOf, Work } from "../read/files/work.ts";
 import { executionName, groupOf } from "../read/handlers/groups.ts";
 import { markLateStart } from "../read/late-start.ts";
 import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
-
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import {
@@ -65,18 +65,18 @@ export interface Counted {
 }
 
 interface WireAccusation extends Accusation {
-  show(): Promise<{ readonly ready: Counted }>;
+  show(): Work<{ readonly ready: Counted }>;
 }
 
 export interface WireResult extends Counted {
   /** The first rule that is broken and not allowed, and then the first harm of each kind. */
   readonly accusations: readonly WireAccusation[];
   /** Looks for its certificate, which reads it as the rules did. */
-  readonly certify: () => Promise<Certification>;
+  readonly certify: () => Work<Certification>;
 }
 
 /** The trace, after the rules have seen all of it. */
-interface Read extends Awaited<ReturnType<typeof checkBestReading>> {
+interface Read extends ResultOf<typeof checkBestReading> {
   readonly first: Section;
   readonly reader: WireReader;
   readonly options: WireOptions;
@@ -90,23 +90,14 @@ function isHarm({ rule, isWrongCommand = false }: WireFinding): boolean {
 }
 
 /** Reads the files of one execution, and checks them by the rules. @throws TraceFormatError */
-export async function checkWire(
-  sections: readonly Section[],
-  options: WireOptions,
-): Promise<WireResult> {
+export function* checkWire(sections: readonly Section[], options: WireOptions): Work<WireResult> {
   const certifier = new WireCertifier(sections, options);
   const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
-  const { lateQuestion } = options;
-  const { reading, ...result } = await applyRules(sections, reader, options).catch((error) => {
-    // The request of a reply may lie before the first line.
-    throw lateQuestion && error instanceof TraceFormatError && error.field.endsWith(".id")
-      ? lateQuestion
-      : error;
-  });
+  const { reading, ...result } = yield* applyRulesOrAsk(sections, reader, options);
 
   // What a past cannot explain needs no answer.
   const mayHavePast = result.accusations.some(({ premises }) => premises.includes("emptyStart"));
-  const inAnyCase = mayHavePast ? await accuseAsLate(sections, options) : [];
+  const inAnyCase = mayHavePast ? yield* accuseAsLate(sections, options) : [];
   return {
     ...result,
     accusations: [...result.accusations, ...inAnyCase],
@@ -114,19 +105,27 @@ export async function checkWire(
   };
 }
 
-async function accuseAsLate(sections: readonly Section[], options: WireOptions) {
+function* applyRulesOrAsk(sections: readonly Section[], reader: WireReader, options: WireOptions) {
+  try {
+    return yield* applyRules(sections, reader, options);
+  } catch (error) {
+    // The request of a reply may lie before the first line.
+    const lacksRequest = error instanceof TraceFormatError && error.field.endsWith(".id");
+    throw (lacksRequest && options.lateQuestion) || error;
+  }
+}
+
+function* accuseAsLate(sections: readonly Section[], options: WireOptions) {
   const late = markLateStart(sections);
-  return (await applyRules(late, new WireReader(late), { ...options, lateQuestion: null }))
+  return (yield* applyRules(late, new WireReader(late), { ...options, lateQuestion: null }))
     .accusations;
 }
 
 /** The harm in those lines of an invalid trace that can be read. */
-export async function findHarmInMessages(
-  sections: readonly Section[],
-): Promise<readonly WireAccusation[]> {
+export function* findHarmInMessages(sections: readonly Section[]): Work<readonly WireAccusation[]> {
   try {
     const reader = new WireReader(markLateStart(sections), { skipsInvalid: true });
-    const { accusations } = await applyRules(sections, reader, {});
+    const { accusations } = yield* applyRules(sections, reader, {});
     return accusations.filter(({ rule }) => HARM_OF_TWO_LINES.includes(rule));
   } catch (error) {
     if (error instanceof TraceFormatError) return [];
@@ -135,13 +134,13 @@ export async function findHarmInMessages(
 }
 
 /** Without an accusation, the result does not keep the facts of the rules in memory. */
-async function applyRules(
+function* applyRules(
   sections: readonly Section[],
   reader: WireReader,
   options: WireOptions,
-): Promise<Omit<WireResult, "certify"> & { readonly reading: RulesReading }> {
+): Work<Omit<WireResult, "certify"> & { readonly reading: RulesReading }> {
   const first = sections[0] as Section;
-  const read = { ...(await checkBestReading(sections, reader, options)), first, reader, options };
+  const read = { ...(yield* checkBestReading(sections, reader, options)), first, reader, options };
   const { checker, basis, notes } = read;
   const { findings } = checker.facts;
 
@@ -152,7 +151,7 @@ async function applyRules(
   const accused = [...new Set(found)].filter((it) => it !== undefined);
 
   const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);
-  const eventAt = await readEvents(reader, wanted);
+  const eventAt = yield* readEvents(reader, wanted);
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, reader.header);
@@ -182,7 +181,9 @@ async function applyRules(
       isBetweenApplied: finding.isBetweenApplied ?? false,
       doubt: finding.isBetweenApplied ? null : findDoubt(read, finding, allow, eventAt),
       listEvidence: () => finding.evidence.map(eventAt),
-      show: async () => ({ ready: { name, counts, checked: await show(read, finding, eventAt) } }),
+      *show() {
+        return { ready: { name, counts, checked: yield* show(read, finding, eventAt) } };
+      },
     }),
   );
   if (accusations.length > 0 || !options.needsEvents) return { name, counts, accusations, reading };
@@ -193,21 +194,21 @@ async function applyRules(
 }
 
 /** Reads these events again. The result finds only them. */
-async function readEvents(reader: WireReader, wanted: readonly At[]) {
-  const events = wanted.length === 0 ? [] : await eventsAt(reader, wanted);
+function* readEvents(reader: WireReader, wanted: readonly At[]) {
+  const events = wanted.length === 0 ? [] : yield* eventsAt(reader, wanted);
   return (at: At) => events.find((it) => it.at === at) as WireEvent;
 }
 
 /** Draws and explains a finding. */
-async function show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent) {
+function* show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent) {
   const { first, reader, options, checker, ended, all } = read;
   const { header } = reader;
 
   const failing = eventAt(finding.at);
   const evidence = finding.evidence.map(eventAt);
   const snapshots = snapshotsBefore(checker.facts, failing, evidence);
-  const events = [failing, ...evidence, ...snapshots.map(await readEvents(reader, snapshots))];
-  const drawn = await withOtherEnds(reader, events, finding);
+  const events = [failing, ...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
+  const drawn = yield* withOtherEnds(reader, events, finding);
   const picture = pictureOf(
     executionName(first, header),
     header,
@@ -218,7 +219,7 @@ async function show(read: Read, finding: WireFinding, eventAt: (at: At) => WireE
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
-    ...((await mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
+    ...((yield* mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
     ...(header.lateStart && finding.lacksMajority ? [LATE_VOTERS] : []),
   ];
   const mayBeLost = restsOnAbsence(finding) && !reader.isNumbered && !header.isByHandler;
@@ -233,13 +234,13 @@ async function show(read: Read, finding: WireFinding, eventAt: (at: At) => WireE
  * needs an even number of voters: only then does a removal make the majority smaller. The option
  * excuses other faults too, but they are not a reason to recommend it.
  */
-async function mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: WireFinding) {
+function* mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: WireFinding) {
   if (!finding.lacksMajority) return false;
   const { header } = reader;
   const takesOption = !header.isByHandler && header.commitQuorum === null;
   if (!takesOption || members.mayChange || header.voters.length % 2 === 1) return false;
   const checker = new WireChecker({ ...header, votersChange: true });
-  await reader.read((event) => checker.take(event));
+  yield* reader.read((event) => checker.take(event));
   checker.end();
   return checker.facts.findings.countOf(finding.rule) === 0;
 }

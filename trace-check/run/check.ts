@@ -11,6 +11,7 @@ import { listTraces } from "../read/files/list.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { type MalformedTrace, malformedBy } from "../read/files/traces.ts";
+import { runAsync } from "../read/files/work.ts";
 import { groupOf } from "../read/handlers/groups.ts";
 import { decodeEvent } from "../read/steps/event-records.ts";
 import { Names } from "../read/steps/names.ts";
@@ -267,7 +268,7 @@ class Check {
       rules: this.#rules,
       keepsCertificate: !!options.onCertificate,
     };
-    const outcome = await checkExecution(sections, settings);
+    const outcome = await runAsync(checkExecution(sections, settings));
     const { notes, part, harm = null } = outcome;
     if ("ready" in outcome) {
       await this.endBatch();

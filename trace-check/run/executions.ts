@@ -4,6 +4,7 @@ import { fieldsOf } from "../read/files/fields.ts";
 import { firstValueOf, type Section, sectionsOf } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid } from "../read/files/traces.ts";
+import { runAsync } from "../read/files/work.ts";
 import { isHandlerHeader } from "../read/handlers/call.ts";
 import { groupOf, splitByGroup } from "../read/handlers/groups.ts";
 import { markLateStart } from "../read/late-start.ts";
@@ -66,7 +67,9 @@ export async function groupSectionsOf(
     const mayHaveGroups = from === undefined && (isHandlerHeader(value) || isWireHeader(value));
     sections.push(
       mayHaveGroups
-        ? await splitByGroup(section, [...readHeaderEntries([section]), ...mapping, ...read])
+        ? await runAsync(
+            splitByGroup(section, [...readHeaderEntries([section]), ...mapping, ...read]),
+          )
         : [section],
     );
   }
@@ -129,7 +132,7 @@ export async function validCounts(task: Task) {
   if (sections.length > task.files.length) return null;
   const format = formatOf(sections, task);
   if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
-  const outcome = await checkExecution(sections, task);
+  const outcome = await runAsync(checkExecution(sections, task));
   if (outcome.broken) return null;
   const own = "ready" in outcome ? outcome.ready.counts : countsOf(outcome.checker);
   return { ...own, notes: outcome.notes, ...outcome.part.counts };

@@ -13,6 +13,7 @@ import type { LintWarning } from "../../src/trace/lint-warning.ts";
 import { handlerCalls } from "../checks/calls.ts";
 import type { StepLine } from "../read/files/merge.ts";
 import { type Section, sectionsOf } from "../read/files/sections.ts";
+import { runAsync } from "../read/files/work.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { References } from "../read/lenient/references.ts";
 import { StepReader } from "../read/lenient/steps.ts";
@@ -51,7 +52,9 @@ class FileLinter {
     const sections = await sectionsOf({ file: this.#file }).catch(addError);
     for (const logged of sections ?? []) {
       const isSteps = formatOf([logged], {}) === "steps";
-      const [section] = isSteps ? [logged] : ((await mapSections([logged]).catch(addError)) ?? []);
+      const [section] = isSteps
+        ? [logged]
+        : ((await runAsync(mapSections([logged])).catch(addError)) ?? []);
       if (section === undefined) continue;
       const warnings = (await this.#lint(section).catch(addError)) ?? [];
       this.#warnings.push(...Array.from(section.notices, warningOfNotice), ...warnings);

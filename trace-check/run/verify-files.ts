@@ -13,6 +13,7 @@ import { fieldsOf } from "../read/files/fields.ts";
 import { type Section, sectionsOf } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import { runAsync } from "../read/files/work.ts";
 import { groupOf, splitByGroup } from "../read/handlers/groups.ts";
 import { markLateStart } from "../read/late-start.ts";
 import { mapSections, readHeaderEntries } from "../read/mapping/canonical.ts";
@@ -106,7 +107,7 @@ export async function findExecutions(
       sections.push(
         format === undefined
           ? [section]
-          : await splitByGroup(section, [...readHeaderEntries([section]), ...entries]),
+          : await runAsync(splitByGroup(section, [...readHeaderEntries([section]), ...entries])),
       );
     }
   const executions = new Map<unknown, Execution>();
@@ -144,7 +145,7 @@ export async function verify(
     ];
     const whole = new Mapping(stated, [...mapping.known.keys()], mapping.speller);
     return await replay(
-      { ...execution, sections: [...(await mapSections(sections, whole))] },
+      { ...execution, sections: [...(await runAsync(mapSections(sections, whole)))] },
       certificate,
       observer,
     );
@@ -166,10 +167,10 @@ async function replay(
   const next = [0, ...ends];
   const readUpTo = async (position: number, section: number) => {
     while ((next[section] as number) <= position) {
-      const { value: lines } = (await batches[section]?.next()) ?? {};
+      const lines = await batches[section]?.next().value;
       if (lines === undefined) return;
       kernel.add(section, lines, next[section] as number);
-      next[section] += lines.length;
+      next[section] = (next[section] as number) + lines.length;
     }
   };
   const readAll = async () => {

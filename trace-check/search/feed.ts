@@ -5,6 +5,7 @@ import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
+import { type Batches, receive } from "../read/files/work.ts";
 import { firstPosition } from "../violations/wire/collections.ts";
 
 /** The kernel's verdict on one execution. */
@@ -43,7 +44,7 @@ export function createKernel(sections: readonly Section[], reading: Reading): Ke
 }
 
 /** The lines that a certificate must explain. In a file of etcd's raft, that includes the first. */
-export async function* readAllLines(section: Section): AsyncGenerator<readonly ParsedLine[]> {
+export function* readAllLines(section: Section): Batches<ParsedLine> {
   if (!hasHeader(section)) yield [section.header];
   yield* section.read();
 }
@@ -78,8 +79,9 @@ export class Feed {
     };
     const end = () => this.#endedSections++;
     this.sections = sections.map((section, number) => {
-      async function* read() {
-        for await (const lines of readAllLines(section)) {
+      function* read() {
+        for (const batch of readAllLines(section)) {
+          const lines = yield* receive(batch);
           take(number, lines);
           if (lines[0] !== section.header) yield lines;
         }

@@ -2,6 +2,7 @@
 import type { TraceFormatError } from "../../src/trace/error.ts";
 import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
 import type { Checked, Found, Shown } from "../checks/checked.ts";
+import type { Work } from "../read/files/work.ts";
 import { locationText } from "../report/formats/certification.ts";
 import type { Decision } from "../verdict/decide.ts";
 import type { Accusation, SeenHarm } from "../verdict/findings.ts";
@@ -17,13 +18,13 @@ export type Outcome = Shown & {
 };
 
 /** @throws TraceFormatError with the question, for NO VERDICT */
-export async function report(decision: Decision<Found>, checked: Checked): Promise<Outcome> {
+export function* report(decision: Decision<Found>, checked: Checked): Work<Outcome> {
   const { part, notes, shown } = checked;
   switch (decision.verdict) {
     case "FAILED": {
       const { first, harm } = decision;
       const seen = harm && { file: harm.file, line: harm.line, rule: harm.rule, text: harm.text };
-      return { ...(await first.show()), part: NOT_SOUGHT, notes, broken: first, harm: seen };
+      return { ...(yield* first.show()), part: NOT_SOUGHT, notes, broken: first, harm: seen };
     }
     case "NO VERDICT":
       throw decision.open ? withStake(decision.question, decision.open) : decision.question;

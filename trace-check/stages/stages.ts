@@ -6,6 +6,7 @@ import { leaveUncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions } from "../checks/checked.ts";
 import { checkHarm, checkInHindsight, checkRules } from "../checks/checks.ts";
 import type { Section } from "../read/files/sections.ts";
+import type { Work } from "../read/files/work.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { surveyJoinedRuns } from "../survey/joined-runs.ts";
 import { surveyLines } from "../survey/lines.ts";
@@ -22,14 +23,14 @@ import { type CommandOptions, writeInOneLine } from "./questions.ts";
  *
  * @throws TraceFormatError with the question, for NO VERDICT
  */
-export async function checkExecution(
+export function* checkExecution(
   logged: readonly Section[],
   options: ChecksOptions & CommandOptions,
-): Promise<Outcome> {
+): Work<Outcome> {
   // The survey tries mappings. The check of the one that it chooses is not made again.
   const tried = new WeakMap<readonly Section[], Checked>();
-  const probe: Probe = async (sections, effort) => {
-    const checked = await checkLines(sections, { ...options, ...effort });
+  const probe: Probe = function* (sections, effort) {
+    const checked = yield* checkLines(sections, { ...options, ...effort });
     if (!effort.skipsHarm) tried.set(sections, checked);
     return { findings: checked.findings, stuck: checked.part.counts.uncertified?.[0] };
   };
@@ -41,15 +42,15 @@ export async function checkExecution(
   // - it needs a field that no message of its kind has, beside an unread name;
   // - it needs a misspelled entry.
   // Harm needs few names: two leaders of one term need no vote and no log.
-  const names = await surveyNames(logged, options, probe);
+  const names = yield* surveyNames(logged, options, probe);
   const { sections, unconfirmed } = names;
 
   // Check. No certificate is sought if it would need a guess, or if an unread value may show a
   // fault. That is the usual case for a wire trace in its own names: without the guesses its fields
   // would count as 0, so it is read with those by name. If it then breaks no rule, nothing is found.
   const checked = unconfirmed
-    ? await checkLines(sections, { ...options, skipsCertificates: true })
-    : (tried.get(sections) ?? (await checkLines(sections, options)));
+    ? yield* checkLines(sections, { ...options, skipsCertificates: true })
+    : (tried.get(sections) ?? (yield* checkLines(sections, options)));
 
   // Decide. An accusation that rests on an unknown is only a question.
   const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
@@ -59,25 +60,22 @@ export async function checkExecution(
   const part = unconfirmed
     ? leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options))
     : checked.part;
-  return await report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
+  return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
 }
 
 /** Surveys and checks canonical lines. */
-async function checkLines(
-  sections: readonly Section[],
-  options: ChecksOptions & Effort,
-): Promise<Checked> {
+function* checkLines(sections: readonly Section[], options: ChecksOptions & Effort): Work<Checked> {
   // What the lines leave open. A server may have run before its first line, or the applied commands
   // may have another form than the entries. The format of etcd's raft leaves neither open.
-  const survey = options.from === undefined ? await surveyLines(sections) : null;
+  const survey = options.from === undefined ? yield* surveyLines(sections) : null;
   const unknowns = survey?.unknowns ?? [];
   // A line without `log` may append an entry that only a later line shows.
-  const learned = survey === null ? undefined : await surveyEntries(sections);
+  const learned = survey === null ? undefined : yield* surveyEntries(sections);
 
   // The rules end at the first line that breaks one, and need a trace without invalid lines. If
   // none is broken, the search looks for a certificate, and the kernel checks it. A rule that
   // `--allow` waives is no finding, but leaves the trace without a certificate.
-  const checked = await checkRules(sections, {
+  const checked = yield* checkRules(sections, {
     ...options,
     learned,
     lateQuestion: survey?.wireStart.question,
@@ -86,27 +84,27 @@ async function checkLines(
   // Applied commands that the kernel has not compared are read again: another line may show that
   // one was wrong, or was rejected.
   const seeksHarm = survey !== null && !options.skipsHarm;
-  const inHindsight = seeksHarm ? await checkInHindsight(sections, checked) : [];
+  const inHindsight = seeksHarm ? yield* checkInHindsight(sections, checked) : [];
   const found = [...checked.findings, ...inHindsight];
 
   // A logger may never log restarts, one end of a kind of message, or encoded requests. It may count
   // one index from 0. Only all lines show that, so they are surveyed only if something is found.
   const hasStopped = found.some(({ kind }) => kind !== "certificate");
   if (survey !== null && hasStopped && !options.omitsNothing)
-    survey.omissions = await surveyOmissions(sections);
+    survey.omissions = yield* surveyOmissions(sections);
   const ofRules = found.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
-  const harm = options.skipsHarm ? [] : await checkHarm(sections, survey, checked);
+  const harm = options.skipsHarm ? [] : yield* checkHarm(sections, survey, checked);
 
   // A file may have several runs under one header.
   const all = [...ofRules, ...harm];
-  const isFaultless = async (run: readonly Section[]) => {
+  const isFaultless = function* (run: readonly Section[]) {
     const alone = { ...options, omitsNothing: true, skipsCertificates: true };
-    return (await checkLines(run, alone)).findings.length === 0;
+    return (yield* checkLines(run, alone)).findings.length === 0;
   };
   const mayBeJoined = survey?.omissions && all.some(isAccusation);
-  const joined = mayBeJoined ? await surveyJoinedRuns(sections, isFaultless) : [];
+  const joined = mayBeJoined ? yield* surveyJoinedRuns(sections, isFaultless) : [];
 
   const findings = all.map((finding) => weigh(finding, [...joined, ...unknowns]));
   return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };

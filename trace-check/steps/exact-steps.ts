@@ -5,6 +5,7 @@ import { executionOf, isOfExecution } from "../read/files/merge.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { HEADER_LINE, WHOLE_FILE } from "../read/files/traces.ts";
+import { runAsync, toBatches } from "../read/files/work.ts";
 import { ExactFile, NotExact } from "../read/scanner/exact-file.ts";
 import type { DecodedEvent } from "../read/steps/event-records.ts";
 import { Names } from "../read/steps/names.ts";
@@ -78,7 +79,8 @@ async function checkOrThrow(sources: readonly Source[], options: ExactOptions) {
     for await (const events of eventsOf(first.exact)) if (!events.every(take)) return null;
   } else {
     const streams = files.map(({ file, exact }) => asLines(file, eventsOf(exact), receipts));
-    if (!(await mergeStreams(streams, order, ({ event }) => take(event)))) return null;
+    if (!(await runAsync(mergeStreams(streams.map(toBatches), order, ({ event }) => take(event)))))
+      return null;
   }
   if (counts.events === 0) return null;
   return { ...counts, notes, ...certified(files.map(({ exact }) => exact.values)) };

@@ -11,6 +11,7 @@ import {
 } from "../read/files/merge.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { FileLocation, LoadedTrace } from "../read/files/traces.ts";
+import { mapBatches, runAsync, toBatches } from "../read/files/work.ts";
 import { References } from "../read/lenient/references.ts";
 import { mistakeAt, splitSteps } from "../read/lenient/split-steps.ts";
 import { StepReader } from "../read/lenient/steps.ts";
@@ -45,7 +46,7 @@ export function openSteps(sections: readonly Section[]) {
       references.compareEntries(line.events);
       return line.events.every((event) => take(event, line) !== false);
     };
-    if (order !== null) await mergeStreams(streams, order, takeLine);
+    if (order !== null) await runAsync(mergeStreams(streams.map(toBatches), order, takeLine));
     else for await (const lines of streams[0] ?? []) if (!lines.every(takeLine)) break;
     if (isEmpty) invalidEmptyExecution(file, trace.name);
     return [...sections.flatMap(({ notices }) => [...notices]), ...notes];
@@ -158,10 +159,11 @@ export async function loadStepsBefore(
 
   const cut = (section: Section): Section => {
     const end = errors.find(({ file }) => file === section.file)?.line ?? Number.POSITIVE_INFINITY;
-    async function* read() {
-      for await (const lines of section.read(() => {}))
-        yield lines.filter(({ line }) => line < end);
-    }
+    const read = () =>
+      mapBatches(
+        section.read(() => {}),
+        (lines) => lines.filter(({ line }) => line < end),
+      );
     return { ...section, read };
   };
   try {

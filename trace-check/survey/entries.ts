@@ -2,6 +2,7 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
 import { atLine } from "../read/files/traces.ts";
+import { type Batches, mapBatches, receive, type Work } from "../read/files/work.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { LearnedEntries } from "../read/handlers/learned-entries.ts";
@@ -12,7 +13,7 @@ import { isWireHeader } from "../read/wire/format.ts";
  * Reads ahead in canonical sections. It stops once the program is seen to log entries in both its
  * state and its messages: each line then has what the search needs.
  */
-export async function surveyEntries(sections: readonly Section[]): Promise<LearnedEntries> {
+export function* surveyEntries(sections: readonly Section[]): Work<LearnedEntries> {
   const learned = new LearnedEntries();
   if (isWireHeader(sections[0]?.header.value)) return learned;
   let logsEntries = false;
@@ -21,8 +22,8 @@ export async function surveyEntries(sections: readonly Section[]): Promise<Learn
 
   for (const section of sections) {
     const { witnesses = [] } = readHandlerHeader(section.header.value);
-    for await (const calls of readValidCalls(section, indexing)) {
-      for (const call of calls) {
+    for (const batch of readValidCalls(section, indexing)) {
+      for (const call of yield* receive(batch)) {
         learned.add(call, witnesses);
         logsEntries ||=
           !call.isInitial && !call.isRestart && Boolean(call.state.log?.entries.length);
@@ -39,14 +40,12 @@ export async function surveyEntries(sections: readonly Section[]): Promise<Learn
 }
 
 /** It ends at an invalid line. The check reports that line, unless an earlier one fails. */
-async function* readValidCalls(
-  { file, read }: Section,
-  indexing: Indexing,
-): AsyncGenerator<readonly Call[]> {
+function* readValidCalls({ file, read }: Section, indexing: Indexing): Batches<Call> {
   const reader = new CallReader(file, indexing);
   try {
-    for await (const lines of read())
-      yield lines.map(({ value, line }) => atLine(file, line, () => reader.read(value, line)));
+    yield* mapBatches(read(), (lines) =>
+      lines.map(({ value, line }) => atLine(file, line, () => reader.read(value, line))),
+    );
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
   }

@@ -2,6 +2,7 @@
 import { type DecodedCall, isOutsideRaft } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { Section } from "../read/files/sections.ts";
+import { mapBatches, receive, type Work } from "../read/files/work.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -16,12 +17,12 @@ interface Cut {
  * A cluster that loses all its disks writes the same lines as two runs. So that is a question, but
  * only if each run is faultless alone.
  */
-export async function surveyJoinedRuns(
+export function* surveyJoinedRuns(
   sections: readonly Section[],
-  isFaultless: (run: readonly Section[]) => Promise<boolean>,
-): Promise<readonly Unknown[]> {
+  isFaultless: (run: readonly Section[]) => Work<boolean>,
+): Work<readonly Unknown[]> {
   const files: { section: Section; cuts: readonly Cut[] }[] = [];
-  for (const section of sections) files.push({ section, cuts: await findCuts(section) });
+  for (const section of sections) files.push({ section, cuts: yield* findCuts(section) });
 
   const [first] = files.toSorted((a, b) => b.cuts.length - a.cuts.length);
   if (!first?.cuts[0] || !files.some(({ cuts }) => cuts[0]?.hasLeader)) return [];
@@ -30,7 +31,7 @@ export async function surveyJoinedRuns(
     const parts = files
       .filter(({ cuts }) => run <= cuts.length)
       .map(({ section, cuts }) => slice(section, cuts[run - 1]?.line, cuts[run]?.line));
-    if (!(await isFaultless(parts))) return [];
+    if (!(yield* isFaultless(parts))) return [];
   }
 
   const place = { file: first.section.file, line: first.cuts[0].line };
@@ -43,13 +44,13 @@ export async function surveyJoinedRuns(
   return [{ askAbout: () => question }];
 }
 
-async function findCuts({ read }: Section): Promise<readonly Cut[]> {
+function* findCuts({ read }: Section): Work<readonly Cut[]> {
   const cuts: Cut[] = [];
   // The servers that have got past the first election, since their last logged restart.
   const advanced = new Set<string>();
 
-  for await (const lines of read(() => {})) {
-    for (const { value, line } of lines) {
+  for (const batch of read(() => {})) {
+    for (const { value, line } of yield* receive(batch)) {
       const { server, state, restarted, sent: all } = value as DecodedCall;
       const sent = toList(all).filter((it) => !isOutsideRaft(it));
       if (restarted) advanced.delete(server);
@@ -76,8 +77,8 @@ function slice(section: Section, from = 0, end = Number.POSITIVE_INFINITY): Sect
   return {
     ...section,
     initial: section.initial.filter(isInside),
-    async *read(onError) {
-      for await (const lines of section.read(onError)) yield lines.filter(isInside);
+    *read(onError) {
+      yield* mapBatches(section.read(onError), (lines) => lines.filter(isInside));
     },
   };
 }

@@ -3,6 +3,7 @@
 import { FormatError } from "../../src/trace/error.ts";
 import type { DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
+import { receive, type Work } from "../read/files/work.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
@@ -49,7 +50,7 @@ export class LineSurvey {
 }
 
 /** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
-export async function surveyLines(sections: readonly Section[]): Promise<LineSurvey> {
+export function* surveyLines(sections: readonly Section[]): Work<LineSurvey> {
   const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
   const survey = new LineSurvey(header);
@@ -71,7 +72,8 @@ export async function surveyLines(sections: readonly Section[]): Promise<LineSur
     };
 
     let count = 0;
-    for await (const lines of read(() => {})) {
+    for (const batch of read(() => {})) {
+      const lines = yield* receive(batch);
       for (const { value, line } of lines) unlessInvalid(() => take(value, line));
       count += lines.length;
       if (hasEnough(count)) break;

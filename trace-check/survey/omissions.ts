@@ -1,6 +1,7 @@
 /** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, or a shift. */
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
+import { receive, type Work } from "../read/files/work.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { LowIndexes } from "./low-indexes.ts";
@@ -20,7 +21,7 @@ export interface Omissions {
 }
 
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
-export async function surveyOmissions(sections: readonly Section[]): Promise<Omissions> {
+export function* surveyOmissions(sections: readonly Section[]): Work<Omissions> {
   const [first] = sections;
   const isWire = isWireHeader(first?.header.value);
   const stated = [...(first?.mapping?.stated ?? [])];
@@ -33,8 +34,8 @@ export async function surveyOmissions(sections: readonly Section[]): Promise<Omi
   const parts = { lastApplied, restarts, handlers, requests, applied, answered };
 
   for (const { file, read } of sections) {
-    for await (const lines of read(() => {})) {
-      for (const { value, line } of lines) {
+    for (const batch of read(() => {})) {
+      for (const { value, line } of yield* receive(batch)) {
         const place = { file, line };
         applied.take(value as DecodedCall | DecodedWireLine, place);
         if (isWire) {

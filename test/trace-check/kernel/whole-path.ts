@@ -3,6 +3,7 @@
 import * as calls from "../../../trace-check/checks/calls.ts";
 import * as wire from "../../../trace-check/checks/wire.ts";
 import type { Section } from "../../../trace-check/read/files/sections.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import * as canonical from "../../../trace-check/read/mapping/canonical.ts";
 import * as executions from "../../../trace-check/run/executions.ts";
 import type { Certification } from "../../../trace-check/search/feed.ts";
@@ -67,14 +68,16 @@ export async function outcomeOf(checker: Checker, { files, from }: Trace): Promi
 
 /** Null if a rule is broken. */
 async function certificationOf(checker: Checker, logged: Section[], from: Trace["from"]) {
-  const sections = from ? logged : await checker.mapSections(logged);
+  const sections = from ? logged : await runAsync(checker.mapSections(logged));
   if (checker.formatOf(sections, { from }) === "wire") {
-    const { accusations, certify } = await checker.checkWire(sections, {});
+    const { accusations, certify } = await runAsync(checker.checkWire(sections, {}));
     if (accusations[0]?.doubt) throw accusations[0].doubt;
-    return accusations.length > 0 ? null : await certify();
+    return accusations.length > 0 ? null : await runAsync(certify());
   }
   const pass = { period: Number.POSITIVE_INFINITY, keepsCertificate: true };
-  const { checker: calls, certifier } = await checker.checkCalls(sections, { from }, pass);
+  const { checker: calls, certifier } = await runAsync(
+    checker.checkCalls(sections, { from }, pass),
+  );
   return calls.failure === null && certifier ? certifier.finish(calls) : null;
 }
 

@@ -1,6 +1,7 @@
 /** A certificate may make up lines only where the trace allows it. */
 import { expect, test } from "vitest";
 import type { Certificate, Move } from "../../../trace-check/kernel/certificate.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { type Execution, findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import { WireCertifier } from "../../../trace-check/search/wire/certifier.ts";
@@ -19,8 +20,9 @@ async function replay(
   other: readonly Line[],
   change: (it: Certificate) => Partial<Certificate> = () => ({}),
 ) {
-  const certifier = new WireCertifier(await mapSections((await read(lines)).sections));
-  const certificate = (await certifier.certify({ hasGaps: true })).certificate as Certificate;
+  const certifier = new WireCertifier(await runAsync(mapSections((await read(lines)).sections)));
+  const certificate = (await runAsync(certifier.certify({ hasGaps: true })))
+    .certificate as Certificate;
   const verdict = await verify(await read(other), { ...certificate, ...change(certificate) });
   return verdict.isCertified ? "certified" : verdict.reason;
 }

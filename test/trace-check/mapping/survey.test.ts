@@ -4,6 +4,7 @@ import { checkTraces } from "../../../src/check.ts";
 import { checkRules } from "../../../trace-check/checks/checks.ts";
 import { HandlerChecker } from "../../../trace-check/index.ts";
 import { sectionsOf } from "../../../trace-check/read/files/sections.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { surveyNames } from "../../../trace-check/survey/names/survey.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { append, committed, HEADER, LOG, leading, standingOf } from "../handlers/lines.ts";
@@ -139,10 +140,12 @@ test("a trace in known names costs one trial, whose sections the check gets, and
   }));
 
   const tried: unknown[] = [];
-  const names = await surveyNames(sections, {}, async (canonical) => {
-    tried.push(canonical);
-    return { ...(await checkRules(canonical, {})), stuck: undefined };
-  });
+  const names = await runAsync(
+    surveyNames(sections, {}, function* (canonical) {
+      tried.push(canonical);
+      return { ...(yield* checkRules(canonical, {})), stuck: undefined };
+    }),
+  );
 
   expect(tried).toEqual([names.sections]);
   expect(readings).toBe(1);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { certifyMessages, checkAndCertifyCalls } from "../../../trace-check/checks/certifying.ts";
 import { checkWire } from "../../../trace-check/checks/wire.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { groupSectionsOf } from "../../../trace-check/run/executions.ts";
 import { verifyFiles } from "../../../trace-check/run/verify-files.ts";
@@ -20,7 +21,7 @@ async function check(files: Files, period: number) {
   let readings = 0;
   const sources = files.map(({ name, lines }) => toSource(fileOf(name, lines)));
   const found = await Promise.all(sources.map((source) => groupSectionsOf(source, {})));
-  const sections = (await mapSections(found.flat())).map((section) => ({
+  const sections = (await runAsync(mapSections(found.flat()))).map((section) => ({
     ...section,
     read() {
       readings++;
@@ -29,9 +30,9 @@ async function check(files: Files, period: number) {
   }));
   const { part, checker } =
     files[0]?.lines[0]?.format === HEADER.format
-      ? await checkAndCertifyCalls(sections, { period, keepsCertificate: true })
+      ? await runAsync(checkAndCertifyCalls(sections, { period, keepsCertificate: true }))
       : {
-          part: await certifyMessages(await checkWire(sections, { period })),
+          part: await runAsync(certifyMessages(await runAsync(checkWire(sections, { period })))),
           checker: null,
         };
   if (part.lines !== undefined) {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { certifyMessages } from "../../../trace-check/checks/certifying.ts";
 import { checkWire } from "../../../trace-check/checks/wire.ts";
 import { RECENT_EVENTS } from "../../../trace-check/checks/wire-reading.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { groupSectionsOf } from "../../../trace-check/run/executions.ts";
 import { createKernel } from "../../../trace-check/search/feed.ts";
@@ -16,7 +17,7 @@ import { type File, oneFile, STYLES } from "./wire-styles.ts";
 
 async function open(files: readonly File[]) {
   const found = files.map(({ name, lines }) => groupSectionsOf(toSource(fileOf(name, lines)), {}));
-  return await mapSections((await Promise.all(found)).flat());
+  return await runAsync(mapSections((await Promise.all(found)).flat()));
 }
 
 async function check(files: readonly File[]) {
@@ -28,8 +29,8 @@ async function check(files: readonly File[]) {
       return section.read();
     },
   }));
-  const result = await checkWire(sections, {});
-  const isCertified = (await certifyMessages(result)).counts.certifiedTraces === 1;
+  const result = await runAsync(checkWire(sections, {}));
+  const isCertified = (await runAsync(certifyMessages(result))).counts.certifiedTraces === 1;
   return { isCertified, broken: result.accusations[0], readings: readings / files.length };
 }
 

@@ -1,5 +1,6 @@
 /** Runs the search and the kernel on a wire trace, without the rules that come before them. */
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { findExecutions } from "../../../trace-check/run/verify-files.ts";
 import { WireCertifier } from "../../../trace-check/search/wire/certifier.ts";
@@ -20,9 +21,9 @@ export async function searchFiles(files: readonly File[]): Promise<readonly Foun
     return { file: name, content: Buffer.from(text) };
   });
   const found = (await findExecutions(stored)).map(async ({ sections }) => {
-    const { verdict: result, certificate } = await new WireCertifier(
-      await mapSections(sections),
-    ).certify();
+    const { verdict: result, certificate } = await runAsync(
+      new WireCertifier(await runAsync(mapSections(sections))).certify(),
+    );
     const actions = new Set<string>();
     for (const [name] of certificate?.moves ?? []) if (ACTIONS.has(name)) actions.add(name);
     return {

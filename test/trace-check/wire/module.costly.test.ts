@@ -11,6 +11,7 @@ import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { locateTlcInstallation, sectionsOf } from "../../../trace-check/index.ts";
+import { runAsync } from "../../../trace-check/read/files/work.ts";
 import { mapSections } from "../../../trace-check/read/mapping/canonical.ts";
 import { WireReader } from "../../../trace-check/read/wire/read.ts";
 import { WireChecker } from "../../../trace-check/violations/wire/checker.ts";
@@ -143,9 +144,11 @@ async function byTlc(traces: readonly (readonly Line[])[]): Promise<string[][]> 
 async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   const content = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   try {
-    const reader = new WireReader(await mapSections(await sectionsOf({ file: "trace", content })));
+    const reader = new WireReader(
+      await runAsync(mapSections(await sectionsOf({ file: "trace", content }))),
+    );
     const checker = new WireChecker(reader.header);
-    await reader.read((event) => checker.take(event));
+    await runAsync(reader.read((event) => checker.take(event)));
     checker.end();
     return checker.facts.findings.firsts.map(({ rule }) => rule);
   } catch (error) {

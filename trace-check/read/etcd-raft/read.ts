@@ -4,6 +4,7 @@ import { counted } from "../../../src/support/counted.ts";
 import { decodeEtcdEvent, type EtcdEvent } from "../../kernel/etcd-event.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { atLine, invalid, WHOLE_FILE } from "../files/traces.ts";
+import { type Batches, mapBatches, receive } from "../files/work.ts";
 import type { Call, HandlerHeader } from "../handlers/call.ts";
 import { EtcdCalls } from "./calls.ts";
 import { Survey } from "./survey.ts";
@@ -12,12 +13,12 @@ import { Survey } from "./survey.ts";
  * Decodes the events of a file, in batches. The file has no header: its first line is read like the
  * others.
  */
-async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly EtcdEvent[]> {
+function* eventsOf(sections: readonly Section[]): Batches<EtcdEvent> {
   for (const { file, header, read } of sections) {
     const decode = ({ value, line }: ParsedLine) =>
       atLine(file, line, () => decodeEtcdEvent(value, line)) ?? [];
     yield [header].flatMap(decode);
-    for await (const lines of read()) yield lines.flatMap(decode);
+    yield* mapBatches(read(), (lines) => lines.flatMap(decode));
   }
 }
 
@@ -27,18 +28,20 @@ async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly 
  * @param again the same sections, for the second reading
  * @throws TraceFormatError for what raft does not write
  */
-export async function decodeEtcd(sections: readonly Section[], again = sections) {
+export function* decodeEtcd(sections: readonly Section[], again = sections) {
   const { file, notices } = sections[0] as Section;
   // The file is read twice. The header and the decoder need facts that only later lines show.
   const survey = new Survey();
-  for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
+  for (const batch of eventsOf(sections))
+    for (const event of yield* receive(batch)) survey.take(event);
   if (survey.servers.size === 0) {
     const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
     invalid({ file, line: WHOLE_FILE }, "", "it has no event of etcd's raft", remedy);
   }
-  async function* calls(): AsyncGenerator<readonly Call[]> {
+  function* calls(): Batches<Call> {
     const decoder = new EtcdCalls(file, survey);
-    for await (const events of eventsOf(again)) {
+    for (const batch of eventsOf(again)) {
+      const events = yield* receive(batch);
       yield events.flatMap((event) => atLine(file, event.line, () => decoder.take(event)) ?? []);
     }
     const lost = `${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`;

@@ -1,6 +1,7 @@
 /**
  * Merges the lines of all servers so that each receipt comes after its send. All formats use it.
  */
+import { type Batches, receiveNext, type Work } from "./work.ts";
 
 /** In a wait: a line of any server may end it. */
 export const ANY_SERVER = null;
@@ -135,13 +136,13 @@ export class CausalOrder<Line extends { readonly server: string }> {
  * @param take is called for each line, in order. It returns false to stop.
  * @returns whether all lines were taken
  */
-export async function mergeStreams<Line extends { readonly server: string }>(
-  files: readonly AsyncIterable<readonly Line[]>[],
+export function* mergeStreams<Line extends { readonly server: string }>(
+  files: readonly Batches<Line>[],
   order: CausalOrder<Line>,
   take: (line: Line) => boolean,
-): Promise<boolean> {
+): Work<boolean> {
   // `lines` counts the lines of a file that were read and not taken.
-  const all = files.map((file) => ({ batches: file[Symbol.asyncIterator](), lines: 0 }));
+  const all = files.map((batches) => ({ batches, lines: 0 }));
   const open = new Set(all);
   // It never has the key ANY_SERVER. A wait for any server therefore needs every file.
   const fileOf = new Map<string | null, (typeof all)[number]>();
@@ -157,9 +158,9 @@ export async function mergeStreams<Line extends { readonly server: string }>(
   try {
     while (needed.size > 0) {
       for (const file of needed) {
-        const { done, value } = await file.batches.next();
-        if (done === true) open.delete(file);
-        for (const line of done === true ? [] : value) {
+        const lines = yield* receiveNext(file.batches);
+        if (lines === null) open.delete(file);
+        for (const line of lines ?? []) {
           fileOf.set(line.server, file);
           file.lines++;
           order.add(line);
@@ -180,6 +181,6 @@ export async function mergeStreams<Line extends { readonly server: string }>(
     }
     return true;
   } finally {
-    for (const { batches } of open) await batches.return?.();
+    for (const { batches } of open) batches.return();
   }
 }

@@ -4,6 +4,7 @@ import { parseRule } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
+import { type Batches, mapBatches, receive, type Work } from "../files/work.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import type { HandlerHeader } from "./call.ts";
 
@@ -31,10 +32,10 @@ export function executionName(first: Section, { execution }: HandlerHeader): str
  * @param entries those of the mapping, which may give the field another name
  * @throws TraceFormatError
  */
-export async function splitByGroup(
+export function* splitByGroup(
   section: Section,
   entries: readonly string[] = [],
-): Promise<readonly Section[]> {
+): Work<readonly Section[]> {
   const source = entries
     .map(parseRule)
     .findLast((it) => it?.place === "line" && it.field === "group")?.source;
@@ -44,8 +45,8 @@ export async function splitByGroup(
     groupOf(value) ??
     groupOf(section.header.value);
   const sizes = new Map<Group, number>();
-  for await (const lines of section.read()) {
-    for (const line of lines) {
+  for (const batch of section.read()) {
+    for (const line of yield* receive(batch)) {
       const group = findGroup(line);
       sizes.set(group, (sizes.get(group) ?? 0) + 1);
     }
@@ -98,11 +99,11 @@ function sharedReader(
   findGroup: (line: ParsedLine) => Group,
 ) {
   let kept: Map<Group, ParsedLine[]> | undefined;
-  return async function* (group: Group): AsyncGenerator<readonly ParsedLine[]> {
+  return function* (group: Group): Batches<ParsedLine> {
     if (kept === undefined && groups.length > 1) {
       kept = new Map(groups.map((each) => [each, []]));
-      for await (const lines of section.read())
-        for (const line of lines) kept.get(findGroup(line))?.push(line);
+      for (const batch of section.read())
+        for (const line of yield* receive(batch)) kept.get(findGroup(line))?.push(line);
     }
     const own = kept?.get(group);
     if (own !== undefined) {
@@ -111,7 +112,6 @@ function sharedReader(
       return;
     }
     // The group is alone in its pass, or is read a second time.
-    for await (const lines of section.read())
-      yield lines.filter((line) => findGroup(line) === group);
+    yield* mapBatches(section.read(), (lines) => lines.filter((line) => findGroup(line) === group));
   };
 }

@@ -12,6 +12,7 @@ import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
+import { mapBatches, receive, type Work } from "../files/work.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import { isWireHeader } from "../wire/format.ts";
 import { findFaultInEntry } from "./entries.ts";
@@ -116,10 +117,10 @@ export class CanonicalLines {
  *
  * @throws TraceFormatError
  */
-export async function mapSections(
+export function* mapSections(
   sections: readonly Section[],
   mapping: Mapping = openMapping(sections[0]?.header.value, readHeaderEntries(sections)),
-): Promise<readonly Section[]> {
+): Work<readonly Section[]> {
   const isStated = (field: string) => [...mapping.stated].some((it) => it.field === field);
   const mapped: Section[] = [];
   // The first section has the notices of the mapping, as they are after the latest reading.
@@ -138,11 +139,11 @@ export async function mapSections(
       invalidStart ??= error;
     };
 
-    const read: Section["read"] = async function* (onError) {
+    const read: Section["read"] = function* (onError) {
       if (invalidStart !== undefined && onError === undefined) throw invalidStart;
       const lines = new CanonicalLines(section, mapping);
       try {
-        for await (const batch of section.read(onError)) yield lines.readAll(batch, onError);
+        yield* mapBatches(section.read(onError), (batch) => lines.readAll(batch, onError));
       } finally {
         for (const notice of section.notices) notices.add(notice);
         shareNotices();
@@ -151,8 +152,10 @@ export async function mapSections(
     const lines = new CanonicalLines(section, mapping);
     // The first look at a file finds initial states and reads only under the format's names.
     const initial = isStated("initial") ? [] : [...lines.readAll(section.initial, keep)];
-    for await (const batch of isStated("initial") ? read(keep) : [])
-      initial.push(...batch.filter(({ value }) => fieldsOf(value).initial === true));
+    for (const batch of isStated("initial") ? read(keep) : [])
+      initial.push(
+        ...(yield* receive(batch)).filter(({ value }) => fieldsOf(value).initial === true),
+      );
     const mayHaveReads = section.mayHaveReads || isStated("read");
     mapped.push({
       ...section,

@@ -1,6 +1,7 @@
 /** A bounded sample of a trace that has all its names: the first lines, and each line of a new form. */
 import type { Fields } from "../../kernel/json.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
+import { receive, type Work } from "../files/work.ts";
 import { remember } from "./remember.ts";
 import { MAX_DEPTH, MAX_TUPLE } from "./values.ts";
 
@@ -16,15 +17,16 @@ export type Sample = readonly {
 }[];
 
 /** Reads the files to their ends. Their order does not change the sample. */
-export async function takeSample(sections: readonly Section[]): Promise<Sample> {
+export function* takeSample(sections: readonly Section[]): Work<Sample> {
   const byName = sections.toSorted((a, b) => Number(a.file > b.file) - Number(a.file < b.file));
   const forms = new Forms();
 
   const sample = [];
   for (const { file, header, read } of byName) {
     const lines: ParsedLine[] = [];
-    for await (const batch of read(() => {}))
-      for (const line of batch) if (forms.add(line) || lines.length < FIRST_LINES) lines.push(line);
+    for (const batch of read(() => {}))
+      for (const line of yield* receive(batch))
+        if (forms.add(line) || lines.length < FIRST_LINES) lines.push(line);
     sample.push({ file, header: header.value, lines });
   }
   return sample;

@@ -16,6 +16,7 @@ import { canonicalJson } from "../files/json.ts";
 import { requireSame } from "../files/merge.ts";
 import type { Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
+import { receive, type Work } from "../files/work.ts";
 import type { OtherMessage } from "../handlers/call.ts";
 import { readApplied } from "../handlers/read-entry.ts";
 import { MessageReader, readOther } from "../handlers/read-message.ts";
@@ -81,7 +82,7 @@ export class WireReader {
    *
    * @throws TraceFormatError also for a FormatError of `take`
    */
-  async read(take: (event: WireEvent) => void, onGap?: (gap: Gap) => void): Promise<void> {
+  *read(take: (event: WireEvent) => void, onGap?: (gap: Gap) => void): Work<void> {
     const writers = new Map<string, Writer>();
     let count = 0;
     for (const { file, read, notices, mapping } of this.#sections) {
@@ -96,8 +97,8 @@ export class WireReader {
       };
 
       try {
-        for await (const lines of read(this.skipsInvalid ? () => {} : undefined))
-          for (const { value, line } of lines)
+        for (const batch of read(this.skipsInvalid ? () => {} : undefined))
+          for (const { value, line } of yield* receive(batch))
             atLine(file, line, () => readLine(value as DecodedWireLine, line));
       } finally {
         for (const notice of readers.messages.notices) notices.add(notice);

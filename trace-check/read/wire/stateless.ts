@@ -1,15 +1,16 @@
 /** A handler trace that logs no state is a wire trace in another form. */
 
 import type { Section } from "../files/sections.ts";
+import { receive, type Work } from "../files/work.ts";
 
 const STATE_FIELDS = ["state", "initial", "applied", "asked", "answered"];
 
 /** Whether a line has more than messages and restarts. @throws TraceFormatError */
-export async function showsState(sections: readonly Section[]): Promise<boolean> {
+export function* showsState(sections: readonly Section[]): Work<boolean> {
   for (const section of sections) {
     if (section.initial.length > 0) return true;
-    for await (const lines of section.read(() => {}))
-      if (lines.some(({ value }) => hasState(value))) return true;
+    for (const batch of section.read(() => {}))
+      if ((yield* receive(batch)).some(({ value }) => hasState(value))) return true;
   }
   return false;
 }

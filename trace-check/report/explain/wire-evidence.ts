@@ -8,6 +8,7 @@ import {
   type TraceMessage,
 } from "../../../src/trace/format.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
+import type { Work } from "../../read/files/work.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
 import type { WireReader } from "../../read/wire/read.ts";
@@ -38,10 +39,10 @@ function keyOf({ message }: MessageEvent): string {
 }
 
 /** The checker keeps only the numbers of events, so this reads the trace again. */
-export async function eventsAt(reader: WireReader, all: readonly At[]): Promise<WireEvent[]> {
+export function* eventsAt(reader: WireReader, all: readonly At[]): Work<WireEvent[]> {
   const wanted = new Set(all);
   const events: WireEvent[] = [];
-  await reader.read((event) => void (wanted.has(event.at) && events.push(event)));
+  yield* reader.read((event) => void (wanted.has(event.at) && events.push(event)));
   return events;
 }
 
@@ -77,18 +78,18 @@ export function snapshotsBefore(
 }
 
 /** Adds the other end of each message, so that a picture can draw its arrow. */
-export async function withOtherEnds(
+export function* withOtherEnds(
   reader: WireReader,
   events: readonly WireEvent[],
   { at }: WireFinding,
-): Promise<WireEvent[]> {
+): Work<WireEvent[]> {
   const drawn = events.filter(isMessage).filter((it) => it.at !== at || it.kind === "received");
   const wanted = new Set(
     drawn.map((it) => `${it.kind === "sent" ? "received" : "sent"} ${keyOf(it)}`),
   );
   const terms = new Set(drawn.map(({ message }) => message.term));
   const all = new Map(events.map((event) => [event.at, event]));
-  await reader.read((event) => {
+  yield* reader.read((event) => {
     if (!isMessage(event) || !terms.has(event.message.term)) return;
     if (wanted.delete(`${event.kind} ${keyOf(event)}`)) all.set(event.at, event);
   });

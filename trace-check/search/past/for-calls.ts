@@ -7,6 +7,7 @@ import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { invalid, WHOLE_FILE } from "../../read/files/traces.ts";
+import { mapBatches } from "../../read/files/work.ts";
 import type { Call, LoggedEntry, LoggedMessage } from "../../read/handlers/call.ts";
 import { Indexing } from "../../read/handlers/indexing.ts";
 import { CallReader } from "../../read/handlers/read-call.ts";
@@ -61,8 +62,8 @@ export class PastOfCalls implements AssumedPast {
       };
       return { ...parsed, value: shortenCall(call, this.omitted) };
     };
-    async function* read() {
-      for await (const lines of section.read()) yield lines.map(adaptLine);
+    function* read() {
+      yield* mapBatches(section.read(), (lines) => lines.map(adaptLine));
     }
     return { ...section, initial: [], read };
   }

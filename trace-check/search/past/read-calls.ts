@@ -6,6 +6,7 @@ import { type Line, readLine } from "../../kernel/read-line.ts";
 import { reject } from "../../kernel/verdict.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { atLine } from "../../read/files/traces.ts";
+import { receive, type Work } from "../../read/files/work.ts";
 import { Indexing } from "../../read/handlers/indexing.ts";
 import { CallReader } from "../../read/handlers/read-call.ts";
 import { obtain } from "../../violations/wire/collections.ts";
@@ -36,12 +37,12 @@ export function placeLine(section: number, line: number): number {
 }
 
 /** @throws TraceFormatError, or Rejection if the kernel cannot read a line */
-export async function readCallOpening(sections: readonly Section[]): Promise<CallOpening> {
+export function* readCallOpening(sections: readonly Section[]): Work<CallOpening> {
   const { file } = sections[0] as Section;
   const indexing = new Indexing();
   const calls = new CallReader(file, indexing);
   const named = new NamedIndexes();
-  await readAll(sections, ANY_NUMBERING, (line, _, parsed) => {
+  yield* readAll(sections, ANY_NUMBERING, (line, _, parsed) => {
     indexing.fromOne(calls.read(parsed.value, parsed.line));
     named.add(line);
   });
@@ -50,7 +51,7 @@ export async function readCallOpening(sections: readonly Section[]): Promise<Cal
   const opening = new Opening();
   const asked = new Map<string, number>();
   const entries = new OldEntries();
-  const { header, reader } = await readAll(
+  const { header, reader } = yield* readAll(
     sections,
     { ...indexing.shifts, omitted },
     (line, section, parsed) => {
@@ -67,7 +68,7 @@ export async function readCallOpening(sections: readonly Section[]): Promise<Cal
   return { file, opening, omitted, names: [...reader.servers.keys()], entries, wasAsked };
 }
 
-async function readAll(
+function* readAll(
   sections: readonly Section[],
   numbering: Numbering,
   take: (line: Line, section: number, parsed: ParsedLine) => void,
@@ -81,8 +82,8 @@ async function readAll(
   lines.reader.addsServers = true;
 
   for (const [number, { file, read }] of sections.entries())
-    for await (const batch of read())
-      for (const parsed of batch)
+    for (const batch of read())
+      for (const parsed of yield* receive(batch))
         atLine(file, parsed.line, () =>
           take(readLine(parsed.value as DecodedCall, false, lines.reader), number, parsed),
         );

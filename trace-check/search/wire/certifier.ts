@@ -8,6 +8,7 @@ import { MAX_CERTIFIED_START } from "../../kernel/start.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
 import type { Kernel } from "../../kernel/verify.ts";
 import type { Section } from "../../read/files/sections.ts";
+import { type Batches, receive, type Work } from "../../read/files/work.ts";
 import {
   type Certification,
   createKernel,
@@ -66,17 +67,17 @@ export class WireCertifier {
   }
 
   /** The verdict of the first numbering that is certified, or of the one that gets furthest. */
-  async certify(rules: RulesReading = {}): Promise<Certification> {
+  *certify(rules: RulesReading = {}): Work<Certification> {
     try {
-      if (!this.#feed.isComplete) await this.#readAgain();
+      if (!this.#feed.isComplete) yield* this.#readAgain();
       const numberings = this.#listNumberings(rules);
 
       // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
       for (let window = this.#options.period ?? WINDOW; window < this.#feed.count; window *= 32) {
-        const result = await chooseBest(this.#searchEach(numberings, window, rules));
+        const result = yield* chooseBest(this.#searchEach(numberings, window, rules));
         if (result.verdict.isCertified) return result;
       }
-      return await chooseBest(this.#searchEach(numberings, Number.POSITIVE_INFINITY, rules));
+      return yield* chooseBest(this.#searchEach(numberings, Number.POSITIVE_INFINITY, rules));
     } catch (error) {
       // No rule is broken. So whatever stops the search costs only the certificate.
       return { verdict: rejectAtHeader(this.#source, errorText(error)), certificate: null };
@@ -96,19 +97,19 @@ export class WireCertifier {
   }
 
   /** One search for each numbering and each past. */
-  async *#searchEach(
+  *#searchEach(
     numberings: readonly Numbering[],
     window: number,
     { hasGaps = false, hasExcusedReceipt = false }: RulesReading,
-  ): AsyncGenerator<Attempt> {
+  ): Batches<Attempt> {
     for (const numbering of numberings) {
       if (this.#isUsed || numbering !== this.#reading.numbering)
-        await this.#readAgain({ numbering });
+        yield* this.#readAgain({ numbering });
 
       for (const past of this.#listPasts()) {
-        if (this.#isUsed) await this.#readAgain();
+        if (this.#isUsed) yield* this.#readAgain();
         const result = this.#search(window, { past, hasGaps, hasExcusedReceipt });
-        yield { ...result, hasPast: past !== undefined };
+        yield [{ ...result, hasPast: past !== undefined }];
       }
     }
   }
@@ -137,9 +138,10 @@ export class WireCertifier {
     return this.#feed.sections;
   }
 
-  async #readAgain(changes: Partial<Reading> = {}): Promise<void> {
+  *#readAgain(changes: Partial<Reading> = {}): Work<void> {
     this.#reading = { ...this.#reading, ...changes };
-    for (const section of this.#prepare()) for await (const _ of section.read());
+    for (const section of this.#prepare())
+      for (const batch of section.read()) yield* receive(batch);
   }
 
   #search(window: number, missing: Missing): Certification {
@@ -190,12 +192,13 @@ export class WireCertifier {
 }
 
 /** The first attempt that is certified, or else the one that gets furthest. */
-async function chooseBest(attempts: AsyncIterable<Attempt>): Promise<Certification> {
+function* chooseBest(attempts: Batches<Attempt>): Work<Certification> {
   const stops: { verdict: NotCertified; hasPast: boolean }[] = [];
-  for await (const { verdict, certificate, hasPast } of attempts) {
-    if (verdict.isCertified) return { verdict, certificate };
-    stops.push({ verdict, hasPast });
-  }
+  for (const batch of attempts)
+    for (const { verdict, certificate, hasPast } of yield* receive(batch)) {
+      if (verdict.isCertified) return { verdict, certificate };
+      stops.push({ verdict, hasPast });
+    }
 
   // That a late trace is not one of new servers explains nothing.
   stops.sort((a, b) => Number(b.hasPast) - Number(a.hasPast) || b.verdict.line - a.verdict.line);

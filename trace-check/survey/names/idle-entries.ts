@@ -4,6 +4,7 @@ import { nameOf } from "../../kernel/json.ts";
 import { isIgnoring } from "../../kernel/mapping.ts";
 import { type Path, parseRule, type Rule, readPath, writePath } from "../../kernel/notation.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
+import type { Work } from "../../read/files/work.ts";
 import {
   type Census,
   isReadByKeys,
@@ -42,11 +43,11 @@ interface Context {
 }
 
 /** A misspelled entry, or an idle one with an effect, supports no accusation and no certificate. */
-export async function doubtIdleEntries(
+export function* doubtIdleEntries(
   census: Census,
   trials: Trials,
   { trial, guessed, ofFile }: Context,
-): Promise<Partial<Doubts>> {
+): Work<Partial<Doubts>> {
   const idle = [...census.mapping.stated].flatMap((rule) => {
     const misfit = findMisfit(rule, census);
     return misfit === null ? [] : { rule, ...misfit };
@@ -60,7 +61,7 @@ export async function doubtIdleEntries(
   // A single misspelled entry leaves a trace its exit code 0, unless it hides a failure.
   const isInvalid =
     wrong.meant !== null &&
-    (ofFile.length > 0 || !passes(trial) || (await failsIfCorrected(wrong, guessed, trials)));
+    (ofFile.length > 0 || !passes(trial) || (yield* failsIfCorrected(wrong, guessed, trials)));
 
   const question = ask(wrong, listUses(wrong.rule, census)[0] ?? locate(correct(wrong), census));
   return {
@@ -99,15 +100,11 @@ function correct({ rule, written, meant }: IdleEntry): Rule {
   return parseRule(text.slice(0, at) + meant + text.slice(at + written.length)) ?? rule;
 }
 
-async function failsIfCorrected(
-  idle: IdleEntry,
-  { mapping }: Trial,
-  { run }: Trials,
-): Promise<boolean> {
+function* failsIfCorrected(idle: IdleEntry, { mapping }: Trial, { run }: Trials): Work<boolean> {
   const entries = [...mapping.stated]
     .reverse()
     .map((it) => (it === idle.rule ? correct(idle) : it));
-  return (await run(entries)).result === "failed";
+  return (yield* run(entries)).result === "failed";
 }
 
 /** Null if the entry fits, or if nothing in the trace could show that. */

@@ -1,6 +1,7 @@
 /** A proposal ignores what it has not understood. So an `ignore` in a file supports no failure. */
 import { isIgnoring } from "../../kernel/mapping.ts";
 import type { Rule } from "../../kernel/notation.ts";
+import type { Work } from "../../read/files/work.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
 import { writePrefix } from "../../read/mapping/spellings.ts";
 import type { Accusation } from "../../verdict/findings.ts";
@@ -13,16 +14,16 @@ import { findProposal } from "./refine.ts";
 import { isBetter, type Trials } from "./trial.ts";
 
 /** @param ofFile the entries of `--mapping` */
-export async function doubtIgnores(
+export function* doubtIgnores(
   sample: Sample,
   trials: Trials,
   ofFile: readonly Rule[],
-): Promise<Partial<Doubts>> {
+): Work<Partial<Doubts>> {
   const { plain, stated } = trials;
   const binding = stated.filter((rule) => !ofFile.includes(rule) || !mayBeProposed(rule));
   if (plain.result !== "failed" || binding.length === stated.length) return {};
 
-  const proposal = await findProposal(sample, binding, trials, mayExplainFailure);
+  const proposal = yield* findProposal(sample, binding, trials, mayExplainFailure);
   const { guesses, trial, census } = proposal;
   const explaining = guesses.filter(mayExplainFailure);
   if (explaining[0] === undefined || !isBetter(trial, plain)) return {};

@@ -2,21 +2,19 @@
 import { isObject } from "../../kernel/json.ts";
 import { fieldsOf } from "../../read/files/fields.ts";
 import type { Section } from "../../read/files/sections.ts";
+import { receive, type Work } from "../../read/files/work.ts";
 import type { Library } from "../../read/mapping/libraries.ts";
 import { Question } from "../../verdict/question.ts";
 import type { Doubts } from "./doubts.ts";
 import { passes, type Trial } from "./trial.ts";
 
 /** @param plain the trial without guesses */
-export async function doubtLibrary(
-  logged: readonly Section[],
-  plain: Trial,
-): Promise<Partial<Doubts>> {
+export function* doubtLibrary(logged: readonly Section[], plain: Trial): Work<Partial<Doubts>> {
   const library = [...plain.mapping.speller.libraries.used].find(({ findLimit }) => findLimit);
   if (library === undefined || passes(plain)) return {};
 
   for (const section of logged) {
-    const question = await findLimitIn(section, library);
+    const question = yield* findLimitIn(section, library);
     if (question === null) continue;
 
     // One file is in the order of time, so the lines before the limit do not depend on it.
@@ -29,15 +27,15 @@ export async function doubtLibrary(
   return {};
 }
 
-async function findLimitIn(
+function* findLimitIn(
   { file, read }: Section,
   { name, findLimit }: Library,
-): Promise<Question | null> {
+): Work<Question | null> {
   const remedy = "Use its wrapper: see loggers/README.md";
   const lastVotes = new Map<unknown, unknown>();
 
-  for await (const lines of read(() => {})) {
-    for (const { value, line } of lines) {
+  for (const batch of read(() => {})) {
+    for (const { value, line } of yield* receive(batch)) {
       const { server, sent } = fieldsOf(value);
       for (const message of [sent].flat().filter(isObject)) {
         const limit = findLimit?.(message, lastVotes.get(server));

@@ -1,4 +1,6 @@
 /** Whether the check reads a trace with the guesses, and what then rests on them. */
+
+import type { Work } from "../../read/files/work.ts";
 import { type Guess, isAnswer } from "../../read/mapping/guess/guess.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { askToConfirm, listUses } from "./ask.ts";
@@ -21,11 +23,11 @@ interface Reading extends Partial<Doubts> {
 }
 
 /** docs/mapping.md has an example of each case. @param file where the proposal is written */
-export async function chooseReading(
+export function* chooseReading(
   proposal: TriedProposal,
   trials: Trials,
   file?: string,
-): Promise<Reading> {
+): Work<Reading> {
   const { plain } = trials;
   const { guesses, suspects, trial: guessed } = proposal;
   const isSuspect = suspects.length > 0 && plain.result === "certified";
@@ -44,7 +46,7 @@ export async function chooseReading(
   }
 
   // 3. Only the guesses by name show a fault.
-  if (await failsByNames(proposal, trials))
+  if (yield* failsByNames(proposal, trials))
     return { trial: guessed, unknowns: [{ askAbout: () => question }] };
 
   // 4. A certificate would rest on a guess, or on an unread value.
@@ -95,13 +97,10 @@ function mayMendInput({ guesses, trial }: TriedProposal, plain: Trial): boolean 
   return !stays || !guesses.every(onlyAdds);
 }
 
-async function failsByNames(
-  { guesses, trial }: TriedProposal,
-  { run, stated }: Trials,
-): Promise<boolean> {
+function* failsByNames({ guesses, trial }: TriedProposal, { run, stated }: Trials): Work<boolean> {
   const named = guesses.filter(({ evidence }) => evidence === "name");
   if (trial.result !== "failed" || named.length === 0) return false;
-  return named.length === guesses.length || (await run([...named, ...stated])).result === "failed";
+  return named.length === guesses.length || (yield* run([...named, ...stated])).result === "failed";
 }
 
 /** A run that is certified without snapshots or pre-votes does not depend on their names. */

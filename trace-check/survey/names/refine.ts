@@ -1,5 +1,6 @@
 /** Improves the guesser's proposal by trials, one change at a time. */
 import type { Rule } from "../../kernel/notation.ts";
+import type { Work } from "../../read/files/work.ts";
 import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { type Lessons, type Proposal, propose } from "../../read/mapping/guess/propose.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
@@ -21,16 +22,16 @@ export interface TriedProposal extends ReviewedProposal {
  *
  * @param matters guesses get a trial only if this holds for one of them
  */
-export async function findProposal(
+export function* findProposal(
   sample: Sample,
   stated: readonly Rule[],
   trials: Trials,
   matters: (guess: Guess) => boolean = () => true,
-): Promise<TriedProposal> {
+): Work<TriedProposal> {
   let lessons: Lessons = trials.spelling;
   let best = propose(sample, stated, lessons);
   let trial = best.guesses.some(matters)
-    ? await trials.run([...best.guesses, ...stated])
+    ? yield* trials.run([...best.guesses, ...stated])
     : trials.plain;
 
   const tried = new Set<string>();
@@ -47,7 +48,7 @@ export async function findProposal(
 
     const entries = [...other.guesses, ...stated];
     const otherTrial = other.guesses.some(matters)
-      ? await trials.challenge(trial, entries)
+      ? yield* trials.challenge(trial, entries)
       : trials.plain;
     const excuses = mayExplainFailure(change) && failsLater(otherTrial, trial);
     if (excuses || isBetter(otherTrial, trial)) [lessons, best, trial] = [next, other, otherTrial];

@@ -2,6 +2,7 @@
 import { requireRule } from "../../kernel/mapping.ts";
 import type { Rule } from "../../kernel/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
+import { type Work, waitFor } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import { takeCensus } from "../../read/mapping/census.ts";
 import { convertReplyNames, namesReply } from "../../read/mapping/released.ts";
@@ -40,54 +41,51 @@ export interface Names extends Doubts {
 }
 
 /** @throws TraceFormatError if a header is invalid */
-export async function surveyNames(
+export function* surveyNames(
   logged: readonly Section[],
   options: MappingOptions & { readonly from?: string | undefined },
   probe: Probe,
-): Promise<Names> {
+): Work<Names> {
   // The format of etcd's raft has fixed names.
   if (options.from !== undefined) return { sections: logged, ...combine([]) };
 
   // Any line may have a new name, and only reading it shows that. So this trial takes all lines.
   const { mapping, onProposal, onCanonical } = options;
-  const { stated, ofFile } = await parseEntries(logged, options);
+  const { stated, ofFile } = yield* parseEntries(logged, options);
   const mayGuess = mapping === undefined || onProposal !== undefined;
-  const trials = await tryKnownNames(logged, stated, mayGuess ? undefined : "strict", probe);
+  const trials = yield* tryKnownNames(logged, stated, mayGuess ? undefined : "strict", probe);
   const { plain } = trials;
   if (isClear(plain, ofFile) && !onProposal && !onCanonical)
     return { sections: plain.sections, ...combine([]) };
 
-  const sample = await takeSample(logged);
+  const sample = yield* takeSample(logged);
   const census = takeCensus(sample, stated, trials.spelling);
-  const proposal = mayGuess ? await findProposal(sample, stated, trials) : null;
+  const proposal = mayGuess ? yield* findProposal(sample, stated, trials) : null;
   const guessed = proposal?.trial ?? plain;
   if (proposal !== null) onProposal?.(proposal);
-  await onCanonical?.(guessed.sections, guessed !== plain);
+  if (onCanonical) yield* waitFor(onCanonical(guessed.sections, guessed !== plain));
 
   // The user gets one question. A wrong entry comes first, because it leaves a name to be guessed.
-  const reading = proposal && (await chooseReading(proposal, trials, options.proposalFile));
+  const reading = proposal && (yield* chooseReading(proposal, trials, options.proposalFile));
   const trial = reading?.trial ?? plain;
   const doubts = combine([
-    await doubtLibrary(logged, plain),
-    await doubtIdleEntries(census, trials, { trial, guessed, ofFile }),
+    yield* doubtLibrary(logged, plain),
+    yield* doubtIdleEntries(census, trials, { trial, guessed, ofFile }),
     reading ?? {},
     { unknowns: listUnread(census) },
-    await doubtIgnores(sample, trials, ofFile),
-    await doubtNumbers(census, trials),
+    yield* doubtIgnores(sample, trials, ofFile),
+    yield* doubtNumbers(census, trials),
   ]);
   return { sections: trial.sections, ...doubts };
 }
 
 /** The user's entries, and those of them that only the file of a whole mapping has. */
-async function parseEntries(
-  logged: readonly Section[],
-  { mapping = [], read = [] }: MappingOptions,
-) {
+function* parseEntries(logged: readonly Section[], { mapping = [], read = [] }: MappingOptions) {
   const ofHeaders = readHeaderEntries(logged).map(requireRule);
   const ofFile = mapping.map(requireRule);
   const all = [...ofHeaders, ...ofFile, ...read.map(requireRule)];
 
-  const stated = all.some(namesReply) ? convertReplyNames(all, await takeSample(logged)) : all;
+  const stated = all.some(namesReply) ? convertReplyNames(all, yield* takeSample(logged)) : all;
   return { stated, ofFile };
 }
 

@@ -2,6 +2,7 @@
 import type { Rule } from "../../kernel/notation.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
+import { receive, type Work } from "../../read/files/work.ts";
 import { mapSections, type OpenMapping, openMapping } from "../../read/mapping/canonical.ts";
 import type { SpellingOptions } from "../../read/mapping/spellings.ts";
 import { decide } from "../../verdict/decide.ts";
@@ -16,7 +17,7 @@ export interface Effort {
 }
 
 /** Checks canonical sections. */
-export type Probe = (sections: readonly Section[], effort: Effort) => Promise<Probed>;
+export type Probe = (sections: readonly Section[], effort: Effort) => Work<Probed>;
 
 export interface Probed {
   readonly findings: readonly Finding[];
@@ -49,44 +50,44 @@ export interface Trials {
   readonly spelling: SpellingOptions;
   /** The trial with those entries and the known spellings, and without a guess. */
   readonly plain: Trial;
-  run(entries: readonly Rule[]): Promise<Trial>;
+  run(entries: readonly Rule[]): Work<Trial>;
   /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
-  challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Promise<Trial>;
+  challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Work<Trial>;
 }
 
 /** Makes the first trial. @throws TraceFormatError if a header is invalid */
-export async function tryKnownNames(
+export function* tryKnownNames(
   logged: readonly Section[],
   stated: readonly Rule[],
   mode: SpellingOptions["mode"],
   probe: Probe,
-): Promise<Trials> {
-  const usual = await openTrials(logged, stated, { mode }, probe);
+): Work<Trials> {
+  const usual = yield* openTrials(logged, stated, { mode }, probe);
   const { result, mapping } = usual.plain;
   const { used, readsState } = mapping.speller.libraries;
   if (used.size === 0 || result === "certified" || (result === "failed" && !readsState))
     return usual;
 
   // A program may use a library's names for something else.
-  const other = await openTrials(logged, stated, { mode, withoutLibraries: true }, probe);
+  const other = yield* openTrials(logged, stated, { mode, withoutLibraries: true }, probe);
   return other.plain.result === "certified" ? other : usual;
 }
 
-async function openTrials(
+function* openTrials(
   logged: readonly Section[],
   stated: readonly Rule[],
   spelling: SpellingOptions,
   probe: Probe,
-): Promise<Trials> {
-  const tryOn = async (
+): Work<Trials> {
+  const tryOn = function* (
     lines: readonly Section[],
     entries: readonly Rule[],
     options: SpellingOptions,
     effort: Effort = {},
-  ) => {
+  ) {
     const mapping = openMapping(lines[0]?.header.value, entries, options);
-    const sections = await mapSections(lines, mapping);
-    const probed = await probe(sections, effort);
+    const sections = yield* mapSections(lines, mapping);
+    const probed = yield* probe(sections, effort);
 
     const { findings } = probed;
     return {
@@ -102,36 +103,36 @@ async function openTrials(
   const run = (entries: readonly Rule[], effort?: Effort) =>
     tryOn(logged, entries, lenient, effort);
 
-  let head: Promise<readonly Section[] | null> | undefined;
-  const challenge = async (rival: Trial, entries: readonly Rule[], effort?: Effort) => {
-    if (rival.result !== "failed" || rival.line > FIRST_LINES) return await run(entries, effort);
-    head ??= takeHead(logged);
-    const lines = await head;
-    if (lines === null) return await run(entries, effort);
+  let head: readonly Section[] | null | undefined;
+  const challenge = function* (rival: Trial, entries: readonly Rule[], effort?: Effort) {
+    if (rival.result !== "failed" || rival.line > FIRST_LINES) return yield* run(entries, effort);
+    if (head === undefined) head = yield* takeHead(logged);
+    const lines = head;
+    if (lines === null) return yield* run(entries, effort);
 
-    const trial = await tryOn(lines, entries, lenient, effort);
-    if (trial.result !== "failed" || trial.line > rival.line) return await run(entries, effort);
+    const trial = yield* tryOn(lines, entries, lenient, effort);
+    if (trial.result !== "failed" || trial.line > rival.line) return yield* run(entries, effort);
 
     // A cut can break a rule too. It has not, if the rival gets as far as without it.
-    const control = await tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
-    return control.line === rival.line ? trial : await run(entries, effort);
+    const control = yield* tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
+    return control.line === rival.line ? trial : yield* run(entries, effort);
   };
-  return { stated, spelling, plain: await tryOn(logged, stated, spelling), run, challenge };
+  return { stated, spelling, plain: yield* tryOn(logged, stated, spelling), run, challenge };
 }
 
 /** The first lines of each file. Null if the files have too few more to gain by it. */
-async function takeHead(logged: readonly Section[]): Promise<readonly Section[] | null> {
+function* takeHead(logged: readonly Section[]): Work<readonly Section[] | null> {
   const head: Section[] = [];
   let isLong = false;
   for (const section of logged) {
     let lines: readonly ParsedLine[] = [];
-    for await (const batch of section.read(() => {})) {
-      lines = lines.concat(batch);
+    for (const batch of section.read(() => {})) {
+      lines = lines.concat(yield* receive(batch));
       if (lines.length > 2 * FIRST_LINES) break;
     }
 
     isLong ||= lines.length > 2 * FIRST_LINES;
-    const read = async function* () {
+    const read = function* () {
       yield lines.slice(0, FIRST_LINES);
     };
     head.push({ ...section, read });

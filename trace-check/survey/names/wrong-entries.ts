@@ -5,6 +5,7 @@
 import { findValueType } from "../../kernel/canonical.ts";
 import { requireRule } from "../../kernel/mapping.ts";
 import { type Rule, writePath } from "../../kernel/notation.ts";
+import type { Work } from "../../read/files/work.ts";
 import type { Census, Sighting } from "../../read/mapping/census.ts";
 import { isPlausible } from "../../read/mapping/guess/candidates.ts";
 import { isAnswer } from "../../read/mapping/guess/guess.ts";
@@ -28,10 +29,10 @@ interface Used {
 }
 
 /** The note for a trace that fails with the user's entries, if one of them looks wrong. */
-export async function doubtNumbers(
+export function* doubtNumbers(
   census: Census,
   { plain, stated, challenge }: Trials,
-): Promise<Partial<Doubts>> {
+): Work<Partial<Doubts>> {
   if (plain.result !== "failed") return {};
 
   const numbers = listNumbers(census);
@@ -46,7 +47,7 @@ export async function doubtNumbers(
 
   for (const change of changes.slice(0, Math.min(MAX_TRIALS, Math.ceil(MAX_LINES / plain.line)))) {
     const entries = stated.map((rule) => change.get(rule) ?? rule);
-    if ((await challenge(plain, entries, { skipsHarm: true })).result !== "certified") continue;
+    if ((yield* challenge(plain, entries, { skipsHarm: true })).result !== "certified") continue;
 
     const note = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
     return { notes: [note] };
