@@ -4,8 +4,6 @@
  * modules that need Node.
  */
 
-export { HandlerChecker, type LineFailure } from "./live/handler-checker.ts";
-export { HarmChecker } from "./live/harm-checker.ts";
 export { parseJson } from "./read/files/json.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
 export { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./read/files/source.ts";

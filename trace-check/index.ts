@@ -12,6 +12,8 @@ export { Interpreter } from "./kernel/interpreter.ts";
 export { filterMet, requireRule } from "./kernel/mapping.ts";
 export { parseRule, type Rule, readPath, writePath } from "./kernel/notation.ts";
 export { Rejection } from "./kernel/verdict.ts";
+export { HandlerChecker, type LineFailure } from "./live/handler-checker.ts";
+export { HarmChecker } from "./live/harm-checker.ts";
 export type * from "./public-types.ts";
 export { emptyBasis } from "./read/basis.ts";
 export { canonicalJson } from "./read/files/json.ts";

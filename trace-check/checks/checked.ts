@@ -7,7 +7,11 @@ import type { Accusation, Finding } from "../verdict/findings.ts";
 import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
 import type { Counted, WireOptions } from "./wire.ts";
 
-export type ChecksOptions = WireOptions & Parameters<typeof checkAndCertifyCalls>[1];
+export type ChecksOptions = WireOptions &
+  Parameters<typeof checkAndCertifyCalls>[1] & {
+    /** Whether a simulator has logged one run from its start, with a line for each call and restart. */
+    readonly isSimulated?: boolean | undefined;
+  };
 
 /** What a report shows. An engine may still have to confirm the steps of a checker of calls. */
 export type Shown = { readonly ready: Counted } | { readonly checker: CallChecker };

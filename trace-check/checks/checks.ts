@@ -43,8 +43,8 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
 
   const asCalls = yield* orInvalid(checkAsCalls(sections, options));
   const doubt = describeDoubtOfThreads(asCalls);
-  if (doubt === null || options.from || options.strict || (yield* showsState(sections)))
-    return asCalls;
+  const areWholeCalls = options.from || options.strict || options.isSimulated;
+  if (doubt === null || areWholeCalls || (yield* showsState(sections))) return asCalls;
 
   // Nothing says that a line is a whole call. The rules for messages hold with any threads.
   const asMessages = yield* orInvalid(checkAsMessages(sections, options));

@@ -1,28 +1,26 @@
 /**
- * The stages of `stages.ts` for a handler trace that is still being recorded. The survey has only
- * the lines so far, so an accusation in doubt waits for later ones. It does not need Node.
+ * Checks a handler trace that is still being recorded. The running search says when to ask, and the
+ * stages give each verdict, from the recorded lines.
  */
 
+import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Basis } from "../read/basis.ts";
-import { atLine, HEADER_LINE } from "../read/files/traces.ts";
-import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
-import { CallReader } from "../read/handlers/read-call.ts";
-import { accuseCall } from "../report/explain/calls/accusation.ts";
+import { WHOLE_FILE } from "../read/files/traces.ts";
+import type { Call } from "../read/handlers/call.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
-import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
 import { findDesign } from "../report/explain/calls/find-design.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import { MEANINGS, type Words } from "../report/explain/meanings.ts";
 import { requireAllowable } from "../search/calls/allowable.ts";
-import { CallChecker } from "../search/calls/checker.ts";
-import { basisOf, notesAtEnd } from "../search/calls/summary.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import { basisOf } from "../search/calls/summary.ts";
 import type { AllowedRule } from "../search/safe-raft/allowed.ts";
 import type { Difference } from "../search/safe-raft/notes.ts";
-import { LineSurvey } from "../survey/lines.ts";
-import { RunningNames } from "../survey/names/running.ts";
-import { type Decision, decide } from "../verdict/decide.ts";
-import { type Accusation, weigh } from "../verdict/findings.ts";
+import type { Outcome } from "../stages/outcome.ts";
+import { Question } from "../verdict/question.ts";
+import { RecordedLines } from "./recorded-lines.ts";
+import { RunningSearch } from "./running-search.ts";
 
 /** The first line that fails. */
 export interface LineFailure {
@@ -32,22 +30,22 @@ export interface LineFailure {
   readonly message: string;
 }
 
-/** The checker of one execution whose lines come in the order of time. */
+/** The checker of one execution whose lines come in the order of time. It gives the verdicts of `checkTraces`. */
 export class HandlerChecker {
   /** The last line, with the format's own names and with indexes from 1. */
   call: Call | null = null;
   failure: LineFailure | null = null;
-  readonly #checker: CallChecker;
-  readonly #names: RunningNames;
-  readonly #reader: CallReader;
-  /** The lines that were read and not checked. */
-  readonly #waiting: Call[] = [];
-  readonly #survey: LineSurvey;
-  /** The call at which the search has stopped. */
-  #accusation: Accusation | null = null;
-  /** Whether it rests on a field that no line has had. Any later line may have it, so it waits. */
-  #awaitsField = false;
-  #line = HEADER_LINE;
+  readonly #search: RunningSearch;
+  readonly #lines: RecordedLines;
+  readonly #options: { strict: boolean; allow: readonly string[]; isSimulated: boolean };
+  /** How far the stages have checked, and their answer: an outcome or a question. */
+  #checkedUpTo = 0;
+  #outcome: Outcome | null = null;
+  #question: TraceFormatError | null = null;
+  /** Whether that question goes away if a later line applies a command in the form of its entry. */
+  #awaitsCommand = false;
+  /** Whether an invalid line has followed the failure. The trace ends before that line. */
+  #hasEnded = false;
 
   /** @param header the first line, parsed @throws TraceFormatError */
   constructor(
@@ -56,26 +54,31 @@ export class HandlerChecker {
       name = "trace",
       strict = false,
       allow = [],
-    }: { name?: string; strict?: boolean; allow?: readonly string[] } = {},
+      simulated = false,
+    }: {
+      name?: string;
+      strict?: boolean;
+      allow?: readonly string[];
+      /**
+       * Whether you make each call yourself, log each call and restart, and never change a line
+       * later. The first failure then ends the trace, and a run without a stop is read only once.
+       */
+      simulated?: boolean;
+    } = {},
   ) {
     requireAllowable(allow);
-    this.#names = new RunningNames(name, { value: header, line: HEADER_LINE });
-    this.#checker = atLine(
-      name,
-      HEADER_LINE,
-      () =>
-        new CallChecker(readHandlerHeader(this.#names.lines.header.value), {
-          name,
-          strict,
-          allow,
-          diagnose: diagnosisOf,
-        }),
-    );
-    this.#reader = new CallReader(name, this.#checker.indexing);
-    this.#survey = new LineSurvey(this.#checker.cluster.header);
+    this.#options = { strict, allow, isSimulated: simulated };
+    this.#search = new RunningSearch(header, { name, strict, allow });
+    this.#lines = new RecordedLines(name, { mayChange: !simulated });
+    this.#lines.add({ format: "lockstep-raft-handlers", ...(header as object) });
   }
 
-  /** Checks the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
+  /**
+   * Checks the next line, parsed. A failure is the verdict on the lines up to it. Later lines do
+   * not throw, and count only in `finish`.
+   *
+   * @throws TraceFormatError
+   */
   take(value: unknown): LineFailure | null {
     this.read(value);
     return this.catchUp();
@@ -88,69 +91,99 @@ export class HandlerChecker {
    * @throws TraceFormatError
    */
   read(value: unknown): void {
-    if (this.failure !== null) return;
-    const { name, indexing } = this.#checker;
-    const line = ++this.#line;
-    const canonical = this.#names.read({ value, line });
-    const call = atLine(name, line, () => this.#reader.read(canonical, line));
-    this.#survey.takeCall(call, indexing);
-    this.#waiting.push(call);
-    this.call = call.isInitial ? call : indexing.fromOne(call);
+    const line = this.#lines.last + 1;
+    if (this.failure === null) {
+      try {
+        this.call = this.#search.read(value, line);
+      } finally {
+        this.#lines.add(value);
+      }
+      return;
+    }
+
+    this.#hasEnded ||= this.#options.isSimulated || !this.#search.canRead(value, line);
+    if (!this.#hasEnded) this.#lines.add(value);
   }
 
   /** Checks the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
   catchUp(): LineFailure | null {
-    const checker = this.#checker;
-    for (const call of this.#waiting.splice(0))
-      if (checker.failure === null && checker.admit(call)) checker.take(call);
+    const search = this.#search;
+    search.catchUp();
+    if (search.stop === null || this.failure !== null) return this.failure;
 
-    const decision = this.#awaitsField ? null : this.#decide();
-    const { commands } = this.#survey;
-    const mayBeSettled = this.#awaitsField || (commands.differ && !commands.isSettled);
-    if (decision?.verdict === "NO VERDICT" && !mayBeSettled) throw decision.question;
+    if (this.#checkedUpTo < search.stop) this.#check(search.stop);
+    if (this.#isDue) this.#check(this.#lines.last);
+
+    const question = this.#question;
+    const mayWait = question instanceof Question && (search.awaitsCommand || search.awaitsField);
+    if (question !== null && !mayWait) throw question;
     return this.failure;
-  }
-
-  /** Applies the table to the lines so far, and keeps a failure. Null if nothing was found. */
-  #decide(): Decision | null {
-    const checker = this.#checker;
-    if (checker.failure === null || this.failure !== null) return null;
-    this.#accusation ??= accuseCall(checker, checker.failure);
-
-    const byLines = weigh(this.#accusation, this.#survey.unknowns);
-    const byNames = weigh(byLines, this.#names.listUnknowns());
-    this.#awaitsField = byNames !== byLines;
-
-    const decision = decide([byNames]);
-    if (decision.verdict === "FAILED") {
-      const { line, rule, text: message } = decision.first;
-      this.failure ??= { line, rule, message };
-    }
-    return decision;
   }
 
   /**
-   * Ends the trace. An earlier line fails now if it lacks a command that no later line has.
+   * Ends the trace, and gives the verdict on all its lines. A later line can make an earlier one
+   * fail, and it can explain a failure that `take` has returned.
    *
-   * @throws TraceFormatError with the question, if an accusation is still in doubt
+   * @throws TraceFormatError with the question, if the trace has no verdict
    */
   finish(): LineFailure | null {
-    this.catchUp();
-    this.#checker.end();
+    const { isSimulated } = this.#options;
+    if (isSimulated) this.catchUp();
+    else this.#search.catchUp();
 
-    const decision = this.#decide();
-    if (decision?.verdict === "NO VERDICT") throw decision.question;
+    const isOpen = this.#search.end();
+    const checksAll = !isSimulated && this.#lines.isWhole;
+    if (checksAll || (isOpen && this.failure === null)) this.#check(this.#lines.last);
+
+    // Only `end` complains of a trace in which nothing can be compared.
+    if (this.#question !== null && (isOpen || this.#question.line !== WHOLE_FILE))
+      throw this.#question;
     return this.failure;
+  }
+
+  /** Whether the stages should get the lines after a stop that was no failure. */
+  get #isDue(): boolean {
+    if (this.failure !== null) return false;
+    if (this.#question !== null) return this.#awaitsCommand && !this.#search.awaitsCommand;
+    // The search cannot go on. With each doubling, the cost stays linear.
+    return this.#lines.last >= 2 * this.#checkedUpTo;
+  }
+
+  /** Takes the verdict of the stages on the lines up to this one. */
+  #check(last: number): void {
+    if (last === this.#checkedUpTo) return;
+    const skipsCertificates = this.#options.isSimulated && last === this.#search.stop;
+    const answer = this.#lines.check(last, { ...this.#options, skipsCertificates });
+
+    this.#checkedUpTo = last;
+    this.#awaitsCommand = this.#search.awaitsCommand || last < this.#lines.last;
+    this.#question = answer instanceof TraceFormatError ? answer : null;
+    this.#outcome = answer instanceof TraceFormatError ? null : answer;
+    const broken = this.#outcome?.broken;
+    this.failure = broken ? { line: broken.line, rule: broken.rule, message: broken.text } : null;
+  }
+
+  /** The search of the stages if it has got further, and otherwise the running one. */
+  get #checker(): CallChecker {
+    const outcome = this.#outcome;
+    const isFurther = this.#search.stop !== null || this.failure !== null;
+    return isFurther && outcome && "checker" in outcome ? outcome.checker : this.#search.checker;
+  }
+
+  /** The report of a verdict that rests on messages or on harm, and not on a search of calls. */
+  get #ready() {
+    return this.#outcome && "ready" in this.#outcome ? this.#outcome.ready : null;
   }
 
   /** The allowed rules. The proof covers the verdict only if each has a count of 0. */
   get allowed(): readonly AllowedRule[] {
-    return this.#checker.cluster.allowed.all;
+    const ofMessages = this.failure === null ? this.#ready?.counts.allowed : undefined;
+    return ofMessages ?? this.#checker.cluster.allowed.all;
   }
 
   /** What is added to positions in the log and to commit indexes, so that the first entry has index 1. */
   get shifts(): { positions: number; progress: number; hasPlaceholder: boolean } {
-    return this.#checker.indexing.shifts;
+    return this.#search.checker.indexing.shifts;
   }
 
   /** The safe differences from the paper so far, one for each kind. */
@@ -160,13 +193,13 @@ export class HandlerChecker {
 
   /** What the lines so far have logged, and what they have not. */
   get basis(): Basis {
-    return basisOf(this.#checker);
+    return this.#ready?.counts.basis ?? basisOf(this.#checker);
   }
 
   /** The name of the safe design that the failure fits, if there is one. */
   get safeDesign(): string | undefined {
     const checker = this.#checker;
-    return checker.failure ? findDesign(checker, checker.failure) : undefined;
+    return checker.failure && !this.#ready ? findDesign(checker, checker.failure) : undefined;
   }
 
   /**
@@ -179,6 +212,7 @@ export class HandlerChecker {
     words: Words = new Map(MEANINGS),
     options: { namesDesigns?: boolean } = {},
   ): Explanation | null {
+    if (this.#ready) return this.#ready.checked?.explanation ?? null;
     const checker = this.#checker;
     return (
       checker.failure && explainCall(checker, checker.failure, asEvents(checker), words, options)
@@ -192,9 +226,7 @@ export class HandlerChecker {
    */
   end(): readonly string[] {
     this.finish();
-    return notesAtEnd(this.#checker.name, this.#checker, [
-      ...this.#names.lines.notices,
-      ...this.#reader.notices,
-    ]);
+    if (this.#question !== null) throw this.#question;
+    return this.#outcome?.notes ?? this.#search.listNotes();
   }
 }

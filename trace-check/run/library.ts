@@ -1,6 +1,6 @@
 /** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
 
-import { parseJson } from "../read/files/json.ts";
+import { lineJson } from "../read/files/json.ts";
 import type { Source } from "../read/files/source.ts";
 import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
 import { readWords } from "../report/explain/words.ts";
@@ -103,16 +103,4 @@ function sourceOf(trace: string | TraceLines, position: number): string | Source
     (line) => `${typeof line === "string" ? line.trimEnd() : lineJson(line)}\n`,
   );
   return { file: trace.name ?? `trace ${position + 1}`, content: Buffer.from(text.join("")) };
-}
-
-/**
- * A line as JSON. JSON.stringify would write a Map or a Set as {}, and different commands would
- * look the same.
- */
-function lineJson(line: object): string {
-  return JSON.stringify(line, (_, value: unknown) => {
-    if (value instanceof Map) return Object.fromEntries(value);
-    if (typeof value === "bigint") return parseJson(String(value));
-    return value instanceof Set ? [...value] : value;
-  }).replace(/(?<!\\)"\\u0000#(-?\d+)"/g, "$1");
 }

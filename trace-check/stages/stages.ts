@@ -91,7 +91,7 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
   // one index from 0. Only all lines show that, so they are surveyed only if something is found.
   const hasStopped = found.some(({ kind }) => kind !== "certificate");
   if (survey !== null && hasStopped && !options.omitsNothing)
-    survey.omissions = yield* surveyOmissions(sections);
+    survey.omissions = yield* surveyOmissions(sections, options);
   const ofRules = found.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
@@ -103,7 +103,7 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
     const alone = { ...options, omitsNothing: true, skipsCertificates: true };
     return (yield* checkLines(run, alone)).findings.length === 0;
   };
-  const mayBeJoined = survey?.omissions && all.some(isAccusation);
+  const mayBeJoined = survey?.omissions && !options.isSimulated && all.some(isAccusation);
   const joined = mayBeJoined ? yield* surveyJoinedRuns(sections, isFaultless) : [];
 
   const findings = all.map((finding) => weigh(finding, [...joined, ...unknowns]));

@@ -18,7 +18,6 @@ import { WireStart } from "./wire-start.ts";
 /** The survey reads this many lines of a file. It reads on while a server or an answer is missing. */
 const FIRST_LINES = 2000;
 
-/** It takes the lines of files, or those of a running program. */
 export class LineSurvey {
   readonly commands = new CommandForms();
   readonly slips = new InitialSlips();

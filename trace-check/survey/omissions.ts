@@ -21,11 +21,16 @@ export interface Omissions {
 }
 
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
-export function* surveyOmissions(sections: readonly Section[]): Work<Omissions> {
+export function* surveyOmissions(
+  sections: readonly Section[],
+  { isSimulated = false }: { readonly isSimulated?: boolean | undefined },
+): Work<Omissions> {
   const [first] = sections;
   const isWire = isWireHeader(first?.header.value);
   const stated = [...(first?.mapping?.stated ?? [])];
-  const restarts = new UnloggedRestarts(stated.some(({ field }) => field === "restarted"));
+  const restarts = new UnloggedRestarts(
+    isSimulated || stated.some(({ field }) => field === "restarted"),
+  );
   const handlers = new UnloggedHandlers();
   const requests = new RequestForms();
   const applied = new LowIndexes("applied", first?.mapping, isWire);
@@ -43,7 +48,7 @@ export function* surveyOmissions(sections: readonly Section[]): Work<Omissions> 
           handlers.takeWireLine(value as DecodedWireLine, place);
         } else {
           restarts.takeCall(value as DecodedCall, place);
-          handlers.takeCall(value as DecodedCall, place);
+          if (!isSimulated) handlers.takeCall(value as DecodedCall, place);
           answered.take(value as DecodedCall, place);
           lastApplied.takeCall(value as DecodedCall, place);
           requests.takeCall(value as DecodedCall, place);

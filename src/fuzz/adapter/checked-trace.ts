@@ -48,7 +48,11 @@ export class RunTrace {
     this.#checker =
       checkMode === "off"
         ? null
-        : new HandlerChecker(header, { name: TRACE_NAME, strict: checkMode === "strict" });
+        : new HandlerChecker(header, {
+            name: TRACE_NAME,
+            strict: checkMode === "strict",
+            simulated: true,
+          });
   }
 
   /** The last line, as the checker has read it. */

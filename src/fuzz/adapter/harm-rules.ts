@@ -19,7 +19,7 @@ export function listOtherRules({ lines, cause, harm }: RunTrace): readonly strin
   const others = new Set<string>();
 
   for (;;) {
-    const checker = new HandlerChecker(header, { allow: listRules([...broken]) });
+    const checker = new HandlerChecker(header, { allow: listRules([...broken]), simulated: true });
     const isRead = checkAll(checker, calls);
     for (const { rule, first } of checker.allowed)
       if (first !== null && first.line !== cause.line && rule !== cause.rule) others.add(rule);

@@ -13,7 +13,7 @@ type Verdict = "passes" | "passes with allowed rules" | "fails" | "malformed";
 /** Throws every error except that for a malformed trace. */
 function checked([header, ...calls]: readonly Line[], allow: readonly string[]): Verdict {
   try {
-    const checker = new HandlerChecker(header, { allow });
+    const checker = new HandlerChecker(header, { allow, simulated: true });
     for (const call of calls) checker.take(call);
     checker.end();
     if (checker.explain() !== null) return "fails";

@@ -64,3 +64,15 @@ function tooDeep(): FormatError {
   const problem = `arrays and objects are nested more than ${MAX_JSON_DEPTH} deep`;
   return new FormatError("", problem, "Log a hash of such a command");
 }
+
+/**
+ * A line as JSON. JSON.stringify would write a Map or a Set as {}, and different commands would
+ * look the same.
+ */
+export function lineJson(line: unknown): string {
+  return JSON.stringify(line ?? null, (_, value: unknown) => {
+    if (value instanceof Map) return Object.fromEntries(value);
+    if (typeof value === "bigint") return parseJson(String(value));
+    return value instanceof Set ? [...value] : value;
+  }).replace(/(?<!\\)"\\u0000#(-?\d+)"/g, "$1");
+}

@@ -184,6 +184,11 @@ export class InvariantChecker {
     return this.#shared.gaps.hasListed;
   }
 
+  /** Whether a command was applied before a line had its entry, so that the two were not compared. */
+  get hasAppliedBeforeLogged(): boolean {
+    return this.#shared.gaps.hasLoggedLater;
+  }
+
   /** Whether a rejected command may be among applied ones that no line ties to an entry. */
   get mayHideRejected(): boolean {
     return this.#answers.hasRejectedCommand && this.#shared.gaps.hasUnlogged;

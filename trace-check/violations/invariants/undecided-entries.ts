@@ -31,6 +31,11 @@ export class UndecidedEntries {
     return [...this.#unlogged].some((index) => !this.#committed.isLogged(index));
   }
 
+  /** Whether a list has passed an entry whose command only a later line logs. */
+  get hasLoggedLater(): boolean {
+    return [...this.#unlogged].some((index) => this.#committed.isLogged(index));
+  }
+
   /** How many entries a state machine may have skipped. */
   get count(): number {
     const indexes = new Set([

@@ -1,0 +1,100 @@
+/** The search on lines that are still being written. It says when a run stops, and gives no verdict. */
+import { TraceFormatError } from "../../src/trace/error.ts";
+import { atLine, HEADER_LINE } from "../read/files/traces.ts";
+import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { CanonicalLines } from "../read/mapping/canonical.ts";
+import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
+import { notesAtEnd } from "../search/calls/summary.ts";
+import { CommandForms } from "../survey/commands.ts";
+import { AppliedRejections } from "../violations/invariants/applied-rejections.ts";
+
+export class RunningSearch {
+  readonly checker: CallChecker;
+  /** The first line that the search could not take. */
+  stop: number | null = null;
+  readonly #lines: CanonicalLines;
+  readonly #reader: CallReader;
+  /** The lines that were read and not searched. */
+  readonly #waiting: Call[] = [];
+  readonly #commands = new CommandForms();
+  readonly #rejections = new AppliedRejections();
+
+  /** @throws TraceFormatError */
+  constructor(header: unknown, options: AnswerCheckOptions) {
+    const file = options.name;
+    this.#lines = new CanonicalLines({ file, header: { value: header, line: HEADER_LINE } });
+    this.checker = atLine(file, HEADER_LINE, () => {
+      const read = readHandlerHeader(this.#lines.header.value);
+      return new CallChecker(read, { ...options, diagnose: diagnosisOf });
+    });
+    this.#reader = new CallReader(file, this.checker.indexing);
+  }
+
+  /** The line with the format's own names, and with indexes from 1. @throws TraceFormatError */
+  read(value: unknown, line: number): Call {
+    const { name, indexing } = this.checker;
+    const canonical = this.#lines.read({ value, line }).value;
+    const call = atLine(name, line, () => this.#reader.read(canonical, line));
+
+    this.#commands.takeCall(call);
+    this.#rejections.take(call);
+    if (this.stop === null) this.#waiting.push(call);
+    return call.isInitial ? call : indexing.fromOne(call);
+  }
+
+  /** The same, but it only says whether the line is valid. */
+  canRead(value: unknown, line: number): boolean {
+    return unlessInvalid(() => this.read(value, line)) !== null;
+  }
+
+  /** Searches the lines that were read, up to a stop. */
+  catchUp(): void {
+    for (const call of this.#waiting.splice(0))
+      if (this.stop === null && !this.#take(call)) this.stop = call.line;
+  }
+
+  /** Whether a later line may still show that applied commands have the form of their entries. */
+  get awaitsCommand(): boolean {
+    return this.#commands.differ && !this.#commands.isSettled;
+  }
+
+  /** Whether a later line may still have a field that seems to go by another name. */
+  get awaitsField(): boolean {
+    return this.#lines.hasUnclearNames;
+  }
+
+  /** Ends the search. True if it has found something, or has passed what only hindsight can check. */
+  end(): boolean {
+    if (this.stop !== null) return true;
+    this.checker.end();
+
+    const { failure, clients, invariants } = this.checker;
+    return (
+      failure !== null ||
+      clients.deferred.length > 0 ||
+      invariants.hasAppliedBeforeLogged ||
+      (invariants.mayHideRejected && this.#rejections.end() !== null)
+    );
+  }
+
+  /** The notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
+  listNotes(): readonly string[] {
+    const notices = [...this.#lines.notices, ...this.#reader.notices];
+    return notesAtEnd(this.checker.name, this.checker, notices);
+  }
+
+  #take(call: Call): boolean {
+    return unlessInvalid(() => !this.checker.admit(call) || this.checker.take(call)) ?? false;
+  }
+}
+
+function unlessInvalid<Result>(attempt: () => Result): Result | null {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof TraceFormatError) return null;
+    throw error;
+  }
+}
