@@ -51,7 +51,7 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
   const [first] = asMessages.findings;
   if (first?.kind === "invalid") return asCalls;
   if (first && isAccusation(first))
-    return first.doubt === null && !first.premises.includes("emptyStart") ? asMessages : asCalls;
+    return first.doubt === null && !first.reads.includes("start") ? asMessages : asCalls;
   return { ...asMessages, notes: [...asMessages.notes, doubt] };
 }
 
@@ -92,7 +92,8 @@ export function* checkInHindsight(
   const reached = yield* findHarmInHindsight(sections, shown.checker);
   if (reached === null || (isCertified && reached.violation.property !== "RefusedNeverRuns"))
     return [];
-  return [{ ...toFinding(first, reached), premises: ["emptyStart", "commandsAsInEntries"] }];
+  const found = toFinding(first, reached);
+  return [{ ...found, reads: [...found.reads, "start", "appliedCommand"] }];
 }
 
 function toFinding(first: Section, { violation, counts }: Reached): Found {
@@ -115,7 +116,7 @@ function* needsPast(sections: readonly Section[], options: ChecksOptions): Work<
 
   const [stop] = (yield* orInvalid(checkAsCalls(sections, options))).findings;
   if (stop?.kind === "invalid") return stop.question.field === "state.snapshotIndex";
-  return stop === undefined || (isAccusation(stop) && stop.premises.includes("allSendsLogged"));
+  return stop === undefined || (isAccusation(stop) && stop.reads.includes("sending"));
 }
 
 function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
@@ -174,6 +175,6 @@ function describeFaultOfCalls({ findings: [stop], part, shown }: Checked): strin
     return open ? `${open.file}:${open.line}: as a call, this line has no certificate.` : null;
   }
   if (stop.kind === "invalid") return stop.question.message;
-  if (stop.kind === "certificate" || stop.premises.includes("allSendsLogged")) return null;
+  if (stop.kind === "certificate" || stop.reads.includes("sending")) return null;
   return `${stop.file}:${stop.line}: as a call, this line breaks ${stop.rule}.`;
 }

@@ -33,7 +33,13 @@ import { WireChecker } from "../violations/wire/checker.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
 import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
 import type { Ended } from "../violations/wire/leaders.ts";
-import { HARMS, LATE_VOTERS, MAY_BE_LOST, UNSENT_CHANGE } from "../violations/wire/rules.ts";
+import {
+  HARMS,
+  LATE_VOTERS,
+  MAY_BE_LOST,
+  UNSENT_CHANGE,
+  WIRE_RULES,
+} from "../violations/wire/rules.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {
@@ -89,6 +95,12 @@ function isHarm({ rule, isWrongCommand = false }: WireFinding): boolean {
   return isWrongCommand || rule === "AppliedInOrder" || HARM_OF_TWO_LINES.includes(rule);
 }
 
+function listReads(finding: WireFinding): Accusation["reads"] {
+  if (finding.isBetweenApplied) return ["appliedPair"];
+  const { reads } = WIRE_RULES[finding.rule];
+  return isHarm(finding) ? reads : [...reads, "history"];
+}
+
 /** Reads the files of one execution, and checks them by the rules. @throws TraceFormatError */
 export function* checkWire(sections: readonly Section[], options: WireOptions): Work<WireResult> {
   const certifier = new WireCertifier(sections, options);
@@ -96,7 +108,7 @@ export function* checkWire(sections: readonly Section[], options: WireOptions): 
   const { reading, ...result } = yield* applyRulesOrAsk(sections, reader, options);
 
   // What a past cannot explain needs no answer.
-  const mayHavePast = result.accusations.some(({ premises }) => premises.includes("emptyStart"));
+  const mayHavePast = result.accusations.some(({ reads }) => reads.includes("start"));
   const inAnyCase = mayHavePast ? yield* accuseAsLate(sections, options) : [];
   return {
     ...result,
@@ -162,12 +174,12 @@ function* applyRules(
     hasGaps: read.hasGaps,
     hasExcusedReceipt: checker.facts.hasExcusedReceipt,
   };
-  const listPremises = (finding: WireFinding): Accusation["premises"] => {
-    if (finding.isWrongCommand) return ["commandsAsInEntries"];
+  const listPremises = (finding: WireFinding): Accusation["reads"] => {
+    if (finding.isWrongCommand) return ["appliedCommand"];
     const mayRestOnStart =
       options.lateQuestion &&
       !checker.gaps.askAboutDesign(read.ended, finding, eventAt(finding.at));
-    return mayRestOnStart ? ["emptyStart"] : [];
+    return mayRestOnStart ? ["start"] : [];
   };
 
   const accusations = accused.map(
@@ -177,8 +189,7 @@ function* applyRules(
       line: eventAt(finding.at).line,
       rule: finding.rule,
       text: `${finding.text}.`,
-      premises: listPremises(finding),
-      isBetweenApplied: finding.isBetweenApplied ?? false,
+      reads: [...listReads(finding), ...listPremises(finding)],
       doubt: finding.isBetweenApplied ? null : findDoubt(read, finding, allow, eventAt),
       listEvidence: () => finding.evidence.map(eventAt),
       *show() {

@@ -39,7 +39,7 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
 function withStake(question: TraceFormatError, open: Accusation): Question {
   if (question instanceof Question && question.atStake !== undefined) return question;
 
-  const rule = open.premises.includes("allSendsLogged") ? "WasSent" : open.rule;
+  const rule = open.reads.includes("sending") ? "WasSent" : open.rule;
   const lines = open
     .listEvidence()
     .map((it) => (it.file === open.file ? it.line : locationText(it)));

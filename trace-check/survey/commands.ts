@@ -5,7 +5,8 @@ import type { FileLocation } from "../read/files/traces.ts";
 import type { AppliedValue, Call, LoggedEntry } from "../read/handlers/call.ts";
 import { carries, entryJson, isInBatch, maySkip } from "../read/handlers/entries.ts";
 import { readApplied, readEntry } from "../read/handlers/read-entry.ts";
-import type { Accusation, Unknown } from "../verdict/findings.ts";
+import type { Doubted } from "../verdict/doubt.ts";
+import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { valueText } from "../violations/invariants/violation.ts";
 
@@ -15,6 +16,7 @@ const MAX_APPLIED = 50;
 
 /** If an entry has bytes and `applied` has the decoded command, a correct server looks wrong. */
 export class CommandForms implements Unknown {
+  readonly doubts: Doubted = ["appliedCommand"];
   readonly #entries = new Map<string, LoggedEntry>();
   readonly #applied = new Map<string, AppliedValue & FileLocation>();
   #hasMatch = false;
@@ -49,8 +51,8 @@ export class CommandForms implements Unknown {
       if (command !== undefined) this.#takeApplied({ ...readApplied(command), ...place });
   }
 
-  askAbout({ premises }: Accusation): Question | null {
-    if (!this.differ || !premises.includes("commandsAsInEntries")) return null;
+  askAbout(): Question | null {
+    if (!this.differ) return null;
 
     const [applied] = this.#applied.values();
     const [entry] = this.#entries.keys();

@@ -5,6 +5,7 @@
 import type { Call, LoggedEntry } from "../read/handlers/call.ts";
 import { carries, maySkip } from "../read/handlers/entries.ts";
 import type { Indexing } from "../read/handlers/indexing.ts";
+import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -24,6 +25,7 @@ function goesBack(initial: Call, next: Call): boolean {
 
 /** Compares each initial lastApplied with the first call of its server. */
 export class InitialSlips implements Unknown {
+  readonly doubts: Doubted = ["appliedOrder"];
   /** One for each lastApplied that goes back. */
   readonly notes: string[] = [];
   /** The servers whose first commands do not follow their initial lastApplied. */
@@ -52,8 +54,8 @@ export class InitialSlips implements Unknown {
     }
   }
 
-  askAbout({ rule, call, premises }: Accusation): Question | null {
-    const isOfFirstList = rule === "applied" && premises.includes("emptyStart");
+  askAbout({ call, reads }: Accusation): Question | null {
+    const isOfFirstList = reads.includes("start");
     return (isOfFirstList && call && this.#questions.get(call.server)) || null;
   }
 }

@@ -3,6 +3,7 @@ import { type DecodedCall, isOutsideRaft } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { Section } from "../read/files/sections.ts";
 import { mapBatches, receive, type Work } from "../read/files/work.ts";
+import { ALL_VALUES } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -41,7 +42,7 @@ export function* surveyJoinedRuns(
     remedy:
       'Begin each run with its own header, or in a new file. If it is one run, log "restarted":true where a server starts again',
   });
-  return [{ askAbout: () => question }];
+  return [{ doubts: ALL_VALUES, askAbout: () => question }];
 }
 
 function* findCuts({ read }: Section): Work<readonly Cut[]> {

@@ -7,16 +7,14 @@ import type { FileLocation } from "../read/files/traces.ts";
 import type { AppliedValue, LoggedEntry } from "../read/handlers/call.ts";
 import { carries, entryJson, hasNoContent, isInBatch, maySkip } from "../read/handlers/entries.ts";
 import { readApplied, readEntry } from "../read/handlers/read-entry.ts";
+import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import { keyOf } from "./unlogged-restarts.ts";
 
-/** By place: the rules that compare its index with the log. */
-const EXCUSED = {
-  applied: ["MayApply", "AppliedInOrder", "applied"],
-  answered: ["AnswerHoldsCommand", "AcknowledgedIsCommitted"],
-};
+/** By place: the values that compare its index with the log. */
+const DOUBTED = { applied: ["appliedIndex", "appliedOrder"], answered: ["answer"] } as const;
 
 /** The first entries and commands settle it. */
 const MAX_KEPT = 200;
@@ -28,7 +26,8 @@ interface Claim extends FileLocation {
 }
 
 export class LowIndexes implements Unknown {
-  readonly #place: keyof typeof EXCUSED;
+  readonly doubts: Doubted;
+  readonly #place: keyof typeof DOUBTED;
   readonly #mapping: Mapping | undefined;
   /** In a handler trace, a mapping takes only the command of an applied value. */
   readonly #isMappable: boolean;
@@ -43,8 +42,9 @@ export class LowIndexes implements Unknown {
   /** After a -1, the reader shifts the indexes itself. */
   #hasMinusOne = false;
 
-  constructor(place: keyof typeof EXCUSED, mapping: Mapping | undefined, isWire: boolean) {
+  constructor(place: keyof typeof DOUBTED, mapping: Mapping | undefined, isWire: boolean) {
     this.#isMappable = isWire || place === "answered";
+    this.doubts = DOUBTED[place];
     this.#place = place;
     this.#mapping = mapping;
   }
@@ -96,10 +96,10 @@ export class LowIndexes implements Unknown {
       if (!refused) this.#claim(index, this.#asked.get(`${id}`), place);
   }
 
-  askAbout({ rule, file, line }: Accusation): Question | null {
-    if (rule !== "MayApply" && this.#repeats.has(keyOf({ file, line }))) return null;
+  askAbout({ reads, file, line }: Accusation): Question | null {
+    if (!reads.includes("appliedIndex") && this.#repeats.has(keyOf({ file, line }))) return null;
     const [first] = this.#claims;
-    if (first === undefined || !EXCUSED[this.#place].includes(rule) || !this.areLow) return null;
+    if (first === undefined || !this.areLow) return null;
 
     const field = `${this.#place}.index`;
     const entry = `${field}=${this.#findPath(this.#mapping?.known.values()) ?? "index"}`;

@@ -2,14 +2,13 @@
 import type { DecodedCall } from "../kernel/decode.ts";
 import type { Mapping } from "../kernel/mapping.ts";
 import type { FileLocation } from "../read/files/traces.ts";
-import type { Accusation, Unknown } from "../verdict/findings.ts";
+import type { Doubted } from "../verdict/doubt.ts";
+import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-
-/** These compare no index. */
-const NOT_EXCUSED = ["OneLeaderPerTerm", "OneStatePerIndex", "VoteIsFree", "TermGrows"];
 
 /** The reader shifts both after a -1 in either. Each commit then looks one too high. */
 export class LowLastApplied implements Unknown {
+  readonly doubts: Doubted = ["log", "sentLog", "logEnd", "voters"];
   readonly #path: string;
   #first: FileLocation | null = null;
   #countAlike = false;
@@ -31,8 +30,8 @@ export class LowLastApplied implements Unknown {
     if (isEmpty && state?.lastApplied === -1 && state.commitIndex === 0) this.#first ??= place;
   }
 
-  askAbout({ rule }: Accusation): Question | null {
-    if (this.#first === null || this.#countAlike || NOT_EXCUSED.includes(rule)) return null;
+  askAbout(): Question | null {
+    if (this.#first === null || this.#countAlike) return null;
 
     return new Question(this.#first, {
       field: "state.lastApplied",

@@ -2,11 +2,10 @@
 import type { DecodedCall } from "../kernel/decode.ts";
 import { isObject, toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
-import type { Accusation, Unknown } from "../verdict/findings.ts";
+import type { Doubted } from "../verdict/doubt.ts";
+import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { valueText } from "../violations/invariants/violation.ts";
-
-const COMPARING_REQUESTS = ["AnswerHoldsCommand", "AcknowledgedIsCommitted"];
 
 /** A faulty server may lose fewer commands than this, and have none of them in an entry. */
 const MIN_COMMANDS = 3;
@@ -15,6 +14,7 @@ const MAX_KEPT = 200;
 
 /** If an entry has bytes and `asked` has the decoded command, each answer looks wrong. */
 export class RequestForms implements Unknown {
+  readonly doubts: Doubted = ["answer"];
   readonly #commands = new Map<string, FileLocation>();
   readonly #entries = new Set<string>();
 
@@ -41,9 +41,9 @@ export class RequestForms implements Unknown {
         this.#entries.add(JSON.stringify(entry));
   }
 
-  askAbout({ rule }: Accusation): Question | null {
+  askAbout(): Question | null {
     const [first] = this.#commands;
-    if (first === undefined || !COMPARING_REQUESTS.includes(rule) || !this.differ) return null;
+    if (first === undefined || !this.differ) return null;
 
     const [command, place] = first;
     return new Question(place, {

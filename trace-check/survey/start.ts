@@ -2,6 +2,7 @@
 
 import type { Call, HandlerHeader, LoggedMessage } from "../read/handlers/call.ts";
 import { LATE_START } from "../read/late-start.ts";
+import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -27,6 +28,7 @@ interface Beginning {
 
 /** The search lets a server begin empty. That is only a default, and the lines may show a past. */
 export class Start implements Unknown {
+  readonly doubts: Doubted = ["start"];
   readonly #voters: readonly string[];
   readonly #isLate: boolean;
   readonly #servers = new Map<string, Beginning>();
@@ -60,7 +62,7 @@ export class Start implements Unknown {
   }
 
   askAbout(accusation: Accusation): Question | null {
-    if (this.#isLate || !accusation.premises.includes("emptyStart")) return null;
+    if (this.#isLate) return null;
     const past = this.#findPastBehind(accusation) ?? this.#pastOfCluster;
     if (past === null) return null;
 
@@ -78,12 +80,12 @@ export class Start implements Unknown {
   }
 
   /** The past of the one server that an accusation is about. */
-  #findPastBehind({ call, premises }: Accusation): SignOfPast | null {
+  #findPastBehind({ call, reads }: Accusation): SignOfPast | null {
     if (call === undefined) return null;
     const own = this.#servers.get(call.server)?.past;
     if (own?.call.line === call.line) return own;
 
-    if (call.received === null || !premises.includes("allSendsLogged")) return null;
+    if (call.received === null || !reads.includes("sending")) return null;
     const { from, term } = call.received;
     const sender = this.#servers.get(from);
     if (sender === undefined || sender.isShown || term > sender.term) return null;

@@ -2,6 +2,7 @@
 import { type DecodedCall, type DecodedWireLine, isOutsideRaft } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
+import type { Doubted, Value } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
@@ -10,12 +11,12 @@ import { keyOf } from "./unlogged-restarts.ts";
 /** A short run may end before fewer messages have arrived. */
 const MIN_MESSAGES = 10;
 
-/** By kind of message: the rules that are false if its receipts are missing. */
-const NEEDING_RECEIPTS: Readonly<Record<string, readonly string[]>> = {
-  RequestVoteRequest: ["sent"],
-  RequestVoteResponse: ["IsMajority"],
-  AppendEntriesRequest: ["sent"],
-  AppendEntriesResponse: ["IsMajority", "IsCommitted", "MayApply"],
+/** By kind of message: the value that its receipts show. */
+const IN_RECEIPTS: Readonly<Record<string, Value>> = {
+  RequestVoteRequest: "request",
+  RequestVoteResponse: "receivedVotes",
+  AppendEntriesRequest: "request",
+  AppendEntriesResponse: "acknowledgements",
 };
 
 type End = "sent" | "received";
@@ -28,6 +29,7 @@ interface Tally {
 
 /** Replies often arrive in a callback, and a logger that wraps the handlers misses them. */
 export class UnloggedHandlers implements Unknown {
+  readonly doubts: Doubted = ["appliedOrder", "sending", ...Object.values(IN_RECEIPTS)];
   readonly #tallies = { sent: new Map<string, Tally>(), received: new Map<string, Tally>() };
   readonly #servers = new Set<unknown>();
   readonly #lastApplied = new Map<string, number>();
@@ -54,15 +56,15 @@ export class UnloggedHandlers implements Unknown {
   }
 
   askAbout(accusation: Accusation): Question | null {
-    const { rule, call, premises, doubt } = accusation;
+    const { call, reads, doubt } = accusation;
     if (doubt !== null) return null;
-    if (rule === "AppliedInOrder" || rule === "applied") return this.#askAboutJump(accusation);
+    if (reads.includes("appliedOrder")) return this.#askAboutJump(accusation);
 
     // An unlogged handler may have sent anything.
-    const lacksSending = premises.includes("allSendsLogged");
-    const kinds = Object.keys(NEEDING_RECEIPTS).filter(
-      (kind) => lacksSending || NEEDING_RECEIPTS[kind]?.includes(rule),
-    );
+    const lacksSending = reads.includes("sending");
+    const kinds = Object.entries(IN_RECEIPTS)
+      .filter(([, value]) => lacksSending || reads.includes(value))
+      .map(([kind]) => kind);
     const unsent = lacksSending && call?.received ? [call.received.type] : [];
     return this.#askAboutEnd("sent", unsent) ?? this.#askAboutEnd("received", kinds);
   }

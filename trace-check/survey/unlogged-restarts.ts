@@ -2,12 +2,10 @@
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
+import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
-
-/** A restart excuses only that a state machine begins again. */
-const EXCUSED = ["LastAppliedGrows", "AppliedInOrder", "applied", "MayApply"];
 
 /** A restarted server needs one of these before it knows an entry as committed. */
 const REJOINING = ["AppendEntriesRequest", "RequestVoteResponse"];
@@ -31,6 +29,8 @@ export const keyOf = ({ file, line }: FileLocation): string => `${line} ${file}`
 
 /** A correct server applies its log again after a restart. Without the mark, that looks like harm. */
 export class UnloggedRestarts implements Unknown {
+  /** A restart explains only that a state machine begins again. */
+  readonly doubts: Doubted = ["lastApplied", "appliedOrder"];
   readonly #machines = new Map<string, Machine>();
   /** By the line of a seeming restart, and by the first line that applies after it. */
   readonly #restarts = new Map<string, Restart>();
@@ -87,9 +87,7 @@ export class UnloggedRestarts implements Unknown {
 
   askAbout(accusation: Accusation): Question | null {
     const restart = this.#find(accusation);
-    if (restart === undefined || !EXCUSED.includes(accusation.rule)) return null;
-    // Among messages, MayApply goes by the logged index, which a restart does not change.
-    if (accusation.rule === "MayApply" && accusation.call === undefined) return null;
+    if (restart === undefined) return null;
 
     return new Question(restart, {
       problem: `${restart.server} begins again as if it had restarted, and no line has "restarted"`,

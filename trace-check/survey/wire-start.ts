@@ -4,6 +4,7 @@ import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { HandlerHeader } from "../read/handlers/call.ts";
 import { LATE_START } from "../read/late-start.ts";
+import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 
@@ -24,6 +25,7 @@ interface FirstTerm {
 
 /** The rules let all servers begin new. The first requests may show that they have run before. */
 export class WireStart implements Unknown {
+  readonly doubts: Doubted = ["start"];
   readonly #header: Header;
   #first: FirstTerm | undefined;
 
@@ -67,8 +69,8 @@ export class WireStart implements Unknown {
     });
   }
 
-  askAbout({ premises, call }: Accusation): Question | null {
+  askAbout({ call }: Accusation): Question | null {
     // An initial state may explain the start of a call: see start.ts.
-    return call === undefined && premises.includes("emptyStart") ? this.question : null;
+    return call === undefined ? this.question : null;
   }
 }

@@ -2,6 +2,7 @@
 import type { TraceFormatError } from "../../src/trace/error.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
+import { type Doubt, findQuestion, type Reader } from "./doubt.ts";
 
 /** Logged values that contradict a guarantee of Raft, such as two leaders of one term. */
 export interface SeenHarm extends FileLocation {
@@ -12,28 +13,15 @@ export interface SeenHarm extends FileLocation {
 }
 
 /** Harm, or a broken rule. Its location is the line that completes it. */
-export interface Accusation extends SeenHarm {
+export interface Accusation extends SeenHarm, Reader {
   readonly kind: "harm" | "rule";
   /** The other logged lines that it rests on. */
   listEvidence(): readonly FileLocation[];
   /** Null if it rests only on logged or implied values. Otherwise the user must answer this. */
   readonly doubt: TraceFormatError | null;
-  /** What it has relied on, besides its lines. */
-  readonly premises: readonly Premise[];
-  /** Whether it compares only two applied commands, each logged with its index. */
-  readonly isBetweenApplied?: boolean;
   /** Its line, if that is a call. */
   readonly call?: Call;
 }
-
-/** What a format implies, and a check therefore relies on. A trace may show that it is not so. */
-export type Premise =
-  /** A server without an initial state begins empty. */
-  | "emptyStart"
-  /** A message that no line sends was never sent. */
-  | "allSendsLogged"
-  /** An applied command is logged in the form that it has in its entry. */
-  | "commandsAsInEntries";
 
 /** A line, a header or a file that cannot be checked. */
 export interface InvalidInput {
@@ -49,10 +37,7 @@ export interface Certified {
 export type Finding<Found extends Accusation = Accusation> = Found | InvalidInput | Certified;
 
 /** Something that a trace does not say, or that the survey has only guessed. */
-export interface Unknown {
-  /** The question for the user, if the accusation rests on this. Otherwise null. */
-  askAbout(accusation: Accusation): TraceFormatError | null;
-}
+export type Unknown = Doubt<Accusation, TraceFormatError>;
 
 /** Whether a finding is harm or a broken rule. */
 export function isAccusation<Found extends Accusation>(finding: Finding<Found>): finding is Found {
@@ -66,9 +51,6 @@ export function weigh<Found extends Accusation>(
 ): Finding<Found> {
   if (!isAccusation(finding)) return finding;
 
-  for (const unknown of unknowns) {
-    const doubt = unknown.askAbout(finding);
-    if (doubt !== null) return { ...finding, doubt };
-  }
-  return finding;
+  const doubt = findQuestion<Accusation, TraceFormatError>(finding, unknowns);
+  return doubt === null ? finding : { ...finding, doubt };
 }

@@ -7,7 +7,7 @@ const place = { file: "run", line: 2 };
 const question = new Question(place, { problem: "a value is missing", remedy: "Log it" });
 
 function accuse(kind: Accusation["kind"], doubt: Question | null = null): Accusation {
-  return { kind, ...place, rule: kind, text: "", premises: [], doubt, listEvidence: () => [] };
+  return { kind, ...place, rule: kind, text: "", reads: [], doubt, listEvidence: () => [] };
 }
 
 const [harm, rule] = [accuse("harm"), accuse("rule")];

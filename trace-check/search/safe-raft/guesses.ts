@@ -4,6 +4,8 @@
  */
 import { FormatError } from "../../../src/trace/error.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
+import { listReads } from "../../verdict/call-rules.ts";
+import { ALL_VALUES, type Doubt, findQuestion, type Reader } from "../../verdict/doubt.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
 import { loggedLastIndex } from "./logs.ts";
@@ -36,20 +38,6 @@ function subjectOf(fault: Fault): string {
   return fault.kind === "mismatch" ? fault.part : fault.kind;
 }
 
-/** These fail if a vote, or a request for one, comes from a different log than the guessed one. */
-const LOG_END_SUBJECTS = ["LogIsUpToDate", "ClaimsOwnLog", "lastLogIndex", "lastLogTerm"];
-
-/**
- * These fail if a later line shows the real log, because that call then seems to have changed it.
- */
-const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
-
-/** These fail if a server leads, and no line has logged that. */
-const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
-
-/** These fail if a leader commits with a voter that an unsent change has added. */
-const COMMIT_SUBJECTS = ["MayCommit", "MayApply", "AnswerIsCommitted"];
-
 function hearsNonVoter(server: Server): boolean {
   const voters = [server.id, ...voterSets(server.configuration()).flat()];
   return server.matches.some(
@@ -67,9 +55,9 @@ function mayLeadUnseen(
   return isSole && role !== "Leader" && (call.state.role ?? lastLogged.role) === undefined;
 }
 
-function unknownLog(server: Server, which: string): never {
+function unknownLog(server: Server, which: string): FormatError {
   const problem = `this call cannot be checked: no line shows which entries ${server.name} ${which}`;
-  throw new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
+  return new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
 }
 
 /**
@@ -87,34 +75,50 @@ export function requireNoGuess({
   call: Call;
   fault: Fault;
 }): void {
-  const { state, received, sent } = call;
-  const subject = subjectOf(fault);
-  // Each test pairs a guess with the faults that it can cause. A test that is too wide turns a real
-  // failure into invalid input. One that is too narrow accuses a correct program.
-  const claimsMore = sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
-  if (server.guesses.mayHaveAppended && claimsMore) unknownLog(server, "appended as a leader");
+  const reads = listReads(subjectOf(fault));
+  const question = findQuestion({ reads }, listGuesses(server, call));
+  if (question !== null) throw question;
+}
 
-  if (server.guesses.mayHaveAppended && COMMIT_SUBJECTS.includes(subject) && hearsNonVoter(server))
-    unknownLog(server, "appended as a leader");
+/**
+ * A guess that doubts too much turns a real failure into invalid input. One that doubts too little
+ * accuses a correct program.
+ */
+function listGuesses(server: Server, call: Call): readonly Doubt<Reader, FormatError>[] {
+  const { mayHaveAppended, mayHaveOtherLog } = server.guesses;
+  const claimsMore = call.sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
+  const showsLog = loggedLastIndex(call.state) !== undefined;
+  const askAboutAppended = () =>
+    mayHaveAppended ? unknownLog(server, "appended as a leader") : null;
+  const askAboutLog = () => (mayHaveOtherLog ? unknownLog(server, "had") : null);
 
-  const showsChange = loggedLastIndex(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
-  if (server.guesses.mayHaveOtherLog && (showsChange || LOG_END_SUBJECTS.includes(subject))) {
-    unknownLog(server, "had");
-  }
+  return [
+    { doubts: ALL_VALUES, askAbout: () => (claimsMore ? askAboutAppended() : null) },
+    // An unsent change may have added that voter.
+    {
+      doubts: ["acknowledgements"],
+      askAbout: () => (hearsNonVoter(server) ? askAboutAppended() : null),
+    },
+    { doubts: ["logEnd", "claimedEntry"], askAbout: askAboutLog },
+    // The first call that shows the real log seems to have changed it.
+    { doubts: ["logChange"], askAbout: () => (showsLog ? askAboutLog() : null) },
+    { doubts: ["role"], askAbout: () => askAboutRole(server, call) },
+    { doubts: ["snapshotIndex"], askAbout: () => askAboutSnapshot(server, call) },
+  ];
+}
 
-  if (LEADER_SUBJECTS.includes(subject) && mayLeadUnseen(server, call)) {
-    const problem = `this call cannot be checked: no message shows whether the sole voter ${server.name} leads`;
-    throw new FormatError("state", problem, "Log its role");
-  }
+function askAboutRole(server: Server, call: Call): FormatError | null {
+  if (!mayLeadUnseen(server, call)) return null;
+  const problem = `this call cannot be checked: no message shows whether the sole voter ${server.name} leads`;
+  return new FormatError("state", problem, "Log its role");
+}
 
-  // `sendSnapshot` has guessed the index. A wrong guess shows at the sender, or as a receipt that
-  // matches no sent snapshot.
-  const isOfSnapshot = ["lastIncludedTerm", "IsCommitted", "notSent"].includes(subject);
+/** `sendSnapshot` has guessed the index. A wrong guess shows at the sender, or at the receiver. */
+function askAboutSnapshot({ cluster }: Server, { received, sent }: Call): FormatError | null {
   const isFromOmittedIndex =
     received?.type === "InstallSnapshotRequest" &&
-    server.cluster.server(received.from).guesses.hasOmittedSnapshotIndex;
-  if (isOfSnapshot && (isFromOmittedIndex || sent.some(omitsSnapshotIndex))) {
-    const problem = "this call cannot be checked: its snapshot was sent without this field";
-    throw new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
-  }
+    cluster.server(received.from).guesses.hasOmittedSnapshotIndex;
+  if (!isFromOmittedIndex && !sent.some(omitsSnapshotIndex)) return null;
+  const problem = "this call cannot be checked: its snapshot was sent without this field";
+  return new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
 }

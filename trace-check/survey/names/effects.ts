@@ -3,7 +3,7 @@ import type { Rule } from "../../kernel/notation.ts";
 import { REQUEST_TERM } from "../../kernel/notation.ts";
 import { type Census, hasKind } from "../../read/mapping/census.ts";
 import { type Guess, makesReply } from "../../read/mapping/guess/guess.ts";
-import type { Accusation } from "../../verdict/findings.ts";
+import { ALL_VALUES, type Doubted, type Value } from "../../verdict/doubt.ts";
 
 /** Whether an entry only adds a value to compare, as `state.commitIndex=commit` does. */
 export function onlyAdds({ place, field }: Rule): boolean {
@@ -55,13 +55,10 @@ export function mayShowFault(rule: Rule, census: Census): boolean {
 /** These say whose a line is. */
 const READ_BY_ALL = ["group", "server", "type"];
 
-/** By harm that two lines show: the fields that it is read from. */
-const READ_BY: Readonly<Record<string, readonly string[]>> = {
-  OneLeaderPerTerm: ["term", "currentTerm", "role", "word"],
-  OneStatePerIndex: ["index", "lastApplied", "stateDigest"],
-};
+const SHOWING_TERM = ["term", "currentTerm", "role", "word"];
+const SHOWING_DIGEST = ["index", "lastApplied", "stateDigest"];
 
-/** Any other harm compares entries. These fields of messages say which index an entry has. */
+/** These fields of messages say which index an entry has. */
 const PLACING = [
   "term",
   "entries",
@@ -72,23 +69,22 @@ const PLACING = [
   "lastIncludedTerm",
 ];
 
-/** Whether an accusation may depend on how a field is read. A broken rule may depend on any. */
-export function bearsOn(
-  { place, field, right }: Pick<Rule, "place" | "field"> & { readonly right?: string },
-  { kind, rule, call, isBetweenApplied }: Accusation,
-): boolean {
-  if (kind === "rule" || READ_BY_ALL.includes(field)) return true;
-  if (isBetweenApplied) return place === "applied" || field === "applied";
+/** The values that are in doubt if a field is read wrongly, or not at all. */
+export function listDoubted({
+  place,
+  field,
+  right,
+}: Pick<Rule, "place" | "field"> & { readonly right?: string }): Doubted {
+  if (READ_BY_ALL.includes(field)) return ALL_VALUES;
 
-  const fields = READ_BY[rule];
-  if (fields !== undefined) return fields.includes(field);
-  if (place !== "message") return true;
+  const values: Value[] = ["history"];
+  if (place === "applied" || field === "applied") values.push("appliedPair");
+  if (SHOWING_TERM.includes(field)) values.push("term");
+  if (SHOWING_DIGEST.includes(field)) values.push("digest");
 
   // Among calls, a missing field or message claims nothing. But a snapshot moves a state machine.
-  const isAmongCalls = call !== undefined;
-  if (field === "kind")
-    return (
-      right === "InstallSnapshotRequest" || (right === "AppendEntriesRequest" && !isAmongCalls)
-    );
-  return !isAmongCalls && PLACING.includes(field);
+  const kind = field === "kind" ? right : undefined;
+  if (place !== "message" || kind === "InstallSnapshotRequest") values.push("log", "sentLog");
+  else if (kind === "AppendEntriesRequest" || PLACING.includes(field)) values.push("sentLog");
+  return values;
 }

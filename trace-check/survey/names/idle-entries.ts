@@ -15,10 +15,11 @@ import { isAnswer } from "../../read/mapping/guess/guess.ts";
 import { namesReply } from "../../read/mapping/released.ts";
 import { isMissing, listValuesIn } from "../../read/mapping/values.ts";
 import { saysNo, saysYes } from "../../read/mapping/words.ts";
+import { ALL_VALUES } from "../../verdict/doubt.ts";
 import { Question } from "../../verdict/question.ts";
 import { listUses, locate } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
-import { bearsOn } from "./effects.ts";
+import { listDoubted } from "./effects.ts";
 import { passes, type Trial, type Trials } from "./trial.ts";
 
 /** A shorter name of a type is close to almost any other. */
@@ -68,8 +69,8 @@ export function* doubtIdleEntries(
     notes,
     unknowns: [
       {
-        askAbout: (it) =>
-          wrong.rule.source.fallback !== undefined || bearsOn(wrong.rule, it) ? question : null,
+        doubts: wrong.rule.source.fallback === undefined ? listDoubted(wrong.rule) : ALL_VALUES,
+        askAbout: () => question,
       },
     ],
     findings: isInvalid ? [{ kind: "invalid", question }] : [],

@@ -4,6 +4,7 @@ import type { Rule } from "../../kernel/notation.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
 import { writePrefix } from "../../read/mapping/spellings.ts";
+import { ALL_VALUES } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { Question } from "../../verdict/question.ts";
 import { locate, nameSome, writeOptions } from "./ask.ts";
@@ -34,7 +35,14 @@ export function* doubtIgnores(
     remedy: `If that is right, write it in place of the ignore. If not, write ${explaining.map(writeDenial).join(" and ")} in the mapping`,
     options: writeOptions(entries),
   });
-  return { unknowns: [{ askAbout: (it: Accusation) => (stands(it, proposal) ? null : question) }] };
+  return {
+    unknowns: [
+      {
+        doubts: ALL_VALUES,
+        askAbout: (it: Accusation) => (stands(it, proposal) ? null : question),
+      },
+    ],
+  };
 }
 
 /** A proposal never writes `TYPE=Other`, and it ignores a field of entries only as a guess. */

@@ -4,6 +4,7 @@ import { fieldsOf } from "../../read/files/fields.ts";
 import type { Section } from "../../read/files/sections.ts";
 import { receive, type Work } from "../../read/files/work.ts";
 import type { Library } from "../../read/mapping/libraries.ts";
+import { ALL_VALUES } from "../../verdict/doubt.ts";
 import { Question } from "../../verdict/question.ts";
 import type { Doubts } from "./doubts.ts";
 import { passes, type Trial } from "./trial.ts";
@@ -20,7 +21,9 @@ export function* doubtLibrary(logged: readonly Section[], plain: Trial): Work<Pa
     // One file is in the order of time, so the lines before the limit do not depend on it.
     const isBehind = ({ line }: { line: number }) => logged.length > 1 || line >= question.line;
     return {
-      unknowns: [{ askAbout: (accusation) => (isBehind(accusation) ? question : null) }],
+      unknowns: [
+        { doubts: ALL_VALUES, askAbout: (accusation) => (isBehind(accusation) ? question : null) },
+      ],
       findings: isBehind(plain) ? [{ kind: "invalid", question }] : [],
     };
   }

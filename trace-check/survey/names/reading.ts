@@ -2,10 +2,11 @@
 
 import type { Work } from "../../read/files/work.ts";
 import { type Guess, isAnswer } from "../../read/mapping/guess/guess.ts";
+import { ALL_VALUES, readsAny } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { askToConfirm, listUses } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
-import { bearsOn, isWellFounded, makesPreVote, onlyAdds } from "./effects.ts";
+import { isWellFounded, listDoubted, makesPreVote, onlyAdds } from "./effects.ts";
 import type { TriedProposal } from "./refine.ts";
 import { passes, type Trial, type Trials } from "./trial.ts";
 
@@ -42,12 +43,12 @@ export function* chooseReading(
   if (!passes(plain)) {
     const askAbout = (accusation: Accusation) => (stands(accusation, proposal) ? null : question);
     const findings = mayMendInput(proposal, plain) ? [{ kind: "invalid", question } as const] : [];
-    return { trial: plain, unknowns: [{ askAbout }], findings };
+    return { trial: plain, unknowns: [{ doubts: ALL_VALUES, askAbout }], findings };
   }
 
   // 3. Only the guesses by name show a fault.
   if (yield* failsByNames(proposal, trials))
-    return { trial: guessed, unknowns: [{ askAbout: () => question }] };
+    return { trial: guessed, unknowns: [{ doubts: ALL_VALUES, askAbout: () => question }] };
 
   // 4. A certificate would rest on a guess, or on an unread value.
   const needsGuess = plain.result !== "certified" && guessed.result === "certified";
@@ -77,7 +78,9 @@ export function stands(accusation: Accusation, { guesses, trial }: TriedProposal
   const recurs = trial.accusations.some(
     (it) => it.rule === rule && it.file === file && it.line === line,
   );
-  const bearing = guesses.filter((guess) => !onlyAdds(guess) && bearsOn(guess, accusation));
+  const bearing = guesses.filter(
+    (guess) => !onlyAdds(guess) && readsAny(accusation, listDoubted(guess)),
+  );
 
   // A wrong guess of `success` breaks the same rule as none does.
   if (kind === "rule") return recurs && bearing.length === 0;

@@ -15,21 +15,11 @@ import { isStated } from "../../read/mapping/guess/fields.ts";
 import { writeType } from "../../read/mapping/spellings.ts";
 import { listLeaves, measure } from "../../read/mapping/values.ts";
 import { splitName } from "../../read/mapping/words.ts";
+import { type Doubted, readsAny, type Value } from "../../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../../verdict/findings.ts";
 import { Question } from "../../verdict/question.ts";
 import { nameSome, writeOptions } from "./ask.ts";
-import { bearsOn } from "./effects.ts";
-
-const ABOUT_LOG_END = ["LogIsUpToDate", "LastTermsDiffer", "LogIsAtLeastAsLong", "ClaimsOwnLog"];
-const ONLY_ABOUT_VOTES = `VoteIsFree VoteInLargerTerm VoteIsOfThisTerm VoteIsGranted VoteIsRecorded
-  LeaderVotedForItself RecoveredVotedFor TermOfElection LogIsUpToDate`.split(/\s+/);
-const COUNTING_VOTERS = [
-  "IsMajority",
-  "VoterSets",
-  "IsOneVoterApart",
-  "SnapshotHasVoters",
-  "LeaderIsConfirmed",
-];
+import { listDoubted } from "./effects.ts";
 
 /** What the messages do that every run needs. */
 const PURPOSES: Partial<Record<MessageKind, string>> = {
@@ -39,20 +29,9 @@ const PURPOSES: Partial<Record<MessageKind, string>> = {
   AppendEntriesResponse: "says how much of the log its sender has, as a Fetch does",
 };
 
-type Concerns = (accusation: Accusation) => boolean;
-
-const isAboutLogEnd: Concerns = ({ rule }) => ABOUT_LOG_END.includes(rule);
-const isAboutVotes: Concerns = ({ rule }) =>
-  rule === "IsMajority" || ONLY_ABOUT_VOTES.includes(rule);
-
-/** Among calls, IsMajority also counts the copies of an entry. */
-const isAboutLogs: Concerns = ({ rule, call }) =>
-  rule === "IsMajority"
-    ? call !== undefined && call.received?.type !== "RequestVoteResponse"
-    : !ONLY_ABOUT_VOTES.includes(rule);
-
-/** Among calls, a missing term fits any entry. */
-const comparesTerms: Concerns = (it) => it.call === undefined && isAboutLogs(it);
+const LOG_END: readonly Value[] = ["logEnd", "claimedEntry"];
+const VOTES: readonly Value[] = ["vote", "receivedVotes"];
+const LOGS: readonly Value[] = ["log", "sentLog"];
 
 /** Whether an unread value may be the field, and may differ from its default. */
 type Fits = (value: unknown) => boolean;
@@ -61,41 +40,55 @@ const isAnything: Fits = () => true;
 const isPositive: Fits = (value) => typeof value !== "boolean" && measure(value) > 0;
 const isContent: Fits = (value) => typeof value === "object" && Object.keys(value ?? {}).length > 0;
 
-type Need = readonly [kind: MessageKind, field: string, Fits, Concerns];
+type Need = readonly [kind: MessageKind, field: string, Fits, Doubted];
 
-/** The fields of messages, and the accusations that may rest on each. */
+/** The fields of messages, and the values that are in doubt without each. */
 const NEEDS: readonly Need[] = [
-  ["RequestVoteRequest", "lastLogIndex", isAnything, (it) => isAboutVotes(it) || isAboutLogEnd(it)],
-  ["RequestVoteRequest", "lastLogTerm", isPositive, isAboutLogEnd],
-  ["RequestVoteResponse", "voteGranted", isAnything, isAboutVotes],
-  ["AppendEntriesRequest", "prevLogIndex", isAnything, isAboutLogs],
-  ["AppendEntriesRequest", "prevLogTerm", isPositive, comparesTerms],
-  ["AppendEntriesRequest", "entries", isContent, isAboutLogs],
-  ["AppendEntriesRequest", "leaderCommit", isPositive, ({ rule }) => rule === "MayApply"],
-  ["AppendEntriesResponse", "success", isAnything, isAboutLogs],
-  ["InstallSnapshotRequest", "lastIncludedIndex", isPositive, isAboutLogs],
-  ["InstallSnapshotRequest", "lastIncludedTerm", isPositive, isAboutLogs],
+  ["RequestVoteRequest", "lastLogIndex", isAnything, [...VOTES, ...LOG_END]],
+  ["RequestVoteRequest", "lastLogTerm", isPositive, LOG_END],
+  ["RequestVoteResponse", "voteGranted", isAnything, VOTES],
+  ["AppendEntriesRequest", "prevLogIndex", isAnything, LOGS],
+  // Among calls, a missing term fits any entry.
+  ["AppendEntriesRequest", "prevLogTerm", isPositive, ["sentLog"]],
+  ["AppendEntriesRequest", "entries", isContent, LOGS],
+  ["AppendEntriesRequest", "leaderCommit", isPositive, ["receivedCommit"]],
+  ["AppendEntriesResponse", "success", isAnything, LOGS],
+  ["InstallSnapshotRequest", "lastIncludedIndex", isPositive, LOGS],
+  ["InstallSnapshotRequest", "lastIncludedTerm", isPositive, LOGS],
 ];
 
 /** They look at the census only if there is an accusation. */
 export function listUnread(census: Census): readonly Unknown[] {
-  const askers = [
-    (it: Accusation) => askAboutMembers(census, it),
-    (it: Accusation) => askAboutSnapshotIndex(census, it),
-    ...NEEDS.map((need) => (it: Accusation) => askAboutField(census, need, it)),
+  const unknowns: Unknown[] = [
+    { doubts: ["history"], askAbout: () => askAboutMembers(findChangeOfLibrary(census)) },
+    // Harm does not depend on who the voters are.
+    {
+      doubts: ["voters"],
+      askAbout: ({ kind }) => (kind === "harm" ? null : askAboutMembers(findListOfMembers(census))),
+    },
+    {
+      doubts: listDoubted({ place: "state", field: "snapshotIndex" }),
+      askAbout: () => askAboutSnapshotIndex(census),
+    },
+    ...NEEDS.map(
+      (need): Unknown => ({ doubts: need[3], askAbout: (it) => askAboutField(census, need, it) }),
+    ),
   ];
 
   // A receipt is compared with its sending, and both have the same names.
-  const isSettled = ({ rule, doubt }: Accusation) => rule === "WasSent" || doubt !== null;
-  return askers.map((ask) => ({ askAbout: (it) => (isSettled(it) ? null : ask(it)) }));
+  const isSettled = ({ reads, doubt }: Accusation) => reads.includes("message") || doubt !== null;
+  return unknowns.map(({ doubts, askAbout }) => ({
+    doubts,
+    askAbout: (it) => (isSettled(it) ? null : askAbout(it)),
+  }));
 }
 
 function askAboutField(
   census: Census,
-  [kind, field, fits, concerns]: Need,
+  [kind, field, fits]: Need,
   accusation: Accusation,
 ): Question | null {
-  if (!concerns(accusation) || !bearsOn({ place: "message", field }, accusation)) return null;
+  if (!readsAny(accusation, listDoubted({ place: "message", field }))) return null;
   if (!hasKind(census, kind)) return kind in PURPOSES ? askAboutKind(census, kind) : null;
 
   const groups = census.groups.filter((group) => group.kind === kind);
@@ -143,9 +136,7 @@ function askAboutKind(census: Census, kind: MessageKind): Question | null {
 }
 
 /** An unknown number in a state may say where its log begins. */
-function askAboutSnapshotIndex(census: Census, accusation: Accusation): Question | null {
-  if (!bearsOn({ place: "state", field: "snapshotIndex" }, accusation)) return null;
-
+function askAboutSnapshotIndex(census: Census): Question | null {
   const states = listSightings(census, "state");
   if (
     !hasKind(census, "InstallSnapshotRequest") ||
@@ -168,13 +159,7 @@ function askAboutSnapshotIndex(census: Census, accusation: Accusation): Question
   return null;
 }
 
-/** Harm does not depend on who the voters are. */
-function askAboutMembers(census: Census, { kind, rule }: Accusation): Question | null {
-  if (kind === "harm") return null;
-
-  const change =
-    findChangeOfLibrary(census) ??
-    (COUNTING_VOTERS.includes(rule) ? findListOfMembers(census) : undefined);
+function askAboutMembers(change: Sighting | undefined): Question | null {
   if (change === undefined) return null;
 
   return new Question(change, {

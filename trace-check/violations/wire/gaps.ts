@@ -9,6 +9,7 @@ import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { entryJson, wordsOf } from "../../read/handlers/entries.ts";
 import type { MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
+import { findQuestion, readsAny, type Value } from "../../verdict/doubt.ts";
 import { Question } from "../../verdict/question.ts";
 import type { Facts } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
@@ -16,7 +17,7 @@ import type { Ended } from "./leaders.ts";
 import { type LogPoint, nameOf } from "./logs.ts";
 import type { Voters } from "./members.ts";
 import { isSameSet } from "./quorums.ts";
-import type { WireRuleName } from "./rules.ts";
+import { WIRE_RULES, type WireRuleName } from "./rules.ts";
 
 type Field = keyof LoggedMessage;
 
@@ -28,44 +29,28 @@ const NEEDED: Readonly<Record<string, readonly Field[]>> = {
   AppendEntriesResponse: ["success"],
 };
 
-/** These rules rest on the acknowledgements that a leader has received. */
-const COUNTING: readonly WireRuleName[] = [
-  "IsCommitted",
-  "EntryIsOfThisTerm",
-  "LatestChangeIsCommitted",
-  "OwnTermIsCommitted",
-  "MayApply",
-];
-
-/** These rules rest on the requests that a server has received. */
-const RECEIVING: readonly WireRuleName[] = [
-  "ClaimsOwnLog",
-  "PreviousTermMatches",
-  "AcknowledgedIndex",
-  "MayApply",
-];
-
-/** By field: the rules that may be false if it is never logged. */
-const RESTING_ON: Partial<Record<Field, readonly WireRuleName[]>> = {
-  lastLogIndex: ["KeepsPromise", "LogIsUpToDate"],
-  lastLogTerm: ["KeepsPromise", "LogIsUpToDate"],
-  voteGranted: ["IsMajority", "ClaimsOwnLog", "PreviousTermMatches"],
-  prevLogIndex: [
-    ...COUNTING,
-    "OneEntryPerIndex",
-    "LogMatching",
-    "LeaderAppendOnly",
-    "AcknowledgedIndex",
-    "ClaimsOwnLog",
-  ],
-  entries: [...COUNTING, "ClaimsOwnLog", "AcknowledgedIndex"],
-  success: COUNTING,
-  leaderCommit: ["MayApply"],
+/** By field: the values that are in doubt if it is never logged. */
+const DOUBTED_WITHOUT: Partial<Record<Field, readonly Value[]>> = {
+  lastLogIndex: ["logEnd"],
+  lastLogTerm: ["logEnd"],
+  voteGranted: ["receivedVotes", "ownEntries"],
+  prevLogIndex: ["acknowledgements", "requestEnd", "entryIndex"],
+  entries: ["acknowledgements", "requestEnd"],
+  success: ["acknowledgements"],
+  leaderCommit: ["receivedCommit"],
 };
+
+/** One lost line puts these in doubt. */
+const IN_ANY_LINE: readonly Value[] = [
+  "message",
+  "receivedVotes",
+  "acknowledgements",
+  "receivedEntries",
+];
 
 /** Whether a finding rests on the absence of a line, so that a lost one could explain it. */
 export function restsOnAbsence({ rule, isWrongCommand }: WireFinding): boolean {
-  return !isWrongCommand && ["WasSent", "IsMajority", ...COUNTING, ...RECEIVING].includes(rule);
+  return !isWrongCommand && readsAny(WIRE_RULES[rule], IN_ANY_LINE);
 }
 
 export class Gaps {
@@ -121,7 +106,8 @@ export class Gaps {
   /** The rules that nothing can confirm if the RequestVotes do not say where the log ends. */
   get rulesWithoutLogEnd(): readonly string[] {
     const isLacking = this.#neverLogged.some(([field]) => field.startsWith("lastLog"));
-    return isLacking ? (RESTING_ON.lastLogIndex ?? []) : [];
+    const rules = isLacking ? Object.entries(WIRE_RULES) : [];
+    return rules.filter(([, rule]) => readsAny(rule, ["logEnd"])).map(([name]) => name);
   }
 
   get #neverLogged(): readonly (readonly [Field, FileLocation])[] {
@@ -138,36 +124,46 @@ export class Gaps {
     { rule, term }: WireFinding,
     where: FileLocation,
   ): Question | null {
-    for (const [field, first] of this.#neverLogged) {
-      if (!RESTING_ON[field]?.includes(rule)) continue;
-      const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
-      const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
-      const remedy = nor === "" ? "Log it" : "Log them";
-      return ask(rule, first, { field, problem: `no message has this field${nor}`, remedy });
-    }
-
-    const problem = rule === "IsMajority" && term === facts.firstTerm && appointmentIn(facts, term);
-    return problem
-      ? ask(rule, where, { problem, remedy: "If it has asked for votes, log that" })
-      : null;
+    const ofFields = this.#neverLogged.map(([field, first]) => ({
+      doubts: DOUBTED_WITHOUT[field] ?? [],
+      askAbout: () => ask(rule, first, this.#describeLack(field)),
+    }));
+    const askAboutAppointment = () => {
+      const problem = term === facts.firstTerm && appointmentIn(facts, term);
+      return problem
+        ? ask(rule, where, { problem, remedy: "If it has asked for votes, log that" })
+        : null;
+    };
+    return findQuestion(WIRE_RULES[rule], [
+      ...ofFields,
+      { doubts: ["receivedVotes"], askAbout: askAboutAppointment },
+    ]);
   }
 
   /** The same, if the logger leaves out receipts, ids or the voters. */
   askAboutLogging(ended: Ended, { rule, term }: WireFinding, where: FileLocation): Question | null {
-    const requests = RECEIVING.includes(rule)
-      ? this.#askForReceipts(rule, "AppendEntriesRequest")
-      : null;
-    const isElection = rule === "IsMajority";
-    if (requests !== null || !(isElection || COUNTING.includes(rule))) return requests;
-
-    // A rule that counts a quorum needs the replies, and the right voters.
-    const type = isElection ? "RequestVoteResponse" : "AppendEntriesResponse";
-    return (
+    // A quorum needs the replies, and the right voters.
+    const askAboutQuorum = (type: string) =>
       this.#askForReceipts(rule, type) ??
       ask(rule, where, findOtherFirstVoters(ended)) ??
       ask(rule, this.#orphans.get(type), WITHOUT_ID) ??
-      ask(rule, where, findUnknownChange(ended, term))
-    );
+      ask(rule, where, findUnknownChange(ended, term));
+
+    return findQuestion(WIRE_RULES[rule], [
+      {
+        doubts: ["receivedEntries"],
+        askAbout: () => this.#askForReceipts(rule, "AppendEntriesRequest"),
+      },
+      { doubts: ["receivedVotes"], askAbout: () => askAboutQuorum("RequestVoteResponse") },
+      { doubts: ["acknowledgements"], askAbout: () => askAboutQuorum("AppendEntriesResponse") },
+    ]);
+  }
+
+  #describeLack(field: Field): Lack {
+    const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
+    const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
+    const remedy = nor === "" ? "Log it" : "Log them";
+    return { field, problem: `no message has this field${nor}`, remedy };
   }
 
   #askForReceipts(rule: WireRuleName, type: string): Question | null {
