@@ -5,8 +5,10 @@
 // @ts-check
 import { createHmac, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { closeSync, openSync, realpathSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { createServer, request as sendRequest } from "node:http";
+import { connect } from "node:net";
+import { join, parse } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -14,9 +16,10 @@ import { parseArgs } from "node:util";
 const USAGE = `Usage: node etcd-recorder.mjs [OPTIONS] PORT=URL...
 
 Give one PORT=URL for each member. The member advertises PORT as its peer URL, and listens at URL.
-The recording begins when all members talk through these ports. They need the recorder from then on.
+The recording begins when all running members talk through these ports. They need the recorder from then on.
 
-  --out FILE      the trace, which must not exist yet (etcd.ndjson)
+  --out FILE      the first part of the trace (etcd.ndjson). The next is etcd.0002.ndjson
+  --part-size MB  begin a new part when one has this size. A restart always begins one
   --endpoint URL  the client URL of a member, for the list of members (http://127.0.0.1:2379)
   --seconds N     end the recording after N seconds, and keep forwarding
   --host ADDRESS  where the ports listen (127.0.0.1). Anyone who reaches them can act as a member`;
@@ -28,6 +31,15 @@ const CHANGE = { addVoter: 0, remove: 1 };
 
 /** A longer frame is not from etcd. */
 const MAX_FRAME_BYTES = 512 * 1024 * 1024;
+
+/** Lines wait until etcd has confirmed a change. With more than these, the part ends before them. */
+const MAX_WAITING_LINES = 200_000;
+
+/** The same if no member confirms a committed change in so many attempts. */
+const MAX_ATTEMPTS = 300;
+
+const POLL_MILLISECONDS = 100;
+const ANSWER_MILLISECONDS = 2000;
 
 /** The fields of a protobuf message. Raft's have only numbers and bytes. */
 class Fields {
@@ -141,20 +153,166 @@ function* decodeAppends(take) {
   }
 }
 
-/** Writes one trace. */
-class Recording {
+/**
+ * @typedef {Awaited<ReturnType<typeof readView>>} View
+ * @typedef {{ index: number, term?: number, change?: Entry["change"] }} Doubt
+ *   A change of members, or the last of some entries that the recorder has not seen.
+ */
+
+/**
+ * The voters after each change. An entry does not show them: etcd first commits a change, and may
+ * reject it when it applies it. So each change is compared with etcd's list of members.
+ */
+class Membership {
+  /** The voters at `settled`. @type {Set<string>} */
+  voters;
+  /** No change up to this index is in doubt. */
+  settled;
+  /** In the order of their indexes. @type {Doubt[]} */
+  doubts = [];
+  /** The highest commit index, and the term of a leader that has sent it. */
+  #commit = { index: 0, term: 0 };
+  #lastSeen;
+  /** By term: the entry before the first one of that term. @type {Map<number, { index: number, term: number }>} */
+  #bases = new Map();
+  /** By index and term: the voters after each committed change. @type {Map<string, string[]>} */
+  #confirmed = new Map();
+
+  /** @param {View} view */
+  constructor({ voters, applied }) {
+    this.voters = new Set(voters);
+    this.settled = applied;
+    this.#lastSeen = applied;
+  }
+
+  /** Whether the first doubt is about a committed index, so that etcd can settle it. */
+  get isDue() {
+    return (this.doubts[0]?.index ?? Infinity) <= this.#commit.index;
+  }
+
+  /** Undefined unless etcd has applied this entry as a change. @param {{ index: number, term: number }} entry */
+  findVoters({ index, term }) {
+    return this.#confirmed.get(`${index} ${term}`);
+  }
+
+  /** @param {Message} message */
+  take({ type, term, index, logTerm, entries, commit }) {
+    if (type !== TYPE.app && type !== TYPE.heartbeat) return;
+    if (commit > this.#commit.index) this.#commit = { index: commit, term };
+
+    this.#skipTo(index);
+    let previous = { index, term: logTerm };
+    for (const { data: _, ...entry } of entries) {
+      if (entry.term !== previous.term) this.#bases.set(entry.term, previous);
+      if (entry.change) this.#doubt(entry);
+      previous = entry;
+    }
+    this.#lastSeen = Math.max(this.#lastSeen, previous.index);
+    this.#skipTo(commit);
+    // No member applies a change that another entry has replaced.
+    this.doubts = this.doubts.filter((it) => this.#isCommitted(it) !== false);
+  }
+
+  /** Settles what this view shows. False if the voters can no longer be known. @param {View} view */
+  confirm(view) {
+    while (this.isDue) {
+      const [doubt, ...later] = this.doubts;
+      if (doubt === undefined || doubt.index > view.applied) break;
+
+      if (!this.#isCommitted(doubt) || !this.#apply(doubt, later, view)) return false;
+      this.settled = doubt.index;
+      this.doubts = later;
+    }
+    return true;
+  }
+
+  /** @param {Doubt} doubt @param {Doubt[]} later the view may include them too @param {View} view */
+  #apply({ index, term, change }, later, view) {
+    const mayDiffer = (/** @type {string} */ member) =>
+      later.some((it) => it.change?.member === member);
+
+    const effective = change && this.voters.has(change.member) ? CHANGE.remove : CHANGE.addVoter;
+    if (change?.type === effective) {
+      if (mayDiffer(change.member)) return false;
+      if (view.voters.includes(change.member)) this.voters.add(change.member);
+      else this.voters.delete(change.member);
+    }
+    if (change) this.#confirmed.set(`${index} ${term}`, [...this.voters]);
+
+    return [...this.voters, ...view.voters].every(
+      (member) => this.voters.has(member) === view.voters.includes(member) || mayDiffer(member),
+    );
+  }
+
+  /** False if the entry will never be committed. Undefined if no message shows either. @param {Doubt} doubt */
+  #isCommitted({ index, term }) {
+    const commit = this.#commit;
+    if (term === undefined) return index <= commit.index || undefined;
+    if (index > commit.index) {
+      // No entry can follow a committed one of a later term.
+      const hasOwnCommit = (this.#bases.get(commit.term)?.index ?? Infinity) < commit.index;
+      return hasOwnCommit && term < commit.term ? false : undefined;
+    }
+
+    let reached = commit.term;
+    while (reached > term) {
+      const base = this.#bases.get(reached);
+      if (base === undefined || base.term >= reached) return undefined;
+      if (base.index < index) return false;
+      reached = base.term;
+    }
+    return reached === term;
+  }
+
+  /** Entries that were sent before this part may have a change. @param {number} index */
+  #skipTo(index) {
+    if (index <= this.#lastSeen) return;
+    this.#lastSeen = index;
+    this.#doubt({ index });
+  }
+
+  /** @param {Doubt} doubt */
+  #doubt(doubt) {
+    const isKnown = this.doubts.some((it) => it.index === doubt.index && it.term === doubt.term);
+    if (doubt.index > this.settled && !isKnown)
+      this.doubts = [...this.doubts, doubt].sort((a, b) => a.index - b.index);
+  }
+}
+
+/** The path itself, or the part after the last that exists. @param {string} path */
+function nameNextPart(path) {
+  const { dir, base, name, ext } = parse(path);
+  let last = 0;
+  for (const file of readdirSync(dir || ".")) {
+    const number = file.slice(name.length + 1, file.length - ext.length);
+    if (file === base) last = Math.max(last, 1);
+    else if (file === `${name}.${number}${ext}` && /^\d+$/.test(number))
+      last = Math.max(last, Number(number));
+  }
+  return last === 0 ? path : join(dir, `${name}.${String(last + 1).padStart(4, "0")}${ext}`);
+}
+
+/** Writes one part. It is a trace of its own, with a late start. */
+class Part {
+  path;
+  bytes = 0;
+  membership;
+  /** The lines that are not written yet, because a change is in doubt. @type {object[]} */
+  waiting = [];
+  /** The changes in those lines. @type {{ index: number, term: number, logged: object }[]} */
+  #changes = [];
   #file;
   #key = randomBytes(32);
-  #cluster;
-  /** By index and term: the voters after each change. @type {Map<string, string[]>} */
-  #voters = new Map();
+  /** By server: its last `seq`. @type {Map<string, number>} */
+  #counts = new Map();
 
-  /** @param {string} path @param {Awaited<ReturnType<typeof readCluster>>} cluster */
-  constructor(path, cluster) {
-    this.#file = openSync(path, "wx");
-    this.#cluster = cluster;
-    const { servers, voters } = cluster;
-    this.write({
+  /** @param {string} path @param {View} view */
+  constructor(path, view) {
+    this.path = path;
+    this.#file = openSync(path, "ax");
+    this.membership = new Membership(view);
+    const { servers, voters } = view;
+    this.waiting.push({
       format: "lockstep-raft-wire",
       version: 1,
       servers,
@@ -164,34 +322,50 @@ class Recording {
       // etcd sets the hint of each rejection, so a 0 there is not a default.
       read: ["AppendEntriesResponse:lastLogIndex=lastLogIndex"],
     });
+    this.flush();
   }
 
-  /** @param {object[]} lines */
-  write(...lines) {
-    writeFileSync(this.#file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  /** @param {string} server @param {object} fields */
+  add(server, fields) {
+    const seq = (this.#counts.get(server) ?? 0) + 1;
+    this.#counts.set(server, seq);
+    this.waiting.push({ server, seq, ...fields });
+  }
+
+  /** Writes the lines, unless a change is in doubt. */
+  flush() {
+    if (this.membership.doubts.length > 0 || this.waiting.length === 0) return;
+    for (const change of this.#changes.splice(0)) {
+      const voters = this.membership.findVoters(change);
+      if (voters) Object.assign(change.logged, { configuration: { voters } });
+    }
+
+    const text = this.waiting
+      .splice(0)
+      .map((line) => `${JSON.stringify(line)}\n`)
+      .join("");
+    writeFileSync(this.#file, text);
+    this.bytes += text.length;
   }
 
   close() {
     closeSync(this.#file);
   }
 
-  /** @param {Message} message @param {Entry[]} changes those in the latest leader's log */
-  take(message, changes) {
+  /** @param {Message} message */
+  take(message) {
     const { from, to, term } = message;
-    const fields = this.#translate(message, changes);
+    const fields = this.#translate(message);
     // A stream keeps itself alive with messages from nobody.
     if (fields === undefined || from === "0") return;
-    this.write(
-      { server: from, sent: { ...fields, term, to } },
-      { server: to, received: { ...fields, term, from } },
-    );
+    this.membership.take(message);
+    this.add(from, { sent: { ...fields, term, to } });
+    this.add(to, { received: { ...fields, term, from } });
+    this.flush();
   }
 
-  /** @param {Message} message @param {Entry[]} changes */
-  #translate(
-    { type, index, logTerm, entries, commit, snapshot, isRejection, rejectHint },
-    changes,
-  ) {
+  /** @param {Message} message */
+  #translate({ type, index, logTerm, entries, commit, snapshot, isRejection, rejectHint }) {
     switch (type) {
       case TYPE.preVote:
       case TYPE.vote:
@@ -205,7 +379,7 @@ class Recording {
         return { type: "RequestVoteResponse", voteGranted: !isRejection };
       case TYPE.heartbeat:
       case TYPE.app: {
-        const logged = entries.map((entry) => this.#translateEntry(entry, changes));
+        const logged = entries.map((entry) => this.#translateEntry(entry));
         return {
           type: "AppendEntriesRequest",
           prevLogIndex: index,
@@ -230,51 +404,95 @@ class Recording {
     }
   }
 
-  /** An entry of etcd adds or removes one member. The trace needs all voters. @param {Entry} entry @param {Entry[]} changes */
-  #translateEntry(entry, changes) {
+  /** @param {Entry} entry */
+  #translateEntry(entry) {
     const { term, index, data } = entry;
     const command = data?.length
       ? createHmac("sha256", this.#key).update(data).digest("hex").slice(0, 16)
       : null;
-    if (entry.change === undefined || index <= this.#cluster.applied) return { term, command };
-
-    const voters = new Set(this.#cluster.voters);
-    const earlier = changes.filter((it) => it.index > this.#cluster.applied && it.index < index);
-    for (const { change } of [...earlier, entry]) {
-      if (change?.type === CHANGE.addVoter) voters.add(change.member);
-      if (change?.type === CHANGE.remove) voters.delete(change.member);
-    }
-    const name = `${index} ${term}`;
-    if (!this.#voters.has(name)) this.#voters.set(name, [...voters]);
-    return { term, command, configuration: { voters: this.#voters.get(name) } };
+    const logged = { term, command };
+    if (entry.change) this.#changes.push({ index, term, logged });
+    return logged;
   }
 }
 
-/** The members, and an index up to which they include all changes. @param {string} endpoint */
-async function readCluster(endpoint) {
-  /** @type {(path: string) => Promise<any>} */
-  const call = async (path) => {
-    const options = { method: "POST", body: "{}", signal: AbortSignal.timeout(5000) };
-    const response = await fetch(new URL(`/v3/${path}`, endpoint), options);
-    if (!response.ok) throw new Error(`${path} gives status ${response.status}`);
-    return await response.json();
-  };
-  const applied = Number((await call("maintenance/status")).raftAppliedIndex);
-  /** @type {{ ID: string, isLearner?: boolean }[]} */
-  const members = (await call("cluster/member/list")).members;
-  const voters = members.filter(({ isLearner }) => !isLearner).map(({ ID }) => nameMember(ID));
-  return { applied, voters, servers: members.map(({ ID }) => nameMember(ID)) };
+/** @param {string} path @param {string | URL} base @param {RequestInit} [options] */
+async function fetchJson(path, base, options) {
+  const signal = AbortSignal.timeout(ANSWER_MILLISECONDS);
+  const response = await fetch(new URL(path, base), { ...options, signal });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${path} gives status ${response.status}`);
+  return { body: JSON.parse(text), cluster: response.headers.get("x-etcd-cluster-id") };
 }
+
+/** The members as one of them knows them, and an index up to which they include all changes. @param {string} endpoint */
+async function readView(endpoint) {
+  const options = { method: "POST", body: "{}" };
+  const status = (await fetchJson("/v3/maintenance/status", endpoint, options)).body;
+  /** @type {{ ID: string, isLearner?: boolean }[]} */
+  const members = (await fetchJson("/v3/cluster/member/list", endpoint, options)).body.members;
+  return {
+    member: nameMember(status.header.member_id),
+    cluster: nameMember(status.header.cluster_id),
+    applied: Number(status.raftAppliedIndex ?? 0),
+    servers: members.map(({ ID }) => nameMember(ID)),
+    voters: members
+      .filter(({ isLearner }) => !isLearner)
+      .map(({ ID }) => nameMember(ID))
+      .sort(),
+  };
+}
+
+/**
+ * The views of all members that answer, the newest first. Any member may be down or removed.
+ * @param {string} endpoint @param {URL[]} peers they name the other client URLs
+ */
+async function readViews(endpoint, peers) {
+  const listed = await Promise.any(peers.map((peer) => fetchJson("/members", peer))).catch(
+    () => undefined,
+  );
+  /** @type {{ clientURLs?: string[] }[]} */
+  const members = listed?.body ?? [];
+  const urls = new Set([endpoint, ...members.flatMap(({ clientURLs }) => clientURLs ?? [])]);
+
+  const answers = await Promise.allSettled([...urls].map(readView));
+  const views = answers
+    .flatMap((it) => (it.status === "fulfilled" ? it.value : []))
+    // From here, a URL such as localhost:2379 may lead to another cluster.
+    .filter(({ cluster }) => cluster === (listed?.cluster ?? cluster))
+    .sort((a, b) => b.applied - a.applied);
+  const error = answers[0]?.status === "rejected" ? answers[0].reason : undefined;
+  return { views, fault: `${error?.cause?.code ?? error?.message ?? "it is of another cluster"}` };
+}
+
+/** A member that still counts by other voters than a header would be accused. @param {View[]} views the newest first */
+function findLagging([newest, ...others]) {
+  return others.find(
+    (it) => newest?.servers.includes(it.member) && `${it.voters}` !== `${newest.voters}`,
+  )?.member;
+}
+
+/**
+ * @typedef {{ target: URL, name?: string }} Route `name` is the member that has last answered there.
+ * @typedef {{ path: string, endpoint: string, partBytes: number, signal: AbortSignal,
+ *   look: () => ReturnType<typeof readViews> }} Job One recording. `look` throws once it has ended.
+ */
 
 /** The proxy. A fault of the recording ends the recording, and never the forwarding. */
 export class Recorder {
-  /** @type {Recording | undefined} */
-  #recording;
+  /** The parts of the last recording. @type {string[]} */
+  paths = [];
+  /** @type {Part | undefined} */
+  #part;
+  #recording = new AbortController();
+  /** @type {URL[]} */
+  #targets = [];
   /** The open streams, each with its sender, receiver and kind. @type {Map<object, string>} */
   #streams = new Map();
-  /** The changes of members in the log of the latest leader. @type {Entry[]} */
-  #changes = [];
-  #term = 0;
+  /** The members that have not answered their last request. @type {Set<string>} */
+  #silent = new Set();
+  /** The members that have run, and whose port was closed since. @type {Set<string>} */
+  #stopped = new Set();
   #report;
 
   /** @param {(text: string) => void} report */
@@ -284,41 +502,136 @@ export class Recorder {
 
   /** Forwards a port to a member. @param {number} port @param {URL} target */
   async listen(port, target, host = "127.0.0.1") {
-    const member = { target, name: "", isDown: false };
+    const route = { target };
+    this.#targets.push(target);
     // A snapshot may take longer than Node's limit for a request.
     const server = createServer({ requestTimeout: 0 }, (request, response) =>
-      this.#forward(member, request, response),
+      this.#forward(route, request, response),
     );
     await once(server.listen(port, host), "listening");
-    return server;
+    const probes = setInterval(() => this.#probe(route), POLL_MILLISECONDS).unref();
+    return server.on("close", () => clearInterval(probes));
   }
 
-  /** Begins once no stream can pass by the proxy. @param {string} path @param {string} endpoint */
-  async begin(path, endpoint) {
+  /**
+   * Begins once no stream can pass by the proxy.
+   * @param {string} path @param {string} endpoint @param {{ partBytes?: number }} [options]
+   */
+  async begin(path, endpoint, { partBytes = Infinity } = {}) {
+    this.end();
+    this.paths = [];
+    this.#recording = new AbortController();
+    const { signal } = this.#recording;
+    const look = async () => {
+      const answers = await readViews(endpoint, this.#targets);
+      signal.throwIfAborted();
+      return answers;
+    };
+
+    const job = { path, endpoint, partBytes, signal, look };
+    await this.#awaitStart(job);
+    this.#follow(job).catch((error) => signal.aborted || this.#giveUp(error));
+  }
+
+  end() {
+    this.#recording.abort();
+    this.#closePart();
+  }
+
+  /** @param {Job} job */
+  async #awaitStart({ path, endpoint, look }) {
     for (let reported = ""; ; await sleep(250)) {
-      const cluster = await readCluster(endpoint).catch(
-        (error) => `${error.cause?.code ?? error.message}`,
-      );
-      const lacking =
-        typeof cluster === "string"
-          ? `${endpoint} (${cluster})`
-          : this.#findLacking(cluster.servers);
-      if (typeof cluster !== "string" && lacking === undefined) {
-        this.#recording = new Recording(path, cluster);
-        return;
-      }
+      const { views, fault } = await look();
+      const [newest] = views;
+      const lacking = newest ? this.#findLacking(newest, views) : `${endpoint} (${fault})`;
+      if (newest && lacking === undefined) return this.#openPart(path, newest);
+
       if (lacking !== reported) this.#report(`waiting for ${lacking}`);
       reported = `${lacking}`;
     }
   }
 
-  end() {
-    this.#recording?.close();
-    this.#recording = undefined;
+  /** Confirms changes and begins new parts, until the recording ends. @param {Job} job */
+  async #follow(job) {
+    for (let attempts = 0; ; ) {
+      await sleep(POLL_MILLISECONDS, undefined, { signal: job.signal, ref: false });
+      const { membership, bytes, waiting } = /** @type {Part} */ (this.#part);
+      const isFull = bytes >= job.partBytes;
+      const views = membership.isDue || isFull ? (await job.look()).views : [];
+
+      const { settled } = membership;
+      const isKnown = views[0] === undefined || membership.confirm(views[0]);
+      attempts = membership.isDue && membership.settled === settled ? attempts + 1 : 0;
+      if (isKnown && attempts < MAX_ATTEMPTS && waiting.length < MAX_WAITING_LINES) {
+        this.#part?.flush();
+        if (isFull) this.#rotate(job.path, membership, views);
+      } else {
+        this.#closePart();
+        await this.#awaitStart(job);
+      }
+    }
   }
 
-  /** @param {string[]} members */
-  #findLacking(members) {
+  /** Goes on in a new part, unless a change is under way. @param {string} path @param {Membership} membership @param {View[]} views */
+  #rotate(path, { doubts, settled }, views) {
+    const [newest] = views;
+    if (!newest || newest.applied < settled || doubts.length > 0 || findLagging(views)) return;
+    this.#closePart();
+    this.#openPart(path, newest);
+  }
+
+  /** @param {string} path @param {View} view */
+  #openPart(path, view) {
+    this.#part = new Part(nameNextPart(path), view);
+    if (this.paths.push(this.#part.path) > 1) this.#report(`recording to ${this.#part.path}`);
+  }
+
+  #closePart() {
+    const part = this.#part;
+    this.#part = undefined;
+    part?.close();
+    const doubt = part?.membership.doubts[0];
+    if (part && doubt)
+      this.#report(
+        `${part.path} ends ${part.waiting.length} lines early: etcd has not confirmed the voters at index ${doubt.index}`,
+      );
+  }
+
+  /** Whether a member sends or receives on an open stream. @param {string} member */
+  #hasStream(member) {
+    return [...this.#streams.values()].some((stream) => stream.split(" ").includes(member));
+  }
+
+  /** If all members stop, none connects to a closed port. So the recorder does. @param {Route} route */
+  #probe({ target, name }) {
+    if (name === undefined || this.#stopped.has(name) || this.#hasStream(name)) return;
+    const host = target.hostname.replace(/^\[|\]$/g, "");
+    const socket = connect({ host, port: Number(target.port || 80), timeout: ANSWER_MILLISECONDS });
+    socket.on("error", (error) => this.#noteError(name, error));
+    for (const event of ["connect", "timeout"]) socket.on(event, () => socket.destroy());
+  }
+
+  /** @param {string | undefined} member @param {NodeJS.ErrnoException} error */
+  #noteError(member, { code }) {
+    if (member !== undefined && code === "ECONNREFUSED") this.#stopped.add(member);
+  }
+
+  /** @param {string} member */
+  #noteRunning(member) {
+    this.#silent.delete(member);
+    if (this.#stopped.delete(member)) this.#part?.add(member, { restarted: true });
+  }
+
+  /** What a part must wait for. @param {View} newest @param {View[]} views */
+  #findLacking({ servers }, views) {
+    const lagging = findLagging(views);
+    if (lagging) return `member ${lagging} to apply the last change of members`;
+
+    // A member that still listens at an old port is silent too. But it shows in other ways.
+    const members = servers.filter(
+      (it) =>
+        !this.#silent.has(it) || this.#hasStream(it) || views.some(({ member }) => member === it),
+    );
     const open = new Set(this.#streams.values());
     for (const from of members)
       for (const to of members)
@@ -328,32 +641,30 @@ export class Recorder {
   }
 
   /**
-   * @param {{ target: URL, name: string, isDown: boolean }} member
+   * @param {Route} route
    * @param {import("node:http").IncomingMessage} request
    * @param {import("node:http").ServerResponse} response
    */
-  #forward(member, request, response) {
+  #forward(route, request, response) {
     const { url: path = "", method, headers } = request;
-    const onward = sendRequest(member.target, { path, method, headers, agent: false });
+    const onward = sendRequest(route.target, { path, method, headers, agent: false });
     response.on("close", () => {
       this.#streams.delete(response);
       onward.destroy();
     });
-    onward.on("error", (/** @type {NodeJS.ErrnoException} */ error) => {
-      member.isDown ||= error.code === "ECONNREFUSED";
+    onward.on("error", (error) => {
+      if (headers["x-raft-to"]) this.#silent.add(`${headers["x-raft-to"]}`);
+      this.#noteError(route.name, error);
       response.destroy();
     });
 
     onward.on("response", (reply) => {
-      if (member.isDown && member.name)
-        this.#guard(() => this.#recording?.write({ server: member.name, restarted: true }));
-      member.isDown = false;
-
       // The receiver of a stream opens it.
       const [, kind, receiver] = /^\/raft\/stream\/(\w+)\/(\w+)$/.exec(path) ?? [];
       if (kind !== undefined && reply.statusCode === 200) {
-        member.name = `${headers["x-raft-to"]}`;
-        this.#streams.set(response, `${member.name} ${receiver} ${kind}`);
+        route.name = `${headers["x-raft-to"]}`;
+        for (const member of [route.name, `${receiver}`]) this.#noteRunning(member);
+        this.#streams.set(response, `${route.name} ${receiver} ${kind}`);
         this.#watch(reply, kind === "msgapp" ? decodeAppends : decodeStream);
       }
       response.writeHead(reply.statusCode ?? 502, reply.headers).flushHeaders();
@@ -369,11 +680,11 @@ export class Recorder {
   }
 
   /**
-   * Call it before the bytes are piped on, so that each message is logged before it arrives.
+   * Call it before the bytes are piped on, so that each message is logged before its reply.
    * @param {import("node:stream").Readable} bytes @param {Decoder} decode
    */
   #watch(bytes, decode) {
-    const decoder = decode((message) => this.#take(message));
+    const decoder = decode((message) => this.#part?.take(message));
     let next = decoder.next();
     /** @type {Buffer[]} */
     let chunks = [];
@@ -399,31 +710,21 @@ export class Recorder {
     });
   }
 
-  /** @param {Message} message */
-  #take(message) {
-    if (message.type === TYPE.app && message.term >= this.#term) {
-      this.#term = message.term;
-      for (const entry of message.entries) {
-        const isReplaced = (/** @type {Entry} */ it) =>
-          it.index === entry.index || (it.index > entry.index && it.term < entry.term);
-        this.#changes = this.#changes.filter((it) => !isReplaced(it));
-        if (entry.change)
-          this.#changes = [...this.#changes, entry].sort((a, b) => a.index - b.index);
-      }
-    }
-    this.#recording?.take(message, this.#changes);
-  }
-
   /** A trace without some messages would accuse etcd. So it ends at the first fault. @param {() => void} work */
   #guard(work) {
     try {
       work();
       return true;
     } catch (error) {
-      this.end();
-      this.#report(`the recording has ended early, and forwarding goes on: ${error}`);
+      this.#giveUp(error);
       return false;
     }
+  }
+
+  /** @param {unknown} error */
+  #giveUp(error) {
+    this.end();
+    this.#report(`the recording has ended early, and forwarding goes on: ${error}`);
   }
 }
 
@@ -441,6 +742,7 @@ async function main() {
     out: text,
     endpoint: text,
     seconds: text,
+    "part-size": text,
     host: text,
     help: /** @type {const} */ ({ type: "boolean" }),
   };
@@ -451,21 +753,28 @@ async function main() {
   if (routes.length < 2) throw new Error("give one PORT=URL for each member");
   if (seconds !== undefined && !(Number(seconds) > 0))
     throw new Error("--seconds needs a positive number");
+  const partBytes = 1e6 * Number(values["part-size"] ?? Infinity);
+  if (!(partBytes > 0)) throw new Error("--part-size needs a positive number of megabytes");
 
   const recorder = new Recorder(console.log);
+  for (const signal of ["SIGINT", "SIGTERM"])
+    process.once(signal, () => {
+      recorder.end();
+      process.kill(process.pid, signal);
+    });
   for (const { port, target } of routes) await recorder.listen(port, target, host);
 
   // From here on the members depend on this process, so no error may end it.
   try {
-    await recorder.begin(out, endpoint);
+    await recorder.begin(out, endpoint, { partBytes });
   } catch (error) {
     return console.log(`nothing is recorded, and forwarding goes on: ${error}`);
   }
-  console.log(`recording to ${out}`);
+  console.log(`recording to ${recorder.paths[0]}`);
   if (seconds === undefined) return;
   await sleep(1000 * Number(seconds));
   recorder.end();
-  console.log(`${out} is complete, and forwarding goes on`);
+  console.log(`${recorder.paths.at(-1)} is complete, and forwarding goes on`);
 }
 
 if (process.argv[1] && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url))

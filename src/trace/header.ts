@@ -136,6 +136,15 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
   );
 }
 
+/** A log that was rotated or truncated begins like this. */
+function messagesWithoutHeader(): FormatError {
+  return new FormatError(
+    "format",
+    "the trace begins without a header",
+    'Begin the file with {"format":"lockstep-raft-wire","version":1,"servers":[...]}, or with "lockstep-raft-handlers" if each line is a whole call. If its first lines were cut off, add "lateStart":true, and the "voters" at the cut',
+  );
+}
+
 /** The error for a handler trace whose first line is a call. */
 export function callsWithoutHeader(): FormatError {
   return new FormatError(
@@ -150,6 +159,8 @@ function checkFormat(header: Readonly<Record<string, unknown>>): void {
     // The first line may be an event. One with `action` is a step, and one with only `state` is a
     // call.
     if (header.state !== undefined && header.action === undefined) throw callsWithoutHeader();
+    const hasMessage = (header.sent ?? header.received ?? header.restarted) !== undefined;
+    if (hasMessage && header.action === undefined) throw messagesWithoutHeader();
     throw new FormatError(
       "format",
       header.action === undefined ? "the field is missing" : "the trace begins without a header",
