@@ -5,7 +5,7 @@
 // @ts-check
 import { createHmac, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { closeSync, openSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request as sendRequest } from "node:http";
 import { connect } from "node:net";
 import { join, parse } from "node:path";
@@ -163,7 +163,7 @@ function* decodeAppends(take) {
  * The voters after each change. An entry does not show them: etcd first commits a change, and may
  * reject it when it applies it. So each change is compared with etcd's list of members.
  */
-class Membership {
+export class Membership {
   /** The voters at `settled`. @type {Set<string>} */
   voters;
   /** No change up to this index is in doubt. */
@@ -195,7 +195,7 @@ class Membership {
     return this.#confirmed.get(`${index} ${term}`);
   }
 
-  /** @param {Message} message */
+  /** @param {Pick<Message, "type" | "term" | "index" | "logTerm" | "entries" | "commit">} message */
   take({ type, term, index, logTerm, entries, commit }) {
     if (type !== TYPE.app && type !== TYPE.heartbeat) return;
     if (commit > this.#commit.index) this.#commit = { index: commit, term };
@@ -296,6 +296,8 @@ function nameNextPart(path) {
 class Part {
   path;
   bytes = 0;
+  /** Whether only the header is written. */
+  isEmpty = true;
   membership;
   /** The lines that are not written yet, because a change is in doubt. @type {object[]} */
   waiting = [];
@@ -345,6 +347,7 @@ class Part {
       .map((line) => `${JSON.stringify(line)}\n`)
       .join("");
     writeFileSync(this.#file, text);
+    this.isEmpty = this.bytes === 0;
     this.bytes += text.length;
   }
 
@@ -538,6 +541,11 @@ export class Recorder {
     this.#closePart();
   }
 
+  /** Whether the port of a member was seen closed, so that its return is a restart. @param {string} member */
+  isStopped(member) {
+    return this.#stopped.has(member);
+  }
+
   /** @param {Job} job */
   async #awaitStart({ path, endpoint, look }) {
     for (let reported = ""; ; await sleep(250)) {
@@ -555,8 +563,8 @@ export class Recorder {
   async #follow(job) {
     for (let attempts = 0; ; ) {
       await sleep(POLL_MILLISECONDS, undefined, { signal: job.signal, ref: false });
-      const { membership, bytes, waiting } = /** @type {Part} */ (this.#part);
-      const isFull = bytes >= job.partBytes;
+      const { membership, bytes, isEmpty, waiting } = /** @type {Part} */ (this.#part);
+      const isFull = !isEmpty && bytes >= job.partBytes;
       const views = membership.isDue || isFull ? (await job.look()).views : [];
 
       const { settled } = membership;
@@ -590,6 +598,8 @@ export class Recorder {
     const part = this.#part;
     this.#part = undefined;
     part?.close();
+    // A trace without messages is invalid.
+    if (part?.isEmpty && this.paths.length > 1) rmSync(`${this.paths.pop()}`, { force: true });
     const doubt = part?.membership.doubts[0];
     if (part && doubt)
       this.#report(
@@ -604,7 +614,7 @@ export class Recorder {
 
   /** If all members stop, none connects to a closed port. So the recorder does. @param {Route} route */
   #probe({ target, name }) {
-    if (name === undefined || this.#stopped.has(name) || this.#hasStream(name)) return;
+    if (name === undefined || this.isStopped(name) || this.#hasStream(name)) return;
     const host = target.hostname.replace(/^\[|\]$/g, "");
     const socket = connect({ host, port: Number(target.port || 80), timeout: ANSWER_MILLISECONDS });
     socket.on("error", (error) => this.#noteError(name, error));

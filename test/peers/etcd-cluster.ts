@@ -142,7 +142,7 @@ export class EtcdCluster {
     });
   }
 
-  /** Removes a member, and adds a new one with an empty disk. */
+  /** Removes a member, and adds a new one with an empty disk. A first attempt forgets to remove. */
   async replace(old: Member): Promise<void> {
     const change = (
       path: string,
@@ -156,6 +156,13 @@ export class EtcdCluster {
         if (members && !done) await this.call(leader, `cluster/member/${path}`, body);
         return done as Line | undefined;
       });
+
+    // etcd commits this change, and rejects it when it applies it.
+    await waitFor(async () => {
+      const body = { peerURLs: [old.advertised] };
+      const { message } = await this.call(await this.findLeader(), "cluster/member/add", body);
+      return /already exists/.test(message);
+    });
 
     await this.kill(old);
     await change("remove", { ID: old.id }, (all) => all.every(({ ID }) => ID !== old.id));

@@ -97,6 +97,54 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
     expect(others.length).toBeLessThanOrEqual(Math.ceil(seeds.length / 20));
   });
 
+  test("is recorded while a member is down, and each restart of all members shows", async () => {
+    const [down, ...others] = cluster.members as [Member, ...Member[]];
+    await cluster.kill(down);
+    await cluster.write(1);
+    const file = join(folder, "down.ndjson");
+    await cluster.recorder.begin(file, down.client);
+    await cluster.write(2);
+
+    await Promise.all(others.map((it) => cluster.kill(it)));
+    await waitFor(async () =>
+      others.every(({ id }) => cluster.recorder.isStopped(BigInt(id).toString(16))),
+    );
+    for (const member of cluster.members) cluster.start(member);
+    for (const member of cluster.members) await waitFor(() => cluster.put(member));
+    cluster.recorder.end();
+
+    const report = await checkTraces(file);
+    expect(describeVerdict(report)).toBe("PASSED");
+    expect(report.basis.restarts).toBe(5);
+  });
+
+  test("is recorded in parts, and a second recording goes on behind the last", async () => {
+    const { recorder, members } = cluster;
+    const parts = join(folder, "parts");
+    mkdirSync(parts);
+    const written: string[] = [];
+    for (const member of members.slice(0, 2)) {
+      await recorder.begin(join(parts, "etcd.ndjson"), member.client, { partBytes: 50_000 });
+      await cluster.replace(member);
+      await waitFor(async () => {
+        await cluster.write(5);
+        return recorder.paths.length > 2;
+      });
+      await cluster.write(1);
+      recorder.end();
+      written.push(...recorder.paths);
+    }
+    expect(cluster.reports.splice(0)).toContain(`recording to ${join(parts, "etcd.0002.ndjson")}`);
+
+    const report = await checkTraces(parts);
+    expect(report).toMatchObject({ traces: written.length, divergences: [], malformed: [] });
+    console.log(
+      `${report.certifiedTraces} of ${report.traces} parts are certified`,
+      report.uncertified,
+    );
+    expect(report.certifiedTraces).toBeGreaterThan(written.length / 2);
+  });
+
   test("gets a verdict by the commands of its page", async () => {
     const cwd = join(folder, "page");
     mkdirSync(cwd);

@@ -22,6 +22,9 @@ const LINES_PER_BATCH = 128;
 /** An outcome, or the question of NO VERDICT. */
 export type Answer = Outcome | TraceFormatError;
 
+/** A fuzzer that shrinks a failure, or seeks its harm, repeats the same few short runs. */
+const RECENT = { answers: new Map<string, Answer>(), maxRuns: 8, maxLines: 500 };
+
 export class RecordedLines {
   /** The number of the last line. */
   last = 0;
@@ -53,20 +56,25 @@ export class RecordedLines {
 
   /** What `lockstep check` says of a file that ends with this line. */
   check(last: number, options: ChecksOptions): Answer {
-    if (last <= this.#lines.length) return runSync(orQuestion(this.#checkGroups(last, options)));
-    return new Question(
-      { file: this.#file, line: last },
-      {
-        problem: "the lines up to here may break a rule, and they are too many to keep in memory",
-        remedy: "Write them to a file, and give it to checkTraces",
-      },
-    );
+    if (last > this.#lines.length)
+      return new Question(
+        { file: this.#file, line: last },
+        {
+          problem: "the lines up to here may break a rule, and they are too many to keep in memory",
+          remedy: "Write them to a file, and give it to checkTraces",
+        },
+      );
+
+    const texts = this.#lines.slice(0, last).map(this.#mayChange ? String : lineJson);
+    const check = () => runSync(orQuestion(this.#checkGroups(texts, options)));
+    if (!options.isSimulated || last > RECENT.maxLines) return check();
+    return recall([this.#file, JSON.stringify(options), ...texts].join("\n"), check);
   }
 
   /** Of several Raft groups, a failure comes first, and then a question. */
-  *#checkGroups(last: number, options: ChecksOptions): Work<Answer> {
-    const lines = this.#lines.slice(0, last).map((kept, position) => ({
-      text: this.#mayChange ? String(kept) : lineJson(kept),
+  *#checkGroups(texts: readonly string[], options: ChecksOptions): Work<Answer> {
+    const lines = texts.map((text, position) => ({
+      text,
       line: HEADER_LINE + position,
       hasEnd: true,
     }));
@@ -87,6 +95,17 @@ export class RecordedLines {
     if (worst === undefined) throw new RangeError("a trace has no section");
     return worst;
   }
+}
+
+function recall(key: string, check: () => Answer): Answer {
+  const { answers, maxRuns } = RECENT;
+  const answer = answers.get(key) ?? check();
+  answers.delete(key);
+  answers.set(key, answer);
+
+  const [oldest = key] = answers.keys();
+  if (answers.size > maxRuns) answers.delete(oldest);
+  return answer;
 }
 
 function* orQuestion(checking: Work<Answer>): Work<Answer> {
