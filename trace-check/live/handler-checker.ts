@@ -70,7 +70,7 @@ export class HandlerChecker {
     this.#options = { strict, allow, isSimulated: simulated };
     this.#search = new RunningSearch(header, { name, strict, allow });
     this.#lines = new RecordedLines(name, { mayChange: !simulated });
-    this.#lines.add({ format: "lockstep-raft-handlers", ...(header as object) });
+    this.#lines.add(header);
   }
 
   /**

@@ -25,7 +25,7 @@ export type Value =
   | "vote"
   /** The votes that a candidate has received. */
   | "receivedVotes"
-  /** Which servers count for a quorum. */
+  /** The voters of an election, of a read, or of a change of members. */
   | "voters"
   /** That the log of a candidate ends where its request says. */
   | "logEnd"
@@ -46,7 +46,7 @@ export type Value =
   | "receivedEntries"
   /** The entries that a server has appended as a leader. */
   | "ownEntries"
-  /** The acknowledgements that a leader has received. */
+  /** The acknowledgements that a leader has received, and whether they are a quorum. */
   | "acknowledgements"
   /** The commit index that a follower has received. */
   | "receivedCommit"

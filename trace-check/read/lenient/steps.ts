@@ -93,9 +93,11 @@ export class StepReader {
     const { file, header } = section;
     this.section = section;
     this.#references = references;
-    this.header = atLine(file, header.line, () =>
-      checkHeader(this.#withValues(this.#fieldsOf(header.value, HEADER), DOMAINS), { keys: 0 }),
-    );
+    this.header = atLine(file, header.line, () => {
+      const read = this.#withValues(this.#fieldsOf(header.value, HEADER), DOMAINS);
+      // Without a header, the other fields of the line show which format to advise.
+      return checkHeader(fieldsOf(read).format === undefined ? header.value : read, { keys: 0 });
+    });
     this.#form = traceForm(this.header);
     this.values.see(header.value);
   }

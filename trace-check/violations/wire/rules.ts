@@ -126,14 +126,14 @@ export const WIRE_RULES = {
     hint: "Log matchIndex only if it is the last index that matches, numbered as prevLogIndex.",
   },
   LatestChangeIsCommitted: {
-    reads: ["sentLog", "acknowledgements", "voters"],
+    reads: ["sentLog", "acknowledgements"],
     section: "6",
     sentence: "A change of the voters begins only when the one before it is committed.",
     instead: "A leader rejects a change while another is under way.",
     hint: REPLIES,
   },
   OwnTermIsCommitted: {
-    reads: ["sentLog", "acknowledgements", "voters"],
+    reads: ["sentLog", "acknowledgements"],
     section: "6",
     sentence:
       "A change that keeps no voter set waits until its leader has committed an entry of its term.",
@@ -162,14 +162,14 @@ export const WIRE_RULES = {
     hint: MEMBERS,
   },
   EntryIsOfThisTerm: {
-    reads: ["sentLog", "acknowledgements", "voters"],
+    reads: ["sentLog", "acknowledgements"],
     section: "5.4.2",
     sentence: "A leader commits by counting only an entry of its own term.",
     instead: "It waits until a majority has an entry of its term. That commits the earlier ones.",
     hint: REPLIES,
   },
   IsCommitted: {
-    reads: ["sentLog", "acknowledgements", "voters"],
+    reads: ["sentLog", "acknowledgements"],
     section: "5.3",
     sentence: "A server calls an entry committed only if a majority has acknowledged it.",
     instead: "A leader counts for each server only what that server has acknowledged in this term.",
@@ -183,14 +183,7 @@ export const WIRE_RULES = {
     hint: RESTARTS,
   },
   MayApply: {
-    reads: [
-      "sentLog",
-      "acknowledgements",
-      "voters",
-      "receivedEntries",
-      "receivedCommit",
-      "appliedIndex",
-    ],
+    reads: ["sentLog", "acknowledgements", "receivedEntries", "receivedCommit", "appliedIndex"],
     section: "5.3",
     sentence: "A server applies only committed entries.",
     instead: "It applies the entry at an index once its commit index has reached it.",
