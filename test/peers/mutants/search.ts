@@ -1,0 +1,73 @@
+/** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
+import { BlockingPipe } from "../../../src/fuzz/adapter/blocking-pipe.ts";
+import {
+  ADAPTER_SIZES,
+  adapterTarget,
+  connectAdapter,
+} from "../../../src/fuzz/adapter/campaign.ts";
+import { ChildAdapter } from "../../../src/fuzz/adapter/child.ts";
+import { type Adapter, AdapterError } from "../../../src/fuzz/adapter/protocol.ts";
+import { adapterParameters } from "../../../src/fuzz/adapter/run.ts";
+import { TriedSenders } from "../../../src/fuzz/adapter/senders.ts";
+import { firstFailure } from "../../../src/fuzz/sim/driver/campaign.ts";
+
+export interface Budget {
+  readonly calls: number;
+  readonly seed: number;
+}
+
+/** What the search has reported, and after how many calls. They include the run that confirms it. */
+export interface Report {
+  readonly by: string;
+  readonly calls: number;
+}
+
+/** Null if nothing is reported. The run in which the budget ends is finished. */
+export async function searchWithin(
+  command: string,
+  budget: Budget,
+  onCall: (call: string) => void = () => {},
+): Promise<Report | null> {
+  const child = new ChildAdapter(
+    { command, env: process.env, seconds: 5 },
+    await BlockingPipe.open(),
+  );
+  const { seed } = budget;
+  let calls = 0;
+  const adapter = watchCalls(child, (call) => {
+    calls++;
+    onCall(call);
+  });
+
+  try {
+    const connected = { ...(await connectAdapter(child, "safety")), adapter };
+    const subject = { ...connected, senders: new TriedSenders(connected) };
+    const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
+    const target = adapterTarget(subject, parameters, { repeatedSeed: seed, keepsTraces: false });
+    const isOver = () => calls >= budget.calls;
+    const found = await firstFailure(target, { seed, runs: budget.calls, isOver });
+    if (found !== null) return { by: found.property, calls };
+    return null;
+  } catch (error) {
+    if (error instanceof AdapterError) return { by: "exit code 2", calls };
+    throw error;
+  } finally {
+    await child.end();
+  }
+}
+
+function watchCalls(child: ChildAdapter, onCall: (call: string) => void): Adapter {
+  return {
+    call: (call) => {
+      onCall(call);
+      return child.call(call);
+    },
+    callAll: async (calls) => {
+      const answers = await child.callAll(calls);
+      for (const call of calls.slice(0, answers.length)) onCall(call);
+      return answers;
+    },
+    close: () => child.close(),
+    takeOutput: () => child.takeOutput(),
+  };
+}
