@@ -128,7 +128,10 @@ public final class Adapter {
         answer = Map.of("stopped", true);
       } catch (RuntimeException | AssertionError error) {
         error.printStackTrace();
-        answer = Map.of("error", error.toString());
+        // With --keep-going, each place that throws gets its own row.
+        var text = new StringBuilder(error.toString());
+        java.util.Arrays.stream(error.getStackTrace()).limit(4).forEach(at -> text.append("\n  at " + at));
+        answer = Map.of("error", text.toString());
       }
       answers.println(Json.write(answer));
     }

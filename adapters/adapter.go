@@ -10,7 +10,9 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime"
 	"runtime/debug"
+	"strings"
 )
 
 type fields = map[string]any
@@ -119,13 +121,25 @@ func (s *server) answer() fields {
 
 var servers = map[string]*server{}
 
+// listPlaces says where a panic comes from. With --keep-going, each place gets its own row.
+func listPlaces() (text string) {
+	callers := make([]uintptr, 6)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(3, callers)])
+	for at, more := frames.Next(); more; at, more = frames.Next() {
+		if !strings.HasPrefix(at.Function, "runtime.") {
+			text += fmt.Sprintf("\n  at %s (%s:%d)", at.Function, at.File, at.Line)
+		}
+	}
+	return text
+}
+
 func handle(r call) (answer fields) {
 	defer func() {
 		if reason := recover(); reason == (stopped{}) {
 			answer = fields{"stopped": true}
 		} else if reason != nil {
 			debug.PrintStack()
-			answer = fields{"error": fmt.Sprint(reason)}
+			answer = fields{"error": fmt.Sprint(reason) + listPlaces()}
 		}
 	}()
 	s := servers[r.Server]

@@ -7,7 +7,8 @@
 //! Standard output carries the answers, so print with `eprintln!`.
 use serde_json::{json, Value};
 use std::collections::HashMap;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{catch_unwind, set_hook, take_hook, AssertUnwindSafe};
+use std::sync::Mutex;
 
 /// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 /// Turn storageFails on once each write and load of your Raft goes through `use_storage`.
@@ -137,14 +138,24 @@ fn handle(servers: &mut HashMap<String, Server>, call: &Value) -> Value {
     }
 }
 
-/// With --keep-going, each different text gets its own row.
+static PLACE_OF_PANIC: Mutex<String> = Mutex::new(String::new());
+
+/// With --keep-going, each text and each place gets its own row.
 fn describe_panic(panic: &dyn std::any::Any) -> String {
     let formatted = panic.downcast_ref::<String>().map(String::as_str);
     let text = formatted.or(panic.downcast_ref::<&str>().copied());
-    format!("a panic: {}", text.unwrap_or("without a text"))
+    let place = PLACE_OF_PANIC.lock().unwrap();
+    format!("a panic: {}{place}", text.unwrap_or("without a text"))
 }
 
 fn main() -> std::io::Result<()> {
+    let print_panic = take_hook();
+    set_hook(Box::new(move |panic| {
+        if let Some(place) = panic.location() {
+            *PLACE_OF_PANIC.lock().unwrap() = format!("\n  at {place}");
+        }
+        print_panic(panic);
+    }));
     let mut servers = HashMap::new();
     for line in std::io::stdin().lines() {
         let call: Value = serde_json::from_str(&line?)?;

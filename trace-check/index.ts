@@ -32,7 +32,7 @@ export { minimiseCalls } from "./report/explain/calls/minimise.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
 export type { KnownDesign } from "./report/explain/safe-designs.ts";
-export { describeDesign } from "./report/explain/safe-designs.ts";
+export { describeDesign, listWaivedRules } from "./report/explain/safe-designs.ts";
 export { readWords } from "./report/explain/words.ts";
 export {
   allowedLines,
@@ -83,7 +83,14 @@ export { lintFile } from "./run/lint.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./run/threads.ts";
 export { type Verified, verifyFiles } from "./run/verify-files.ts";
-export { allowableRules, faultInAllowed, requireAllowable } from "./search/calls/allowable.ts";
+export {
+  allowableNames,
+  allowableRules,
+  faultInAllowed,
+  isAllowable,
+  requireAllowable,
+} from "./search/calls/allowable.ts";
+export { nameCase } from "./search/calls/cases.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";
 export { coverageGaps, emptyRuleCounts } from "./search/steps/coverage.ts";
 export { crossCheck } from "./search/steps/cross-check.ts";

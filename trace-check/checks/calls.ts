@@ -14,6 +14,7 @@ import { executionName } from "../read/handlers/groups.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import { listDesigns } from "../report/explain/calls/find-design.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { Certifier, type Pass } from "../search/certifier.ts";
@@ -82,6 +83,7 @@ export function* checkCalls(
     isMerged: files.length > 1,
     mayHaveReads: sections.some((it) => it.mayHaveReads),
     diagnose: diagnosisOf,
+    listDesigns,
     recordsSteps: options.recordsSteps === true || certifier !== undefined,
   };
   const checker = atLine(

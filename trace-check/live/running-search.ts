@@ -5,6 +5,7 @@ import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { CanonicalLines } from "../read/mapping/canonical.ts";
 import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
+import { listDesigns } from "../report/explain/calls/find-design.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { CommandForms } from "../survey/commands.ts";
@@ -27,7 +28,7 @@ export class RunningSearch {
     this.#lines = new CanonicalLines({ file, header: { value: header, line: HEADER_LINE } });
     this.checker = atLine(file, HEADER_LINE, () => {
       const read = readHandlerHeader(this.#lines.header.value);
-      return new CallChecker(read, { ...options, diagnose: diagnosisOf });
+      return new CallChecker(read, { ...options, diagnose: diagnosisOf, listDesigns });
     });
     this.#reader = new CallReader(file, this.checker.indexing);
   }

@@ -2,7 +2,7 @@
 
 import { pathToFileURL } from "node:url";
 import {
-  allowableRules,
+  allowableNames,
   type CheckOptions,
   type CheckResult,
   checkPaths,
@@ -93,7 +93,7 @@ export const checkCommand: Command = {
   name: "check",
   help: HELP,
   options: OPTIONS,
-  choices: () => ({ options: { ...reportChoices(FORMATS), allow: allowableRules() } }),
+  choices: () => ({ options: { ...reportChoices(FORMATS), allow: allowableNames() } }),
   run: async (args, io) => {
     if (namesHistory(args)) return await checkHistoryFile(args, io);
     const options = parseCheckArguments(args);

@@ -1,4 +1,5 @@
 /** The reports of `lockstep fuzz --exec`. All are made from one result, so they agree. */
+
 import { resolve } from "node:path";
 import {
   type AllowedRule,
@@ -14,7 +15,8 @@ import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
 import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
 import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
 import { counterexamplePage, renderPlayer } from "../../fuzz/adapter/counterexample-page.ts";
-import { reachLines } from "../../fuzz/adapter/reach.ts";
+import { gapLines, reachLines } from "../../fuzz/adapter/reach.ts";
+import { formatRequests } from "../../fuzz/adapter/request-counts.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
@@ -225,10 +227,12 @@ function coverageLines(report: FuzzReport): readonly string[] {
   const faultCounts = Object.entries(faults).flatMap(([kind, count]) =>
     count > 0 ? `${kind} ${count}` : [],
   );
+  const describeReach = verdict === "holds" ? reachLines : gapLines;
   return [
     counts.join(", "),
     ...wrap("faults", faultCounts),
-    ...(reach !== undefined && verdict === "holds" ? reachLines(reach) : []),
+    ...wrap("done", formatRequests(report.requests ?? {})),
+    ...(reach === undefined ? [] : describeReach(reach)),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(report.allowed),
   ];

@@ -1,7 +1,7 @@
 /** The options of `lockstep fuzz`. */
 
 import { availableParallelism } from "node:os";
-import { allowableRules } from "../../../trace-check/index.ts";
+import { allowableNames } from "../../../trace-check/index.ts";
 import { ADAPTER_SIZES } from "../../fuzz/adapter/campaign.ts";
 import { HARM_MOVES } from "../../fuzz/adapter/harm.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
@@ -91,7 +91,7 @@ export const FUZZ_OPTIONS = {
 
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
-  const rules = { forget: RULE_NAMES, allow: allowableRules() };
+  const rules = { forget: RULE_NAMES, allow: allowableNames() };
   const scenarios = [...SCENARIO_NAMES, "none"];
   return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS, scenarios } };
 }

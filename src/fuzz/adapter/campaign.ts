@@ -1,4 +1,5 @@
 /** Many runs of another Raft, up to the first failure. */
+
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { CauseRow } from "../causes/table.ts";
@@ -9,7 +10,7 @@ import type { Schedule } from "../sim/schedule.ts";
 import { Corpus } from "../sim/search/corpus.ts";
 import { readAnswer } from "./answer.ts";
 import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
-import type { CheckMode } from "./checked-trace.ts";
+import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
@@ -17,6 +18,7 @@ import { readOffers } from "./offers.ts";
 import { type Adapter, AdapterError, withContext } from "./protocol.ts";
 import { type Reach, ReachCounter } from "./reach.ts";
 import { replay } from "./replay.ts";
+import { joinRequests, listNeverDone, type RequestCounts } from "./request-counts.ts";
 import { emptySchedule } from "./run.ts";
 import {
   adapterRunner,
@@ -52,6 +54,8 @@ export interface FuzzReport {
   readonly commands: number;
   readonly snapshots: number;
   readonly faults: FaultCounts;
+  /** By kind: how many requests were made, and how many were done. A replay has none. */
+  readonly requests?: RequestCounts;
   /** How many different features the runs reached. A replay has none. */
   readonly features?: number;
   /** Safe differences from the paper, and what was not tried. */
@@ -108,12 +112,14 @@ export function adapterTarget(
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
 ): Target<RunSummary, Counterexample> & {
+  /** @throws OpenQuestion in place of a pass, if an offer has never worked */
   reportOf(failures: readonly Counterexample[], features: number): FuzzReport;
 } {
   const totals = noTotals();
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
+  let requests: RequestCounts = {};
   let certificates = NONE_TRIED;
   return {
     runner: adapterRunner(subject, options),
@@ -122,6 +128,7 @@ export function adapterTarget(
       addRun(totals, run, plan.seed);
       addFaults(totals.faults, run.faults);
       reach.add({ ...run, seed: plan.seed });
+      requests = joinRequests(requests, run.requests);
       hasDisk ||= run.hasDisk;
       certificates = joinCertificates(certificates, run.certificates);
       for (const { kind, text } of run.notes) {
@@ -133,11 +140,18 @@ export function adapterTarget(
       // A failure may have ended the search before any server had a reason to write.
       if (!hasDisk && failures.length === 0)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
+
+      // The lab's scenarios demand what each stage must do.
+      const neverDone = listNeverDone(subject.extraChecker ? {} : requests);
+      if (failures.length === 0 && neverDone.questions.length > 0)
+        throw new OpenQuestion(`The search has no verdict. ${neverDone.questions.join("\n")}`);
+
       return {
         verdict: failures.length === 0 ? "holds" : "violated",
         ...totals,
         features,
-        notes: [...notes.values()],
+        requests,
+        notes: [...notes.values(), ...neverDone.questions, ...neverDone.notes],
         reach: reach.result(),
         ...(options.certifies && { certificates }),
         failures,

@@ -1,5 +1,5 @@
 /** Turns the groups of failures of another Raft into rows, within the time that is left. */
-import { describeDesign } from "../../../trace-check/index.ts";
+import { describeDesign, listWaivedRules } from "../../../trace-check/index.ts";
 import type { Deadline } from "../causes/deadline.ts";
 import { foldConsequences, type Group, type Sighting } from "../causes/groups.ts";
 import {
@@ -16,7 +16,6 @@ import { formatMove } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { fitsDesign } from "./failure-cause.ts";
 import { findOf, harmFindOf } from "./find.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
@@ -53,7 +52,7 @@ interface Limits {
 export function makeExample(key: string, counterexample: Counterexample, long?: Schedule): Example {
   const schedule = parseSchedule(counterexample.schedule);
   const { property } = counterexample;
-  const after = listRules(schedule.adapter?.skips);
+  const after = [...new Set(listRules(schedule.adapter?.skips).flatMap(listWaivedRules))];
   return {
     key,
     property,
@@ -78,11 +77,11 @@ export async function explainGroups(
   const unavoidable = await listUnavoidableRules(subject, groups, clusterOf(0));
   const isBystander = ({ property, counterexample }: Example) =>
     unavoidable.includes(property) || counterexample.firstWrongStep?.safeDesign !== undefined;
-  const rows = mergeRefutedDesigns(
-    foldConsequences(
-      groups,
-      ({ property }, { example }) => isHarm(property) || !isBystander(example),
-    ),
+  // The same rule in another handler is another cause, and no consequence.
+  const rows = foldConsequences(
+    groups,
+    ({ property }, { example }) =>
+      isHarm(property) || (property !== example.property && !isBystander(example)),
   );
 
   const rules = rows.filter(({ example }) => classify(example.counterexample) === "rule");
@@ -111,30 +110,6 @@ export async function explainGroups(
 
   const listed = rows.flatMap(({ example }) => (isBystander(example) ? [] : example.property));
   return rows.map((row) => describeGroup(row, listed)).sort((a, b) => compareRows(a.row, b.row));
-}
-
-/**
- * Some steps of a bug fit a safe design by chance. If a rule of the design is also broken in
- * another way, its `--allow` would hide that. So the design's runs count for that row.
- */
-function mergeRefutedDesigns(rows: readonly Group<Example>[]): readonly Group<Example>[] {
-  const others = rows.filter(({ example }) => !fitsDesign(example.key));
-  const merged = new Set<Group<Example>>();
-
-  for (const design of rows.filter(({ example }) => fitsDesign(example.key))) {
-    const { property, counterexample } = design.example;
-    const rules = counterexample.firstWrongStep?.safeDesign?.allow ?? [property];
-    // A failure after the design's own step may be a part of the design.
-    const bug = others.find(
-      ({ example }) => rules.includes(example.property) && !example.after.includes(property),
-    );
-    if (bug === undefined) continue;
-
-    bug.count += design.count;
-    merged.add(design);
-    bug.consequences.push(...design.consequences);
-  }
-  return rows.filter((row) => !merged.has(row));
 }
 
 /** Replaces the example of each group. Short ones go first, and leave their time to the long ones. */

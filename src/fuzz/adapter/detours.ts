@@ -2,13 +2,16 @@
  * A frequent failure ends most runs early, and so hides the others. Later runs go past it, or leave
  * out a kind of fault that it needs.
  */
+
+import { isAllowable } from "../../../trace-check/index.ts";
 import { Random, scatter } from "../../support/random.ts";
 import type { Move } from "../sim/moves.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Plan } from "../sim/search/search.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { SEPARATE_DEMANDS } from "./phase.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
-import { listRules } from "./skips.ts";
+import { IGNORES_FAILED_WRITE, nameStallCase } from "./skips.ts";
 
 /** A cause may end this share of the runs. Those runs may show another bug with its property. */
 const TOLERATED_SHARE = 0.08;
@@ -41,6 +44,15 @@ interface Obstacle {
   readonly needs: readonly Move["type"][];
 }
 
+/** The narrowest name by which a run goes past a failure. See `skips.ts`. */
+function nameSkip(key: string, property: string): string | null {
+  if (SEPARATE_DEMANDS.includes(property)) return property;
+  if (PROGRESS_PROPERTIES.includes(property)) return nameStallCase(property, key);
+  return property === "NeverThrows" || key === IGNORES_FAILED_WRITE || isAllowable(key)
+    ? key
+    : null;
+}
+
 export class Detours {
   /** By cause and property, because a run skips properties. */
   readonly #obstacles = new Map<string, Obstacle>();
@@ -52,9 +64,7 @@ export class Detours {
     const made = new Set(moves.map(({ type }) => type));
     const needs = (known?.needs ?? [...made]).filter((type) => type in WITHOUT && made.has(type));
 
-    const hasName = PROGRESS_PROPERTIES.includes(property) || listRules([property]).length > 0;
-    const ownName = hasName ? property : null;
-    const skip = property === "NeverThrows" ? key : ownName;
+    const skip = nameSkip(key, property);
     this.#obstacles.set(id, { count: (known?.count ?? 0) + 1, skip, needs });
   }
 

@@ -1,6 +1,8 @@
 /** A failure of another Raft, for the shrinker. */
+
 import type { Failure, Patience, Trial } from "../sim/driver/failure.ts";
 import { OpenQuestion } from "./checked-trace.ts";
+import { nameException } from "./exceptions.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
@@ -97,8 +99,7 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
   const { property, explanation } = violation;
   if (property === LEADER_IS_FOLLOWED) return property;
   if (PROGRESS_PROPERTIES.includes(property)) return "progress";
-  // Two exceptions are two bugs, unless their first lines differ only in numbers.
-  if (property === "NeverThrows") return explanation.split("\n", 1)[0]?.replaceAll(/\d+/g, "");
+  if (property === "NeverThrows") return nameException(explanation);
   // A bug must not shrink to a step of a safe design that breaks the same rule.
   return `${trace.cause?.rule} ${property} ${trace.safeDesign}`;
 }

@@ -9,7 +9,16 @@ const MILLISECONDS_BETWEEN_YIELDS = 20;
 /** As long as the command waits for an answer by default. */
 const SECONDS_FOR_AN_ANSWER = 5;
 
+/** As long as the command waits for its first answer by default. */
+const MILLISECONDS_FOR_A_CALL = 30_000;
+
+/** A call hangs if it waits during so many looks. A pause of the whole process counts as one. */
+const LOOKS_FOR_A_HANG = 20;
+const HANG = Symbol("hang");
+
 interface FunctionAdapter extends Adapter {
+  /** Lets the process exit. */
+  end(): void;
   /**
    * Waits for the call that was interrupted, if there is one. Otherwise a Raft with a deadlock
    * would pass by the runs before it.
@@ -24,21 +33,30 @@ interface FunctionAdapter extends Adapter {
 export function adaptFunction<Request>(
   answer: (call: Request) => unknown,
   signal: AbortSignal,
+  callTimeLimit = MILLISECONDS_FOR_A_CALL,
 ): FunctionAdapter {
   let yieldedAt = performance.now();
   let stopWaiting = (_: unknown) => {};
   let last: { call: string; since: number; result: Promise<unknown> } | null = null;
   signal.addEventListener("abort", () => stopWaiting(null), { once: true });
 
+  // This timer also keeps the process alive. Without it, a script with a deadlock exits with 0.
+  let looks = 0;
+  const watchdog = setInterval(() => {
+    if (++looks > LOOKS_FOR_A_HANG) stopWaiting(HANG);
+  }, callTimeLimit / LOOKS_FOR_A_HANG);
+
   const ask = (call: string) =>
     new Promise((resolve, reject) => {
       stopWaiting = resolve;
+      looks = 0;
       const result = Promise.resolve(answer(JSON.parse(call)));
       last = { call, since: performance.now(), result };
       result.then(resolve, reject);
     });
 
   return {
+    end: () => clearInterval(watchdog),
     takeOutput: async () => "",
     requireLastAnswer: async (stop) => {
       if (last === null || !signal.aborted || stop?.aborted) return;
@@ -57,6 +75,11 @@ export function adaptFunction<Request>(
 
       const result = await ask(call).catch((error: unknown) => ({ error: shortStackOf(error) }));
       if (signal.aborted) throw new Interrupted();
+      if (result === HANG)
+        throw new AdapterError(
+          `A call got no answer within ${callTimeLimit / 1000} s. Look for a deadlock, or a promise that is never resolved. If it is only slow, raise callTimeLimit.`,
+          "NeverHangs",
+        );
 
       try {
         return JSON.stringify(result, replaceCollections) ?? "undefined";

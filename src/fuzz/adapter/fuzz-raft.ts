@@ -1,4 +1,5 @@
 /** The simulator for a Raft in the same process. */
+
 import { requireAllowable } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { Deadline } from "../causes/deadline.ts";
@@ -25,6 +26,7 @@ import { HARM_MOVES } from "./harm.ts";
 import { CauseSearch } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
+import { gapLines } from "./reach.ts";
 import { adapterParameters } from "./run.ts";
 import { TriedSenders } from "./senders.ts";
 import type { Subject } from "./subject.ts";
@@ -55,6 +57,8 @@ export interface FuzzRaftOptions {
    * best counterexample so far. Without one it passes, if at least one run has ended.
    */
   readonly timeLimit?: number;
+  /** Milliseconds for one async call; 30,000 by default. A call that takes longer fails by `NeverHangs`. */
+  readonly callTimeLimit?: number;
   /** Ends it early. It rejects with the best counterexample so far, or else with the signal's reason. */
   readonly signal?: FuzzSignal;
   /** Gets each failure of the search before it is shrunk. By default, it goes to standard error. */
@@ -82,9 +86,9 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   const timer = timeLimit === undefined ? undefined : setTimeout(end, timeLimit);
   signal?.addEventListener("abort", end);
   const deadline = new Deadline(PLANNED_SHARE * (timeLimit ?? Infinity), ending.signal);
+  const adapter = adaptFunction(answer, ending.signal, options.callTimeLimit);
 
   try {
-    const adapter = adaptFunction(answer, ending.signal);
     const connected = await connectAdapter(adapter, strict ? "strict" : "safety");
     const subject = { ...connected, allow, deadline, senders: new TriedSenders(connected) };
     const report =
@@ -100,6 +104,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
       `No run ended within the timeLimit of ${timeLimit} ms. Raise it, or look for a call that is never answered.`,
     );
   } finally {
+    adapter.end();
     clearTimeout(timer);
     signal?.removeEventListener("abort", end);
   }
@@ -183,15 +188,16 @@ function describeFailures(
   options: FuzzRaftOptions,
   deadline: Deadline,
 ): string {
-  const { failures, causes, runs, notes } = report;
+  const { failures, causes, runs, notes, reach } = report;
+  const gaps = reach === undefined ? [] : gapLines(reach);
   if (causes !== undefined)
-    return [describeTotal(causes, runs), ...notes, "", formatTable(causes)].join("\n");
+    return [describeTotal(causes, runs), ...gaps, ...notes, "", formatTable(causes)].join("\n");
 
   const lines = failures.map(counterexampleText);
   if (deadline.wasReached) lines.push("The time ran out. This is the best counterexample so far.");
   if (options.replay !== undefined) return [...lines, ...notes].join("\n");
   const advice = "One failure may hide others. To list them all, add the option keepGoing: true.";
-  return [...lines, advice, describeRepeat(options, runs)].join("\n");
+  return [...lines, ...gaps, advice, describeRepeat(options, runs)].join("\n");
 }
 
 function describeRepeat(options: FuzzRaftOptions, runs: number): string {
@@ -218,6 +224,7 @@ function checkOptions(options: FuzzRaftOptions): void {
   checkRange("seed", [seed], 0, 2 ** 31 - 1 - (runs ?? MAX_DEFAULT_RUNS));
   checkRange("servers", servers, 1, MAX_SERVERS);
   checkRange("harmMoves", [harmMoves], 0, 2 ** 31 - 1);
+  checkRange("callTimeLimit", [options.callTimeLimit ?? 1], 1, 2 ** 31 - 1);
   checkRange("timeLimit", [timeLimit], 1, 2 ** 31 - 1);
 
   const { allow = [], signal, onFailure, keepGoing, replay } = options;

@@ -1,5 +1,5 @@
 /** Harm belongs to a broken rule only if no other rule is broken before the harm shows. */
-import { HandlerChecker } from "../../../trace-check/index.ts";
+import { HandlerChecker, listWaivedRules } from "../../../trace-check/index.ts";
 import { TraceFormatError } from "../../trace/error.ts";
 import { isHarm } from "../causes/table.ts";
 import type { RunTrace } from "./checked-trace.ts";
@@ -21,8 +21,10 @@ export function listOtherRules({ lines, cause, harm }: RunTrace): readonly strin
   for (;;) {
     const checker = new HandlerChecker(header, { allow: listRules([...broken]), simulated: true });
     const isRead = checkAll(checker, calls);
-    for (const { rule, first } of checker.allowed)
-      if (first !== null && first.line !== cause.line && rule !== cause.rule) others.add(rule);
+    for (const { rule: name, first } of checker.allowed) {
+      if (first === null || first.line === cause.line) continue;
+      for (const rule of listWaivedRules(name)) if (rule !== cause.rule) others.add(rule);
+    }
 
     const { failure } = checker;
     if (failure !== null && !isHarm(failure.rule) && !broken.has(failure.rule)) {

@@ -1,3 +1,4 @@
+import type { Call } from "../../../trace-check/index.ts";
 import { NEW_SERVER, type Summary } from "./answer.ts";
 
 /** The simulator's record of one server of an adapter. */
@@ -16,11 +17,22 @@ export class AdapterHost {
   voters: readonly string[];
   /** The applied index at which it was last asked for a snapshot. */
   snapshotAskedAt = 0;
+  /** The end of its log, with an index from 1. Null while its answers do not show that. */
+  lastEntry: { readonly index: number; readonly term: number | undefined } | null = null;
 
   constructor(id: string, serverIndex: number, voters: readonly string[]) {
     this.id = id;
     this.serverIndex = serverIndex;
     this.voters = voters;
+  }
+
+  /** Takes the state of a call, as the checker has read it. */
+  noteLog({ log, lastLogIndex, lastLogTerm }: Call["state"]): void {
+    const index = log ? log.from + log.entries.length - 1 : lastLogIndex;
+    if (index === undefined) return;
+    const term = log?.entries.at(-1)?.term ?? lastLogTerm;
+    // A snapshot may have taken the last entry out of the log.
+    if (term !== undefined || index !== this.lastEntry?.index) this.lastEntry = { index, term };
   }
 
   get leads(): boolean {

@@ -40,6 +40,11 @@ export class Members {
     return this.#lastCommitted;
   }
 
+  /** All committed configurations, from the first one on. */
+  get history(): readonly Configuration[] {
+    return this.#committed;
+  }
+
   /** Records the state that a call has logged. */
   note(host: AdapterHost, { log, snapshotTerm }: Call["state"]): void {
     const { serverIndex, state } = host;

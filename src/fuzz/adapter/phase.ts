@@ -1,7 +1,10 @@
 /** One phase without faults, which runs until something that is demanded has happened. */
+
 import { FaultFreeRun, HEARTBEAT } from "./fault-free.ts";
 import type { AdapterHost } from "./host.ts";
 import type { ClientRequest } from "./requests.ts";
+import { nameStallCase } from "./skips.ts";
+import { identifyStall } from "./stalls.ts";
 import type { AdapterWorld } from "./world.ts";
 
 /** How long a cluster may take for progress. */
@@ -18,13 +21,17 @@ export interface ProgressLimits {
 }
 
 /** No later demand relies on these. So a run that skips one goes on with the next. */
-const SEPARATE_DEMANDS = [
+export const SEPARATE_DEMANDS = [
+  "LastEntryCommits",
   "ReadsAreAnswered",
   "ClientsAreAnswered",
   "ReadsAreServed",
   "ChangesComplete",
+  "TransfersGoToVoters",
+  "TransfersComplete",
+  "LeaderIsFollowed",
 ];
-/** Any other demand that is skipped gets so many election timeouts. If it is missed, the phase ends. */
+/** After so many election timeouts, any other stall ends the phase if it is of a skipped kind. */
 const TIMEOUTS_IF_SKIPPED = 6;
 
 /** Whether progress can still be checked in this run. */
@@ -90,9 +97,8 @@ export class Phase {
     if (this.#storageFaults === 0) return false;
     this.#storageFaults--;
     this.renewDeadline();
-    const { progressNotes } = this.world;
     const text = `${loss} That was not counted as a failure, because a failed write or load may be the cause. The request was made again`;
-    if (!progressNotes.some(({ kind }) => kind === loss)) progressNotes.push({ kind: loss, text });
+    this.world.noteProgress(loss, text);
     return true;
   }
 
@@ -128,19 +134,30 @@ export class Phase {
     const { run } = this;
     const { skips } = this.world;
     if (SEPARATE_DEMANDS.includes(property) && skips.skipDemand(property)) return null;
-    const givesUpAt = skips.has(property)
-      ? run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout
-      : Infinity;
+    let comparesAt =
+      skips.has(property) || skips.hasStallOf(property)
+        ? run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout
+        : Infinity;
     while (this.goesOn) {
       const problem = missing();
       this.#hasMetLastProperty = problem === null && property === this.#limits.lastProperty;
       if (problem === null) return null;
       const deadline = Math.max(this.#deadlineFrom, run.stormSince ?? 0) + this.#duration;
-      if (run.now > Math.min(deadline, givesUpAt) || run.isOverworked) return problem;
+      if (run.now > deadline || run.isOverworked) return problem;
+      if (run.now > comparesAt) {
+        if (this.#isSkipped(property, problem)) return problem;
+        comparesAt = Infinity;
+      }
       ask?.();
       await run.step();
     }
     return null;
+  }
+
+  #isSkipped(property: string, explanation: string): boolean {
+    const { skips } = this.world;
+    if (!skips.hasStallOf(property)) return skips.has(property);
+    return skips.has(nameStallCase(property, identifyStall(this.world, { property, explanation })));
   }
 
   /** Lets time pass without a write, until `isDone` or for at most `time`. */
@@ -218,7 +235,7 @@ export class Phase {
    */
   failLate(property: string, problem: string): void {
     const { world, run } = this;
-    this.#hasMissedSkipped ||= world.skips.has(property);
+    this.#hasMissedSkipped ||= this.#isSkipped(property, problem);
     if (this.#hasMissedSkipped) return;
     // The first configuration has index 0. Without a change, a failed election has no excuse.
     const hasChanged = world.members.committed.index > 0;

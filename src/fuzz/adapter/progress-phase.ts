@@ -2,6 +2,7 @@
 
 import { switchesIn } from "../sim/search/switches.ts";
 import { isAcknowledged, Phase, type ProgressLimits } from "./phase.ts";
+import { expectLastEntry } from "./progress-last-entry.ts";
 import { expectEachRead, expectReads } from "./progress-reads.ts";
 import { expectNoTransferToLearner, expectTransfers } from "./progress-transfers.ts";
 import type { AdapterWorld } from "./world.ts";
@@ -41,6 +42,8 @@ async function expectProgress(phase: Phase): Promise<void> {
   const { offers, parameters } = world;
   const areAllUp = world.hosts.every(({ isUp }) => isUp);
   const hasTransfers = offers.handover && switchesIn(parameters).hasTransfers;
+  // The messages of a read may repair a stall too. But a read is hardest for a leader that is new.
+  await expectLastEntry(phase);
   await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
   // After a failure, each further demand returns at once. See `Phase.goesOn`.
   if (parameters.clients > 0) await expectService(phase);
@@ -68,6 +71,7 @@ async function expectProgress(phase: Phase): Promise<void> {
 async function expectService(phase: Phase): Promise<void> {
   const { offers, extraChecker } = phase.world;
   await expectEachRead(phase);
+  await expectLastEntry(phase);
   await phase.expectCommit();
   if (offers.answers || extraChecker?.clients) {
     await phase.expect("ClientsAreAnswered", () =>

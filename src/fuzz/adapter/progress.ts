@@ -1,9 +1,11 @@
 /** Checks whether another Raft makes progress once the faults have ended. */
+
 import type { Minority } from "../sim/search/cluster.ts";
 import { switchesIn } from "../sim/search/switches.ts";
 import { isMajority } from "./members.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { canCheckProgress, type ProgressLimits } from "./phase.ts";
+import { LAST_ENTRY_COMMITS } from "./progress-last-entry.ts";
 import { checkPhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
 
@@ -23,6 +25,7 @@ const MAX_REPEATS = 3;
 export const PROGRESS_PROPERTIES = [
   "LeaderIsElected",
   "ReadsAreAnswered",
+  LAST_ENTRY_COMMITS,
   "CommandsCommit",
   "ClientsAreAnswered",
   "ReadsAreServed",

@@ -117,31 +117,39 @@ function electionLines({ count, runs, seed, first }: NonNullable<Reach["needless
   ];
 }
 
-/** The lines of a report that say how far the runs reached. */
-export function reachLines({
-  lacks,
-  situations,
-  growth,
-  notJudged,
-  needlessElections,
-}: Reach): readonly string[] {
-  const all = (Object.entries(situations) as [Situation, number][]).map(([name, runs]) => ({
+function list(label: string, heading: string, items: readonly string[]): readonly string[] {
+  return items.length === 0
+    ? []
+    : [label.padEnd(9) + heading, ...items.map((item) => `           ${item}`)];
+}
+
+function listSituations({ situations }: Reach) {
+  return (Object.entries(situations) as [Situation, number][]).map(([name, runs]) => ({
     text: SITUATIONS[name].text,
     runs,
   }));
+}
+
+/** The lines of a pass that say how far the runs reached. */
+export function reachLines(reach: Reach): readonly string[] {
+  const all = listSituations(reach);
   const reached = all.filter(({ runs }) => runs > 0).sort((one, other) => one.runs - other.runs);
-  const never = all.filter(({ runs }) => runs === 0);
-  const list = (label: string, heading: string, items: readonly string[]) =>
-    items.length === 0
-      ? []
-      : [label.padEnd(9) + heading, ...items.map((item) => `           ${item}`)];
   return [
     ...list(
       "reached",
       `${reached.length} of the ${all.length} hard situations that the adapter allows. The rarest:`,
       reached.slice(0, RAREST_SHOWN).map(({ text, runs }) => `${text} (${counted(runs, "run")})`),
     ),
-    growthLine(growth),
+    growthLine(reach.growth),
+    ...gapLines(reach),
+  ];
+}
+
+/** The lines that say where further bugs may be. A failing search has them too. */
+export function gapLines(reach: Reach): readonly string[] {
+  const { lacks, notJudged, needlessElections } = reach;
+  const never = listSituations(reach).filter(({ runs }) => runs === 0);
+  return [
     ...list(
       "never",
       "These situations did not occur:",

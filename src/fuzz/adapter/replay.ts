@@ -73,6 +73,7 @@ async function makeMoves(
   const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
   // A schedule of another failure must reach that failure, or pass once it is corrected.
   world.demandsFollowing &&= schedule.adapter?.demandsFollowing === true;
+  world.demandsLastEntry &&= schedule.adapter?.demandsLastEntry === true;
   // A new world has queued the first starts of its servers.
   await world.flush();
   const { parameters, records, messages, hosts } = world;
@@ -98,17 +99,19 @@ export function scheduleOf({
   violation,
   skips,
   trace,
+  demandsLastEntry,
 }: AdapterWorld): Schedule {
   // Any other violation is repeated by all its moves, even if it occurred in such a phase.
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
   const needed = heals ? records.slice(0, healedAt) : records;
   const moves = needed.flatMap(({ move }) => move ?? []);
-  const used = skips.listUsed(trace.allowed, { heals });
+  const used = skips.listUsed(trace.allowed, { heals, failure: violation?.explanation ?? "" });
   const adapter = {
     seed,
     heals,
     ...(heals && { staysDown: true }),
     ...(violation?.property === LEADER_IS_FOLLOWED && { demandsFollowing: true }),
+    ...(heals && demandsLastEntry && { demandsLastEntry }),
     ...(used.length > 0 && { skips: used }),
   };
   return { parameters, forgotten: null, adapter, moves };

@@ -1,24 +1,26 @@
 /**
  * The known failures that a run goes past, so that they do not hide others. Each has a name:
  *
- * - A rule is waived, as by `--allow`.
- * - An exception stops its server, as a crash does.
- * - A property of progress is not demanded.
+ * - A safe design, or a rule in one handler, is waived as by `--allow`.
+ * - An exception from one place stops its server, as a crash does.
+ * - One kind of stall ends its phase without faults, and not the run.
+ * - A property of progress on which no other relies is not demanded.
+ * - If a failed write is ignored, no write fails.
+ *
+ * A saved schedule may also name a whole rule, or the message of an exception from any place.
  */
-import { type AllowedRule, allowableRules } from "../../../trace-check/index.ts";
-import { maskValues } from "../causes/groups.ts";
+import { type AllowedRule, isAllowable } from "../../../trace-check/index.ts";
+import { EXCEPTION, nameException, nameMessage } from "./exceptions.ts";
 
 /** A server that throws again after each restart would keep its run from ending. */
 const MAX_EXCEPTIONS = 20;
 
-const EXCEPTION = "NeverThrows: ";
+/** The cause of a restart that loses something only after a fault of the storage. */
+export const IGNORES_FAILED_WRITE = "a failed write is ignored";
 
-/** Two exceptions are two bugs, unless their first lines differ only in values. */
-export function nameException(explanation: string): string {
-  const lines = explanation.replace(/^\S+ threw: /, "").split("\n");
-  // Python names the exception after its stack.
-  const line = lines[0]?.startsWith("Traceback") ? lines.at(-1) : lines[0];
-  return EXCEPTION + maskValues(line ?? "");
+/** The name by which a run skips one kind of stall. */
+export function nameStallCase(property: string, stall: string): string {
+  return `${property}@${stall}`;
 }
 
 /** Whether a server may stop in any call. Its calls cannot be sent in batches then. */
@@ -26,9 +28,9 @@ export function skipsExceptions(names: readonly string[] | undefined): boolean {
   return names?.some((name) => name.startsWith(EXCEPTION)) === true;
 }
 
-/** The rules among these names. */
+/** Those of these names that `--allow` takes. */
 export function listRules(names: readonly string[] = []): readonly string[] {
-  return names.filter((name) => allowableRules().includes(name));
+  return names.filter(isAllowable);
 }
 
 /** What one run may skip, and what it has skipped. */
@@ -45,11 +47,16 @@ export class Skips {
     return this.#names.includes(name);
   }
 
+  /** Whether some kind of stall of this property is skipped. */
+  hasStallOf(property: string): boolean {
+    return this.#names.some((name) => name.startsWith(nameStallCase(property, "")));
+  }
+
   /** Whether the run goes on after this exception. */
   skipException(explanation: string): boolean {
-    const name = nameException(explanation);
-    if (!this.has(name) || this.#exceptions.length === MAX_EXCEPTIONS) return false;
-    this.#exceptions.push(name);
+    const isKnown = this.has(nameException(explanation)) || this.has(nameMessage(explanation));
+    if (!isKnown || this.#exceptions.length === MAX_EXCEPTIONS) return false;
+    this.#exceptions.push(explanation);
     return true;
   }
 
@@ -59,13 +66,24 @@ export class Skips {
     return this.has(property);
   }
 
-  /** What a replay must skip to take the same course. @param heals whether it demands progress */
-  listUsed(allowed: readonly AllowedRule[], { heals }: { heals: boolean }): readonly string[] {
-    return this.#names.filter(
+  /**
+   * What a replay must skip to take the same course.
+   *
+   * @param ending whether the replay demands progress, and the explanation of its failure
+   */
+  listUsed(
+    allowed: readonly AllowedRule[],
+    ending: { heals: boolean; failure: string },
+  ): readonly string[] {
+    const others = this.#names.filter(
       (name) =>
         allowed.some(({ rule, count }) => rule === name && count > 0) ||
-        this.#exceptions.includes(name) ||
-        (heals && this.#demands.has(name)),
+        (ending.heals && this.#demands.has(name)),
     );
+    // An edit moves the lines. So a place is stored only if the failure has the same message.
+    const exceptions = this.#exceptions.map((each) =>
+      nameMessage(each) === nameMessage(ending.failure) ? nameException(each) : nameMessage(each),
+    );
+    return [...others, ...new Set(exceptions)];
   }
 }

@@ -37,6 +37,11 @@ const OPENINGS: readonly (readonly Event[])[] = [
 
 const MAX_FURTHER_EVENTS = 2;
 
+/** In thousandths: the events after which the slow server learns the commit index, and compacts. */
+const COMPACTION_RATE = 400;
+/** In thousandths: the slow servers that begin as a follower. */
+const FOLLOWER_RATE = 700;
+
 /** A leader may need one heartbeat to notice a follower, and one to find out what that lacks. */
 const HEARTBEATS_FOR_A_SNAPSHOT = 2;
 
@@ -66,7 +71,8 @@ export class SlowWrite {
     yield* steering.write(leader, hosts);
 
     const followers = members.possibleMembers(hosts).filter((each) => each !== leader);
-    const slow = followers.length > 0 && random.happens(850) ? random.pick(followers) : leader;
+    const slow =
+      followers.length > 0 && random.happens(FOLLOWER_RATE) ? random.pick(followers) : leader;
     const events = (Object.keys(EVENTS) as Event[]).filter((each) => this.#allows(each));
 
     const opening = random.pick(OPENINGS.filter((all) => all.every((it) => events.includes(it))));
@@ -95,6 +101,13 @@ export class SlowWrite {
         yield move;
         const received = this.#world.records.at(-1)?.lines?.[0]?.received;
         if (received?.type === "InstallSnapshotRequest") this.#steering.stalled = stall;
+      }
+
+      // A waiting write or message may still refer to the entries that this removes.
+      if (this.#allows("snapshot") && this.#random.happens(COMPACTION_RATE)) {
+        const leader = this.#leader;
+        if (leader !== undefined) yield* this.#steering.heartbeat(leader, this.#world.hosts);
+        yield* this.#steering.compact(slow);
       }
     }
   }

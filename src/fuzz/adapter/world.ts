@@ -9,6 +9,7 @@ import { type MoveRecord, newRecord, type Packet } from "./move-record.ts";
 import { electionTicksOf } from "./offers.ts";
 import { AdapterError, type AdapterRequest, withContext, writeExactly } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
+import { IGNORES_FAILED_WRITE } from "./skips.ts";
 import type { Subject } from "./subject.ts";
 
 export type { MoveRecord, Packet, Subject };
@@ -28,6 +29,8 @@ export class AdapterWorld extends ClusterRecord {
   readonly needlessElections: string[] = [];
   /** Whether `LeaderIsFollowed` is demanded. The lab's grades rest on its own checks of timers. */
   demandsFollowing = this.extraChecker === undefined;
+  /** Whether `LastEntryCommits` is demanded. It would change the lab's grades. */
+  demandsLastEntry = this.extraChecker === undefined;
   /** Is called after each move. */
   onMove: ((record: MoveRecord) => void) | null = null;
   readonly #subject: Subject;
@@ -41,6 +44,12 @@ export class AdapterWorld extends ClusterRecord {
     this.#subject = subject;
     this.#clocks = this.hosts.map(() => 0);
     for (const host of this.hosts) this.#queue.push(newRecord(null, host, this.#startCall(host)));
+  }
+
+  /** Keeps the first note of each kind. */
+  noteProgress(kind: string, text: string): void {
+    if (!this.progressNotes.some((each) => each.kind === kind))
+      this.progressNotes.push({ kind, text });
   }
 
   get isIdle(): boolean {
@@ -87,7 +96,9 @@ export class AdapterWorld extends ClusterRecord {
         if (!host.leads) return offers.handoverAnywhere === true;
         return offers.handover === true && move.to !== host.serverIndex;
       case "failStorage":
-        return offers.storageFails === true && this.hasDisk;
+        return (
+          offers.storageFails === true && this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE)
+        );
       case "crash":
       case "restart":
         return this.hasDisk;

@@ -89,6 +89,7 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
         heals: value.heals,
         ...staysDown,
         ...(value.demandsFollowing === true && { demandsFollowing: true }),
+        ...(value.demandsLastEntry === true && { demandsLastEntry: true }),
         ...parseSkips(value.skips),
       },
     };

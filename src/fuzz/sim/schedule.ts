@@ -29,6 +29,8 @@ export interface Schedule {
     readonly staysDown?: boolean;
     /** Whether `LeaderIsFollowed` is demanded then. */
     readonly demandsFollowing?: boolean;
+    /** Whether `LastEntryCommits` is demanded then. */
+    readonly demandsLastEntry?: boolean;
     /** Other failures of the Raft, which a replay must go past to reach its own. */
     readonly skips?: readonly string[];
   };

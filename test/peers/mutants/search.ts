@@ -1,10 +1,12 @@
 /** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
+
 import { BlockingPipe } from "../../../src/fuzz/adapter/blocking-pipe.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
   connectAdapter,
 } from "../../../src/fuzz/adapter/campaign.ts";
+import { OpenQuestion } from "../../../src/fuzz/adapter/checked-trace.ts";
 import { ChildAdapter } from "../../../src/fuzz/adapter/child.ts";
 import { type Adapter, AdapterError } from "../../../src/fuzz/adapter/protocol.ts";
 import { adapterParameters } from "../../../src/fuzz/adapter/run.ts";
@@ -47,8 +49,12 @@ export async function searchWithin(
     const isOver = () => calls >= budget.calls;
     const found = await firstFailure(target, { seed, runs: budget.calls, isOver });
     if (found !== null) return { by: found.property, calls };
+    target.reportOf([], 0);
     return null;
   } catch (error) {
+    // A question about the whole search comes at its end, whatever the budget.
+    if (error instanceof OpenQuestion)
+      return { by: "a question", calls: Math.min(calls, budget.calls) };
     if (error instanceof AdapterError) return { by: "exit code 2", calls };
     throw error;
   } finally {

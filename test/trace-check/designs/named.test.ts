@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { type DesignName, SAFE_DESIGNS } from "../../../trace-check/report/explain/safe-designs.ts";
+import { SAFE_DESIGNS } from "../../../trace-check/report/explain/safe-designs.ts";
 import { explanationText } from "../../../trace-check/report/formats/text.ts";
+import type { DesignName } from "../../../trace-check/search/calls/cases.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { Script } from "./script.ts";
 
@@ -65,7 +66,7 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
     },
   ],
   [
-    "ownVoteNotRecorded",
+    "soleVoterSkipsVote",
     "LeaderVotedForItself",
     (isSafe) => {
       const run = new Script({ voters: ["n1"] }).call("n1", { currentTerm: 1 });
@@ -170,8 +171,8 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
   ],
 ];
 
-async function explain({ lines }: Script) {
-  const report = await checkTraces({ lines });
+async function explain({ lines }: Script, allow: readonly string[] = []) {
+  const report = await checkTraces({ lines }, { allow });
   return report.divergences[0] ?? expect.fail(verdictOf(report));
 }
 
@@ -182,11 +183,23 @@ test.each(CASES)("%s is named for %s, and its twin is not", async (name, propert
   expect(explanationText(safe)).toMatch(/^FAILED.*fits a safe design[^$]*--allow[^$]*why not/);
 
   const allow = safe.safeDesign?.allow ?? [];
+  expect(allow).toEqual([name]);
   const allowed = await checkTraces({ lines: write(true).lines }, { allow });
   expect([verdictOf(allowed), allowed.coveredByProof]).toEqual(["passes", false]);
 
   const twin = await explain(write(false));
   expect([twin.property, twin.safeDesign]).toEqual([property, undefined]);
+  expect((await explain(write(false), allow)).property).toBe(property);
+});
+
+test("the design of a sole voter hides nothing among three voters, but the rule's name does", async () => {
+  const run = new Script().call("n1", { currentTerm: 1, role: "Candidate" }).ask("n1", "n2");
+  const { lines } = run.call("n1", { role: "Leader" });
+  for (const name of ["soleVoterSkipsVote", "LeaderVotedForItself@other"])
+    expect((await explain(run, [name])).property).toBe("LeaderVotedForItself");
+  for (const name of ["LeaderVotedForItself", "LeaderVotedForItself@election"])
+    expect(verdictOf(await checkTraces({ lines }, { allow: [name] }))).toBe("passes");
+  await expect(explain(run, ["VoteIsFree@vote"])).rejects.toThrow("one of RequestVoteRequest");
 });
 
 test("beside harm, a report does not advise --allow", async () => {
@@ -199,8 +212,9 @@ test("the manual lists these designs, and each has a case", () => {
   const [, section = ""] = readFileSync("docs/safe-designs.md", "utf8").split(
     "## Safe designs that fail",
   );
-  const rows = Object.values(SAFE_DESIGNS).map(
-    ({ design, safety, rules }) => `| ${design} ${safety} | \`${rules.join("`, `")}\` |`,
+  const rows = Object.entries(SAFE_DESIGNS).map(
+    ([name, { design, safety, rules }]) =>
+      `| \`${name}\` | ${design} ${safety} | \`${rules.join("`, `")}\` |`,
   );
   expect(section.match(/^\|.*` \|$/gm)).toEqual(rows);
   expect([...new Set(CASES.map(([name]) => name))]).toEqual(Object.keys(SAFE_DESIGNS));

@@ -1,4 +1,5 @@
 /** The safe designs that SafeRaft does not allow, in words. docs/safe-designs.md lists the same. */
+import { type DesignName, omitHandler } from "../../search/calls/cases.ts";
 
 /** A safe design that a failed step fits. It never changes a verdict. */
 export interface KnownDesign {
@@ -6,7 +7,7 @@ export interface KnownDesign {
   readonly name: string;
   /** What such a Raft does, and why or when that is safe. */
   readonly text: string;
-  /** The rules to allow, so that the check goes on. */
+  /** What to allow, so that the check goes on. Steps that do not fit the design then still fail. */
   readonly allow: readonly string[];
 }
 
@@ -14,7 +15,7 @@ interface Words {
   readonly design: string;
   /** Why it is safe. If one step cannot show that, this has the condition. */
   readonly safety: string;
-  /** The rules that the design breaks. A report adds the one that it names. */
+  /** The rules that the design breaks. */
   readonly rules: readonly string[];
   /** Replaces the rule's own advice, where that would blame something that has not happened. */
   readonly instead?: string;
@@ -35,9 +36,15 @@ export const SAFE_DESIGNS = {
     instead: "To stay within the proof, become a follower before you install a snapshot.",
   },
   ownVoteNotRecorded: {
-    design: "A candidate or a sole voter counts its own vote without recording it.",
+    design: "A candidate counts its own vote without recording it.",
     safety:
       "That is safe only if it never grants a vote in that term, also after it has stepped down or restarted.",
+    rules: ["LeaderVotedForItself"],
+  },
+  soleVoterSkipsVote: {
+    design: "A sole voter leads a new term without recording its vote.",
+    safety:
+      "That is safe only if it never grants a vote in that term, also after it has added voters or restarted.",
     rules: ["LeaderVotedForItself"],
   },
   largeChange: {
@@ -99,15 +106,19 @@ export const SAFE_DESIGNS = {
       "That is safe only if no other server answers clients, and it answers a write only after it has applied that write.",
     rules: ["ReadSeesCommitIndex"],
   },
-} as const satisfies Record<string, Words>;
+} as const satisfies Record<DesignName, Words>;
 
-export type DesignName = keyof typeof SAFE_DESIGNS;
+/** The rules that a name of `--allow` waives, in all steps or in some. */
+export function listWaivedRules(name: string): readonly string[] {
+  return Object.hasOwn(SAFE_DESIGNS, name)
+    ? SAFE_DESIGNS[name as DesignName].rules
+    : [omitHandler(name)];
+}
 
-/** The fields of an explanation that a design sets. @param rule the name in the report */
-export function explainDesign(name: DesignName, rule: string) {
-  const { design, safety, rules, instead }: Words = SAFE_DESIGNS[name];
-  const allow = [...new Set([rule, ...rules])];
-  const safeDesign: KnownDesign = { name, text: `${design} ${safety}`, allow };
+/** The fields of an explanation that a design sets. */
+export function explainDesign(name: DesignName) {
+  const { design, safety, instead }: Words = SAFE_DESIGNS[name];
+  const safeDesign: KnownDesign = { name, text: `${design} ${safety}`, allow: [name] };
   return { safeDesign, ...(instead !== undefined && { instead }) };
 }
 
@@ -118,9 +129,9 @@ export function describeDesign(
 ): readonly string[] {
   if (hasHarm) return [`The step alone fits a safe design, but harm was seen too. ${text}`];
 
-  const options = allow.map((rule) => `--allow ${rule}`).join(" ");
+  const options = allow.map((name) => `--allow ${name}`).join(" ");
   return [
     `The step fits a safe design that the proof does not cover. ${text}`,
-    `If that is your design, add ${options}. Harm still fails the check.`,
+    `If that is your design, add ${options}. Harm still fails the check, and so does a step that breaks the rule in another way.`,
   ];
 }

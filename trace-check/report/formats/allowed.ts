@@ -1,5 +1,7 @@
 /** What every report says about allowed rules. */
+
 import { counted } from "../../../src/support/counted.ts";
+import { DESIGN_NAMES } from "../../search/calls/cases.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 
 /** Whether every step that was taken is a step of the spec. */
@@ -29,8 +31,9 @@ export function proofWarning(allowed: readonly AllowedRule[]): string | null {
 
 /** How often each rule was false, and where first. */
 export function allowedText({ rule, count, first }: AllowedRule): string {
-  if (first === null) return `${rule} was never false`;
-  return `${rule} was false in ${counted(count, "line")}, first at ${first.file}:${first.line} (${first.server})`;
+  const what = DESIGN_NAMES.some((name) => name === rule) ? "used" : "false";
+  if (first === null) return `${rule} was never ${what}`;
+  return `${rule} was ${what} in ${counted(count, "line")}, first at ${first.file}:${first.line} (${first.server})`;
 }
 
 /** The counts, and then the warning. */

@@ -5,6 +5,7 @@ import { RULES } from "../../../src/trace/protocol/index.ts";
 import { compile } from "../../kernel/spec.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
 import { rulesOf } from "../safe-raft/allowed.ts";
+import { DESIGN_NAMES, HANDLERS, omitHandler } from "./cases.ts";
 
 /**
  * A report names a step that is not enabled by a rule of the paper's spec, if one fits. Otherwise
@@ -32,17 +33,30 @@ export function allowableRules(): readonly string[] {
   return names;
 }
 
+/** The rules, and the safe designs. */
+export function allowableNames(): readonly string[] {
+  return [...allowableRules(), ...DESIGN_NAMES];
+}
+
+/** Whether it names a rule, a rule in one handler, or a safe design. */
+export function isAllowable(name: string): boolean {
+  return (
+    DESIGN_NAMES.some((each) => each === name) || allowableRules().includes(omitHandler(`${name}`))
+  );
+}
+
 /** What is wrong with a list of rules to allow, and what to do; null if nothing is. */
 export function faultInAllowed(rules: readonly string[]): readonly [string, string] | null {
-  const known = rules.length === 0 ? [] : allowableRules();
-  const rule = rules.find((each) => !known.includes(each));
+  const rule = rules.find((each) => !isAllowable(each));
   if (rule === undefined) return null;
   if (rule === "applied" || Object.hasOwn(OUTCOME_PROPERTIES, rule)) {
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
     return [problem, "Correct the program or its logging"];
   }
-  const remedy = "Use the name of a rule that a report calls false";
-  return [`${JSON.stringify(rule)} is not a rule${suggestion(rule, known)}`, remedy];
+  const remedy = `${rule}`.includes("@")
+    ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`
+    : "Use the name of a rule that a report calls false, or of a design that it advises";
+  return [`${JSON.stringify(rule)} is not a rule${suggestion(rule, allowableNames())}`, remedy];
 }
 
 /** For the option `allow` of a library function. @throws TypeError */

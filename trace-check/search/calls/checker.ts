@@ -32,6 +32,7 @@ import type { ServerView } from "../safe-raft/state.ts";
 import { addAnswers, emptyRuleCounts, type RuleCounts } from "../steps/coverage.ts";
 import { faultInAllowed } from "./allowable.ts";
 import type { AssumedPast, LateSteps } from "./assumed-past.ts";
+import { nameCase } from "./cases.ts";
 import { type CheckedCall, History } from "./history.ts";
 
 export interface AnswerCheckOptions extends ClientOptions {
@@ -46,6 +47,8 @@ export interface AnswerCheckOptions extends ClientOptions {
    * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
    */
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
+  /** The safe designs that a failure fits. `--allow` takes their names too. */
+  readonly listDesigns?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** What the survey has learned from later lines. */
   readonly learned?: LearnedEntries | undefined;
   /** What is assumed before the first line of a trace that begins late. */
@@ -117,7 +120,7 @@ export class CallChecker {
     this.#lateSteps = this.past?.play(this.cluster);
     if (options.learned !== undefined) this.cluster.learned = options.learned;
     this.cluster.showsEntries = this.cluster.learned.showsEntries;
-    this.cluster.allowed.reportedName = this.#reportedName.bind(this);
+    this.cluster.allowed.listOtherNames = this.#listOtherNames.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
     if (options.learned?.countsCommitsFromZero) this.indexing.countCommitsFromZero();
@@ -211,10 +214,14 @@ export class CallChecker {
     this.#history.cutAt(checked);
   }
 
-  /** The rule that a report would name if a step of the current call is not enabled. */
-  #reportedName(fault: NotEnabled): string {
+  /** The names that allow a step of the current call. The cheap ones come first. */
+  *#listOtherNames(fault: NotEnabled): Iterable<string> {
     const failure = { ...(this.#current as Failure), fault };
-    return this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
+    const rule = this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
+    yield rule;
+    for (const name of [rule, fault.guard.name])
+      yield nameCase(name, failure.call, failure.server.lastLogged.role);
+    yield* this.#options.listDesigns?.(this, failure) ?? [];
   }
 
   /**

@@ -39,9 +39,10 @@ export function isRule(name: string): boolean {
 
 export class Allowed {
   /**
-   * The name that a report would give the false guard. A user may allow that name, or the guard's.
+   * Besides its own name, a user may allow a false guard by any of these: the rule that a report
+   * would name, that rule in this handler, or a safe design that the step fits.
    */
-  reportedName: (fault: NotEnabled) => string = ({ guard }) => guard.name;
+  listOtherNames: (fault: NotEnabled) => Iterable<string> = () => [];
   readonly #rules: Map<string, AllowedRule>;
   readonly #inCurrentLine = new Set<string>();
 
@@ -107,8 +108,8 @@ export class Allowed {
   }
 
   /**
-   * The allowed rule that covers a false guard: its own name, its only cause, or its name in a
-   * report. Null if none does.
+   * The allowed rule that covers a false guard: its own name, its only cause, or one of its
+   * other names. Null if none does.
    */
   #ruleFor(fault: NotEnabled): string | null {
     const { name } = fault.guard;
@@ -116,7 +117,7 @@ export class Allowed {
     if (this.has(name)) return name;
     const cause = CAUSES[name]?.find((each) => this.has(each));
     if (cause !== undefined) return cause;
-    const rule = this.reportedName(fault);
-    return this.has(rule) ? rule : null;
+    for (const other of this.listOtherNames(fault)) if (this.has(other)) return other;
+    return null;
   }
 }

@@ -80,7 +80,7 @@ export function explainCall(
     findings,
     because: [{ name: rule, holds, meaning, facts }],
     instead,
-    ...(design && explainDesign(design, rule)),
+    ...(design && explainDesign(design)),
     hints: adviceFor(checker, failure, rule),
     allow: allowAdvice(checker, failure, rule),
     // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.

@@ -3,11 +3,11 @@
  * most steps that break it are bugs. If the kept calls do not show a condition, nothing is named.
  */
 import { type Call, type LoggedMessage, sendsAnything } from "../../../read/handlers/call.ts";
+import type { DesignName } from "../../../search/calls/cases.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
 import type { SpecStep } from "../../../search/safe-raft/faults.ts";
 import { indexOf, NOBODY, ServerView, voterSets } from "../../../search/safe-raft/state.ts";
-import type { DesignName } from "../safe-designs.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { TOO_MANY_SERVERS } from "./replication.ts";
 
@@ -28,9 +28,9 @@ const TESTS: Readonly<Record<string, Tests>> = {
   LogIsUpToDate: { voteForKnownLeader: votesForStoredLeader },
   IsCandidate: {
     candidateTakesSnapshot: hasOnlyTakenSnapshot,
-    ownVoteNotRecorded: leadsNewTermAlone,
+    soleVoterSkipsVote: leadsNewTermAlone,
   },
-  MayElect: { ownVoteNotRecorded: lacksOnlyOwnVote },
+  MayElect: { soleVoterSkipsVote: isSoleVoterWithoutVote, ownVoteNotRecorded: lacksOnlyOwnVote },
   MayFollow: { largeChange: ({ facts }) => facts.endsWith(TOO_MANY_SERVERS) },
   HasWholeLog: { resumesWithoutUnsent: hasLostOnlyUnsent },
   TermGrows: { soleVoterInMemory: losesUnseenTerm },
@@ -43,18 +43,26 @@ const TESTS: Readonly<Record<string, Tests>> = {
 
 /** Undefined if the call fits none. */
 export function findDesign(checker: CallChecker, failure: Failure): DesignName | undefined {
+  const { allowed } = checker.cluster;
+  const [design] = listDesigns(checker, failure);
+  if (design === undefined) return undefined;
+
+  // If the step is allowed already, the check cannot go on for another reason.
+  const [rule] = diagnosisOf(checker, failure);
+  return allowed.has(rule) || allowed.has(design) ? undefined : design;
+}
+
+/** All designs that the call fits, the narrowest first. */
+export function listDesigns(checker: CallChecker, failure: Failure): readonly DesignName[] {
   const { fault } = failure;
-  if (fault.kind !== "notEnabled") return undefined;
+  if (fault.kind !== "notEnabled") return [];
 
-  // If the rule is allowed already, the check cannot go on for another reason.
-  const [rule, facts] = diagnosisOf(checker, failure);
-  if (checker.cluster.allowed.has(rule)) return undefined;
-
+  const [, facts] = diagnosisOf(checker, failure);
   const { step, guard } = fault;
   const last = step.args.at(-1);
   const failed = { ...failure, checker, step, facts, value: typeof last === "number" ? last : 0 };
   const tests = TESTS[guard.name] ?? {};
-  return (Object.keys(tests) as DesignName[]).find((name) => tests[name]?.(failed));
+  return (Object.keys(tests) as DesignName[]).filter((name) => tests[name]?.(failed));
 }
 
 /** A server that votes twice may hit the leader by chance. But it has not stored that vote before. */
@@ -90,11 +98,17 @@ function lacksOnlyOwnVote({ server }: Case): boolean {
   );
 }
 
+function isSoleVoterWithoutVote(failed: Case): boolean {
+  const { server } = failed;
+  const voters = voterSets(server.configuration()).flat();
+  return voters.every((id) => id === server.id) && lacksOnlyOwnVote(failed);
+}
+
 /** A sole voter has nobody to ask, so it may skip the election. It must still begin a new term. */
 function leadsNewTermAlone(failed: Case): boolean {
   const { server, before, step, call } = failed;
   const isOwnTerm = server.term > before.term && call.received?.term !== server.term;
-  return step.action === "Lead" && isOwnTerm && lacksOnlyOwnVote(failed);
+  return step.action === "Lead" && isOwnTerm && isSoleVoterWithoutVote(failed);
 }
 
 function hasLostOnlyUnsent(failed: Case): boolean {

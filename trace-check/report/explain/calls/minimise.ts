@@ -1,4 +1,5 @@
 /** Shrinks a handler trace to a few calls that still fail in the same way. */
+
 import { TraceFormatError } from "../../../../src/trace/error.ts";
 import type { Call } from "../../../read/handlers/call.ts";
 import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
@@ -9,6 +10,7 @@ import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
 import { accuseCall } from "./accusation.ts";
 import { callsText } from "./call-json.ts";
 import { diagnosisOf } from "./diagnosis.ts";
+import { listDesigns } from "./find-design.ts";
 import { statesBefore } from "./later-start.ts";
 
 /**
@@ -72,6 +74,7 @@ function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
     name,
     strict: failure.fault.kind === "note",
     diagnose: diagnosisOf,
+    listDesigns,
     learned: cluster.learned,
   };
   // The diagnosis must stay the same. Otherwise a removed call could be the cause of the failure.

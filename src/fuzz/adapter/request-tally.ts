@@ -1,0 +1,143 @@
+/** Counts the requests of one run by their kind, and what came of them. */
+import type { Summary } from "./answer.ts";
+import type { RunTrace } from "./checked-trace.ts";
+import type { AdapterHost } from "./host.ts";
+import type { Configuration, Members } from "./members.ts";
+import type { MoveRecord } from "./move-record.ts";
+import type { RequestCount, RequestCounts, RequestKind } from "./request-counts.ts";
+import type { ClientRequest } from "./requests.ts";
+
+interface Cluster {
+  readonly hosts: readonly AdapterHost[];
+  readonly members: Members;
+  readonly trace: RunTrace;
+}
+
+/** A transfer that was asked for. */
+interface Transfer {
+  readonly kind: RequestKind;
+  readonly term: number;
+  /** The target's ticks since a message of the leader that came after the request. */
+  ticks: number;
+  /** Whether the target has campaigned without waiting for its election timer. */
+  isPrompt: boolean;
+}
+
+type Counts = Partial<Record<RequestKind, Record<keyof RequestCount, number>>>;
+
+export class RequestTally {
+  readonly #counts: Counts = {};
+  /** The commands, and the reads that no client has repeated. */
+  readonly #ofClients = new Map<ClientRequest, RequestKind>();
+  /** By target: the last transfer. */
+  readonly #transfers = new Map<string, Transfer>();
+
+  beforeMove({ call, host, asked, move }: MoveRecord, cluster: Cluster): void {
+    const ask = (kind: RequestKind) => {
+      const count = findCount(this.#counts, kind);
+      count.asked++;
+      if (isStableFor(host, cluster)) count.askedWhileStable++;
+    };
+
+    if (asked !== undefined) {
+      const read = host.leads ? "read" : "followerRead";
+      const kind = asked.command === null ? read : "command";
+      if (move?.type !== "read" || !move.again) {
+        ask(kind);
+        this.#ofClients.set(asked, kind);
+      } else if (asked.answer?.index === undefined) this.#ofClients.delete(asked);
+    } else if (call?.do === "snapshot") ask("snapshot");
+    else if (call?.do === "change") {
+      const wanted = { voterSets: [call.voters], learners: call.learners };
+      listChanges(cluster.members.lastInLog(host), wanted).forEach(ask);
+    } else if (call?.do === "handover" && host.voters.includes(call.to)) {
+      const kind = host.leads ? "transfer" : "followerTransfer";
+      ask(kind);
+      this.#transfers.set(call.to, {
+        kind,
+        term: host.state.term,
+        isPrompt: false,
+        ticks: Infinity,
+      });
+    }
+  }
+
+  afterAnswer(record: MoveRecord, before: Summary): void {
+    const { host, call, lines } = record;
+    const isReceipt = lines?.[0]?.received?.type === "InstallSnapshotRequest";
+    const hasCompacted = call?.do !== "start" && host.state.snapshotIndex > before.snapshotIndex;
+    // An adapter that shows its whole log shows a snapshot only by sending it.
+    const isNew = isReceipt ? host.state.snapshotIndex === 0 : hasCompacted;
+    if (isNew) findCount(this.#counts, "snapshot").done++;
+
+    this.#followTransfer(record, before);
+  }
+
+  /** A target that wins by its own election timer shows no transfer. It may wait for one tick. */
+  #followTransfer({ host, move, received }: MoveRecord, before: Summary): void {
+    const transfer = this.#transfers.get(host.id);
+    if (transfer === undefined) return;
+
+    if (move?.type === "tick") transfer.ticks++;
+    if (move?.type === "timeout") transfer.ticks = Infinity;
+    if (received?.leaderTerm === transfer.term) transfer.ticks = 0;
+
+    const { role, term } = host.state;
+    if (before.role === "Follower" && role !== "Follower") {
+      const isByTimer = move?.type === "tick" || move?.type === "timeout";
+      transfer.isPrompt = !isByTimer || transfer.ticks <= 1;
+    }
+    if (role !== "Leader") return;
+
+    this.#transfers.delete(host.id);
+    if (transfer.isPrompt && term > transfer.term) findCount(this.#counts, transfer.kind).done++;
+  }
+
+  /** The counts at the end of the run. */
+  sumUp({ history }: Members): RequestCounts {
+    const counts = structuredClone(this.#counts);
+    for (const [{ isCommitted, answer }, kind] of this.#ofClients)
+      if (isCommitted || answer?.index !== undefined) findCount(counts, kind).done++;
+
+    const settled = history.filter(({ voterSets }) => voterSets.length === 1);
+    for (const [position, after] of settled.entries())
+      for (const kind of listChanges(settled[position - 1] ?? after, after))
+        findCount(counts, kind).done++;
+    return counts;
+  }
+}
+
+function findCount(counts: Counts, kind: RequestKind) {
+  counts[kind] ??= { asked: 0, askedWhileStable: 0, done: 0 };
+  return counts[kind];
+}
+
+/** Whether a server is in the latest term, whose leader has no reason to put a request off. */
+function isStableFor(
+  { state: { term } }: AdapterHost,
+  { hosts, members, trace }: Cluster,
+): boolean {
+  const leader = hosts.find(({ leads, state }) => leads && state.term === term);
+  if (leader === undefined || hosts.some(({ state }) => state.term > term)) return false;
+  const { lastEntry, applied } = leader;
+  const shift = trace.shifts.progress;
+  return (
+    lastEntry?.term === term && applied + shift >= lastEntry.index && !members.isChanging(leader)
+  );
+}
+
+type Membership = Pick<Configuration, "voterSets" | "learners">;
+
+/** The kinds of change between two configurations. */
+function listChanges(before: Membership, after: Membership): ReadonlySet<RequestKind> {
+  const [oldVoters = [], newVoters = []] = [before.voterSets.at(-1), after.voterSets.at(-1)];
+  const kinds = new Set<RequestKind>();
+
+  for (const id of newVoters)
+    if (!oldVoters.includes(id)) kinds.add(before.learners.includes(id) ? "promote" : "addVoter");
+  for (const id of after.learners)
+    if (!before.learners.includes(id)) kinds.add(oldVoters.includes(id) ? "demote" : "addLearner");
+  for (const id of [...oldVoters, ...before.learners])
+    if (!newVoters.includes(id) && !after.learners.includes(id)) kinds.add("remove");
+  return kinds;
+}
