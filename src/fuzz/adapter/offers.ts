@@ -1,4 +1,5 @@
 /** What an adapter can offer, and what is not tried without each offer. */
+import { findKind, MOVE_KINDS, type MoveType } from "../moves/kinds.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { isObject } from "../../support/unknown.ts";
 import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
@@ -31,6 +32,12 @@ export const EXTENDED_OFFER: Readonly<Partial<Record<Offer, Offer>>> = {
   everyRead: "reads",
   slowClock: "ticks",
 };
+
+/** Whether an adapter with these offers has a kind of move. */
+export function offersMove(offers: AdapterOffers, type: MoveType): boolean {
+  const kind = MOVE_KINDS[type];
+  return "offer" in kind ? Boolean(offers[kind.offer]) : findKind(type).only !== "core";
+}
 
 const RUNS_WITHOUT_OFFERS = 200;
 const RUNS_PER_OFFER = 100;

@@ -2,18 +2,17 @@
 import type { ScheduledCluster, ServerView } from "../sim/search/cluster.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Members } from "./members.ts";
-import { electionTicksOf } from "./offers.ts";
+import { electionTicksOf, offersMove } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
 /** Lets the scheduler read the servers of a world and queue its moves. */
 export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> {
   const { offers, hosts, members } = world;
   return {
-    hasReads: offers.reads !== undefined,
+    has: (type) => offersMove(offers, type),
     electionTicks: offers.ticks ? electionTicksOf(offers) : 0,
     hasLateWrites: offers.writesLater === true,
     hasLateApplies: offers.appliesLater === true,
-    hasStorageFaults: offers.storageFails === true,
     hasHandoverAnywhere: offers.handoverAnywhere === true,
     view: (server) => viewOf(hosts[server] as AdapterHost, members),
     makeMove: (move) => world.apply(move),

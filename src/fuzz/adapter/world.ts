@@ -1,3 +1,4 @@
+import { isOnlyFor } from "../moves/kinds.ts";
 import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
@@ -6,7 +7,7 @@ import { type CallResult, Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";
 import { type MoveRecord, newRecord, type Packet } from "./move-record.ts";
-import { electionTicksOf } from "./offers.ts";
+import { electionTicksOf, offersMove } from "./offers.ts";
 import { AdapterError, type AdapterRequest, withContext, writeExactly } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
 import { IGNORES_FAILED_WRITE } from "./skips.ts";
@@ -69,43 +70,37 @@ export class AdapterWorld extends ClusterRecord {
       return isSent && this.hosts[move.to]?.isUp === true;
     }
     const { offers } = this;
+    if (isOnlyFor("core", move) || !offersMove(offers, move.type)) return false;
     const host = this.hosts[move.server];
     if (host === undefined || (!host.isUp && move.type !== "restart")) return false;
     switch (move.type) {
       case "timeout":
       case "ask":
+      case "tick":
         return true;
       case "heartbeat":
         return host.leads;
-      case "tick":
-        return offers.ticks === true;
       case "flush":
         return host.pendingWrites > 0;
       case "apply":
         return host.pendingApplies > 0;
       case "read":
-        if (move.again && this.requests.lastReadOf(move.client) === undefined) return false;
-        return offers.reads !== undefined;
+        return !move.again || this.requests.lastReadOf(move.client) !== undefined;
       case "compact":
-        if (!offers.snapshots) return false;
         // A Raft may ignore the request. It is asked again only after it has applied more.
         return host.applied > Math.max(host.snapshotAskedAt, host.state.snapshotIndex);
       case "change":
-        return offers.members !== undefined && host.leads;
+        return host.leads;
       case "handover":
         if (!host.leads) return offers.handoverAnywhere === true;
-        return offers.handover === true && move.to !== host.serverIndex;
+        return move.to !== host.serverIndex;
       case "failStorage":
         return (
-          offers.storageFails === true && this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE)
+          this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE)
         );
       case "crash":
       case "restart":
         return this.hasDisk;
-      // Only our own core has these. There is no default, so that a new kind of move must get a case.
-      case "persist":
-      case "execute":
-        return false;
     }
   }
 
@@ -117,7 +112,7 @@ export class AdapterWorld extends ClusterRecord {
       return packet !== null && this.deliver(packet);
     }
     const host = this.hosts[move.server];
-    if (host === undefined || !this.isPossible(move)) return false;
+    if (host === undefined || isOnlyFor("core", move) || !this.isPossible(move)) return false;
     const server = host.id;
     const names = (indexes: readonly number[]) =>
       this.servers.filter((_, index) => indexes.includes(index));
@@ -172,7 +167,7 @@ export class AdapterWorld extends ClusterRecord {
         queue(host.isUp ? this.#startCall(host) : null);
         break;
       default:
-        throw new Error(`The move ${move.type} is possible, but has no call. Add it to apply.`);
+        return move satisfies never;
     }
     return true;
   }

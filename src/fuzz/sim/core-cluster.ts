@@ -1,4 +1,5 @@
 /** Our own core under the scheduler of the search. */
+import { isOfCore } from "../moves/kinds.ts";
 import type { Message, Server } from "../../core/index.ts";
 import { Random } from "../../support/random.ts";
 import type { FaultCounts } from "./faults.ts";
@@ -34,7 +35,7 @@ export function makePlannedMoves(
 }
 
 class CoreCluster implements ScheduledCluster<Message> {
-  readonly hasReads = false; // a client's `ask` may be a read
+  readonly has = isOfCore;
   readonly electionTicks = 0;
   readonly hasLateWrites: boolean;
   readonly hasLateApplies: boolean;

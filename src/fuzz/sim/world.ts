@@ -1,3 +1,4 @@
+import { isOnlyFor } from "../moves/kinds.ts";
 import {
   type Action,
   canCompactLog,
@@ -134,6 +135,7 @@ export class World {
    * still begins its clients' requests
    */
   apply(move: Move): boolean {
+    if (isOnlyFor("adapter", move)) return false;
     switch (move.type) {
       case "timeout":
         return this.timeout(move.server, move.held);
@@ -161,13 +163,6 @@ export class World {
         return this.crash(move.server, move.survive);
       case "restart":
         return this.restart(move.server);
-      // Only an adapter has these.
-      case "flush":
-      case "apply":
-      case "tick":
-      case "failStorage":
-      case "read":
-        return false;
     }
   }
 

@@ -1,7 +1,8 @@
 /** Looks for the fewest moves that show a failure. */
 
+import { findKind, MOVE_TYPES } from "../../moves/kinds.ts";
 import { Random, scatter } from "../../../support/random.ts";
-import { type Move, serversOf } from "../moves.ts";
+import { simplerMoves, serversOf } from "../moves.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Plan } from "../search/search.ts";
 import {
@@ -12,7 +13,7 @@ import {
 } from "./anchored-moves.ts";
 import { type Failure, PATIENCES, type Patience, type Trial } from "./failure.ts";
 import type { Script } from "./script.ts";
-import { calmInputsOf, causesOfLast, onlyWith, simplerMoves, sizeOf, withSize } from "./simpler.ts";
+import { calmInputsOf, causesOfLast, onlyWith, sizeOf, withSize } from "./simpler.ts";
 
 /** The seeds of other runs are small, because a report shows them. */
 const SEED_BITS = 20;
@@ -39,8 +40,7 @@ const NEW_MOVES = [30, 60, 100, 200];
 const SHORTEST_TAIL = 12;
 /** With how many other settings a failure is tried. */
 const OTHER_SETTINGS = 60;
-/** A failure often needs no move of one of these types. */
-const OPTIONAL_TYPES: readonly Move["type"][] = ["read", "ask", "compact", "handover", "change"];
+const OPTIONAL_TYPES = MOVE_TYPES.filter((type) => findKind(type).isOftenNeedless);
 
 const lengthOf = ({ schedule }: Trial) => schedule.moves.length;
 

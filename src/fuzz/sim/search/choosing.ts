@@ -1,6 +1,6 @@
 /** Chooses the next decision by the weights of the run's fault profile. */
 import { act, endOneFault } from "./decisions.ts";
-import { DECISIONS, type Decision } from "./fault-profile.ts";
+import { DECISIONS, type Decision, USUAL } from "./fault-profile.ts";
 import type { RunState } from "./run-state.ts";
 
 /**
@@ -12,20 +12,7 @@ const BONUS_FOR_A_LINK = 1000;
 /** These make sense only at a leader, or need one. */
 const NEED_LEADER: readonly Decision[] = ["handover", "toggle", "change"];
 const REPEATABLE: readonly Decision[] = ["ask", "read", "late", "toggle", "change"];
-/** These go to a leader most of the time, in thousandths. */
-const AT_LEADER: Partial<Record<Decision, number>> = {
-  heartbeat: 1000,
-  wait: 1000,
-  depose: 1000,
-  ask: 900,
-  read: 750,
-  readAgain: 750,
-  compact: 500,
-  isolate: 300,
-  crash: 200,
-  restart: 200,
-};
-/** Above this rate, a decision is left out while no server leads. */
+/** Above this `leaderRate`, a decision is left out while no server leads. */
 const MOSTLY_AT_LEADER = 500;
 /** In thousandths: how often a timeout goes to a server that could win, while none leads. */
 const LIKELY_WINNER_RATE = 600;
@@ -48,10 +35,10 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   if (run.outage > run.profile.longestOutage) endOneFault(run);
   const decision = random.pickWeighted(DECISIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;
-    const isUseless = NEED_LEADER.includes(each) || (AT_LEADER[each] ?? 0) > MOSTLY_AT_LEADER;
+    const isUseless = NEED_LEADER.includes(each) || (USUAL[each].leaderRate ?? 0) > MOSTLY_AT_LEADER;
     return leaders.length === 0 && isUseless ? 0 : run.profile.weights[each];
   });
-  const isAtLeader = leaders.length > 0 && random.happens(AT_LEADER[decision] ?? 0);
+  const isAtLeader = leaders.length > 0 && random.happens(USUAL[decision].leaderRate ?? 0);
   let server = isAtLeader ? random.pick(leaders) : target;
   if (decision === "timeout" && !hasLeader && random.happens(LIKELY_WINNER_RATE))
     server = likelyWinner(run);

@@ -29,14 +29,12 @@ export interface ServerView {
 export type Minority = readonly string[];
 
 export interface ScheduledCluster<Message extends Envelope> {
-  /** Whether reads are moves of their own. */
-  readonly hasReads: boolean;
+  /** Whether the target has this kind of move. */
+  has(type: Move["type"]): boolean;
   /** The ticks of an election timeout; 0 if the servers count no ticks. */
   readonly electionTicks: number;
   readonly hasLateWrites: boolean;
   readonly hasLateApplies: boolean;
-  /** Whether a write or a load can be made to fail. */
-  readonly hasStorageFaults?: boolean;
   /** Whether a server that does not lead can be asked for a transfer. */
   readonly hasHandoverAnywhere?: boolean;
   view(server: number): ServerView;

@@ -1,5 +1,6 @@
 /** Turns a decision into moves and faults. */
 
+import { drawMove } from "../moves.ts";
 import type { Decision } from "./fault-profile.ts";
 import type { RunState, ServerMove } from "./run-state.ts";
 
@@ -12,8 +13,7 @@ const HANDOVER_ANYWHERE_RATE = 250;
 /**
  * Takes a decision. A fault lasts for at most `length` decisions.
  *
- * The cluster skips a move that is not possible, without an error. So a new kind of move needs a
- * case in `isPossible` of adapter/world.ts, and perhaps an offer.
+ * The cluster skips a move that is not possible, without an error.
  */
 export function act(run: RunState, decision: Decision, server: number, length?: number): void {
   const random = run.random;
@@ -22,11 +22,6 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
   run.countDecision();
   if (run.decisions === run.partitionEnds) endPartition(run);
   switch (decision) {
-    case "timeout":
-    case "heartbeat":
-    case "compact":
-      run.makeMove({ type: decision, server, held });
-      break;
     case "wait":
       wait(run, server);
       break;
@@ -85,6 +80,9 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
       break;
     case "change":
       changeAny(run);
+      break;
+    default:
+      run.makeMove(drawMove(decision, server, run.servers, random));
   }
 }
 

@@ -3,45 +3,56 @@
  * finds more than one even mix does (Groce et al., "Swarm Testing", 2012).
  */
 
-import type { Random } from "../../../support/random.ts";
+import { findKind, MOVE_KINDS, MOVE_TYPES, type MoveType, type TypeWith } from "../../moves/kinds.ts";
+import { hashOf } from "./hash.ts";
+import { Random, scatter } from "../../../support/random.ts";
 import type { SimulationParameters } from "../parameters.ts";
 import { type StoredSwitches, switchesIn } from "./switches.ts";
 
-/** What can happen to one server, besides the messages and the work that flow by themselves. */
-const USUAL_WEIGHTS = {
-  timeout: 2,
-  heartbeat: 5,
+/**
+ * The decisions whose weights a profile draws together. Each draws one number of the run, even if
+ * it is not used. So a change of this list changes the runs of each target, and the lab's grades.
+ */
+const MIXED = {
+  timeout: MOVE_KINDS.timeout,
+  heartbeat: MOVE_KINDS.heartbeat,
   /** Much of an election timeout passes. */
-  wait: 1,
-  ask: 8,
-  read: 4,
-  readAgain: 2,
-  compact: 2,
-  crash: 1,
+  wait: { weight: 1, leaderRate: 1000 },
+  ask: MOVE_KINDS.ask,
+  read: MOVE_KINDS.read,
+  readAgain: { weight: 2, leaderRate: 750 },
+  compact: MOVE_KINDS.compact,
+  crash: MOVE_KINDS.crash,
   /** It crashes, and starts again at once. */
-  restart: 1.5,
-  isolate: 1.5,
-  /**
-   * A leader is cut off, and appends commands that no other server gets. That makes logs conflict.
-   */
-  depose: 4,
-  partition: 1,
+  restart: MOVE_KINDS.restart,
+  isolate: { weight: 1.5, leaderRate: 300 },
+  /** A leader is cut off, and appends commands that no other server gets. Logs then conflict. */
+  depose: { weight: 4, leaderRate: 1000 },
+  partition: { weight: 1 },
   /** An old message arrives, for the first time or again. */
-  late: 3,
-  stallWrites: 1.5,
-  stallApplies: 1.5,
+  late: { weight: 3 },
+  stallWrites: { weight: 1.5 },
+  stallApplies: { weight: 1.5 },
   /** A leader is asked to hand over to it. */
-  handover: 2.5,
+  handover: MOVE_KINDS.handover,
   /** A leader is asked to add or remove it. */
-  toggle: 2.5,
+  toggle: { weight: 2.5 },
   /** A leader is asked for any other members. */
-  change: 1.5,
-  /** Its next write or load fails. */
-  failStorage: 1.5,
+  change: MOVE_KINDS.change,
 };
 
-export type Decision = keyof typeof USUAL_WEIGHTS;
-export const DECISIONS = Object.keys(USUAL_WEIGHTS) as readonly Decision[];
+type Weighted = TypeWith<{ weight: number }>;
+
+/** Any other kind of move has random numbers of its own. A target that lacks it keeps its runs. */
+const SEPARATE = MOVE_TYPES.filter((type): type is Weighted => findKind(type).weight !== undefined && !(type in MIXED));
+
+/** What can happen to one server, besides the messages and the work that flow by themselves. */
+export type Decision = keyof typeof MIXED | Weighted;
+const MIXED_DECISIONS = Object.keys(MIXED) as readonly Decision[];
+export const DECISIONS = [...MIXED_DECISIONS, ...SEPARATE];
+
+/** The usual weight of each decision, and how often it goes to a leader. */
+export const USUAL: Readonly<Record<Decision, { weight: number; leaderRate?: number }>> = { ...MOVE_KINDS, ...MIXED };
 
 /** Without these a run would stand still. */
 const ALWAYS: readonly Decision[] = ["timeout", "heartbeat", "ask"];
@@ -107,8 +118,8 @@ export interface FaultProfile {
   readonly storageFaultRate: number;
 }
 
-/** In thousandths: the profiles in which storage fails, if it can. */
-const STORAGE_FAULTS_RATE = 200;
+/** In thousandths: the profiles that have a separate kind of move, unless its record says. */
+const PROFILE_RATE = 600;
 /** In thousandths: the profiles that consist of fault scenarios. Other faults would spoil most. */
 const SCENARIO_RUN_RATE = 250;
 /** Changes of members make more fault scenarios possible. */
@@ -135,28 +146,30 @@ export type SchedulerParameters = Pick<
 
 /** What a cluster can do, besides what its parameters say. */
 interface Abilities {
-  readonly hasReads: boolean;
+  has(type: MoveType): boolean;
   readonly hasLateWrites: boolean;
   readonly hasLateApplies: boolean;
-  readonly hasStorageFaults?: boolean;
 }
 
 /**
  * Draws a fault profile. A kind of fault that is switched off does not occur. Each list of numbers
  * is a choice, and a number that is listed twice is twice as likely.
+ *
+ * @param seed for the kinds of moves that draw their own numbers
  */
 export function drawProfile(
   random: Random,
   parameters: SchedulerParameters,
   abilities: Abilities,
+  seed: number,
 ): FaultProfile {
   const hasPeers = parameters.servers > 1;
   const { hasCrashes, hasPartitions, hasTransfers, hasMemberChanges } = switchesIn(parameters);
   // A decision that is not listed here is always allowed.
   const isAllowed: Partial<Record<Decision, boolean>> = {
     ask: parameters.clients > 0,
-    read: parameters.clients > 0 && abilities.hasReads,
-    readAgain: parameters.clients > 0 && abilities.hasReads,
+    read: parameters.clients > 0 && abilities.has("read"),
+    readAgain: parameters.clients > 0 && abilities.has("read"),
     compact: parameters.compactEvery > 0,
     crash: hasCrashes,
     restart: hasCrashes,
@@ -168,17 +181,21 @@ export function drawProfile(
     handover: hasTransfers && hasPeers,
     toggle: hasMemberChanges,
     change: hasMemberChanges,
-    failStorage: hasCrashes && abilities.hasStorageFaults === true,
+    failStorage: hasCrashes,
   };
-  const weights = { ...USUAL_WEIGHTS };
+  const weights = Object.fromEntries(DECISIONS.map((each) => [each, USUAL[each].weight])) as Record<Decision, number>;
+  for (const type of SEPARATE) {
+    if (!abilities.has(type)) isAllowed[type] = false;
+    const own = new Random(scatter(seed, hashOf(type)));
+    const isUsed = isAllowed[type] !== false && own.happens(findKind(type).profileRate ?? PROFILE_RATE);
+    weights[type] *= isUsed ? own.pick([1, 4]) : 0;
+  }
+
   // In a quiet run a leader lasts, and logs grow.
   const disruption = random.pick([0.15, 0.5, 1, 2]);
   const isOperated = random.happens(400);
   const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
-  // A server with a failing storage is slow to simulate, so most profiles have none.
-  const failsStorage = isAllowed.failStorage === true && random.happens(STORAGE_FAULTS_RATE);
-  weights.failStorage *= failsStorage ? random.pick([1, 4]) : 0;
-  for (const decision of DECISIONS.filter((each) => each !== "failStorage")) {
+  for (const decision of MIXED_DECISIONS) {
     if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
     // The factor 0 leaves a decision out of this profile. It is drawn even where it is not used.
     const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
@@ -206,7 +223,7 @@ export function drawProfile(
     focusRate: random.pick([0, 500, 800]),
     handicap: handicap !== null && isAllowed[handicap] !== false ? handicap : null,
     learnerRate: random.pick([0, 400, 900]),
-    storageFaultRate: failsStorage ? random.pick([0, 300]) : 0,
+    storageFaultRate: weights.failStorage > 0 ? random.pick([0, 300]) : 0,
   };
   const scenarioRunRate = hasMemberChanges ? SCENARIO_RUN_RATE_WITH_CHANGES : SCENARIO_RUN_RATE;
   return random.happens(scenarioRunRate) ? { ...profile, ...SCENARIOS_ONLY } : profile;

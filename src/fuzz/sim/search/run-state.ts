@@ -1,5 +1,6 @@
 /** What the parts of the scheduler share during one run. */
 
+import { findKind } from "../../moves/kinds.ts";
 import { Random } from "../../../support/random.ts";
 import { type FaultCounts, noFaults } from "../faults.ts";
 import { Links } from "../links.ts";
@@ -16,8 +17,6 @@ export type ServerMove = Extract<Move, { readonly server: number }>;
 /** One step of a fault scenario. The next one comes when no message or work is left. */
 export type ScenarioStep = () => void;
 
-/** These moves do not depend on the server's state, so several can be in one round. */
-const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick", "failStorage"];
 
 const COMMANDS_PER_DECISION = 0.15;
 
@@ -57,12 +56,15 @@ export class RunState {
   /** Set if a fault scenario has ended this stretch of faults: how the cluster then continues. */
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
+  /** Each fault profile of the run has the next one. */
+  #profileSeed: number;
 
   constructor(cluster: ScheduledCluster<Envelope>, parameters: SchedulerParameters, seed: number) {
     this.cluster = cluster;
     this.parameters = parameters;
     this.random = new Random(seed);
-    this.profile = drawProfile(this.random, parameters, cluster);
+    this.#profileSeed = seed;
+    this.profile = drawProfile(this.random, parameters, cluster, seed);
     this.servers = Array.from({ length: parameters.servers }, (_, server) => server);
     const views = this.servers.map((server) => cluster.view(server));
     this.features = new Features(views);
@@ -75,7 +77,7 @@ export class RunState {
 
   /** Draws a new fault profile and a new server in focus, and ends the current scenario. */
   changeProfile(): void {
-    this.profile = drawProfile(this.random, this.parameters, this.cluster);
+    this.profile = drawProfile(this.random, this.parameters, this.cluster, ++this.#profileSeed);
     const followers = this.servers.filter((server) => this.view(server).role !== "Leader");
     this.focus = this.random.pick(
       followers.length > 0 && this.random.happens(600) ? followers : this.servers,
@@ -118,7 +120,7 @@ export class RunState {
    * @returns false if it is not possible. A move that waits gives true, and may still be skipped
    */
   makeMove(move: ServerMove): boolean {
-    if (this.busy.has(move.server) && !INDEPENDENT.includes(move.type)) {
+    if (this.busy.has(move.server) && !findKind(move.type).isIndependent) {
       this.agenda.push(move);
       return true;
     }

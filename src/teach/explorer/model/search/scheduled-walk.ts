@@ -1,4 +1,5 @@
 /** Lets the fuzzer's scheduler continue a walk. Each of its moves becomes steps of the specification. */
+import { isOfCore } from "../../../../fuzz/moves/kinds.ts";
 import {
   applicableIndex,
   canAnswerRead,
