@@ -59,7 +59,7 @@ export class CorpusFolder {
   }
 
   /** Writes the schedules that are new, and then removes those that add nothing any more. */
-  save(corpus: Corpus): void {
+  save(corpus: Corpus<Schedule>): void {
     const texts = corpus.schedules.map(formatSchedule);
     const kept = new Map(texts.map((text) => [nameOf(text), text]));
     try {

@@ -1,5 +1,6 @@
 /** A failure of `lockstep fuzz` in our own core, explained by the trace check. */
 
+import type { Deadline } from "../../fuzz/causes/deadline.ts";
 import {
   type CheckResult,
   checkPaths,
@@ -67,10 +68,13 @@ export function coreCounterexampleOf(schedule: Schedule): CoreCounterexample {
  * 2. The run has a schedule, but its replay does not fail in the same way. It is reported whole.
  * 3. The run was in virtual time, and its recorded moves do not repeat the failure. It is run again
  *    by its seed, only for its trace.
+ *
+ * @param deadline when shrinking must end
  */
 export function coreFindOf(
   found: FailedRun<Divergence>,
   forgotten: string | null,
+  deadline?: Deadline,
 ): Unshrunk & Find<CoreCounterexample & Pick<ReportedFailure, "seed" | "movesBefore">> {
   const { seed, parameters, schedules, violation, divergence } = found;
   const failure = coreFailureOf(found, forgotten, {
@@ -89,7 +93,8 @@ export function coreFindOf(
     property: violation?.property ?? `a wrong step of ${divergence?.action}`,
     schedule: whole === undefined ? null : formatSchedule(whole),
     repeat: async () => {
-      if (failure !== null) return { failure, counterexampleFor };
+      const isOutOfTime = () => deadline?.isOver() === true;
+      if (failure !== null) return { failure: { ...failure, isOutOfTime }, counterexampleFor };
       if (whole !== undefined) return { counterexample: await counterexampleFor(whole) };
       const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
       const trace = traceTextOf({ parameters, forgotten }, run, seed);
@@ -137,3 +142,13 @@ export async function described(
     ...files,
   };
 }
+
+/** It points to the first wrong step of the saved trace, or else to its last line. */
+export function locateViolation(failure: ReplayedFailure) {
+  const { property, traceFile, check, events } = failure;
+  const copy = findStaleCopy(failure);
+  if (copy !== null) return { kind: "SimulatorAgreesWithSpec", file: copy, line: 1 };
+  const line = check?.divergences[0]?.line ?? events + 1;
+  return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
+}
+

@@ -1,5 +1,8 @@
 /** `lockstep fuzz`: the implementation under random faults. */
 
+import { listCoreCauses, tabulate } from "./core-causes.ts";
+import type { FailedRun } from "../../fuzz/sim/core-failure.ts";
+import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { createReadStream, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TextDecoder } from "node:util";
@@ -42,7 +45,7 @@ import { LOCKSTEP, quoted } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { runSavedCampaign } from "./campaign.ts";
 import { fuzzAdapter } from "./exec.ts";
-import { coreCounterexampleOf, coreFindOf, described, type ReplayedFailure } from "./failure.ts";
+import { coreCounterexampleOf, coreFindOf, described, locateViolation, type ReplayedFailure } from "./failure.ts";
 import { failureOutput, saveFailure } from "./failure-files.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
 import { LABRPC_OPTIONS, MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
@@ -100,6 +103,7 @@ Examples:
   lockstep fuzz --labrpc 6.5840/src/raft1
   lockstep fuzz --runs 10000 --servers 3,5 --seed 42
   lockstep fuzz --forget LogIsUpToDate
+  lockstep fuzz --whole-servers --for 10m --keep-going
   lockstep fuzz --replay ${FAILURE_FOLDER}/failure-seed-3.schedule.json
 
 Exit codes: 0 nothing wrong was found, also with --forget; 1 something wrong was found, also with
@@ -159,7 +163,7 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
   return {
     verdict,
     runs: 1,
-    violation: fails ? violationOf(failure) : null,
+    violation: fails ? locateViolation(failure) : null,
     document: { verdict, fails: verdict === "violated", ...failureJson(failure) },
     textOf: (io) => {
       if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`;
@@ -168,15 +172,6 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
       return `${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`;
     },
   };
-}
-
-/** It points to the first wrong step of the saved trace, or else to its last line. */
-function violationOf(failure: ReplayedFailure): OwnRuns["violation"] {
-  const { property, traceFile, check, events } = failure;
-  const copy = findStaleCopy(failure);
-  if (copy !== null) return { kind: "SimulatorAgreesWithSpec", file: copy, line: 1 };
-  const line = check?.divergences[0]?.line ?? events + 1;
-  return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
 }
 
 function undecidedKeys({ undecided }: ReplayedFailure): string {
@@ -238,24 +233,28 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   };
   if (options.out !== null) outFolder(options.out);
   const traces = traceWriter(options, io);
-  const { total, failure: saved, milliseconds } = await runAll(options, checker, traces.write, io);
+  const { total, saved, milliseconds } = await runAll(options, checker, traces.write, io);
   // The reported speed is the simulator's, so the engine's time is left out.
   const searching = Math.max(1, milliseconds - checkingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
-  const failure = saved && {
-    seed: saved.counterexample.seed,
-    movesBefore: saved.counterexample.movesBefore,
-    ...(await described(saved.counterexample, saved.files, engine)),
-  };
+  const notes = campaignLines(total, eventsPerSecond);
+
+  const explained = [];
+  for (const { counterexample, files, count } of saved) {
+    const { seed, movesBefore } = counterexample;
+    explained.push({ count, failure: { seed, movesBefore, ...(await described(counterexample, files, engine)) } });
+  }
+  const { failures, ...table } = tabulate(explained, io);
+  const [failure = null] = failures;
   const verdict = verdictOnRun(failure, total.undecided);
   return {
     verdict,
     isMissed: verdict === "holds" && options.forgotten !== null,
     runs: total.runs,
-    violation: failure && violationOf(failure),
-    document: campaignJson(options, total, failure, eventsPerSecond),
+    violation: failure && locateViolation(failure),
+    document: campaignJson(options, total, failures, eventsPerSecond),
+    ...(options.keepsGoing && { table: { ...table, runs: total.runs, notes } }),
     textOf: (io) => {
-      const notes = campaignLines(total, eventsPerSecond);
       const text = failure && coreFailureText(failure, io);
       if (text !== null) return [`${verdictWord(io, verdict)}  ${text}`, ...notes, ""].join("\n");
       return reportText(io, notes, null, noPassLine(options.forgotten, total.runs, verdict, io));
@@ -298,7 +297,7 @@ async function runAll(
     return await searchCore(campaign, options, io);
   const { onTrace: _, watch: __, ...untraced } = campaign;
   const firstPass = await searchCore({ ...untraced, checker: null }, options, io);
-  return firstPass.failure === null ? await searchCore(campaign, options, io) : firstPass;
+  return firstPass.saved.length === 0 ? await searchCore(campaign, options, io) : firstPass;
 }
 
 async function searchCore(
@@ -307,26 +306,26 @@ async function searchCore(
   io: CommandIo,
 ) {
   const target = coreTarget(campaign);
-  const result = await runSavedCampaign(
-    {
+  const setup = {
       target,
       job: {
         kind: "core",
         settings: settingsOf(campaign),
         isWatched: campaign.watch !== undefined,
-      },
-      fits: ({ adapter, forgotten }) => adapter === undefined && forgotten === options.forgotten,
-      findOf: (found) => coreFindOf(found, options.forgotten),
+      } as const,
+      fits: ({ adapter, forgotten }: Schedule) => adapter === undefined && forgotten === options.forgotten,
+      findOf: (found: FailedRun<Divergence>) => coreFindOf(found, options.forgotten),
       // Its seed alone does not repeat a run that has schedules.
-      replayOf: (file, { seed, schedules }) =>
+      replayOf: (file: string | null, { seed, schedules }: FailedRun) =>
         file === null
           ? replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed)
           : replayCommand(file),
-    },
-    options,
-    io,
-  );
-  return { ...result, total: target.total };
+    };
+
+  const { total } = target;
+  if (options.keepsGoing) return { total, ...(await listCoreCauses(setup, options, io)) };
+  const { failure, milliseconds } = await runSavedCampaign(setup, options, io);
+  return { total, milliseconds, saved: failure === null ? [] : [{ ...failure, count: 1 }] };
 }
 
 /**

@@ -48,6 +48,8 @@ export const COMMON_OPTIONS = {
   "runs N": "number of runs (200; 500 with --forget; up to 1000 with --exec, by its offers)",
   "for DURATION": "search for this long, on all cores: 90s, 10m, 1h30m",
   "workers N": "processes that make runs (1; all cores with --for); the result is the same",
+  "keep-going": `continue after a failure, and end with a table of all causes, the harmful ones
+    first. --for then includes shrinking and the search for harm`,
   "corpus DIR":
     "begin with the schedules in this folder, and keep there those that reach something new",
   "seed S": "the seed of the first run; each further run has the next one (1)",
@@ -70,13 +72,11 @@ export const COMMON_OPTIONS = {
 
 export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
-  "keep-going": `continue after a failure, and end with a table of all causes, the harmful ones
-    first. --for then includes shrinking and the search for harm`,
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
-    "count where RULE is false, and go on; the proof then does not cover the verdict",
-  "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries as many as
-    a tenth of the time allows`,
+    "count where RULE is false, or a named design is used, and go on; the proof then does not cover the verdict",
+  "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries every tenth
+    run, within a tenth of the time`,
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
   "timeout SECONDS": "seconds that an answer may take (5; six times as many for the first)",
   open: "play a failure in the browser",
@@ -120,7 +120,7 @@ export function parseOptions(args: readonly string[]) {
   // The first option that only the simulator of the core takes, such as an --engine with TLC.
   const [coreOption] =
     engine === "compiled"
-      ? given(values, [...SEARCH_OPTIONS, "forget", "replay", "check-every", "list-rules"])
+      ? given(values, ["corpus", "forget", "replay", "check-every", "list-rules"])
       : ["engine"];
   if (values["whole-servers"] && coreOption !== undefined) {
     throw badInput(`--whole-servers does not take --${coreOption}: leave one of them out.`);
@@ -209,10 +209,8 @@ function parseDuration(text: string | undefined): number | null {
 /** Throws if an option needs --exec and lacks it, or does not go with --exec. */
 function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
   if (values.exec === undefined) {
-    if (values["keep-going"])
-      throw badInput(
-        "--keep-going lists the bugs of your Raft: add --exec, --maelstrom or --labrpc.",
-      );
+    if (values["keep-going"] && engine !== "compiled")
+      throw badInput("--keep-going uses the compiled engine: leave --engine out, and give it to the replay of a row.");
     const [option] = given(values, [
       "timeout",
       "strict",

@@ -1,4 +1,5 @@
 /** The reports on our own Raft: of a campaign, of a replay, and of whole servers. */
+import { type CauseTable, outlineTable, renderTablePage, renderTableText } from "./cause-reports.ts";
 import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
 import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
@@ -15,6 +16,8 @@ export interface OwnRuns {
   readonly runs: number;
   /** What was violated, and where a saved file shows it. */
   readonly violation: Pick<ReportedFailure, "kind" | "file" | "line"> | null;
+  /** Only with `--keep-going`. */
+  readonly table?: CauseTable;
   readonly document: object;
   readonly textOf: (io: CommandIo) => string;
   /** The exit code of a pass. It is not 0 if a trace could not be written. */
@@ -35,13 +38,21 @@ export async function reportOwnRuns(
 
 /** The report in one format. */
 export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): string {
-  if (format === "json") return jsonText({ ...result.document, ...UNPROVED_FIELDS });
+  const { table, verdict } = result;
+  if (format === "json") return jsonText({ ...result.document, causes: table?.rows, ...UNPROVED_FIELDS });
+  if (table !== undefined && verdict === "violated") return tableReport(format, table, io);
   if (format === "text") return result.textOf(io);
   const plain = { ...io, color: false };
   const text = result.textOf(plain);
   const word = result.isMissed ? "NOT CAUGHT" : verdictWord(plain, result.verdict);
   const outline = outlineOf(result, word, text);
   return format === "html" ? textPage(outline.verdict, text) : OUTLINE_REPORTS[format](outline);
+}
+
+function tableReport(format: Exclude<ExecFormat, "json">, table: CauseTable, io: CommandIo): string {
+  if (format === "text") return renderTableText(table, io);
+  if (format === "html") return renderTablePage(table);
+  return OUTLINE_REPORTS[format](fuzzOutline(outlineTable(table), null, table.notes, []));
 }
 
 function outlineOf({ verdict, runs, violation }: OwnRuns, word: string, text: string): Outline {

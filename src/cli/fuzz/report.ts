@@ -113,18 +113,17 @@ export function failureJson(replayed: ReplayedFailure) {
 export function campaignJson(
   options: FuzzOptions,
   result: Totals,
-  failure: ReportedFailure | null,
+  failures: readonly ReportedFailure[],
   eventsPerSecond: number,
 ) {
   const { runs, events, commands, faults, actions, undecided } = result;
-  const failures = failure === null ? [] : [failureJson(failure)];
   return {
-    verdict: verdictOnRun(failure, undecided),
+    verdict: verdictOnRun(failures[0] ?? null, undecided),
     runs,
     events,
     commands,
     faults,
-    failures,
+    failures: failures.map(failureJson),
     eventsPerSecond,
     seed: options.seed,
     forgotten: options.forgotten,

@@ -1,15 +1,12 @@
 /** `lockstep fuzz --whole-servers`: real servers and their operator, in a simulated world. */
-import { cp, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { cpSync, writeFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  checkPaths,
-  createCompiledEngine,
-  readWords,
-  textReport,
-} from "../../../trace-check/index.ts";
-import type { RunResult } from "../../fuzz/whole-servers/run.ts";
-import { Simulator } from "../../fuzz/whole-servers/simulator.ts";
+import { type CauseRow, compareRows, summarize } from "../../fuzz/causes/table.ts";
+import { CAUSE_KINDS, identifyFailure } from "../../fuzz/whole-servers/causes.ts";
+import { type CheckedRun, type FailedRun, type ServerSettings, type Totals, WholeServers } from "../../fuzz/whole-servers/target.ts";
+import { keepGoing, runSearch } from "./search.ts";
 import type { Violation } from "../../fuzz/whole-servers/world.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
@@ -18,7 +15,7 @@ import { counted, table } from "../progress.ts";
 import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 import type { OwnRuns } from "./own-reports.ts";
 
-type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out">;
+export { WholeServers };
 
 interface Failure extends Violation {
   readonly seed: number;
@@ -29,132 +26,113 @@ interface Failure extends Violation {
   readonly replay: string;
 }
 
-/** The document of `--json`, without its verdict. */
-interface Summary {
-  runs: number;
-  answered: number;
-  tracedRuns: number;
-  checkedEvents: number;
-  readonly tasks: Record<string, number>;
-  readonly operations: Record<string, number>;
-  readonly faults: Record<string, number>;
-  readonly outcomes: Record<string, number>;
-  /** The hard cases of the host's contract, and those outside of it. */
-  readonly hardCases: Record<string, number>;
-  readonly outside: Record<string, number>;
-  /** Runs whose history was too large to check. */
-  readonly undecided: string[];
-  failure: Failure | null;
-}
-
-const PROGRESS_RUNS = 50;
 const MAX_TIMELINE_LINES = 60;
 
-/** Runs seed after seed, up to the first failure. */
-export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<OwnRuns> {
+/** Searches up to the first failure, or for all causes. */
+export async function fuzzWholeServers(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   if (options.out !== null) outFolder(options.out);
-  const counts = { runs: 0, answered: 0, tracedRuns: 0, checkedEvents: 0 };
-  const summary: Summary = {
-    ...counts,
-    tasks: {},
-    operations: {},
-    faults: {},
-    outcomes: {},
-    hardCases: {},
-    outside: {},
-    undecided: [],
-    failure: null,
-  };
-  const simulator = new Simulator();
   const scratch = await mkdtemp(join(tmpdir(), "lockstep-whole-"));
+  const settings = { sizes: options.sizes, scratch, keepsLogs: options.out !== null };
+  const target = new WholeServers(settings);
   try {
-    while (summary.runs < options.runs && summary.failure === null) {
-      await runNext(simulator, options, join(scratch, "traces"), summary);
-      if (summary.runs % PROGRESS_RUNS === 0)
-        io.stderr(`${summary.runs} of ${counted(options.runs, "run")}\n`);
-    }
+    return describeRuns(target.total, await listFailures(target, settings, options, io), options);
   } finally {
-    await simulator.close();
+    await target.close();
     await rm(scratch, { recursive: true, force: true });
   }
-  const { runs, failure, undecided } = summary;
+}
+
+interface Counted {
+  readonly example: FailedRun;
+  readonly count: number;
+}
+
+/** Each failure that it returns is saved. With --out, each run is. */
+async function listFailures(target: WholeServers, settings: ServerSettings, options: FuzzOptions, io: CommandIo): Promise<readonly Counted[]> {
+  const save = (run: CheckedRun) => saveRun(run, options);
+  const job = { kind: "whole-servers", settings } as const;
+  const search = { target, job, ...(options.out !== null && { onRun: save }) };
+
+  if (!options.keepsGoing) {
+    const example = await runSearch(search, options, io);
+    if (example === null) return [];
+    save(example);
+    return [{ example, count: 1 }];
+  }
+
+  const onNew = (run: FailedRun) => {
+    save(run);
+    io.stderr(`Seed ${run.seed} fails by ${run.violation.property}. The search continues.\n`);
+  };
+  const grouping = { identify: identifyFailure, millisecondsForEach: 0, onNew };
+  return await keepGoing(grouping, options, async (causes) => {
+    await runSearch({ ...search, causes }, options, io);
+    return causes.groups;
+  });
+}
+
+function nameFiles(seed: number, { out }: FuzzOptions) {
+  const folder = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
+  return { folder, log: join(folder, "servers.log"), traces: join(folder, "traces") };
+}
+
+function saveRun(run: CheckedRun, options: FuzzOptions): void {
+  const { folder, log, traces } = nameFiles(run.seed, options);
+  outFolder(folder);
+  writeFileSync(log, `${run.log.join("\n")}\n`);
+  if (run.isTraced) cpSync(run.traces, traces, { recursive: true });
+}
+
+function describeFailure({ example, count }: Counted, options: FuzzOptions): { failure: Failure; row: CauseRow } {
+  const { seed, violation, timeline, tasks } = example;
+  const { property } = violation;
+  const { log, traces } = nameFiles(seed, options);
+  // Without --servers, `parseOptions` gives this very array.
+  const servers = options.sizes === DEFAULT_SIZES ? "" : ` --servers ${options.sizes.join(",")}`;
+  const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
+  // The scratch folder will be removed, so the message must name the saved traces.
+  const what = violation.what.replaceAll(example.traces, traces);
+
+  return {
+    failure: { property, what, seed, story: timeline, log, replay },
+    row: { kind: CAUSE_KINDS[property], property, count, summary: summarize(what.trim()), harm: null, alsoBroken: [], followedBy: [], schedule: ["start the cluster", ...tasks], replay },
+  };
+}
+
+function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOptions): OwnRuns {
+  const { runs, answered, undecided } = total;
+  const listed = failed.map((each) => describeFailure(each, options)).sort((one, other) => compareRows(one.row, other.row));
+  const failures = listed.map((each) => each.failure);
+  const [failure = null] = failures;
   const verdict = runVerdict(failure === null, undecided);
+
+  const table = {
+    rows: listed.map(({ row }) => row),
+    details: failures.map((each) => ({ file: each.log, line: 1, text: failureText(each) })),
+    runs,
+    notes: [`${counted(runs, "run")} of whole servers, ${counted(answered, "answer")} to clients`],
+  };
   return {
     verdict,
     runs,
     violation: failure && { kind: failure.property, file: failure.log, line: 1 },
-    document: { verdict, ...summary },
-    textOf: (io) => `${verdictWord(io, verdict)}  ${textOf(summary)}\n`,
+    document: { verdict, ...total, failure, ...(options.keepsGoing && { failures }) },
+    ...(options.keepsGoing && { table }),
+    textOf: (io) => `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total)}\n`,
   };
 }
 
-async function runNext(simulator: Simulator, options: Options, traces: string, summary: Summary) {
-  const { sizes, out } = options;
-  const seed = options.seed + summary.runs++;
-  await rm(traces, { recursive: true, force: true });
-  const result = await simulator.run({ seed, sizes, traces });
-  summary.answered += result.answered;
-  for (const task of result.tasks) summary.tasks[task] = (summary.tasks[task] ?? 0) + 1;
-  addCounts(summary.operations, result.operations);
-  addCounts(summary.faults, result.faults);
-  addCounts(summary.outcomes, result.outcomes);
-  addCounts(summary.hardCases, result.hardCases);
-  addCounts(summary.outside, result.outside);
-  if (result.isUndecided) summary.undecided.push(`seed ${seed}`);
-  // The traces are checked against the spec only if the run itself has found no violation.
-  const violation =
-    result.violation ?? (result.isTraced ? await checkTraces(traces, summary) : null);
-  // A failure is always saved. A run that passes is saved only with --out.
-  if (violation === null && out === null) return;
-  const folder = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
-  const log = await saveRun(result, traces, folder);
-  if (violation === null) return;
-  // Without --servers, `parseOptions` gives this very array.
-  const servers = sizes === DEFAULT_SIZES ? "" : ` --servers ${sizes.join(",")}`;
-  const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
-  // The scratch folder will be removed, so the message must name the saved traces.
-  const what = violation.what.replaceAll(traces, join(folder, "traces"));
-  summary.failure = { ...violation, what, seed, story: result.timeline, log, replay };
+function failureText({ property, what, seed, story, log, replay }: Failure): string {
+  return [
+    `${property} is violated with seed ${seed}: ${what}\n`,
+    ...story.slice(0, MAX_TIMELINE_LINES),
+    ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
+    `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
+  ].join("\n");
 }
 
-function addCounts(sums: Record<string, number>, counts: Readonly<Record<string, number>>): void {
-  for (const [name, count] of Object.entries(counts)) sums[name] = (sums[name] ?? 0) + count;
-}
-
-async function checkTraces(traces: string, summary: Summary): Promise<Violation | null> {
-  const words = readWords();
-  const result = await checkPaths([traces], { engine: createCompiledEngine(), words });
-  summary.tracedRuns++;
-  summary.checkedEvents += result.events;
-  // The files of all servers are one execution. A count of 0 would mean that nothing was checked.
-  if (result.valid === 1 && result.invalid === 0 && result.malformed.length === 0) return null;
-  return { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` };
-}
-
-/** Saves the log and the traces of a run. @returns the path of the log */
-async function saveRun(
-  { log, isTraced }: RunResult,
-  traces: string,
-  folder: string,
-): Promise<string> {
-  outFolder(folder);
-  const file = join(folder, "servers.log");
-  await writeFile(file, `${log.join("\n")}\n`);
-  if (isTraced) await cp(traces, join(folder, "traces"), { recursive: true });
-  return file;
-}
-
-function textOf(summary: Summary): string {
-  const { runs, answered, tracedRuns, checkedEvents, tasks, undecided, failure } = summary;
-  if (failure !== null) {
-    const { property, what, seed, story, log, replay } = failure;
-    return [
-      `${property} is violated with seed ${seed}: ${what}\n`,
-      ...story.slice(0, MAX_TIMELINE_LINES),
-      ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
-      `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
-    ].join("\n");
-  }
+function passText(summary: Totals): string {
+  const { runs, answered, tracedRuns, checkedEvents, tasks, undecided } = summary;
   return [
     `nothing went wrong in ${counted(runs, "run")} of whole servers`,
     ...undecided.map((run) => `The history of ${run} is too large to check for linearizability.`),

@@ -1,21 +1,28 @@
 /** A worker process that makes runs. */
 import type { ChildProcess } from "node:child_process";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { AdapterError } from "../../fuzz/adapter/protocol.ts";
-import type { Runner } from "../../fuzz/sim/search/search.ts";
-import { packageFolder } from "../../support/environment.ts";
+import type { Runner } from "../../fuzz/engine/target.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { startChild } from "../../support/processes/children.ts";
-import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
-import type { Job, Reply, WorkerMessage } from "./worker.ts";
 
-function workerProgram(): string {
-  if (SINGLE_FILE !== null) return fileURLToPath(import.meta.url);
-  return join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js");
+/** A message to a worker. The job comes first. */
+export type WorkerMessage<Job, Plan> = { readonly job: Job } | { readonly plan: Plan };
+
+/** An error loses its class on its way, so a flag says whether the user's program has caused it. */
+export type Reply<Result> = { readonly result: Result } | { readonly error: string; readonly isOfUser: boolean };
+
+export interface WorkerOptions {
+  /** The arguments of Node that start the worker's program. */
+  readonly args: readonly string[];
+  /** What that program needs to make a runner of the target. */
+  readonly job: unknown;
+  /** Whether Lockstep must outlive the worker, which may still write files. */
+  readonly writesFiles: boolean;
+  makeUserError(message: string): Error;
 }
 
-export class WorkerProcess<Result> {
+export class WorkerProcess<Plan, Result> {
+  /** Resolves when the process has ended. Await it only with `writesFiles`. */
+  readonly ended: Promise<unknown>;
   readonly #child: ChildProcess;
   /**
    * The promise of the latest run. It stays after it is settled, because settling it again does
@@ -24,12 +31,12 @@ export class WorkerProcess<Result> {
   #waiting: { resolve(result: Result): void; reject(error: Error): void } | null = null;
   /** The first failure. Every later run is rejected with it. */
   #error: Error | null = null;
-  readonly #hasAdapter: boolean;
+  readonly #writesFiles: boolean;
 
-  constructor(job: Job) {
-    this.#hasAdapter = job.kind === "adapter";
-    this.#child = startChild(process.execPath, [workerProgram(), FUZZ_WORKER], {
-      // The worker's own guard ends its adapter, and can tell that from the adapter's daemons.
+  constructor({ args, job, writesFiles, makeUserError }: WorkerOptions) {
+    this.#writesFiles = writesFiles;
+    this.#child = startChild(process.execPath, args, {
+      // The worker's own guard ends its children, and can tell those from their daemons.
       sparesDaemons: true,
       serialization: "advanced",
       stdio: ["ignore", "ignore", "inherit", "ipc"],
@@ -37,7 +44,7 @@ export class WorkerProcess<Result> {
     this.#child.on("message", (reply: Reply<Result>) => {
       if ("result" in reply) this.#waiting?.resolve(reply.result);
       else
-        this.#fail(reply.isAdapterError ? new AdapterError(reply.error) : new Error(reply.error));
+        this.#fail(reply.isOfUser ? makeUserError(reply.error) : new Error(reply.error));
     });
     const failWorker = (how: string) =>
       this.#fail(new EnvironmentError(`A worker process ${how}. Try fewer with --workers.`));
@@ -45,11 +52,12 @@ export class WorkerProcess<Result> {
     this.#child.on("exit", (code, signal) =>
       failWorker(`ended with ${signal ?? `exit code ${code}`}`),
     );
+    this.ended = new Promise((resolve) => this.#child.once("exit", resolve).once("error", resolve));
     this.#send({ job });
   }
 
   /** Makes one run. Wait for its result before the next call. */
-  readonly run: Runner<Result> = (plan) =>
+  readonly run: Runner<Plan, Result> = (plan) =>
     new Promise((resolve, reject) => {
       if (this.#error !== null) return reject(this.#error);
       this.#waiting = { resolve, reject };
@@ -58,12 +66,10 @@ export class WorkerProcess<Result> {
 
   close(): void {
     if (this.#child.connected) this.#child.disconnect();
-    // With an adapter, wait for the worker, so that the adapter can write its last files before
-    // Lockstep ends.
-    if (!this.#hasAdapter) this.#child.unref();
+    if (!this.#writesFiles) this.#child.unref();
   }
 
-  #send(message: WorkerMessage): void {
+  #send(message: WorkerMessage<unknown, Plan>): void {
     if (this.#child.connected) this.#child.send(message);
   }
 

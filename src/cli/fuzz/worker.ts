@@ -9,13 +9,17 @@ import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts"
 import { TriedSenders } from "../../fuzz/adapter/senders.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts";
-import type { Plan, Runner } from "../../fuzz/sim/search/search.ts";
+import type { Plan } from "../../fuzz/sim/search/search.ts";
+import type { Runner } from "../../fuzz/engine/target.ts";
+import type { Reply, WorkerMessage } from "./worker-process.ts";
+import type { ServerSettings } from "../../fuzz/whole-servers/target.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { runUnlessEndless } from "./time-limit.ts";
 
 /** Which Raft a worker runs, and how. */
 export type Job =
+  | { readonly kind: "whole-servers"; readonly settings: ServerSettings }
   | { readonly kind: "core"; readonly settings: CoreRunSettings; readonly isWatched: boolean }
   | {
       readonly kind: "adapter";
@@ -24,14 +28,12 @@ export type Job =
       readonly runner: RunnerOptions;
     };
 
-/** A message to a worker. The job comes first. */
-export type WorkerMessage = { readonly job: Job } | { readonly plan: Plan };
-
-export type Reply<Result> =
-  | { readonly result: Result }
-  | { readonly error: string; readonly isAdapterError: boolean };
-
-async function openRunner(job: Job): Promise<Runner<unknown>> {
+async function openRunner(job: Job): Promise<Runner<Plan, unknown>> {
+  if (job.kind === "whole-servers") {
+    // The single file leaves this module out.
+    const { WholeServers } = await import("./whole-servers.ts");
+    return new WholeServers(job.settings).runner;
+  }
   if (job.kind === "core") {
     const watch = (name: string, header: TraceHeader) => new Watch(name, header);
     return coreRunner({
@@ -49,22 +51,21 @@ async function openRunner(job: Job): Promise<Runner<unknown>> {
 
 let adapter: ChildAdapter | undefined;
 let job: Job;
-let runner: Runner<unknown> | undefined;
+let runner: Runner<Plan, unknown> | undefined;
 
 async function replyTo(plan: Plan): Promise<Reply<unknown>> {
   try {
     runner ??= await openRunner(job);
     return { result: await runner(plan) };
   } catch (error) {
-    // An error loses its class on the way to the parent process, so a flag says whose fault it is.
-    if (error instanceof AdapterError) return { error: error.message, isAdapterError: true };
+    if (error instanceof AdapterError) return { error: error.message, isOfUser: true };
     const stack = error instanceof Error ? error.stack : undefined;
-    return { error: stack || `${error}`, isAdapterError: false };
+    return { error: stack || `${error}`, isOfUser: false };
   }
 }
 
 tuneV8();
-process.on("message", async (message: WorkerMessage) => {
+process.on("message", async (message: WorkerMessage<Job, Plan>) => {
   if ("job" in message) job = message.job;
   // If the search has ended meanwhile, nobody needs the reply.
   else process.send?.(await replyTo(message.plan), () => {});

@@ -1,15 +1,17 @@
 /** Many runs of another Raft, up to the first failure. */
 
+import { search } from "../engine/search.ts";
+import type { Deadline } from "../causes/deadline.ts";
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { CauseRow } from "../causes/table.ts";
-import { explain, firstFailure, type Target } from "../sim/driver/campaign.ts";
+import { explain } from "../sim/driver/campaign.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
-import { Corpus } from "../sim/search/corpus.ts";
+import { MovePlanner, type MoveTarget } from "../sim/search/search.ts";
 import { readAnswer } from "./answer.ts";
-import { joinCertificates, NONE_TRIED, type RunCertificates } from "./certified-runs.ts";
+import { isSampled, WaitingTraces, type RunCertificates } from "./certified-runs.ts";
 import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { findOf } from "./find.ts";
@@ -99,44 +101,60 @@ export async function runAdapterCampaign(
   { seed, runs, parametersOf, shrinks = true, harmMoves }: Campaign,
 ): Promise<FuzzReport> {
   const target = adapterTarget(subject, parametersOf, { repeatedSeed: seed, keepsTraces: false });
-  const corpus = new Corpus();
-  let counterexample = await firstFailure(target, { seed, runs, corpus });
+  let counterexample = await search(target, { seed, runs });
   if (counterexample && shrinks)
-    counterexample = await explain(findOf(subject, counterexample, harmMoves), target.clusterOf);
-  return target.reportOf(counterexample ? [counterexample] : [], corpus.features);
+    counterexample = await explain(findOf(subject, counterexample, harmMoves), target.planner.clusterOf);
+  return target.reportOf(counterexample ? [counterexample] : []);
 }
 
-/** Another Raft for a campaign. */
+/** Another Raft, for the engine. */
+export interface AdapterTarget extends MoveTarget<RunSummary, Counterexample> {
+  /** Certifies some runs, unless one has failed. */
+  finish(): Promise<null>;
+  /** @throws OpenQuestion in place of a pass, if an offer has never worked */
+  reportOf(failures: readonly Counterexample[]): FuzzReport;
+}
+
+/** @param deadline when certifying must end */
 export function adapterTarget(
   subject: Subject,
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
-): Target<RunSummary, Counterexample> & {
-  /** @throws OpenQuestion in place of a pass, if an offer has never worked */
-  reportOf(failures: readonly Counterexample[], features: number): FuzzReport;
-} {
+deadline?: Deadline): AdapterTarget {
   const totals = noTotals();
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
   let requests: RequestCounts = {};
-  let certificates = NONE_TRIED;
+  let hasFailed = false;
+  const waiting = new WaitingTraces(options.certifies, subject.allow);
+  const planner = new MovePlanner((seed) => emptySchedule(parametersOf(seed), seed));
+  const finish = async () => {
+    if (!hasFailed) await waiting.certify(deadline);
+    return null;
+  };
+
   return {
     runner: adapterRunner(subject, options),
-    clusterOf: (seed) => emptySchedule(parametersOf(seed), seed),
+    planner,
+    finish,
     take: async (run, plan) => {
       addRun(totals, run, plan.seed);
       addFaults(totals.faults, run.faults);
       reach.add({ ...run, seed: plan.seed });
       requests = joinRequests(requests, run.requests);
       hasDisk ||= run.hasDisk;
-      certificates = joinCertificates(certificates, run.certificates);
       for (const { kind, text } of run.notes) {
         if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${plan.seed})`);
       }
+
+      hasFailed ||= run.hasFailed;
+      const isSample = isSampled(options.certifies, plan.seed - options.repeatedSeed);
+      if (isSample && !hasFailed && run.trace !== null) waiting.add(plan.seed, run.trace);
+      if (waiting.isFull) await finish();
       return run.counterexample;
     },
-    reportOf: (failures, features) => {
+    reportOf: (failures) => {
       // A failure may have ended the search before any server had a reason to write.
       if (!hasDisk && failures.length === 0)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
@@ -149,11 +167,11 @@ export function adapterTarget(
       return {
         verdict: failures.length === 0 ? "holds" : "violated",
         ...totals,
-        features,
+        features: planner.corpus.features,
         requests,
         notes: [...notes.values(), ...neverDone.questions, ...neverDone.notes],
         reach: reach.result(),
-        ...(options.certifies && { certificates }),
+        ...(options.certifies && { certificates: waiting.certificates }),
         failures,
       };
     },

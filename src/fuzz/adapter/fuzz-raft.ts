@@ -1,14 +1,15 @@
 /** The simulator for a Raft in the same process. */
 
+import { search } from "../engine/search.ts";
+import { Causes } from "../engine/causes.ts";
 import { requireAllowable } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { Deadline } from "../causes/deadline.ts";
 import type { FuzzSignal } from "../causes/signal.ts";
 import { describeTotal, formatTable, summarize } from "../causes/table.ts";
 import { MAX_SERVERS } from "../sim/cluster.ts";
-import { explain, firstFailure } from "../sim/driver/campaign.ts";
+import { explain } from "../sim/driver/campaign.ts";
 import { formatCompactly, parseSchedule } from "../sim/schedule-file.ts";
-import { Corpus } from "../sim/search/corpus.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
@@ -23,7 +24,7 @@ import { counterexampleText, titleOf } from "./counterexample-text.ts";
 import { findOf } from "./find.ts";
 import { adaptFunction } from "./function-adapter.ts";
 import { HARM_MOVES } from "./harm.ts";
-import { CauseSearch } from "./keep-going.ts";
+import { groupFailures, SkippingTarget } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
 import { gapLines } from "./reach.ts";
@@ -93,7 +94,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
     const subject = { ...connected, allow, deadline, senders: new TriedSenders(connected) };
     const report =
       replay === undefined
-        ? await search(subject, options)
+        ? await searchRaft(subject, options)
         : await replayReport(subject, parseSchedule(replay), harmMoves, true);
     if (report.failures.length === 0) await adapter.requireLastAnswer(signal);
     return requirePass(report, options, deadline);
@@ -110,7 +111,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   }
 }
 
-async function search(
+async function searchRaft(
   subject: Subject & { readonly deadline: Deadline },
   options: FuzzRaftOptions,
 ): Promise<FuzzReport> {
@@ -118,7 +119,7 @@ async function search(
   const { runs = defaultRunsFor(offers), seed = 1, servers = ADAPTER_SIZES } = options;
   const { harmMoves = HARM_MOVES, keepGoing, onFailure } = options;
   const runner = { repeatedSeed: seed, keepsTraces: false, certifies: "byCount" } as const;
-  const target = adapterTarget(subject, adapterParameters(servers, offers), runner);
+  const target = adapterTarget(subject, adapterParameters(servers, offers), runner, new Deadline(options.timeLimit, options.signal));
   const announce = (failure: Counterexample, made: number) => {
     if (onFailure !== undefined) return onFailure(failure);
     const title = summarize(titleOf(failure));
@@ -127,43 +128,41 @@ async function search(
     );
   };
 
-  const corpus = new Corpus();
-  const causes = keepGoing ? new CauseSearch(target, deadline, announce) : null;
-  const isOver = () => deadline.millisecondsLeft === 0;
-  const found = await firstFailure(causes ?? target, { seed, runs, corpus, isOver }).catch(
-    (error: unknown) => {
-      if (error instanceof Interrupted) return null;
-      if (causes === null) throw error;
-      causes.endWith(error);
-      return null;
-    },
-  );
+  const limits = { seed, runs, deadline };
+  const finishEarly = async (error: unknown) => {
+    if (!(error instanceof Interrupted)) throw error;
+    return await target.finish();
+  };
+  const reportRuns = (failures: readonly Counterexample[]) => {
+    if (failures.length === 0) options.signal?.throwIfAborted();
+    const report = target.reportOf(failures);
+    if (report.runs === 0) throw new Interrupted();
+    const cut = report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
+    return { ...report, notes: [...report.notes, ...cut] };
+  };
 
-  if (found !== null) {
-    const report = target.reportOf([found], corpus.features);
+  if (!keepGoing) {
+    const found = await search(target, limits).catch(finishEarly);
+    if (found === null) return reportRuns([]);
+
+    const report = target.reportOf([found]);
     announce(found, report.runs);
-    return {
-      ...report,
-      failures: [await explain(findOf(subject, found, harmMoves), target.clusterOf)],
-    };
+    const failure = await explain(findOf(subject, found, harmMoves), target.planner.clusterOf);
+    return { ...report, failures: [failure] };
   }
 
-  const listed = (await causes?.explain(subject, harmMoves)) ?? [];
-  const report = target.reportOf(
-    listed.map(({ counterexample }) => counterexample),
-    corpus.features,
-  );
-  if (report.runs === 0) throw new Interrupted();
-  const cut =
-    report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
-  const notes = [...report.notes, ...cut, ...(causes?.notes ?? [])];
-  if (causes === null) return { ...report, notes };
+  const skipping = new SkippingTarget(target);
+  const causes = new Causes(groupFailures(announce), deadline);
+  await search(skipping, { ...limits, causes }).catch(finishEarly).catch((error: unknown) => skipping.endWith(error));
 
+  const listed = await skipping.explain(subject, causes, harmMoves);
+  const report = reportRuns(listed.map(({ counterexample }) => counterexample));
+  const notes = [...report.notes, ...skipping.notes];
   const rows = listed.map(({ row, counterexample }) => ({
     ...row,
     replay: formatReplay(counterexample, options),
   }));
-  const questions = causes.questions.map(({ text, count, runs: made }) =>
+  const questions = skipping.questions.map(({ text, count, runs: made }) =>
     describeQuestion(text, count, `fuzzRaft(answer, ${formatOptions(options, made)})`),
   );
   return { ...report, notes, causes: [...rows, ...questions] };

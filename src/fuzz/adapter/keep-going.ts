@@ -1,8 +1,8 @@
-/** A search of another Raft that continues after a failure, and groups the failures by their cause. */
-import type { Deadline } from "../causes/deadline.ts";
-import { Groups, maskValues } from "../causes/groups.ts";
-import type { Target } from "../sim/driver/campaign.ts";
-import type { Plan } from "../sim/search/search.ts";
+/** A search of another Raft that continues after a failure. */
+import { maskValues } from "../causes/groups.ts";
+import type { Causes, Grouping } from "../engine/causes.ts";
+import type { MoveTarget, Plan } from "../sim/search/search.ts";
+import type { AdapterTarget } from "./campaign.ts";
 import { type Example, explainGroups, type ListedCause, makeExample } from "./cause-rows.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { Detours } from "./detours.ts";
@@ -12,8 +12,6 @@ import type { Subject } from "./world.ts";
 
 /** For each cause, the search leaves so much time to shrinking and to the search for harm. */
 const MILLISECONDS_FOR_A_CAUSE = 20_000;
-/** All causes together get at most this share of the time. */
-const SHARE_FOR_CAUSES = 0.4;
 
 /** Each hang costs the whole time limit of an answer. */
 const MAX_HANGS = 10;
@@ -26,52 +24,47 @@ export interface AskedQuestion {
   readonly runs: number;
 }
 
-/** It takes the place of a target, and never gives the campaign a failure. */
-export class CauseSearch implements Target<RunSummary, never> {
+/** The runner has named the cause of each failure already. */
+export function groupFailures(onNew: (failure: Counterexample, runs: number) => void): Grouping<Example> {
+  return {
+    identify: (example) => example,
+    millisecondsForEach: MILLISECONDS_FOR_A_CAUSE,
+    onNew: ({ counterexample }, runs) => onNew(counterexample, runs),
+  };
+}
+
+/** An adapter whose later runs go past its frequent failures. */
+export class SkippingTarget implements MoveTarget<RunSummary, Example> {
   readonly runner;
-  readonly clusterOf;
+  readonly planner;
+  readonly finish;
   /** Why the table may be incomplete. */
   readonly notes: string[] = [];
-  readonly #target: Target<RunSummary, Counterexample>;
-  readonly #deadline: Deadline;
-  readonly #maxReserve: number;
-  readonly #onNewCause: (failure: Counterexample, runs: number) => void;
-  readonly #groups = new Groups<Example>();
+  hasFailed = false;
+  readonly #target: AdapterTarget;
   readonly #detours = new Detours();
   readonly #questions = new Map<string, AskedQuestion>();
   #runs = 0;
   #hangs = 0;
 
-  /** @param deadline for the search and for `explain` together */
-  constructor(
-    target: Target<RunSummary, Counterexample>,
-    deadline: Deadline,
-    onNewCause: (failure: Counterexample, runs: number) => void,
-  ) {
+  constructor(target: AdapterTarget) {
     this.runner = target.runner;
-    this.clusterOf = target.clusterOf;
+    this.planner = target.planner;
+    this.finish = target.finish;
     this.#target = target;
-    this.#deadline = deadline;
-    this.#maxReserve = SHARE_FOR_CAUSES * deadline.millisecondsLeft;
-    this.#onNewCause = onNewCause;
-  }
-
-  get hasFailed(): boolean {
-    return this.#groups.all.length > 0;
+    this.planner.steer = (plan) => this.#detours.steer(plan, this.#runs);
   }
 
   get questions(): readonly AskedQuestion[] {
     return [...this.#questions.values()];
   }
 
-  readonly steer = (plan: Plan): Plan => this.#detours.steer(plan, this.#runs);
 
   isOver(): boolean {
-    const reserve = Math.min(this.#maxReserve, MILLISECONDS_FOR_A_CAUSE * this.#groups.all.length);
-    return this.#deadline.millisecondsLeft <= reserve || this.#hangs === MAX_HANGS;
+    return this.#hangs === MAX_HANGS;
   }
 
-  async take(run: RunSummary, plan: Plan): Promise<null> {
+  async take(run: RunSummary, plan: Plan): Promise<Example | null> {
     this.#runs++;
     const failure = await this.#target.take(run, plan);
     if (run.question !== undefined) this.#noteQuestion(run.question);
@@ -79,11 +72,11 @@ export class CauseSearch implements Target<RunSummary, never> {
 
     const key = run.cause ?? failure.property;
     this.#detours.note(key, failure, run.moves);
-    if (this.#groups.add(makeExample(key, failure))) this.#onNewCause(failure, this.#runs);
+    this.hasFailed = true;
 
     if (failure.property === "NeverHangs" && ++this.#hangs === MAX_HANGS)
       this.notes.push(`The search ended after ${MAX_HANGS} hangs, because each takes much time.`);
-    return null;
+    return makeExample(key, failure);
   }
 
   /** An adapter that breaks the protocol ends the search. The failures before that still count. */
@@ -97,13 +90,12 @@ export class CauseSearch implements Target<RunSummary, never> {
    *
    * @throws AdapterError with a question, if no run has failed and some have no verdict
    */
-  async explain(subject: Subject, harmMoves: number): Promise<readonly ListedCause[]> {
+  async explain(subject: Subject, { groups, deadline }: Causes<Example>, harmMoves: number): Promise<readonly ListedCause[]> {
     const [question] = this.questions;
     if (question !== undefined && !this.hasFailed) throw new AdapterError(question.text);
 
-    const deadline = this.#deadline;
-    const { clusterOf } = this;
-    const causes = await explainGroups(subject, this.#groups.all, {
+    const { clusterOf } = this.planner;
+    const causes = await explainGroups(subject, groups, {
       deadline,
       harmMoves,
       clusterOf,

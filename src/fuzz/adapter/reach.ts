@@ -1,6 +1,6 @@
 /** Which hard situations the runs of another Raft have reached. A pass covers only those. */
 import { counted } from "../../support/counted.ts";
-import { SLOTS } from "../sim/search/features.ts";
+import { SLOTS } from "../sim/search/corpus.ts";
 import type { SearchedRun } from "../sim/search/search.ts";
 import { EXTENDED_OFFER, OFFERS, type Offer } from "./offers.ts";
 import type { AdapterOffers } from "./protocol.ts";

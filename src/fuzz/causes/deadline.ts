@@ -14,8 +14,13 @@ export class Deadline {
     this.#signal = signal;
   }
 
+  /** Whether the signal has ended it. */
+  get isAborted(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
   get millisecondsLeft(): number {
-    return this.#signal?.aborted ? 0 : Math.max(0, this.#end - performance.now());
+    return this.isAborted ? 0 : Math.max(0, this.#end - performance.now());
   }
 
   /** Ask only while there is work left, since true also sets `wasReached`. */

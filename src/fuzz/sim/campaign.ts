@@ -8,7 +8,8 @@ import {
 } from "../../trace/format.ts";
 import type { FailedRun, RunOrigin } from "./core-failure.ts";
 import { type CoreRun, type CoreRunSettings, coreRunner } from "./core-runner.ts";
-import { firstFailure, type Target } from "./driver/campaign.ts";
+import { search } from "../engine/search.ts";
+import { MovePlanner, type MoveTarget } from "./search/search.ts";
 import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
@@ -104,7 +105,7 @@ export async function runCampaign<Divergence extends CheckedDivergence = Checked
   options: CampaignOptions<Divergence>,
 ): Promise<CampaignResult<Divergence>> {
   const target = coreTarget(options);
-  const failure = await firstFailure(target, { seed: options.seed, runs: options.runs });
+  const failure = await search(target, { seed: options.seed, runs: options.runs });
   return { ...target.total, failure };
 }
 
@@ -114,7 +115,7 @@ export async function runCampaign<Divergence extends CheckedDivergence = Checked
  */
 export function coreTarget<Divergence extends CheckedDivergence>(
   options: CampaignOptions<Divergence>,
-): Target<CoreRun<Divergence>, FailedRun<Divergence>> & { readonly total: Totals } {
+): MoveTarget<CoreRun<Divergence>, FailedRun<Divergence>> & { readonly total: Totals } {
   const { forgotten } = options;
   const total = new Totals();
   const parametersOf = options.parametersOf ?? defaultParameters(options);
@@ -126,15 +127,15 @@ export function coreTarget<Divergence extends CheckedDivergence>(
     total,
     finish,
     runner: coreRunner({ ...options, ...settingsOf(options) }),
-    clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten, moves: [] }),
+    planner: new MovePlanner((seed) => ({ parameters: parametersOf(seed), forgotten, moves: [] })),
     take: async ({ result, divergence, events, schedules, isWatched }, { seed, start }) => {
+      await options.betweenRuns?.();
       const origin = { seed, parameters: start.parameters, schedules };
       if (result !== null) total.add(seed, result, isWatched);
       const violation = result === null ? NEVER_RETURNS : result.violation;
       // A step that the spec forbids is the cause of a violation that follows it.
       if (divergence !== null) return { ...origin, violation: null, divergence };
       if (violation !== null) return { ...origin, violation, divergence: null };
-      await options.betweenRuns?.();
       // Only a sampled run keeps its events.
       if (events.length > 0) {
         const header = executionHeader(origin.parameters, { seed, forgotten });

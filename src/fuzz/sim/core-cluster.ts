@@ -7,7 +7,7 @@ import type { Host } from "./host.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { ScheduledCluster, ServerView } from "./search/cluster.ts";
-import type { Reached } from "./search/features.ts";
+import type { Reached } from "./search/corpus.ts";
 import { Scheduler } from "./search/scheduler.ts";
 import type { Plan } from "./search/search.ts";
 import type { World } from "./world.ts";

@@ -130,7 +130,7 @@ function replayOn({ watch, attempt }: ShrinkHost, schedule: Schedule, script?: S
 }
 
 /** Two failures of one kind are taken for the same bug. Undefined if the run has not failed. */
-function kindOf({ violation, divergence }: Pick<FailedRun, "violation" | "divergence">) {
+export function kindOf({ violation, divergence }: Pick<FailedRun, "violation" | "divergence">) {
   if (divergence === null) return violation?.property;
   return `${divergence.kind} ${divergence.action} ${divergence.findings[0]?.name}`;
 }

@@ -1,4 +1,5 @@
 /** Makes one run of a search on our own core, and sums it up as plain data. */
+import type { Runner } from "../engine/target.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/format.ts";
 import { makePlannedMoves } from "./core-cluster.ts";
 import { executionHeader } from "./execution-header.ts";
@@ -7,8 +8,8 @@ import { forgetRule } from "./forgotten-rules.ts";
 import type { Move } from "./moves.ts";
 import { type RunResult, runExecution, runWithoutFaults } from "./run.ts";
 import type { Schedule } from "./schedule.ts";
-import type { Reached } from "./search/features.ts";
-import type { Plan, Runner, SearchedRun } from "./search/search.ts";
+import type { Reached } from "./search/corpus.ts";
+import type { Plan, SearchedRun } from "./search/search.ts";
 import type { RunOptions } from "./seeded-run.ts";
 import type { CheckedDivergence, Watch } from "./watch.ts";
 import { World } from "./world.ts";
@@ -50,7 +51,7 @@ const NOTHING_REACHED: Reached = { slots: [], after: [] };
  */
 export function coreRunner<Divergence extends CheckedDivergence>(
   options: CoreRunOptions<Divergence>,
-): Runner<CoreRun<Divergence>> {
+): Runner<Plan, CoreRun<Divergence>> {
   return async (plan) => {
     const { seed, start } = plan;
     const { parameters, forgotten } = start;

@@ -7,18 +7,19 @@ import {
 } from "../../../src/fuzz/sim/campaign.ts";
 import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
-import { firstFailure } from "../../../src/fuzz/sim/driver/campaign.ts";
+import { search } from "../../../src/fuzz/engine/search.ts";
+import type { Runner } from "../../../src/fuzz/engine/target.ts";
 import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
-import { type Plan, type Runner, search } from "../../../src/fuzz/sim/search/search.ts";
+import { type Plan, MovePlanner } from "../../../src/fuzz/sim/search/search.ts";
 import { Random } from "../../../src/support/random.ts";
 
 type Run = CoreRun<CheckedDivergence>;
-const runner: Runner<Run> = coreRunner({
+const runner: Runner<Plan, Run> = coreRunner({
   seed: 1,
   checkEvery: 1,
   keepsEvents: false,
@@ -31,27 +32,24 @@ const parametersOf = defaultParameters({
 });
 
 async function searchCore(
-  runners: readonly Runner<Run>[],
+  runners: readonly Runner<Plan, Run>[],
   runs: number,
-  earlier?: readonly Schedule[],
+  earlier: readonly Schedule[] = [],
 ) {
-  const corpus = new Corpus();
+  const planner = new MovePlanner((seed) => ({ parameters: parametersOf(seed), forgotten: null, moves: [] }));
+  planner.earlier = earlier;
+  const take = async (run: Run) => (run.hasFailed ? run : null);
   const made: { plan: Plan; run: Run }[] = [];
-  await search<Run>({
-    seed: 1,
-    runs,
-    runners,
-    corpus,
-    earlier,
-    clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten: null, moves: [] }),
+  await search({ planner, runner, take }, {
+seed: 1, runs: earlier.length + runs, runners,
     onRun: (run, plan) => void made.push({ plan, run }),
   });
   const summary = made.map(({ plan, run }) => [plan.seed, run.result?.steps, run.moves.length]);
-  return { corpus, made, summary };
+  return { corpus: planner.corpus, made, summary };
 }
 
 const slowed =
-  (turns: number): Runner<Run> =>
+  (turns: number): Runner<Plan, Run> =>
   async (plan) => {
     for (let turn = 0; turn < turns; turn++) await nextTurn();
     return await runner(plan);
@@ -82,7 +80,7 @@ describe("a search", () => {
 
   test("reports the first failure in the order of the seeds, not the one that ends first", async () => {
     const failing =
-      (turns: number): Runner<Run> =>
+      (turns: number): Runner<Plan, Run> =>
       async (plan) => ({ ...(await slowed(turns)(plan)), hasFailed: true });
     const { made } = await searchCore([failing(9), failing(0)], 10);
     expect(made.map(({ plan }) => plan.seed)).toEqual([1]);
@@ -138,7 +136,7 @@ test("a lack of progress in our core is shrunk to a schedule that shows it again
     checkEvery: 1,
     parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),
   });
-  const failure = await firstFailure(target, { seed: 1, runs: 1, runners: [scheduled] });
+  const failure = await search(target, { seed: 1, runs: 1, runners: [scheduled] });
   if (!failure?.violation) throw new Error("it was not caught");
   const shrunk = await shortestFailure(coreFailureOf(failure, forgotten) as Failure);
   const saved = parseSchedule(formatSchedule(shrunk));

@@ -11,7 +11,7 @@ import { ChildAdapter } from "../../../src/fuzz/adapter/child.ts";
 import { type Adapter, AdapterError } from "../../../src/fuzz/adapter/protocol.ts";
 import { adapterParameters } from "../../../src/fuzz/adapter/run.ts";
 import { TriedSenders } from "../../../src/fuzz/adapter/senders.ts";
-import { firstFailure } from "../../../src/fuzz/sim/driver/campaign.ts";
+import { search } from "../../../src/fuzz/engine/search.ts";
 
 export interface Budget {
   readonly calls: number;
@@ -47,9 +47,9 @@ export async function searchWithin(
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
     const target = adapterTarget(subject, parameters, { repeatedSeed: seed, keepsTraces: false });
     const isOver = () => calls >= budget.calls;
-    const found = await firstFailure(target, { seed, runs: budget.calls, isOver });
+    const found = await search({ ...target, isOver }, { seed, runs: budget.calls });
     if (found !== null) return { by: found.property, calls };
-    target.reportOf([], 0);
+    target.reportOf([]);
     return null;
   } catch (error) {
     // A question about the whole search comes at its end, whatever the budget.

@@ -1,13 +1,22 @@
 /** The schedules that reached something new. Later runs begin with a part of one. */
 import type { Random } from "../../../support/random.ts";
-import type { Schedule } from "../schedule.ts";
-import { type Reached, SLOTS } from "./features.ts";
+
+/** Features are hashed into this many slots. Two that share a slot count as one. */
+export const SLOTS = 1 << 18;
+
+/** The features of one run. */
+export interface Reached {
+  readonly slots: readonly number[];
+  /** For each slot: after how many moves the run first reached it. */
+  readonly after: readonly number[];
+}
+
 
 /** A full corpus keeps this share of its entries, so that it is seldom sorted. */
 const KEPT_SHARE = 0.9;
 
 /** A run that was the first to reach some features. */
-interface Entry extends Reached {
+interface Entry<Schedule> extends Reached {
   readonly schedule: Schedule;
 }
 
@@ -22,9 +31,10 @@ const TOURNAMENT = 6;
 /** What a run costs besides its prefix, in moves. */
 const COST_OF_A_RUN = 100;
 
-export class Corpus {
+/** A schedule is any input with a list of moves, whose beginning is an input too. */
+export class Corpus<Schedule extends { readonly moves: readonly unknown[] }> {
   readonly #counts = new Uint16Array(SLOTS);
-  #entries: Entry[] = [];
+  #entries: Entry<Schedule>[] = [];
   runs = 0;
   /** How many different features the runs have reached. */
   features = 0;
@@ -76,7 +86,7 @@ export class Corpus {
   }
 
   /** Low for a feature that few runs reached, and that few moves lead to. */
-  #costOf({ slots, after }: Entry, index: number): number {
+  #costOf({ slots, after }: Reached, index: number): number {
     return (this.#counts[slots[index] ?? 0] ?? 0) * (COST_OF_A_RUN + (after[index] ?? 0));
   }
 

@@ -2,19 +2,10 @@
  * What a run has reached. A feature is a small fact, such as "a learner with a pending write got a
  * vote request of a later term". Terms and indexes are only compared, so the features are finite.
  */
+import { type Reached, SLOTS } from "./corpus.ts";
 import type { Envelope } from "../network.ts";
 import type { MadeMove, ServerView } from "./cluster.ts";
 import { bits, combine, hashOf } from "./hash.ts";
-
-/** Features are hashed into this many slots. Two that share a slot count as one. */
-export const SLOTS = 1 << 18;
-
-/** The features of one run. */
-export interface Reached {
-  readonly slots: readonly number[];
-  /** For each slot: after how many moves the run first reached it. */
-  readonly after: readonly number[];
-}
 
 const ROLES = { Follower: 0, PreCandidate: 1, Candidate: 2, Leader: 3 };
 const MEMBERSHIPS = { voter: 0, leaving: 1, learner: 2, outside: 3 };

@@ -7,7 +7,7 @@ import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import { act, ask, endPartition } from "./decisions.ts";
 import type { SchedulerParameters } from "./fault-profile.ts";
 import { drawScenario } from "./fault-scenarios.ts";
-import type { Reached } from "./features.ts";
+import type { Reached } from "./corpus.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
 import { releaseLate } from "./late-messages.ts";

@@ -1,5 +1,5 @@
 /** Lets the fuzzer's scheduler continue a walk. Each of its moves becomes steps of the specification. */
-import { isOfCore } from "../../../../fuzz/moves/kinds.ts";
+import { isOfCore, type MoveType } from "../../../../fuzz/moves/kinds.ts";
 import {
   applicableIndex,
   canAnswerRead,
@@ -44,6 +44,7 @@ export function continueWalk(walk: Walk, rule: RuleName, random: Random): void {
  */
 class WalkCluster implements ScheduledCluster<TraceMessage> {
   readonly hasReads: boolean;
+  readonly has = (type: MoveType) => (type === "read" ? this.hasReads : isOfCore(type));
   readonly electionTicks = 0;
   readonly hasLateWrites = false;
   readonly hasLateApplies = true;

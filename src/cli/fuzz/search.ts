@@ -1,0 +1,87 @@
+/** Gives the engine what `--for`, `--workers` and `--keep-going` ask for, and prints its progress. */
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { AdapterError } from "../../fuzz/adapter/protocol.ts";
+import { Deadline } from "../../fuzz/causes/deadline.ts";
+import { Causes, type Grouping } from "../../fuzz/engine/causes.ts";
+import { search } from "../../fuzz/engine/search.ts";
+import type { Target } from "../../fuzz/engine/target.ts";
+import { packageFolder } from "../../support/environment.ts";
+import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
+import type { CommandIo } from "../command.ts";
+import { counted } from "../progress.ts";
+import { type Interruption, interruption } from "../signals.ts";
+import type { FuzzOptions } from "./options.ts";
+import type { Job } from "./worker.ts";
+import { WorkerProcess } from "./worker-process.ts";
+
+/** What the command needs to search a target. */
+export interface Search<Plan, Run, Found> {
+  readonly target: Target<Plan, Run, Found>;
+  /** What another process needs to make the same runs. */
+  readonly job: Job;
+  /** Those of `keepGoing`. */
+  readonly causes?: Causes<Found>;
+  onRun?(run: Run, plan: Plan, made: number): void;
+  /** Saves what a kill must not lose. @returns more words for the line of progress */
+  checkpoint?(): string;
+}
+
+const PROGRESS_EVERY_RUNS: Readonly<Record<Job["kind"], number>> = { core: 100, adapter: 100, "whole-servers": 50 };
+const CHECKPOINT_MILLISECONDS = 30_000;
+
+function startWorker<Plan, Run>(job: Job): WorkerProcess<Plan, Run> {
+  const program = SINGLE_FILE === null ? join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js") : fileURLToPath(import.meta.url);
+  return new WorkerProcess({ args: [program, FUZZ_WORKER], job, writesFiles: job.kind !== "core", makeUserError: (message) => new AdapterError(message) });
+}
+
+/** Makes the runs. Without `causes`, it ends at the first failure, and returns that. */
+export async function runSearch<Plan, Run, Found>({ target, job, causes, ...hooks }: Search<Plan, Run, Found>, { seed, runs, duration, ...options }: FuzzOptions, io: CommandIo): Promise<Found | null> {
+  const started = performance.now();
+  let lastCheckpoint = started;
+  const onRun = (run: Run, plan: Plan, made: number) => {
+    hooks.onRun?.(run, plan, made);
+    if (duration === null && made % PROGRESS_EVERY_RUNS[job.kind] === 0) io.stderr(`${made} of ${counted(runs, "run")}\n`);
+
+    const now = performance.now();
+    if (now - lastCheckpoint < CHECKPOINT_MILLISECONDS) return;
+    lastCheckpoint = now;
+    const counts = [counted(made, "run"), hooks.checkpoint?.() ?? []].flat().join(", ");
+    if (duration !== null) io.stderr(`${Math.round((now - started) / 1000)} of ${duration} s: ${counts}\n`);
+  };
+
+  // One worker would gain nothing, so this process then makes the runs itself.
+  const length = options.workers > 1 ? options.workers : 0;
+  const workers = Array.from({ length }, () => startWorker<Plan, Run>(job));
+  const runners = length === 0 ? [target.runner] : workers.map(({ run }) => run);
+  const deadline = causes?.deadline ?? new Deadline(1000 * (duration ?? Infinity));
+  try {
+    return await search(target, { seed, runs, runners, deadline, causes, onRun });
+  } catch (error) {
+    // Ctrl-C ends the workers too.
+    if (deadline.isAborted) return null;
+    throw error;
+  } finally {
+    for (const worker of workers) worker.close();
+    // Their folder of traces is removed next.
+    if (job.kind === "whole-servers") await Promise.all(workers.map(({ ended }) => ended));
+  }
+}
+
+/** Collects causes while `use` searches and explains them. `--for` and Ctrl-C end their deadline. */
+export async function keepGoing<Found, Result>(grouping: Grouping<Found>, { duration }: FuzzOptions, use: (causes: Causes<Found>) => Promise<Result>): Promise<Result> {
+  const stop = new AbortController();
+  // Before the first failure, Ctrl-C ends the command as usual, so that it cannot give a pass.
+  let ctrlC: Interruption | undefined;
+  const onNew = (found: Found, runs: number) => {
+    ctrlC ??= interruption(() => stop.abort());
+    grouping.onNew(found, runs);
+  };
+
+  try {
+    const deadline = new Deadline(1000 * (duration ?? Infinity), stop.signal);
+    return await use(new Causes({ ...grouping, onNew }, deadline));
+  } finally {
+    ctrlC?.end();
+  }
+}
