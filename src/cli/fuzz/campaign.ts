@@ -16,7 +16,8 @@ import type { FuzzOptions } from "./options.ts";
 import { runSearch, type Search } from "./search.ts";
 
 /** What the command needs of a Raft, besides its target. */
-export interface Setup<Run extends SearchedRun, Found, Counterexample> extends Search<Plan, Run, Found> {
+export interface Setup<Run extends SearchedRun, Found, Counterexample>
+  extends Search<Plan, Run, Found> {
   readonly target: MoveTarget<Run, Found>;
   /** Whether a schedule of the corpus is for this kind of Raft. */
   fits(schedule: Schedule): boolean;
@@ -24,7 +25,6 @@ export interface Setup<Run extends SearchedRun, Found, Counterexample> extends S
   /** The command that repeats a failure, from this file or else by its seed. */
   replayOf(scheduleFile: string | null, found: Found): string;
 }
-
 
 /** Searches until a run fails. The failure is saved at once, and again when it is shrunk. */
 export async function runSavedCampaign<
@@ -51,7 +51,9 @@ export async function searchWith<Run extends SearchedRun, Found>(
   const { planner } = setup.target;
   const started = performance.now();
   const folder = options.corpus === null ? null : new CorpusFolder(options.corpus, io.stderr);
-  planner.earlier = folder?.read((each) => options.sizes.includes(each.parameters.servers) && setup.fits(each)) ?? [];
+  planner.earlier =
+    folder?.read((each) => options.sizes.includes(each.parameters.servers) && setup.fits(each)) ??
+    [];
 
   const save = () => folder?.save(planner.corpus);
   const checkpoint = () => {
@@ -61,7 +63,8 @@ export async function searchWith<Run extends SearchedRun, Found>(
   const onRun = (run: Run, plan: Plan, made: number) => {
     setup.onRun?.(run, plan, made);
     // The folder may remove a schedule only after a run has made all its moves.
-    if (!run.hasFailed && run.moves.length === plan.start.moves.length) folder?.noteRepeated(plan.start, made);
+    if (!run.hasFailed && run.moves.length === plan.start.moves.length)
+      folder?.noteRepeated(plan.start, made);
   };
 
   // A signal ends the process by `exit`.

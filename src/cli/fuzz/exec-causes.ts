@@ -5,10 +5,10 @@ import { groupFailures, SkippingTarget } from "../../fuzz/adapter/keep-going.ts"
 import type { RunSummary } from "../../fuzz/adapter/runner.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import type { CommandIo } from "../command.ts";
-import { keepGoing } from "./search.ts";
 import { type Setup, searchWith } from "./campaign.ts";
 import { failureOutput, saveFailure, saveUnshrunk } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
+import { keepGoing } from "./search.ts";
 
 interface CauseSetup extends Pick<Setup<RunSummary, never, never>, "job" | "fits" | "onRun"> {
   readonly target: AdapterTarget;
@@ -31,16 +31,16 @@ export async function listAdapterCauses(
   });
 
   return await keepGoing(grouping, options, async (found) => {
-    await searchWith({ ...setup, target: search, causes: found }, options, io).catch((error: unknown) => search.endWith(error));
+    await searchWith({ ...setup, target: search, causes: found }, options, io).catch(
+      (error: unknown) => search.endWith(error),
+    );
 
     if (search.hasFailed && !found.deadline.isAborted)
       io.stderr(
         "Shrinking each failure, and searching for its harm. Ctrl-C prints the table now.\n",
       );
     const listed = await search.explain(subject, found, options.harmMoves);
-    const report = target.reportOf(
-      listed.map(({ counterexample }) => counterexample),
-    );
+    const report = target.reportOf(listed.map(({ counterexample }) => counterexample));
 
     const failures = listed.map((each) => {
       const name = `failure-${each.row.property.replaceAll(/\W+/g, "-")}`;

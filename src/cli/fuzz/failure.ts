@@ -1,6 +1,5 @@
 /** A failure of `lockstep fuzz` in our own core, explained by the trace check. */
 
-import type { Deadline } from "../../fuzz/causes/deadline.ts";
 import {
   type CheckResult,
   checkPaths,
@@ -9,6 +8,7 @@ import {
   readWords,
   Watch,
 } from "../../../trace-check/index.ts";
+import type { Deadline } from "../../fuzz/causes/deadline.ts";
 import { coreFailureOf, type FailedRun } from "../../fuzz/sim/core-failure.ts";
 import type { Find } from "../../fuzz/sim/driver/campaign.ts";
 import { type Attempt, NEVER_RETURNS } from "../../fuzz/sim/endless.ts";
@@ -142,13 +142,3 @@ export async function described(
     ...files,
   };
 }
-
-/** It points to the first wrong step of the saved trace, or else to its last line. */
-export function locateViolation(failure: ReplayedFailure) {
-  const { property, traceFile, check, events } = failure;
-  const copy = findStaleCopy(failure);
-  if (copy !== null) return { kind: "SimulatorAgreesWithSpec", file: copy, line: 1 };
-  const line = check?.divergences[0]?.line ?? events + 1;
-  return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
-}
-

@@ -1,8 +1,5 @@
 /** `lockstep fuzz`: the implementation under random faults. */
 
-import { listCoreCauses, tabulate } from "./core-causes.ts";
-import type { FailedRun } from "../../fuzz/sim/core-failure.ts";
-import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { createReadStream, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TextDecoder } from "node:util";
@@ -23,6 +20,8 @@ import {
   type ExecutionTrace,
   settingsOf,
 } from "../../fuzz/sim/campaign.ts";
+import type { FailedRun } from "../../fuzz/sim/core-failure.ts";
+import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { parseSchedule, ScheduleFormatError } from "../../fuzz/sim/schedule-file.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
@@ -44,8 +43,9 @@ import { byNumber, counted } from "../progress.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { runSavedCampaign } from "./campaign.ts";
+import { listCoreCauses, tabulate } from "./core-causes.ts";
 import { fuzzAdapter } from "./exec.ts";
-import { coreCounterexampleOf, coreFindOf, described, locateViolation, type ReplayedFailure } from "./failure.ts";
+import { coreCounterexampleOf, coreFindOf, described, type ReplayedFailure } from "./failure.ts";
 import { failureOutput, saveFailure } from "./failure-files.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
 import { LABRPC_OPTIONS, MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
@@ -60,9 +60,16 @@ import {
   replayBySeed,
 } from "./options.ts";
 import { type OwnRuns, reportOwnRuns } from "./own-reports.ts";
-import { campaignJson, campaignLines, coreFailureText, failureJson, reportText } from "./report.ts";
+import {
+  campaignJson,
+  campaignLines,
+  coreFailureText,
+  failureJson,
+  locateViolation,
+  reportText,
+} from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
-import { findStaleCopy, verdictOnRun } from "./stale-copies.ts";
+import { verdictOnRun } from "./stale-copies.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
 const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
@@ -242,7 +249,10 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   const explained = [];
   for (const { counterexample, files, count } of saved) {
     const { seed, movesBefore } = counterexample;
-    explained.push({ count, failure: { seed, movesBefore, ...(await described(counterexample, files, engine)) } });
+    explained.push({
+      count,
+      failure: { seed, movesBefore, ...(await described(counterexample, files, engine)) },
+    });
   }
   const { failures, ...table } = tabulate(explained, io);
   const [failure = null] = failures;
@@ -307,20 +317,21 @@ async function searchCore(
 ) {
   const target = coreTarget(campaign);
   const setup = {
-      target,
-      job: {
-        kind: "core",
-        settings: settingsOf(campaign),
-        isWatched: campaign.watch !== undefined,
-      } as const,
-      fits: ({ adapter, forgotten }: Schedule) => adapter === undefined && forgotten === options.forgotten,
-      findOf: (found: FailedRun<Divergence>) => coreFindOf(found, options.forgotten),
-      // Its seed alone does not repeat a run that has schedules.
-      replayOf: (file: string | null, { seed, schedules }: FailedRun) =>
-        file === null
-          ? replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed)
-          : replayCommand(file),
-    };
+    target,
+    job: {
+      kind: "core",
+      settings: settingsOf(campaign),
+      isWatched: campaign.watch !== undefined,
+    } as const,
+    fits: ({ adapter, forgotten }: Schedule) =>
+      adapter === undefined && forgotten === options.forgotten,
+    findOf: (found: FailedRun<Divergence>) => coreFindOf(found, options.forgotten),
+    // Its seed alone does not repeat a run that has schedules.
+    replayOf: (file: string | null, { seed, schedules }: FailedRun) =>
+      file === null
+        ? replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed)
+        : replayCommand(file),
+  };
 
   const { total } = target;
   if (options.keepsGoing) return { total, ...(await listCoreCauses(setup, options, io)) };

@@ -210,7 +210,9 @@ function parseDuration(text: string | undefined): number | null {
 function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
   if (values.exec === undefined) {
     if (values["keep-going"] && engine !== "compiled")
-      throw badInput("--keep-going uses the compiled engine: leave --engine out, and give it to the replay of a row.");
+      throw badInput(
+        "--keep-going uses the compiled engine: leave --engine out, and give it to the replay of a row.",
+      );
     const [option] = given(values, [
       "timeout",
       "strict",

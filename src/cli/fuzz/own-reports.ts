@@ -1,10 +1,16 @@
 /** The reports on our own Raft: of a campaign, of a replay, and of whole servers. */
-import { type CauseTable, outlineTable, renderTablePage, renderTableText } from "./cause-reports.ts";
+
 import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
 import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
 import { jsonText, RESERVATION, verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
+import {
+  type CauseTable,
+  outlineTable,
+  renderTablePage,
+  renderTableText,
+} from "./cause-reports.ts";
 import { fuzzOutline, OUTLINE_REPORTS, textPage, withReports } from "./exec-reports.ts";
 import type { ExecFormat, FuzzOptions } from "./options.ts";
 
@@ -39,7 +45,8 @@ export async function reportOwnRuns(
 /** The report in one format. */
 export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): string {
   const { table, verdict } = result;
-  if (format === "json") return jsonText({ ...result.document, causes: table?.rows, ...UNPROVED_FIELDS });
+  if (format === "json")
+    return jsonText({ ...result.document, causes: table?.rows, ...UNPROVED_FIELDS });
   if (table !== undefined && verdict === "violated") return tableReport(format, table, io);
   if (format === "text") return result.textOf(io);
   const plain = { ...io, color: false };
@@ -49,7 +56,11 @@ export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): s
   return format === "html" ? textPage(outline.verdict, text) : OUTLINE_REPORTS[format](outline);
 }
 
-function tableReport(format: Exclude<ExecFormat, "json">, table: CauseTable, io: CommandIo): string {
+function tableReport(
+  format: Exclude<ExecFormat, "json">,
+  table: CauseTable,
+  io: CommandIo,
+): string {
   if (format === "text") return renderTableText(table, io);
   if (format === "html") return renderTablePage(table);
   return OUTLINE_REPORTS[format](fuzzOutline(outlineTable(table), null, table.notes, []));

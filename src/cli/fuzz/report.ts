@@ -132,3 +132,12 @@ export function campaignJson(
     undecided,
   };
 }
+
+/** It points to the first wrong step of the saved trace, or else to its last line. */
+export function locateViolation(failure: ReplayedFailure) {
+  const { property, traceFile, check, events } = failure;
+  const copy = findStaleCopy(failure);
+  if (copy !== null) return { kind: "SimulatorAgreesWithSpec", file: copy, line: 1 };
+  const line = check?.divergences[0]?.line ?? events + 1;
+  return { kind: property ?? "TraceIsOfTheSpec", file: traceFile ?? "", line };
+}

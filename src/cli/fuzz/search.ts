@@ -27,27 +27,45 @@ export interface Search<Plan, Run, Found> {
   checkpoint?(): string;
 }
 
-const PROGRESS_EVERY_RUNS: Readonly<Record<Job["kind"], number>> = { core: 100, adapter: 100, "whole-servers": 50 };
+const PROGRESS_EVERY_RUNS: Readonly<Record<Job["kind"], number>> = {
+  core: 100,
+  adapter: 100,
+  "whole-servers": 50,
+};
 const CHECKPOINT_MILLISECONDS = 30_000;
 
 function startWorker<Plan, Run>(job: Job): WorkerProcess<Plan, Run> {
-  const program = SINGLE_FILE === null ? join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js") : fileURLToPath(import.meta.url);
-  return new WorkerProcess({ args: [program, FUZZ_WORKER], job, writesFiles: job.kind !== "core", makeUserError: (message) => new AdapterError(message) });
+  const program =
+    SINGLE_FILE === null
+      ? join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js")
+      : fileURLToPath(import.meta.url);
+  return new WorkerProcess({
+    args: [program, FUZZ_WORKER],
+    job,
+    writesFiles: job.kind !== "core",
+    makeUserError: (message) => new AdapterError(message),
+  });
 }
 
 /** Makes the runs. Without `causes`, it ends at the first failure, and returns that. */
-export async function runSearch<Plan, Run, Found>({ target, job, causes, ...hooks }: Search<Plan, Run, Found>, { seed, runs, duration, ...options }: FuzzOptions, io: CommandIo): Promise<Found | null> {
+export async function runSearch<Plan, Run, Found>(
+  { target, job, causes, ...hooks }: Search<Plan, Run, Found>,
+  { seed, runs, duration, ...options }: FuzzOptions,
+  io: CommandIo,
+): Promise<Found | null> {
   const started = performance.now();
   let lastCheckpoint = started;
   const onRun = (run: Run, plan: Plan, made: number) => {
     hooks.onRun?.(run, plan, made);
-    if (duration === null && made % PROGRESS_EVERY_RUNS[job.kind] === 0) io.stderr(`${made} of ${counted(runs, "run")}\n`);
+    if (duration === null && made % PROGRESS_EVERY_RUNS[job.kind] === 0)
+      io.stderr(`${made} of ${counted(runs, "run")}\n`);
 
     const now = performance.now();
     if (now - lastCheckpoint < CHECKPOINT_MILLISECONDS) return;
     lastCheckpoint = now;
     const counts = [counted(made, "run"), hooks.checkpoint?.() ?? []].flat().join(", ");
-    if (duration !== null) io.stderr(`${Math.round((now - started) / 1000)} of ${duration} s: ${counts}\n`);
+    if (duration !== null)
+      io.stderr(`${Math.round((now - started) / 1000)} of ${duration} s: ${counts}\n`);
   };
 
   // One worker would gain nothing, so this process then makes the runs itself.
@@ -69,7 +87,11 @@ export async function runSearch<Plan, Run, Found>({ target, job, causes, ...hook
 }
 
 /** Collects causes while `use` searches and explains them. `--for` and Ctrl-C end their deadline. */
-export async function keepGoing<Found, Result>(grouping: Grouping<Found>, { duration }: FuzzOptions, use: (causes: Causes<Found>) => Promise<Result>): Promise<Result> {
+export async function keepGoing<Found, Result>(
+  grouping: Grouping<Found>,
+  { duration }: FuzzOptions,
+  use: (causes: Causes<Found>) => Promise<Result>,
+): Promise<Result> {
   const stop = new AbortController();
   // Before the first failure, Ctrl-C ends the command as usual, so that it cannot give a pass.
   let ctrlC: Interruption | undefined;

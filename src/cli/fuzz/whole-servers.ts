@@ -5,8 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CauseRow, compareRows, summarize } from "../../fuzz/causes/table.ts";
 import { CAUSE_KINDS, identifyFailure } from "../../fuzz/whole-servers/causes.ts";
-import { type CheckedRun, type FailedRun, type ServerSettings, type Totals, WholeServers } from "../../fuzz/whole-servers/target.ts";
-import { keepGoing, runSearch } from "./search.ts";
+import {
+  type CheckedRun,
+  type FailedRun,
+  type ServerSettings,
+  type Totals,
+  WholeServers,
+} from "../../fuzz/whole-servers/target.ts";
 import type { Violation } from "../../fuzz/whole-servers/world.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
@@ -14,6 +19,7 @@ import { outFolder } from "../out-folder.ts";
 import { counted, table } from "../progress.ts";
 import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 import type { OwnRuns } from "./own-reports.ts";
+import { keepGoing, runSearch } from "./search.ts";
 
 export { WholeServers };
 
@@ -48,7 +54,12 @@ interface Counted {
 }
 
 /** Each failure that it returns is saved. With --out, each run is. */
-async function listFailures(target: WholeServers, settings: ServerSettings, options: FuzzOptions, io: CommandIo): Promise<readonly Counted[]> {
+async function listFailures(
+  target: WholeServers,
+  settings: ServerSettings,
+  options: FuzzOptions,
+  io: CommandIo,
+): Promise<readonly Counted[]> {
   const save = (run: CheckedRun) => saveRun(run, options);
   const job = { kind: "whole-servers", settings } as const;
   const search = { target, job, ...(options.out !== null && { onRun: save }) };
@@ -83,7 +94,10 @@ function saveRun(run: CheckedRun, options: FuzzOptions): void {
   if (run.isTraced) cpSync(run.traces, traces, { recursive: true });
 }
 
-function describeFailure({ example, count }: Counted, options: FuzzOptions): { failure: Failure; row: CauseRow } {
+function describeFailure(
+  { example, count }: Counted,
+  options: FuzzOptions,
+): { failure: Failure; row: CauseRow } {
   const { seed, violation, timeline, tasks } = example;
   const { property } = violation;
   const { log, traces } = nameFiles(seed, options);
@@ -95,13 +109,25 @@ function describeFailure({ example, count }: Counted, options: FuzzOptions): { f
 
   return {
     failure: { property, what, seed, story: timeline, log, replay },
-    row: { kind: CAUSE_KINDS[property], property, count, summary: summarize(what.trim()), harm: null, alsoBroken: [], followedBy: [], schedule: ["start the cluster", ...tasks], replay },
+    row: {
+      kind: CAUSE_KINDS[property],
+      property,
+      count,
+      summary: summarize(what.trim()),
+      harm: null,
+      alsoBroken: [],
+      followedBy: [],
+      schedule: ["start the cluster", ...tasks],
+      replay,
+    },
   };
 }
 
 function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOptions): OwnRuns {
   const { runs, answered, undecided } = total;
-  const listed = failed.map((each) => describeFailure(each, options)).sort((one, other) => compareRows(one.row, other.row));
+  const listed = failed
+    .map((each) => describeFailure(each, options))
+    .sort((one, other) => compareRows(one.row, other.row));
   const failures = listed.map((each) => each.failure);
   const [failure = null] = failures;
   const verdict = runVerdict(failure === null, undecided);
@@ -118,7 +144,8 @@ function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOp
     violation: failure && { kind: failure.property, file: failure.log, line: 1 },
     document: { verdict, ...total, failure, ...(options.keepsGoing && { failures }) },
     ...(options.keepsGoing && { table }),
-    textOf: (io) => `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total)}\n`,
+    textOf: (io) =>
+      `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total)}\n`,
   };
 }
 

@@ -8,7 +8,9 @@ import { startChild } from "../../support/processes/children.ts";
 export type WorkerMessage<Job, Plan> = { readonly job: Job } | { readonly plan: Plan };
 
 /** An error loses its class on its way, so a flag says whether the user's program has caused it. */
-export type Reply<Result> = { readonly result: Result } | { readonly error: string; readonly isOfUser: boolean };
+export type Reply<Result> =
+  | { readonly result: Result }
+  | { readonly error: string; readonly isOfUser: boolean };
 
 export interface WorkerOptions {
   /** The arguments of Node that start the worker's program. */
@@ -43,8 +45,7 @@ export class WorkerProcess<Plan, Result> {
     });
     this.#child.on("message", (reply: Reply<Result>) => {
       if ("result" in reply) this.#waiting?.resolve(reply.result);
-      else
-        this.#fail(reply.isOfUser ? makeUserError(reply.error) : new Error(reply.error));
+      else this.#fail(reply.isOfUser ? makeUserError(reply.error) : new Error(reply.error));
     });
     const failWorker = (how: string) =>
       this.#fail(new EnvironmentError(`A worker process ${how}. Try fewer with --workers.`));

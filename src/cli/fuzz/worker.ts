@@ -8,14 +8,14 @@ import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts";
 import { TriedSenders } from "../../fuzz/adapter/senders.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
+import type { Runner } from "../../fuzz/engine/target.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts";
 import type { Plan } from "../../fuzz/sim/search/search.ts";
-import type { Runner } from "../../fuzz/engine/target.ts";
-import type { Reply, WorkerMessage } from "./worker-process.ts";
 import type { ServerSettings } from "../../fuzz/whole-servers/target.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { runUnlessEndless } from "./time-limit.ts";
+import type { Reply, WorkerMessage } from "./worker-process.ts";
 
 /** Which Raft a worker runs, and how. */
 export type Job =

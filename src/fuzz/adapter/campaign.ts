@@ -1,17 +1,17 @@
 /** Many runs of another Raft, up to the first failure. */
 
-import { search } from "../engine/search.ts";
-import type { Deadline } from "../causes/deadline.ts";
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
+import type { Deadline } from "../causes/deadline.ts";
 import type { CauseRow } from "../causes/table.ts";
+import { search } from "../engine/search.ts";
 import { explain } from "../sim/driver/campaign.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { MovePlanner, type MoveTarget } from "../sim/search/search.ts";
 import { readAnswer } from "./answer.ts";
-import { isSampled, WaitingTraces, type RunCertificates } from "./certified-runs.ts";
+import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs.ts";
 import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { findOf } from "./find.ts";
@@ -103,7 +103,10 @@ export async function runAdapterCampaign(
   const target = adapterTarget(subject, parametersOf, { repeatedSeed: seed, keepsTraces: false });
   let counterexample = await search(target, { seed, runs });
   if (counterexample && shrinks)
-    counterexample = await explain(findOf(subject, counterexample, harmMoves), target.planner.clusterOf);
+    counterexample = await explain(
+      findOf(subject, counterexample, harmMoves),
+      target.planner.clusterOf,
+    );
   return target.reportOf(counterexample ? [counterexample] : []);
 }
 
@@ -120,7 +123,8 @@ export function adapterTarget(
   subject: Subject,
   parametersOf: Campaign["parametersOf"],
   options: RunnerOptions,
-deadline?: Deadline): AdapterTarget {
+  deadline?: Deadline,
+): AdapterTarget {
   const totals = noTotals();
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);

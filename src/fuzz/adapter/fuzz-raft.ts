@@ -1,12 +1,12 @@
 /** The simulator for a Raft in the same process. */
 
-import { search } from "../engine/search.ts";
-import { Causes } from "../engine/causes.ts";
 import { requireAllowable } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { Deadline } from "../causes/deadline.ts";
 import type { FuzzSignal } from "../causes/signal.ts";
 import { describeTotal, formatTable, summarize } from "../causes/table.ts";
+import { Causes } from "../engine/causes.ts";
+import { search } from "../engine/search.ts";
 import { MAX_SERVERS } from "../sim/cluster.ts";
 import { explain } from "../sim/driver/campaign.ts";
 import { formatCompactly, parseSchedule } from "../sim/schedule-file.ts";
@@ -119,7 +119,12 @@ async function searchRaft(
   const { runs = defaultRunsFor(offers), seed = 1, servers = ADAPTER_SIZES } = options;
   const { harmMoves = HARM_MOVES, keepGoing, onFailure } = options;
   const runner = { repeatedSeed: seed, keepsTraces: false, certifies: "byCount" } as const;
-  const target = adapterTarget(subject, adapterParameters(servers, offers), runner, new Deadline(options.timeLimit, options.signal));
+  const target = adapterTarget(
+    subject,
+    adapterParameters(servers, offers),
+    runner,
+    new Deadline(options.timeLimit, options.signal),
+  );
   const announce = (failure: Counterexample, made: number) => {
     if (onFailure !== undefined) return onFailure(failure);
     const title = summarize(titleOf(failure));
@@ -137,7 +142,8 @@ async function searchRaft(
     if (failures.length === 0) options.signal?.throwIfAborted();
     const report = target.reportOf(failures);
     if (report.runs === 0) throw new Interrupted();
-    const cut = report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
+    const cut =
+      report.runs < runs ? [`Only ${report.runs} of ${counted(runs, "run")} were made.`] : [];
     return { ...report, notes: [...report.notes, ...cut] };
   };
 
@@ -153,7 +159,9 @@ async function searchRaft(
 
   const skipping = new SkippingTarget(target);
   const causes = new Causes(groupFailures(announce), deadline);
-  await search(skipping, { ...limits, causes }).catch(finishEarly).catch((error: unknown) => skipping.endWith(error));
+  await search(skipping, { ...limits, causes })
+    .catch(finishEarly)
+    .catch((error: unknown) => skipping.endWith(error));
 
   const listed = await skipping.explain(subject, causes, harmMoves);
   const report = reportRuns(listed.map(({ counterexample }) => counterexample));

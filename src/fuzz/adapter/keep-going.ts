@@ -25,7 +25,9 @@ export interface AskedQuestion {
 }
 
 /** The runner has named the cause of each failure already. */
-export function groupFailures(onNew: (failure: Counterexample, runs: number) => void): Grouping<Example> {
+export function groupFailures(
+  onNew: (failure: Counterexample, runs: number) => void,
+): Grouping<Example> {
   return {
     identify: (example) => example,
     millisecondsForEach: MILLISECONDS_FOR_A_CAUSE,
@@ -59,7 +61,6 @@ export class SkippingTarget implements MoveTarget<RunSummary, Example> {
     return [...this.#questions.values()];
   }
 
-
   isOver(): boolean {
     return this.#hangs === MAX_HANGS;
   }
@@ -90,7 +91,11 @@ export class SkippingTarget implements MoveTarget<RunSummary, Example> {
    *
    * @throws AdapterError with a question, if no run has failed and some have no verdict
    */
-  async explain(subject: Subject, { groups, deadline }: Causes<Example>, harmMoves: number): Promise<readonly ListedCause[]> {
+  async explain(
+    subject: Subject,
+    { groups, deadline }: Causes<Example>,
+    harmMoves: number,
+  ): Promise<readonly ListedCause[]> {
     const [question] = this.questions;
     if (question !== undefined && !this.hasFailed) throw new AdapterError(question.text);
 

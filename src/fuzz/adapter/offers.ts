@@ -1,7 +1,8 @@
 /** What an adapter can offer, and what is not tried without each offer. */
-import { findKind, MOVE_KINDS, type MoveType } from "../moves/kinds.ts";
+
 import { suggestion } from "../../support/suggest.ts";
 import { isObject } from "../../support/unknown.ts";
+import { findKind, MOVE_KINDS, type MoveType } from "../moves/kinds.ts";
 import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
 
 /** An offer that makes the simulator try something more. */

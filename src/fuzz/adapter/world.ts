@@ -95,9 +95,7 @@ export class AdapterWorld extends ClusterRecord {
         if (!host.leads) return offers.handoverAnywhere === true;
         return move.to !== host.serverIndex;
       case "failStorage":
-        return (
-          this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE)
-        );
+        return this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE);
       case "crash":
       case "restart":
         return this.hasDisk;

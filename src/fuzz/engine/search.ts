@@ -41,7 +41,10 @@ const REPLANNED_RUNS = 30;
  *
  * @returns the first failure. Null if there is none, and always with `causes`
  */
-export async function search<Plan, Run, Found>(target: Target<Plan, Run, Found>, options: SearchOptions<Plan, Run, Found>): Promise<Found | null> {
+export async function search<Plan, Run, Found>(
+  target: Target<Plan, Run, Found>,
+  options: SearchOptions<Plan, Run, Found>,
+): Promise<Found | null> {
   const { planner } = target;
   const { seed, runs, runners = [target.runner], deadline, causes } = options;
   const learns = planner.learn !== undefined;
@@ -52,7 +55,9 @@ export async function search<Plan, Run, Found>(target: Target<Plan, Run, Found>,
     // All plans of a generation are made first. So they do not depend on which run ends first.
     const first = made;
     const length = Math.min(runs - first, learns ? sizeGeneration(first) : MAX_GENERATION);
-    const plans = Array.from({ length }, (_, offset) => planner.plan(seed + first + offset, first + offset));
+    const plans = Array.from({ length }, (_, offset) =>
+      planner.plan(seed + first + offset, first + offset),
+    );
     let isOutdated = false;
 
     for await (const [plan, run] of runInOrder(plans, runners, () => isOutdated)) {

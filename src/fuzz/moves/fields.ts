@@ -66,7 +66,11 @@ export const SERVER: Field<number> = {
 export const SERVERS: Field<readonly number[]> = {
   ...list(SERVER),
   listServers: (servers) => servers,
-  rename: (servers, kept) => servers.map((each) => kept.indexOf(each)).filter((each) => each >= 0).sort(),
+  rename: (servers, kept) =>
+    servers
+      .map((each) => kept.indexOf(each))
+      .filter((each) => each >= 0)
+      .sort(),
 };
 
 export const LEARNERS: Field<readonly number[]> = {

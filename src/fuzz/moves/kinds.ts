@@ -9,7 +9,20 @@
  *
  * To add a kind, add its record. The compiler then names each target that needs a handler.
  */
-import { AGAIN, AGE, after, CLIENT, CLIENTS, ENTRIES, type Field, LEARNERS, MESSAGE, SERVER, SERVERS, SURVIVING_STEPS } from "./fields.ts";
+import {
+  AGAIN,
+  AGE,
+  after,
+  CLIENT,
+  CLIENTS,
+  ENTRIES,
+  type Field,
+  LEARNERS,
+  MESSAGE,
+  SERVER,
+  SERVERS,
+  SURVIVING_STEPS,
+} from "./fields.ts";
 
 /** All that the parser, the shrinker and the scheduler know of a kind. Rates are in thousandths. */
 export interface MoveKind {
@@ -42,20 +55,64 @@ const AT_A_SERVER = { server: SERVER };
 export const MOVE_KINDS = {
   timeout: { fields: AT_A_SERVER, mayBeHeld: true, weight: 2 },
   heartbeat: { fields: AT_A_SERVER, mayBeHeld: true, weight: 5, leaderRate: 1000 },
-  deliver: { fields: { from: SERVER, to: after("to", SERVER), message: MESSAGE, age: AGE }, mayBeHeld: true, isFlow: true, ignoresRest: true },
+  deliver: {
+    fields: { from: SERVER, to: after("to", SERVER), message: MESSAGE, age: AGE },
+    mayBeHeld: true,
+    isFlow: true,
+    ignoresRest: true,
+  },
   /** A client asks for a read. In our own core, an `ask` may be a read. */
-  read: { fields: { client: CLIENT, server: SERVER, again: AGAIN }, only: "adapter", offer: "reads", weight: 4, leaderRate: 750, isIndependent: true, isOftenNeedless: true },
+  read: {
+    fields: { client: CLIENT, server: SERVER, again: AGAIN },
+    only: "adapter",
+    offer: "reads",
+    weight: 4,
+    leaderRate: 750,
+    isIndependent: true,
+    isOftenNeedless: true,
+  },
   /** Clients send their next request to a server, or repeat their last one. */
-  ask: { fields: { clients: CLIENTS, server: SERVER }, mayBeHeld: true, weight: 8, leaderRate: 900, isIndependent: true, isOftenNeedless: true },
+  ask: {
+    fields: { clients: CLIENTS, server: SERVER },
+    mayBeHeld: true,
+    weight: 8,
+    leaderRate: 900,
+    isIndependent: true,
+    isOftenNeedless: true,
+  },
   /** An answer reaches its client. */
   answer: { fields: { client: CLIENT }, ignoresRest: true },
   /** A server takes a snapshot of what it has applied, and compacts its log. */
-  compact: { fields: AT_A_SERVER, mayBeHeld: true, offer: "snapshots", weight: 2, leaderRate: 500, isOftenNeedless: true },
+  compact: {
+    fields: AT_A_SERVER,
+    mayBeHeld: true,
+    offer: "snapshots",
+    weight: 2,
+    leaderRate: 500,
+    isOftenNeedless: true,
+  },
   /** A leader is asked to hand over. With an adapter, another server may be asked too. */
-  handover: { fields: { server: SERVER, to: after("to", SERVER) }, mayBeHeld: true, offer: "handover", weight: 2.5, isOftenNeedless: true },
+  handover: {
+    fields: { server: SERVER, to: after("to", SERVER) },
+    mayBeHeld: true,
+    offer: "handover",
+    weight: 2.5,
+    isOftenNeedless: true,
+  },
   /** A leader is asked to change the members, to these voters and learners. */
-  change: { fields: { server: SERVER, voters: after("to", SERVERS), learners: LEARNERS }, mayBeHeld: true, offer: "members", weight: 1.5, isOftenNeedless: true },
-  crash: { fields: { server: SERVER, survive: SURVIVING_STEPS }, weight: 1, leaderRate: 200, ignoresRest: true },
+  change: {
+    fields: { server: SERVER, voters: after("to", SERVERS), learners: LEARNERS },
+    mayBeHeld: true,
+    offer: "members",
+    weight: 1.5,
+    isOftenNeedless: true,
+  },
+  crash: {
+    fields: { server: SERVER, survive: SURVIVING_STEPS },
+    weight: 1,
+    leaderRate: 200,
+    ignoresRest: true,
+  },
   restart: { fields: AT_A_SERVER, weight: 1.5, leaderRate: 200, ignoresRest: true },
   /** The steps that were held reach the disk. */
   persist: { fields: AT_A_SERVER, only: "core", isFlow: true, ignoresRest: true },
@@ -67,7 +124,14 @@ export const MOVE_KINDS = {
   apply: { fields: AT_A_SERVER, only: "adapter", offer: "appliesLater", isFlow: true },
   tick: { fields: AT_A_SERVER, only: "adapter", offer: "ticks", isIndependent: true },
   /** A server's next write or load fails. That is slow to simulate, so most profiles lack it. */
-  failStorage: { fields: AT_A_SERVER, only: "adapter", offer: "storageFails", weight: 1.5, profileRate: 200, isIndependent: true },
+  failStorage: {
+    fields: AT_A_SERVER,
+    only: "adapter",
+    offer: "storageFails",
+    weight: 1.5,
+    profileRate: 200,
+    isIndependent: true,
+  },
 } as const satisfies Record<string, MoveKind>;
 
 type Kinds = typeof MOVE_KINDS;
@@ -76,9 +140,13 @@ export type MoveType = keyof Kinds;
 export const MOVE_TYPES = Object.keys(MOVE_KINDS) as readonly MoveType[];
 
 /** The kinds whose record has these properties. */
-export type TypeWith<Part> = { [Type in MoveType]: Kinds[Type] extends Part ? Type : never }[MoveType];
+export type TypeWith<Part> = {
+  [Type in MoveType]: Kinds[Type] extends Part ? Type : never;
+}[MoveType];
 
-type Values<Fields> = { readonly [Name in keyof Fields]: Fields[Name] extends Field<infer Value> ? Value : never };
+type Values<Fields> = {
+  readonly [Name in keyof Fields]: Fields[Name] extends Field<infer Value> ? Value : never;
+};
 type Held<Kind> = Kind extends { mayBeHeld: true } ? { readonly held: boolean } : unknown;
 
 /** Such as `{ type: "handover", server: 0, to: 1, held: false }`. */
@@ -92,7 +160,10 @@ export function findKind(type: MoveType): MoveKind {
 }
 
 /** Whether no other target has this move. */
-export function isOnlyFor<Target extends "core" | "adapter">(target: Target, move: Move): move is Extract<Move, { type: TypeWith<{ only: Target }> }> {
+export function isOnlyFor<Target extends "core" | "adapter">(
+  target: Target,
+  move: Move,
+): move is Extract<Move, { type: TypeWith<{ only: Target }> }> {
   return findKind(move.type).only === target;
 }
 

@@ -6,15 +6,15 @@ import {
   type TraceEvent,
   type TraceHeader,
 } from "../../trace/format.ts";
+import { search } from "../engine/search.ts";
 import type { FailedRun, RunOrigin } from "./core-failure.ts";
 import { type CoreRun, type CoreRunSettings, coreRunner } from "./core-runner.ts";
-import { search } from "../engine/search.ts";
-import { MovePlanner, type MoveTarget } from "./search/search.ts";
 import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
 import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
 import type { RunResult } from "./run.ts";
+import { MovePlanner, type MoveTarget } from "./search/search.ts";
 import type { CheckedDivergence, Watch } from "./watch.ts";
 
 export type { CheckedDivergence };

@@ -1,7 +1,8 @@
 /** Our own core under the scheduler of the search. */
-import { isOfCore } from "../moves/kinds.ts";
+
 import type { Message, Server } from "../../core/index.ts";
 import { Random } from "../../support/random.ts";
+import { isOfCore } from "../moves/kinds.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Host } from "./host.ts";
 import type { Move } from "./moves.ts";

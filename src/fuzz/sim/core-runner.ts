@@ -1,6 +1,7 @@
 /** Makes one run of a search on our own core, and sums it up as plain data. */
-import type { Runner } from "../engine/target.ts";
+
 import type { TraceEvent, TraceHeader } from "../../trace/format.ts";
+import type { Runner } from "../engine/target.ts";
 import { makePlannedMoves } from "./core-cluster.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults } from "./faults.ts";

@@ -8,10 +8,18 @@ const FIELDS = new Map(MOVE_TYPES.map((type) => [type, Object.entries(findKind(t
 
 function listFields(move: Move) {
   const values: Readonly<Record<string, unknown>> = move;
-  return (FIELDS.get(move.type) ?? []).map(([name, field]) => ({ name, field, value: values[name] }));
+  return (FIELDS.get(move.type) ?? []).map(([name, field]) => ({
+    name,
+    field,
+    value: values[name],
+  }));
 }
 
-function makeMove(type: MoveType, values: readonly (readonly [string, unknown])[], held: boolean): Move {
+function makeMove(
+  type: MoveType,
+  values: readonly (readonly [string, unknown])[],
+  held: boolean,
+): Move {
   return { type, ...Object.fromEntries(values), ...(findKind(type).mayBeHeld && { held }) } as Move;
 }
 
@@ -29,7 +37,10 @@ export function formatMove(move: Move): string {
  * Parses a move; null if the line is not one. With `hasOwnTypes`, it accepts an adapter's moves and
  * message types.
  */
-export function parseMove(line: string, options: { readonly hasOwnTypes?: boolean } = {}): Move | null {
+export function parseMove(
+  line: string,
+  options: { readonly hasOwnTypes?: boolean } = {},
+): Move | null {
   const [first, ...words] = line.trim().split(/\s+/);
   const type = MOVE_TYPES.find((each) => each === first);
   if (type === undefined) return null;
@@ -38,7 +49,9 @@ export function parseMove(line: string, options: { readonly hasOwnTypes?: boolea
 
   const held = words.at(-1) === "held";
   if (held) words.pop();
-  const values = Object.entries(fields).map(([name, field]) => [name, field.read(words, options)] as const);
+  const values = Object.entries(fields).map(
+    ([name, field]) => [name, field.read(words, options)] as const,
+  );
   if (values.some(([, value]) => value === null) || (words.length > 0 && !ignoresRest)) return null;
 
   const move = makeMove(type, values, held);
@@ -57,7 +70,9 @@ export function serversOf(move: Move): readonly number[] {
 
 /** The move with each server's position in `kept` as its index. Null if it needs another server. */
 export function renameServers(move: Move, kept: readonly number[]): Move | null {
-  const values = listFields(move).map(({ name, field, value }) => [name, field.rename?.(value, kept) ?? value] as const);
+  const values = listFields(move).map(
+    ({ name, field, value }) => [name, field.rename?.(value, kept) ?? value] as const,
+  );
   const renamed = makeMove(move.type, values, isHeld(move));
   return isWellFormed(renamed) && !serversOf(renamed).includes(-1) ? renamed : null;
 }
@@ -72,13 +87,22 @@ export function simplerMoves(move: Move): readonly Move[] {
 
 /** The size of the details that `simplerMoves` reduces. */
 export function measureDetails(move: Move): number {
-  return listFields(move).reduce((sum, { field, value }) => sum + (field.measure?.(value) ?? 0), Number(isHeld(move)));
+  return listFields(move).reduce(
+    (sum, { field, value }) => sum + (field.measure?.(value) ?? 0),
+    Number(isHeld(move)),
+  );
 }
 
 /** A move of one server, with random values in its other fields. */
-export function drawMove<Type extends MoveType>(type: Type, server: number, servers: readonly number[], random: Random): Move<Type> {
+export function drawMove<Type extends MoveType>(
+  type: Type,
+  server: number,
+  servers: readonly number[],
+  random: Random,
+): Move<Type> {
   const values = (FIELDS.get(type) ?? []).map(([name, field]) => {
-    if (field.draw === undefined) throw new Error(`The field ${name} of the move ${type} cannot be drawn. Give it a draw.`);
+    if (field.draw === undefined)
+      throw new Error(`The field ${name} of the move ${type} cannot be drawn. Give it a draw.`);
     return [name, name === "server" ? server : field.draw(random, servers)] as const;
   });
   return makeMove(type, values, false) as Move<Type>;

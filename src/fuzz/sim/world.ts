@@ -1,4 +1,3 @@
-import { isOnlyFor } from "../moves/kinds.ts";
 import {
   type Action,
   canCompactLog,
@@ -20,6 +19,7 @@ import {
   transferLeadership,
 } from "../../core/index.ts";
 import { noActions, type TraceEvent } from "../../trace/format.ts";
+import { isOnlyFor } from "../moves/kinds.ts";
 import { Clients } from "./clients.ts";
 import { serverIndexOf, serverNames } from "./cluster.ts";
 import { Execution } from "./execution.ts";

@@ -1,7 +1,12 @@
 /** Whole servers, for the engine. A run depends only on its seed, so it has no corpus and is not shrunk. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { checkPaths, createCompiledEngine, readWords, textReport } from "../../../trace-check/index.ts";
+import {
+  checkPaths,
+  createCompiledEngine,
+  readWords,
+  textReport,
+} from "../../../trace-check/index.ts";
 import type { Target } from "../engine/target.ts";
 import type { RunResult } from "./run.ts";
 import { Simulator } from "./simulator.ts";
@@ -46,7 +51,19 @@ export interface Totals extends Record<"tasks" | (typeof COUNTED)[number], Recor
 
 export class WholeServers implements Target<Plan, CheckedRun, FailedRun> {
   readonly planner = { plan: (seed: number) => ({ seed }) };
-  readonly total: Totals = { runs: 0, answered: 0, tracedRuns: 0, checkedEvents: 0, tasks: {}, operations: {}, faults: {}, outcomes: {}, hardCases: {}, outside: {}, undecided: [] };
+  readonly total: Totals = {
+    runs: 0,
+    answered: 0,
+    tracedRuns: 0,
+    checkedEvents: 0,
+    tasks: {},
+    operations: {},
+    faults: {},
+    outcomes: {},
+    hardCases: {},
+    outside: {},
+    undecided: [],
+  };
   readonly #settings: ServerSettings;
   readonly #simulator = new Simulator();
   #lastTraces: string | null = null;
@@ -60,7 +77,12 @@ export class WholeServers implements Target<Plan, CheckedRun, FailedRun> {
     const traces = join(scratch, `${seed}`);
     const result = await this.#simulator.run({ seed, sizes, traces });
     const isChecked = result.violation === null && result.isTraced;
-    const run = { ...result, seed, traces, ...(isChecked ? await checkTraces(traces) : { checkedEvents: null }) };
+    const run = {
+      ...result,
+      seed,
+      traces,
+      ...(isChecked ? await checkTraces(traces) : { checkedEvents: null }),
+    };
     return run.violation !== null || keepsLogs ? run : { ...run, log: [], timeline: [] };
   };
 
@@ -90,7 +112,9 @@ function addCounts(sums: Record<string, number>, counts: Readonly<Record<string,
   for (const [name, count] of Object.entries(counts)) sums[name] = (sums[name] ?? 0) + count;
 }
 
-async function checkTraces(traces: string): Promise<Pick<CheckedRun, "violation" | "checkedEvents">> {
+async function checkTraces(
+  traces: string,
+): Promise<Pick<CheckedRun, "violation" | "checkedEvents">> {
   const result = await checkPaths([traces], { engine: createCompiledEngine(), words: readWords() });
   // The files of all servers are one execution. A count of 0 would mean that nothing was checked.
   const passes = result.valid === 1 && result.invalid === 0 && result.malformed.length === 0;

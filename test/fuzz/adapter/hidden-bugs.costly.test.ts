@@ -168,9 +168,9 @@ describe("a safe design", () => {
     const { failures } = await replayReport(subject, LATE_REQUEST);
     const [, second, third] = failures.map(counterexampleText).join().split("\n");
     expect(second).toMatch(/fits a safe design.*stores its leader as its vote/);
-    expect(third).toContain("add --allow VoteIsFree.");
+    expect(third).toContain("add --allow voteForKnownLeader.");
 
-    const allowed = await replayReport({ ...subject, allow: ["VoteIsFree"] }, LATE_REQUEST);
+    const allowed = await replayReport({ ...subject, allow: ["voteForKnownLeader"] }, LATE_REQUEST);
     expect(allowed).toMatchObject({ failures: [], notes: [], coveredByProof: false });
   });
 
@@ -192,11 +192,16 @@ describe("a safe design", () => {
     return await explainGroups(await connect([]), groups, limits);
   }
 
-  test("gets a row only if its option hides no other row", async () => {
+  test("has a row beside a bug of the same rule, which its option does not hide", async () => {
     const design = await makeGroup("stores its leader as its vote");
     expect(await listRows(design)).toMatchObject([{ row: { kind: "design" } }]);
     expect(await listRows(design, await makeGroup("votes twice"))).toMatchObject([
-      { row: { kind: "rule", property: "VoteIsFree", count: 2 } },
+      { row: { kind: "rule", property: "VoteIsFree", count: 1 } },
+      { row: { kind: "design" } },
+    ]);
+    const buggy = { ...(await connect(["votes twice"])), allow: ["voteForKnownLeader"] };
+    expect((await replayReport(buggy, LATE_REQUEST)).failures).toMatchObject([
+      { property: "VoteIsFree" },
     ]);
   });
 

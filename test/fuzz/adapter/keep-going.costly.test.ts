@@ -50,6 +50,18 @@ test("an exception in every run hides no other, and a replay skips it", async ()
   await expect(again(throwing())).resolves.toMatchObject({ verdict: "holds" });
 });
 
+test("one message from two places has two rows, and each replays", async () => {
+  const raft = alone();
+  const throwing: Raft = (call) =>
+    call.do === "propose" && /^x[13]$/.test(call.command)
+      ? { error: `assertion failed at line 1${call.command[1]}` }
+      : raft(call as never);
+  const { failures } = (await failureOf(throwing, OPTIONS)).report;
+  expect(failures).toHaveLength(2);
+  for (const { schedule, explanation } of failures)
+    await expect(fuzzRaft(throwing, { replay: schedule })).rejects.toThrow(explanation);
+});
+
 test("a stall in every run hides no later one", async () => {
   const raft = smallRaft("never answers");
   const rejecting: Raft = (call) => {
@@ -93,6 +105,7 @@ test("one rule has two causes if only one of them needs a failed write", async (
   const forgets = await identify("does not store its vote", [...ELECTION, "restart s2"]);
   const ignores = await identify("ignores a failed write", withFault);
   expect(await identify("does not store its vote", withFault)).toEqual(forgets);
+  expect(forgets.key).toBe("RecoveredVotedFor@other");
   expect(ignores.property).toBe(forgets.property);
   expect(ignores.key).not.toBe(forgets.key);
 });
@@ -155,8 +168,7 @@ test("all formats have the same rows, with any number of workers", async () => {
 });
 
 test.each([
-  [[], "add --exec, --maelstrom or --labrpc"],
-  [["--whole-servers"], "add --exec, --maelstrom or --labrpc"],
+  [["--engine=tlc"], "leave --engine out"],
   [["--exec=x", "--replay=y"], "leave --keep-going out"],
 ])("--keep-going with %j is bad usage", async (args, advice) => {
   const { exitCode, stderr } = await lockstepAgain(["fuzz", "--keep-going", ...args], { cwd });

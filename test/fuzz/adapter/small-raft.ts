@@ -23,6 +23,8 @@ export type Flaw =
   | "resets its timer for every candidate"
   | "resends in a storm"
   | "never backs off"
+  | "resends only with a command"
+  | "commits only with entries"
   | "needs s2 to commit";
 
 interface Entry {
@@ -122,7 +124,7 @@ class Server {
   handle(request: Request, writesLater: boolean): AdapterAnswer {
     const applied: Entry[] = [];
     if (request.do === "tick" && this.#role !== "Leader" && --this.#ticksLeft > 0) return {};
-    if (request.do === "tick") this.#role === "Leader" ? this.#replicate() : this.#campaign();
+    if (request.do === "tick") this.#role === "Leader" ? this.#heartbeat() : this.#campaign();
     if (request.do === "receive") this.#receive(request.message);
     if (request.do === "propose") this.#propose(request.command, request.id ?? "");
     if (request.do === "read") this.#read(request.id);
@@ -259,6 +261,12 @@ class Server {
       if (entry.term === this.#term) this.#peer(this.#id).match = index;
     });
     this.#replicate();
+  }
+
+  #heartbeat(): void {
+    this.#replicate();
+    if (!this.#flaws.has("resends only with a command")) return;
+    for (const message of this.#sent) if ("entries" in message) message.entries = [];
   }
 
   #replicate(): void {
@@ -404,6 +412,7 @@ class Server {
       this.#log.splice(m.prevLogIndex + firstNew, Infinity, ...m.entries.slice(firstNew));
       this.#write();
     }
+    if (this.#flaws.has("commits only with entries") && m.entries.length === 0) return true;
     const covered = Math.min(m.leaderCommit, m.prevLogIndex + m.entries.length);
     this.#commit = Math.max(this.#commit, covered);
     return true;

@@ -1,5 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { search } from "../../../src/fuzz/engine/search.ts";
+import type { Runner } from "../../../src/fuzz/engine/target.ts";
 import {
   type CheckedDivergence,
   coreTarget,
@@ -7,15 +9,13 @@ import {
 } from "../../../src/fuzz/sim/campaign.ts";
 import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
-import { search } from "../../../src/fuzz/engine/search.ts";
-import type { Runner } from "../../../src/fuzz/engine/target.ts";
 import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
-import { type Plan, MovePlanner } from "../../../src/fuzz/sim/search/search.ts";
+import { MovePlanner, type Plan } from "../../../src/fuzz/sim/search/search.ts";
 import { Random } from "../../../src/support/random.ts";
 
 type Run = CoreRun<CheckedDivergence>;
@@ -36,14 +36,23 @@ async function searchCore(
   runs: number,
   earlier: readonly Schedule[] = [],
 ) {
-  const planner = new MovePlanner((seed) => ({ parameters: parametersOf(seed), forgotten: null, moves: [] }));
+  const planner = new MovePlanner((seed) => ({
+    parameters: parametersOf(seed),
+    forgotten: null,
+    moves: [],
+  }));
   planner.earlier = earlier;
   const take = async (run: Run) => (run.hasFailed ? run : null);
   const made: { plan: Plan; run: Run }[] = [];
-  await search({ planner, runner, take }, {
-seed: 1, runs: earlier.length + runs, runners,
-    onRun: (run, plan) => void made.push({ plan, run }),
-  });
+  await search<Plan, Run, Run>(
+    { planner, runner, take },
+    {
+      seed: 1,
+      runs: earlier.length + runs,
+      runners,
+      onRun: (run, plan) => void made.push({ plan, run }),
+    },
+  );
   const summary = made.map(({ plan, run }) => [plan.seed, run.result?.steps, run.moves.length]);
   return { corpus: planner.corpus, made, summary };
 }

@@ -22,7 +22,6 @@ export interface Shrinkable<Counterexample> {
   ): Find<Counterexample>;
 }
 
-
 /**
  * The shortest counterexample of a failure, up to its harm if that is found.
  *

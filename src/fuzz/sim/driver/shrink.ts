@@ -1,8 +1,8 @@
 /** Looks for the fewest moves that show a failure. */
 
-import { findKind, MOVE_TYPES } from "../../moves/kinds.ts";
 import { Random, scatter } from "../../../support/random.ts";
-import { simplerMoves, serversOf } from "../moves.ts";
+import { findKind, MOVE_TYPES } from "../../moves/kinds.ts";
+import { serversOf, simplerMoves } from "../moves.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Plan } from "../search/search.ts";
 import {

@@ -1,6 +1,6 @@
 /** Candidates for a simpler failure. Whether they still fail is for a trial to say. */
 import { findKind } from "../../moves/kinds.ts";
-import { type Move, serversOf, measureDetails, renameServers } from "../moves.ts";
+import { type Move, measureDetails, renameServers, serversOf } from "../moves.ts";
 import type { SimulationParameters } from "../parameters.ts";
 import type { Schedule } from "../schedule.ts";
 import type { AnchoredMove, Calm } from "./anchored-moves.ts";
@@ -8,7 +8,6 @@ import type { AnchoredMove, Calm } from "./anchored-moves.ts";
 const SIZE_OF_A_MOVE = 10_000;
 
 const SIZE_OF_A_SERVER = 1000;
-
 
 /** The measure that shrinking reduces. The moves count most, then the servers, then details. */
 export function sizeOf({ moves, parameters }: Schedule): number {
@@ -33,7 +32,6 @@ export function causesOfLast(moves: readonly AnchoredMove[]): AnchoredMove[] {
   }
   return causes.reverse();
 }
-
 
 /** Only the inputs among some moves, with a calm network after each. */
 export function calmInputsOf(moves: readonly AnchoredMove[], calm: Calm = {}): AnchoredMove[] {

@@ -35,7 +35,8 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   if (run.outage > run.profile.longestOutage) endOneFault(run);
   const decision = random.pickWeighted(DECISIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;
-    const isUseless = NEED_LEADER.includes(each) || (USUAL[each].leaderRate ?? 0) > MOSTLY_AT_LEADER;
+    const isUseless =
+      NEED_LEADER.includes(each) || (USUAL[each].leaderRate ?? 0) > MOSTLY_AT_LEADER;
     return leaders.length === 0 && isUseless ? 0 : run.profile.weights[each];
   });
   const isAtLeader = leaders.length > 0 && random.happens(USUAL[decision].leaderRate ?? 0);

@@ -11,7 +11,6 @@ export interface Reached {
   readonly after: readonly number[];
 }
 
-
 /** A full corpus keeps this share of its entries, so that it is seldom sorted. */
 const KEPT_SHARE = 0.9;
 

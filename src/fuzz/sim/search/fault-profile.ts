@@ -3,10 +3,16 @@
  * finds more than one even mix does (Groce et al., "Swarm Testing", 2012).
  */
 
-import { findKind, MOVE_KINDS, MOVE_TYPES, type MoveType, type TypeWith } from "../../moves/kinds.ts";
-import { hashOf } from "./hash.ts";
 import { Random, scatter } from "../../../support/random.ts";
+import {
+  findKind,
+  MOVE_KINDS,
+  MOVE_TYPES,
+  type MoveType,
+  type TypeWith,
+} from "../../moves/kinds.ts";
 import type { SimulationParameters } from "../parameters.ts";
+import { hashOf } from "./hash.ts";
 import { type StoredSwitches, switchesIn } from "./switches.ts";
 
 /**
@@ -44,7 +50,9 @@ const MIXED = {
 type Weighted = TypeWith<{ weight: number }>;
 
 /** Any other kind of move has random numbers of its own. A target that lacks it keeps its runs. */
-const SEPARATE = MOVE_TYPES.filter((type): type is Weighted => findKind(type).weight !== undefined && !(type in MIXED));
+const SEPARATE = MOVE_TYPES.filter(
+  (type): type is Weighted => findKind(type).weight !== undefined && !(type in MIXED),
+);
 
 /** What can happen to one server, besides the messages and the work that flow by themselves. */
 export type Decision = keyof typeof MIXED | Weighted;
@@ -52,7 +60,10 @@ const MIXED_DECISIONS = Object.keys(MIXED) as readonly Decision[];
 export const DECISIONS = [...MIXED_DECISIONS, ...SEPARATE];
 
 /** The usual weight of each decision, and how often it goes to a leader. */
-export const USUAL: Readonly<Record<Decision, { weight: number; leaderRate?: number }>> = { ...MOVE_KINDS, ...MIXED };
+export const USUAL: Readonly<Record<Decision, { weight: number; leaderRate?: number }>> = {
+  ...MOVE_KINDS,
+  ...MIXED,
+};
 
 /** Without these a run would stand still. */
 const ALWAYS: readonly Decision[] = ["timeout", "heartbeat", "ask"];
@@ -183,11 +194,15 @@ export function drawProfile(
     change: hasMemberChanges,
     failStorage: hasCrashes,
   };
-  const weights = Object.fromEntries(DECISIONS.map((each) => [each, USUAL[each].weight])) as Record<Decision, number>;
+  const weights = Object.fromEntries(DECISIONS.map((each) => [each, USUAL[each].weight])) as Record<
+    Decision,
+    number
+  >;
   for (const type of SEPARATE) {
     if (!abilities.has(type)) isAllowed[type] = false;
     const own = new Random(scatter(seed, hashOf(type)));
-    const isUsed = isAllowed[type] !== false && own.happens(findKind(type).profileRate ?? PROFILE_RATE);
+    const isUsed =
+      isAllowed[type] !== false && own.happens(findKind(type).profileRate ?? PROFILE_RATE);
     weights[type] *= isUsed ? own.pick([1, 4]) : 0;
   }
 

@@ -2,9 +2,10 @@
  * What a run has reached. A feature is a small fact, such as "a learner with a pending write got a
  * vote request of a later term". Terms and indexes are only compared, so the features are finite.
  */
-import { type Reached, SLOTS } from "./corpus.ts";
+
 import type { Envelope } from "../network.ts";
 import type { MadeMove, ServerView } from "./cluster.ts";
+import { type Reached, SLOTS } from "./corpus.ts";
 import { bits, combine, hashOf } from "./hash.ts";
 
 const ROLES = { Follower: 0, PreCandidate: 1, Candidate: 2, Leader: 3 };

@@ -1,7 +1,7 @@
 /** What the parts of the scheduler share during one run. */
 
-import { findKind } from "../../moves/kinds.ts";
 import { Random } from "../../../support/random.ts";
+import { findKind } from "../../moves/kinds.ts";
 import { type FaultCounts, noFaults } from "../faults.ts";
 import { Links } from "../links.ts";
 import type { Move } from "../moves.ts";
@@ -16,7 +16,6 @@ export type ServerMove = Extract<Move, { readonly server: number }>;
 
 /** One step of a fault scenario. The next one comes when no message or work is left. */
 export type ScenarioStep = () => void;
-
 
 const COMMANDS_PER_DECISION = 0.15;
 

@@ -1,10 +1,10 @@
 /** Plans the runs of a target that has moves. */
 
 import { Random, scatter } from "../../../support/random.ts";
+import type { Planner, Target } from "../../engine/target.ts";
 import type { SimulationParameters } from "../parameters.ts";
 import type { Schedule } from "../schedule.ts";
 import { Corpus, type Reached } from "./corpus.ts";
-import type { Planner, Target } from "../../engine/target.ts";
 
 /** All that one run depends on. It can be sent to another thread. */
 export interface Plan {
@@ -86,4 +86,3 @@ export class MovePlanner implements Planner<Plan, SearchedRun> {
 function newMovesOf({ steps }: SimulationParameters, random: Random): number {
   return random.between(0, random.pick([10, 100, Math.min(steps, 600)]));
 }
-

@@ -1,5 +1,5 @@
 /** Lets the fuzzer's scheduler continue a walk. Each of its moves becomes steps of the specification. */
-import { isOfCore, type MoveType } from "../../../../fuzz/moves/kinds.ts";
+
 import {
   applicableIndex,
   canAnswerRead,
@@ -10,6 +10,7 @@ import {
   type Server,
   type ServerId,
 } from "../../../../core/index.ts";
+import { isOfCore, type MoveType } from "../../../../fuzz/moves/kinds.ts";
 import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
 import type { Move } from "../../../../fuzz/sim/moves.ts";
 import type { ScheduledCluster, ServerView } from "../../../../fuzz/sim/search/cluster.ts";

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { nameException } from "../../../src/fuzz/adapter/exceptions.ts";
+import { Skips } from "../../../src/fuzz/adapter/skips.ts";
+
+test.each([
+  "assertion failed at line LINE: VALUE",
+  "Error: no entry VALUE\n    at assert (file:///a/util.js:3:9)\n    at append (file:///a/raft.js:LINE:5)",
+  'Traceback (most recent call last):\n  File "a.py", line VALUE\n  File "raft.py", line LINE, in f\n    x[i]\nKeyError: VALUE',
+  "index out of range [VALUE]\n  at main.step (/a/raft.go:LINE)\n  at main.handle (/a/main.go:VALUE)",
+])("the place of an exception counts, and its values do not: %j", (text) => {
+  const name = (line: string, value: string) =>
+    nameException(`s${value} threw: ${text.replace("LINE", line).replaceAll("VALUE", value)}`);
+  expect(name("10", "1")).toBe(name("10", "2"));
+  expect(name("10", "1")).not.toBe(name("11", "1"));
+});
+
+test("a saved schedule skips an exception although its line has moved", () => {
+  const skips = new Skips([nameException("s1 threw: full at line 7")]);
+  expect(skips.skipException("s1 threw: full at line 7")).toBe(true);
+  const saved = new Skips(skips.listUsed([], { heals: false, failure: "s1 threw: empty" }));
+  expect(saved.skipException("s1 threw: full at line 9")).toBe(true);
+});
