@@ -10,6 +10,7 @@ import {
   sectionsOf,
 } from "../../trace-check/index.ts";
 import { type Rules, raftRules } from "../core/index.ts";
+import { forgetRule, RULE_NAMES } from "../fuzz/moves/forgotten-rules.ts";
 import { BehaviourReader } from "../fuzz/replay/behaviours.ts";
 import { listInputs, type ReplayInput, ReplayInputError } from "../fuzz/replay/inputs.ts";
 import { replayBehaviours } from "../fuzz/replay/replay-behaviours.ts";
@@ -20,7 +21,6 @@ import {
   type ReplayResult,
   ReplayTally,
 } from "../fuzz/replay/report.ts";
-import { forgetRule, RULE_NAMES } from "../fuzz/sim/forgotten-rules.ts";
 import { closestName } from "../support/suggest.ts";
 import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";

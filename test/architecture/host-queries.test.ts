@@ -8,7 +8,7 @@ import { HOST_QUERIES } from "../../src/prove/code-proof/host-queries.ts";
 import { filesUnder, ROOT } from "./import-graph.ts";
 
 /** The simulator replaces rules to show what then breaks. That leaves the contract on purpose. */
-const FORGETS_RULES = "src/fuzz/sim/forgotten-rules.ts";
+const FORGETS_RULES = "src/fuzz/moves/forgotten-rules.ts";
 
 /** It is the default of the option `rules`, so to give it changes nothing. */
 const DEFAULT_RULES = "raftRules";
@@ -75,7 +75,7 @@ function hasContract({ name, count }: Use): boolean {
   return query !== undefined && count <= query.call.split(",").length;
 }
 
-const hosts = ["src/server", "src/fuzz/sim"]
+const hosts = ["src/server", "src/fuzz/moves", "src/fuzz/targets/core"]
   .flatMap(filesUnder)
   .filter((file) => file !== FORGETS_RULES);
 const BAD_HOST = "src/server/bad-host.ts";

@@ -36,55 +36,67 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],
   "src/fuzz/history": ["src/server/state-machine"],
-  "src/fuzz/sim": ["src/core", "src/server/state-machine", "src/trace", "src/fuzz/history"],
-  "src/fuzz/whole-servers": [
+  "src/fuzz/moves": ["src/fuzz/engine", "src/core", "src/trace"],
+  "src/fuzz/targets/core": [
+    "src/fuzz/engine",
+    "src/fuzz/moves",
+    "src/core",
+    "src/server/state-machine",
+    "src/trace",
+    "src/fuzz/history",
+  ],
+  "src/fuzz/targets/whole-servers": [
+    "src/fuzz/engine",
+    "trace-check",
     "src/core",
     "src/prove/code-proof",
     "src/server/state-machine",
     "src/server",
-    "src/fuzz/sim",
+    "src/fuzz/moves",
     "src/fuzz/history",
   ],
   "src/fuzz/cluster": [
     "src/core",
     "src/server/state-machine",
     "src/server",
-    "src/fuzz/sim",
+    "src/fuzz/moves",
     "src/fuzz/history",
   ],
-  "src/fuzz/causes": ["trace-check"],
-  "src/fuzz/adapter": [
-    "src/fuzz/causes",
-    "src/fuzz/sim",
+  "src/fuzz/engine": ["trace-check"],
+  "src/fuzz/targets/adapter": [
+    "src/fuzz/engine",
+    "src/fuzz/moves",
     "src/trace",
     "src/tla/engine",
     "trace-check",
   ],
   "src/fuzz/maelstrom": [
-    "src/fuzz/causes",
-    "src/fuzz/adapter",
-    "src/fuzz/sim",
+    "src/fuzz/engine",
+    "src/fuzz/targets/adapter",
+    "src/fuzz/moves",
     "src/fuzz/history",
     "trace-check",
   ],
-  "src/fuzz/labrpc": ["src/fuzz/maelstrom", "src/fuzz/sim", "trace-check"],
+  "src/fuzz/labrpc": ["src/fuzz/maelstrom", "src/fuzz/moves", "trace-check"],
   "src/fuzz/replay": ["src/core", "src/trace", "src/tla/engine"],
-  "src/teach/lab": ["src/fuzz/adapter", "src/fuzz/sim", "src/trace"],
+  "src/teach/lab": ["src/fuzz/targets/adapter", "src/fuzz/moves", "src/trace"],
   "src/teach/exercises": [
     "src/tla/model-check",
     "src/tla/parser",
     "src/tla/compiler",
     "src/tla/engine",
     "src/fuzz/replay",
-    "src/fuzz/sim",
+    "src/fuzz/moves",
     "src/trace",
   ],
   "src/teach/explorer": [
+    "src/fuzz/engine",
+    "src/fuzz/targets/core",
     "src/teach/exercises",
     "src/tla/model-check",
     "src/core",
     "src/trace",
-    "src/fuzz/sim",
+    "src/fuzz/moves",
     "src/tla/engine",
     "src/fuzz/replay",
     "src/server/state-machine",
@@ -203,7 +215,13 @@ describe("data flows one way", () => {
   test("the core and the simulator read no clock, no randomness and no I/O", () => {
     const forbidden =
       /\b(Date\.now|new Date|Math\.random|performance\.now|setTimeout|setInterval|process\.|node:fs|node:net|crypto)\b/;
-    const faults = ["src/core", "src/fuzz/sim", "src/server/state-machine", "src/fuzz/history"]
+    const faults = [
+      "src/core",
+      "src/fuzz/moves",
+      "src/fuzz/targets/core",
+      "src/server/state-machine",
+      "src/fuzz/history",
+    ]
       .filter((folder) => existingFolders().includes(folder))
       .flatMap(filesUnder)
       .concat("src/support/random.ts")

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
-import { Simulator } from "../../src/fuzz/whole-servers/simulator.ts";
-import type { Violation } from "../../src/fuzz/whole-servers/world.ts";
+import { Simulator } from "../../src/fuzz/targets/whole-servers/simulator.ts";
+import type { Violation } from "../../src/fuzz/targets/whole-servers/world.ts";
 import { lockstepAgain } from "./program.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "lockstep-fuzz-targets-"));

@@ -7,9 +7,9 @@ import type { CommandIo } from "../../src/cli/command.ts";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
-import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
-import { recordSchedule } from "../../src/fuzz/sim/schedule.ts";
-import { formatSchedule } from "../../src/fuzz/sim/schedule-file.ts";
+import { formatSchedule } from "../../src/fuzz/moves/schedule-file.ts";
+import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
+import { recordSchedule } from "../../src/fuzz/targets/core/schedule.ts";
 
 /** With a budget of zero, every history is too large. */
 vi.mock("../../src/fuzz/history/linearizability.ts", async (original) => {

@@ -10,13 +10,13 @@ const run = promisify(execFile);
 /** The simulator without its invariants, so that a run goes on to what another observer sees. */
 const BLINDFOLD: readonly Replacement[] = [
   {
-    file: "src/fuzz/sim/world.ts",
+    file: "src/fuzz/targets/core/world.ts",
     find: "    const violation = this.invariants.check(record);\n",
     by: "    this.invariants.check(record);\n    const violation = null;\n",
   },
-  { file: "src/fuzz/sim/world.ts", find: "    if (broken) {\n", by: "    if (false) {\n" },
+  { file: "src/fuzz/targets/core/world.ts", find: "    if (broken) {\n", by: "    if (false) {\n" },
   {
-    file: "src/fuzz/sim/oracles/output.ts",
+    file: "src/fuzz/targets/core/oracles/output.ts",
     find: "if (missing === null) return null;",
     by: "return null;",
   },

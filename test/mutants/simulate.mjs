@@ -9,7 +9,7 @@ const [runs, seed] = process.argv.slice(2).map(Number);
 /** @param {string} module */
 const load = (module) => import(pathToFileURL(join(process.cwd(), "dist", module)).href);
 
-const { runCampaign } = await load("src/fuzz/sim/campaign.js");
+const { runCampaign } = await load("src/fuzz/targets/core/campaign.js");
 const { runUnlessEndless } = await load("src/cli/fuzz/time-limit.js");
 const { Watch } = await load("trace-check/index.js");
 

@@ -6,10 +6,10 @@
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runUnlessEndless } from "../../src/cli/fuzz/time-limit.ts";
-import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
-import { executionHeader } from "../../src/fuzz/sim/execution-header.ts";
-import type { RunResult } from "../../src/fuzz/sim/run.ts";
-import type { RunOptions } from "../../src/fuzz/sim/seeded-run.ts";
+import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
+import { executionHeader } from "../../src/fuzz/targets/core/execution-header.ts";
+import type { RunResult } from "../../src/fuzz/targets/core/run.ts";
+import type { RunOptions } from "../../src/fuzz/targets/core/seeded-run.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { createCompiledEngine, diagnose, type TraceToCheck } from "../../trace-check/index.ts";
 import type { Observer } from "./defect.ts";
@@ -81,7 +81,7 @@ for (const request of requests) {
 }
 
 async function runTrial({ folder, observer, events, rules }: TrialRequest): Promise<TrialResult> {
-  const module = await import(join(folder, "src/fuzz/sim/run.js")).catch(() => null);
+  const module = await import(join(folder, "src/fuzz/targets/core/run.js")).catch(() => null);
   if (module === null) return { seen: seenAs("NothingThrows"), runs: 0, events: 0 };
   const { runExecution } = module as { readonly runExecution: Simulation };
   const parametersOf = defaultParameters({ sizes: SIZES, steps: STEPS, forgotten: null });

@@ -10,7 +10,7 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const COPIED = [
   "src/core",
   "src/fuzz/history",
-  "src/fuzz/sim",
+  "src/fuzz/targets/core",
   "src/server/state-machine",
   "src/trace",
   "src/support",

@@ -3,20 +3,20 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { parseSchedule } from "../../src/fuzz/moves/schedule-file.ts";
 import {
   ADAPTER_SIZES,
   connectAdapter,
   replayReport,
   runAdapterCampaign,
-} from "../../src/fuzz/adapter/campaign.ts";
-import { OpenQuestion } from "../../src/fuzz/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../src/fuzz/adapter/child.ts";
-import { counterexampleOf } from "../../src/fuzz/adapter/counterexample.ts";
-import { counterexampleText } from "../../src/fuzz/adapter/counterexample-text.ts";
-import { HARM_MOVES } from "../../src/fuzz/adapter/harm.ts";
-import { adapterParameters, runSeed } from "../../src/fuzz/adapter/run.ts";
-import type { Subject } from "../../src/fuzz/adapter/world.ts";
-import { parseSchedule } from "../../src/fuzz/sim/schedule-file.ts";
+} from "../../src/fuzz/targets/adapter/campaign.ts";
+import { OpenQuestion } from "../../src/fuzz/targets/adapter/checked-trace.ts";
+import { ChildAdapter } from "../../src/fuzz/targets/adapter/child.ts";
+import { counterexampleOf } from "../../src/fuzz/targets/adapter/counterexample.ts";
+import { counterexampleText } from "../../src/fuzz/targets/adapter/counterexample-text.ts";
+import { HARM_MOVES } from "../../src/fuzz/targets/adapter/harm.ts";
+import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/run.ts";
+import type { Subject } from "../../src/fuzz/targets/adapter/world.ts";
 import { chooseCount, isSoak, SEED_OFFSET } from "../sample.ts";
 import { StoredSeeds } from "../stored-seeds.ts";
 import {

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../src/check.ts";
-import * as answers from "../../src/fuzz/adapter/answer.ts";
-import { OFFERS, readOffers } from "../../src/fuzz/adapter/offers.ts";
-import { AdapterError } from "../../src/fuzz/adapter/protocol.ts";
+import * as answers from "../../src/fuzz/targets/adapter/answer.ts";
+import { OFFERS, readOffers } from "../../src/fuzz/targets/adapter/offers.ts";
+import { AdapterError } from "../../src/fuzz/targets/adapter/protocol.ts";
 import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/read/lenient/messages.ts";
 import { alone } from "../fuzz/adapter/alone.mjs";
 import { type Request, smallRaft } from "../fuzz/adapter/small-raft.ts";
@@ -16,7 +16,7 @@ const ADAPTER = "adapter.schema.json";
 
 const WORDS = wordsOf(
   ...["kernel/decode", "read/handlers/call"].map((name) => `trace-check/${name}.ts`),
-  ...["answer", "offers", "protocol"].map((name) => `src/fuzz/adapter/${name}.ts`),
+  ...["answer", "offers", "protocol"].map((name) => `src/fuzz/targets/adapter/${name}.ts`),
 );
 
 const definitionsOf = (name: string) =>

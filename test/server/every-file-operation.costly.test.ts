@@ -5,7 +5,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MemoryFiles } from "../../src/fuzz/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../src/fuzz/targets/whole-servers/memory-files.ts";
 import type { NodeServer } from "../../src/server/node-server.ts";
 import { NoLeader } from "../../src/server/wait-for-leader.ts";
 import { Random } from "../../src/support/random.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { MemoryFiles } from "../../src/fuzz/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { KeyValueMachine, type NodeServer } from "../../src/index.ts";
 import { startServer } from "../../src/server/start-server.ts";
 import { encodeCommand, encodeQuery } from "../../src/server/state-machine/index.ts";

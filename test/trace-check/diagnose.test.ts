@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ActionNotEnabled, type Rules } from "../../src/core/index.ts";
-import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../src/fuzz/moves/forgotten-rules.ts";
 import { packageFolder } from "../../src/support/environment.ts";
 import { explain } from "../../trace-check/browser.ts";
 import {

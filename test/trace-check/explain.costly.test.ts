@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { ActionNotEnabled } from "../../src/core/index.ts";
-import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../src/fuzz/moves/forgotten-rules.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { explain } from "../../trace-check/browser.ts";
 import {

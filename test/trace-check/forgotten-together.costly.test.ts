@@ -1,7 +1,7 @@
 /** If a server forgets two rules at once, both are reported. */
 import { describe, expect, test } from "vitest";
 import { type Rules, raftRules } from "../../src/core/index.ts";
-import { forgetRule } from "../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../src/fuzz/moves/forgotten-rules.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Explanation, readWords, type TraceToCheck } from "../../trace-check/index.ts";
 import { explanationText } from "../../trace-check/report/formats/text.ts";

@@ -6,13 +6,13 @@ import {
   drawCurves,
   type Panel,
   summarize,
-} from "../../src/fuzz/sim/elections/curves.ts";
+} from "../../src/fuzz/targets/core/elections/curves.ts";
 import {
   type Experiment,
   PAPER_DELAY,
   runTrials,
   TRIALS,
-} from "../../src/fuzz/sim/elections/trial.ts";
+} from "../../src/fuzz/targets/core/elections/trial.ts";
 import { errorText } from "../../src/support/unknown.ts";
 import { type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { makePreVotes } from "./elections/pre-votes.ts";

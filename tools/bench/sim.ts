@@ -1,7 +1,7 @@
-import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
-import { executionHeader } from "../../src/fuzz/sim/execution-header.ts";
-import type { SimulationParameters } from "../../src/fuzz/sim/parameters.ts";
-import { runExecution } from "../../src/fuzz/sim/run.ts";
+import type { SimulationParameters } from "../../src/fuzz/moves/parameters.ts";
+import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
+import { executionHeader } from "../../src/fuzz/targets/core/execution-header.ts";
+import { runExecution } from "../../src/fuzz/targets/core/run.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { eventLine } from "../../src/trace/writer.ts";
 import { Watch } from "../../trace-check/index.ts";

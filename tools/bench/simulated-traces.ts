@@ -1,8 +1,8 @@
 /** Traces of simulated executions under faults, on which the trace check is measured. */
 
-import { executionHeader } from "../../src/fuzz/sim/execution-header.ts";
-import { faultFreeParameters, type SimulationParameters } from "../../src/fuzz/sim/parameters.ts";
-import { SeededRun } from "../../src/fuzz/sim/seeded-run.ts";
+import { faultFreeParameters, type SimulationParameters } from "../../src/fuzz/moves/parameters.ts";
+import { executionHeader } from "../../src/fuzz/targets/core/execution-header.ts";
+import { SeededRun } from "../../src/fuzz/targets/core/seeded-run.ts";
 import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 
 /** The size and kind of a set of similar traces. */

@@ -168,9 +168,11 @@ async function scrub([events = 0, frames = 1]) {
  * @param {number} thinkTime
  */
 async function writeTrace(file, servers, thinkTime) {
-  const { SeededRun } = await import(join(ROOT, "dist/src/fuzz/sim/seeded-run.js"));
-  const { faultFreeParameters } = await import(join(ROOT, "dist/src/fuzz/sim/parameters.js"));
-  const { executionHeader } = await import(join(ROOT, "dist/src/fuzz/sim/execution-header.js"));
+  const { SeededRun } = await import(join(ROOT, "dist/src/fuzz/targets/core/seeded-run.js"));
+  const { faultFreeParameters } = await import(join(ROOT, "dist/src/fuzz/moves/parameters.js"));
+  const { executionHeader } = await import(
+    join(ROOT, "dist/src/fuzz/targets/core/execution-header.js")
+  );
   const { traceText } = await import(join(ROOT, "dist/src/trace/writer.js"));
   /** @type {import("../../src/trace/format.ts").TraceEvent[]} */
   const events = [];

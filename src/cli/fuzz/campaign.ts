@@ -1,7 +1,8 @@
 /** The search of a target that has moves, with its corpus folder and the files of its failure. */
-import { explain, type Find } from "../../fuzz/sim/driver/campaign.ts";
-import type { Schedule } from "../../fuzz/sim/schedule.ts";
-import type { MoveTarget, Plan, SearchedRun } from "../../fuzz/sim/search/search.ts";
+
+import type { MoveTarget, Plan, SearchedRun } from "../../fuzz/moves/planner.ts";
+import type { Schedule } from "../../fuzz/moves/schedule.ts";
+import { explain, type Find } from "../../fuzz/moves/shrink/explain.ts";
 import type { CommandIo } from "../command.ts";
 import { counted } from "../progress.ts";
 import { CorpusFolder } from "./corpus-folder.ts";

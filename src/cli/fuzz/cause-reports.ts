@@ -1,13 +1,13 @@
 /** The table of `--keep-going` in each format. All are made from the same rows. */
 import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
-import { framePage } from "../../fuzz/adapter/counterexample-page.ts";
 import {
   type CauseRow,
   describeCause,
   describeTotal,
   formatTable,
   listRowLines,
-} from "../../fuzz/causes/table.ts";
+} from "../../fuzz/engine/table.ts";
+import { framePage } from "../../fuzz/targets/adapter/counterexample-page.ts";
 import { escapeXml } from "../../support/xml.ts";
 import type { CommandIo } from "../command.ts";
 import { verdictWord } from "../io.ts";

@@ -7,7 +7,7 @@ import {
   uncertifiedReport,
   uncertifiedText,
 } from "../../../trace-check/index.ts";
-import { type RunCertificates, whyUncertified } from "../../fuzz/adapter/certified-runs.ts";
+import { type RunCertificates, whyUncertified } from "../../fuzz/targets/adapter/certified-runs.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";

@@ -1,10 +1,10 @@
 /** `lockstep fuzz --keep-going` on our own core: the search, its rows and their files. */
 import type { Divergence } from "../../../trace-check/index.ts";
-import { type CauseKind, type CauseRow, compareRows, summarize } from "../../fuzz/causes/table.ts";
 import type { Grouping } from "../../fuzz/engine/causes.ts";
-import { type FailedRun, kindOf } from "../../fuzz/sim/core-failure.ts";
-import type { CoreRun } from "../../fuzz/sim/core-runner.ts";
-import { explain } from "../../fuzz/sim/driver/campaign.ts";
+import { type CauseKind, type CauseRow, compareRows, summarize } from "../../fuzz/engine/table.ts";
+import { explain } from "../../fuzz/moves/shrink/explain.ts";
+import { type FailedRun, kindOf } from "../../fuzz/targets/core/core-failure.ts";
+import type { CoreRun } from "../../fuzz/targets/core/core-runner.ts";
 import type { CommandIo } from "../command.ts";
 import { type Setup, searchWith } from "./campaign.ts";
 import type { CauseTable } from "./cause-reports.ts";

@@ -5,13 +5,13 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Schedule } from "../../fuzz/sim/schedule.ts";
+import type { Corpus } from "../../fuzz/engine/corpus.ts";
+import type { Schedule } from "../../fuzz/moves/schedule.ts";
 import {
   formatSchedule,
   parseSchedule,
   ScheduleFormatError,
-} from "../../fuzz/sim/schedule-file.ts";
-import type { Corpus } from "../../fuzz/sim/search/corpus.ts";
+} from "../../fuzz/moves/schedule-file.ts";
 import { codeOf, reasonOf } from "../../support/system-error.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";

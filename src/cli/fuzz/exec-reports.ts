@@ -11,12 +11,15 @@ import {
   proofWarning,
   type ReportedFailure,
 } from "../../../trace-check/index.ts";
-import type { FuzzReport } from "../../fuzz/adapter/campaign.ts";
-import { NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
-import type { Counterexample } from "../../fuzz/adapter/counterexample.ts";
-import { counterexamplePage, renderPlayer } from "../../fuzz/adapter/counterexample-page.ts";
-import { gapLines, reachLines } from "../../fuzz/adapter/reach.ts";
-import { formatRequests } from "../../fuzz/adapter/request-counts.ts";
+import type { FuzzReport } from "../../fuzz/targets/adapter/campaign.ts";
+import { NONE_TRIED } from "../../fuzz/targets/adapter/certified-runs.ts";
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample.ts";
+import {
+  counterexamplePage,
+  renderPlayer,
+} from "../../fuzz/targets/adapter/counterexample-page.ts";
+import { gapLines, reachLines } from "../../fuzz/targets/adapter/reach.ts";
+import { formatRequests } from "../../fuzz/targets/adapter/request-counts.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";

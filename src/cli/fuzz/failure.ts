@@ -8,16 +8,17 @@ import {
   readWords,
   Watch,
 } from "../../../trace-check/index.ts";
-import type { Deadline } from "../../fuzz/causes/deadline.ts";
-import { coreFailureOf, type FailedRun } from "../../fuzz/sim/core-failure.ts";
-import type { Find } from "../../fuzz/sim/driver/campaign.ts";
-import { type Attempt, NEVER_RETURNS } from "../../fuzz/sim/endless.ts";
-import { executionHeader } from "../../fuzz/sim/execution-header.ts";
-import { forgetRule } from "../../fuzz/sim/forgotten-rules.ts";
-import { formatMove } from "../../fuzz/sim/moves.ts";
-import { runExecution } from "../../fuzz/sim/run.ts";
-import { type ReplayResult, replaySchedule, type Schedule } from "../../fuzz/sim/schedule.ts";
-import { formatSchedule } from "../../fuzz/sim/schedule-file.ts";
+import type { Deadline } from "../../fuzz/engine/deadline.ts";
+import { forgetRule } from "../../fuzz/moves/forgotten-rules.ts";
+import { formatMove } from "../../fuzz/moves/move.ts";
+import type { Schedule } from "../../fuzz/moves/schedule.ts";
+import { formatSchedule } from "../../fuzz/moves/schedule-file.ts";
+import type { Find } from "../../fuzz/moves/shrink/explain.ts";
+import { coreFailureOf, type FailedRun } from "../../fuzz/targets/core/core-failure.ts";
+import { type Attempt, NEVER_RETURNS } from "../../fuzz/targets/core/endless.ts";
+import { executionHeader } from "../../fuzz/targets/core/execution-header.ts";
+import { runExecution } from "../../fuzz/targets/core/run.ts";
+import { type ReplayResult, replaySchedule } from "../../fuzz/targets/core/schedule.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
 import type { Evidence, FailureFiles, Unshrunk } from "./failure-files.ts";

@@ -13,16 +13,16 @@ import {
   locateTlcInstallation,
   Watch,
 } from "../../../trace-check/index.ts";
+import type { Schedule } from "../../fuzz/moves/schedule.ts";
+import { parseSchedule, ScheduleFormatError } from "../../fuzz/moves/schedule-file.ts";
 import {
   type CampaignOptions,
   type Checker,
   coreTarget,
   type ExecutionTrace,
   settingsOf,
-} from "../../fuzz/sim/campaign.ts";
-import type { FailedRun } from "../../fuzz/sim/core-failure.ts";
-import type { Schedule } from "../../fuzz/sim/schedule.ts";
-import { parseSchedule, ScheduleFormatError } from "../../fuzz/sim/schedule-file.ts";
+} from "../../fuzz/targets/core/campaign.ts";
+import type { FailedRun } from "../../fuzz/targets/core/core-failure.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
 import type { TraceHeader } from "../../trace/format.ts";

@@ -1,6 +1,6 @@
 /** `--keep-going` for `--maelstrom` and `--labrpc`: the rows, each with a short schedule. */
 import { faultInAllowed } from "../../../trace-check/index.ts";
-import { Deadline } from "../../fuzz/causes/deadline.ts";
+import { Deadline } from "../../fuzz/engine/deadline.ts";
 import type { CampaignOptions, CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import {
   groupFailures,

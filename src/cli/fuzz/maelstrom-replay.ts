@@ -1,6 +1,6 @@
 /** Gives a failure of nodes a short schedule of faults, and the command that runs it. */
 import { join } from "node:path";
-import { Deadline } from "../../fuzz/causes/deadline.ts";
+import { Deadline } from "../../fuzz/engine/deadline.ts";
 import { RUNS_TO_COUNT, shortenSchedule, type Trial } from "../../fuzz/labrpc/shorten.ts";
 import {
   type CampaignOptions,

@@ -1,11 +1,11 @@
 /** The reports of `lockstep fuzz --maelstrom`. All are made from the same runs, so they agree. */
 import { allowedLines, type Outline } from "../../../trace-check/index.ts";
-import type { RunCertificates } from "../../fuzz/adapter/certified-runs.ts";
-import { type CauseRow, KEEP_GOING_ADVICE } from "../../fuzz/causes/table.ts";
+import { type CauseRow, KEEP_GOING_ADVICE } from "../../fuzz/engine/table.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import type { NodeFailure } from "../../fuzz/maelstrom/causes.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
+import type { RunCertificates } from "../../fuzz/targets/adapter/certified-runs.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";

@@ -1,12 +1,17 @@
 /** `lockstep fuzz --maelstrom`: an unchanged node of Maelstrom's `lin-kv` under faults. */
-import { certifyRun, joinCertificates, NONE_TRIED } from "../../fuzz/adapter/certified-runs.ts";
-import { Deadline } from "../../fuzz/causes/deadline.ts";
+
+import { Deadline } from "../../fuzz/engine/deadline.ts";
 import {
   type CheckedRun,
   isBadInput,
   listFailures,
   runCampaign,
 } from "../../fuzz/maelstrom/campaign.ts";
+import {
+  certifyRun,
+  joinCertificates,
+  NONE_TRIED,
+} from "../../fuzz/targets/adapter/certified-runs.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";

@@ -2,12 +2,12 @@
 
 import { availableParallelism } from "node:os";
 import { allowableNames } from "../../../trace-check/index.ts";
-import { ADAPTER_SIZES } from "../../fuzz/adapter/campaign.ts";
-import { HARM_MOVES } from "../../fuzz/adapter/harm.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS } from "../../fuzz/maelstrom/network.ts";
-import { MAX_SERVERS } from "../../fuzz/sim/cluster.ts";
-import { forgetRule, RULE_NAMES } from "../../fuzz/sim/forgotten-rules.ts";
+import { MAX_SERVERS } from "../../fuzz/moves/cluster.ts";
+import { forgetRule, RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
+import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/campaign.ts";
+import { HARM_MOVES } from "../../fuzz/targets/adapter/harm.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";

@@ -1,8 +1,8 @@
 /** The frame of every report of `lockstep fuzz`, and the reports on our own core. */
 import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.ts";
-import type { CampaignResult, UndecidedHistory } from "../../fuzz/sim/campaign.ts";
-import { failureText, moveLine } from "../../fuzz/sim/driver/report.ts";
-import { FAULT_KINDS } from "../../fuzz/sim/faults.ts";
+import { FAULT_KINDS } from "../../fuzz/moves/faults.ts";
+import { failureText, moveLine } from "../../fuzz/moves/report.ts";
+import type { CampaignResult, UndecidedHistory } from "../../fuzz/targets/core/campaign.ts";
 import type { CommandIo } from "../command.ts";
 import { RESERVATION, styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";

@@ -1,5 +1,5 @@
 /** `lockstep fuzz --list-rules`. */
-import { RULE_NAMES } from "../../fuzz/sim/forgotten-rules.ts";
+import { RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
 import { readPackageFile } from "../../support/environment.ts";
 
 /** A rule that can be forgotten. */

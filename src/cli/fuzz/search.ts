@@ -1,11 +1,12 @@
 /** Gives the engine what `--for`, `--workers` and `--keep-going` ask for, and prints its progress. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { AdapterError } from "../../fuzz/adapter/protocol.ts";
-import { Deadline } from "../../fuzz/causes/deadline.ts";
 import { Causes, type Grouping } from "../../fuzz/engine/causes.ts";
+import { Deadline } from "../../fuzz/engine/deadline.ts";
 import { search } from "../../fuzz/engine/search.ts";
 import type { Target } from "../../fuzz/engine/target.ts";
+import { WorkerProcess } from "../../fuzz/engine/worker-process.ts";
+import { AdapterError } from "../../fuzz/targets/adapter/protocol.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
 import type { CommandIo } from "../command.ts";
@@ -13,7 +14,6 @@ import { counted } from "../progress.ts";
 import { type Interruption, interruption } from "../signals.ts";
 import type { FuzzOptions } from "./options.ts";
 import type { Job } from "./worker.ts";
-import { WorkerProcess } from "./worker-process.ts";
 
 /** What the command needs to search a target. */
 export interface Search<Plan, Run, Found> {

@@ -1,5 +1,5 @@
 /** The simulator repeats parts of the spec. After an edit of the spec, those can be out of date. */
-import { findCopy } from "../../fuzz/sim/oracles/copies.ts";
+import { findCopy } from "../../fuzz/targets/core/oracles/copies.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
 import type { ReplayedFailure } from "./failure.ts";
@@ -38,5 +38,5 @@ export function adviseOnCopies(failure: ReplayedFailure): string[] {
     ];
   }
   if (IS_SPEC_PROVED || failure.check?.divergences[0]?.action !== "Restart") return [];
-  return ["If your edit changes what a restart keeps, repeat it in src/fuzz/sim/disk.ts."];
+  return ["If your edit changes what a restart keeps, repeat it in src/fuzz/targets/core/disk.ts."];
 }

@@ -3,16 +3,16 @@ import { cpSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type CauseRow, compareRows, summarize } from "../../fuzz/causes/table.ts";
-import { CAUSE_KINDS, identifyFailure } from "../../fuzz/whole-servers/causes.ts";
+import { type CauseRow, compareRows, summarize } from "../../fuzz/engine/table.ts";
+import { CAUSE_KINDS, identifyFailure } from "../../fuzz/targets/whole-servers/causes.ts";
 import {
   type CheckedRun,
   type FailedRun,
   type ServerSettings,
   type Totals,
   WholeServers,
-} from "../../fuzz/whole-servers/target.ts";
-import type { Violation } from "../../fuzz/whole-servers/world.ts";
+} from "../../fuzz/targets/whole-servers/target.ts";
+import type { Violation } from "../../fuzz/targets/whole-servers/world.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
 import { outFolder } from "../out-folder.ts";

@@ -1,21 +1,21 @@
 /** The program of a `WorkerProcess`. Import only its types. */
 
 import { Watch } from "../../../trace-check/index.ts";
-import { BlockingPipe } from "../../fuzz/adapter/blocking-pipe.ts";
-import { connectAdapter } from "../../fuzz/adapter/campaign.ts";
-import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
-import { AdapterError } from "../../fuzz/adapter/protocol.ts";
-import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts";
-import { TriedSenders } from "../../fuzz/adapter/senders.ts";
-import type { Subject } from "../../fuzz/adapter/world.ts";
 import type { Runner } from "../../fuzz/engine/target.ts";
-import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts";
-import type { Plan } from "../../fuzz/sim/search/search.ts";
-import type { ServerSettings } from "../../fuzz/whole-servers/target.ts";
+import type { Reply, WorkerMessage } from "../../fuzz/engine/worker-process.ts";
+import type { Plan } from "../../fuzz/moves/planner.ts";
+import { BlockingPipe } from "../../fuzz/targets/adapter/blocking-pipe.ts";
+import { connectAdapter } from "../../fuzz/targets/adapter/campaign.ts";
+import { ChildAdapter, type ChildOptions } from "../../fuzz/targets/adapter/child.ts";
+import { AdapterError } from "../../fuzz/targets/adapter/protocol.ts";
+import { adapterRunner, type RunnerOptions } from "../../fuzz/targets/adapter/runner.ts";
+import { TriedSenders } from "../../fuzz/targets/adapter/senders.ts";
+import type { Subject } from "../../fuzz/targets/adapter/world.ts";
+import { type CoreRunSettings, coreRunner } from "../../fuzz/targets/core/core-runner.ts";
+import type { ServerSettings } from "../../fuzz/targets/whole-servers/target.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { runUnlessEndless } from "./time-limit.ts";
-import type { Reply, WorkerMessage } from "./worker-process.ts";
 
 /** Which Raft a worker runs, and how. */
 export type Job =

@@ -1,6 +1,6 @@
 /** What `lockstep model FILE.cfg` prints about a custom model. */
 import { relative } from "node:path";
-import { RULE_NAMES } from "../../fuzz/sim/forgotten-rules.ts";
+import { RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
 import type { Reason } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";

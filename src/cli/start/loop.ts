@@ -4,8 +4,12 @@
  * steps against the spec.
  */
 import type { Divergence, Engine } from "../../../trace-check/index.ts";
-import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../fuzz/sim/campaign.ts";
-import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
+import { FAULT_KINDS, type FaultKind } from "../../fuzz/moves/faults.ts";
+import {
+  type CampaignResult,
+  type ExecutionTrace,
+  runCampaign,
+} from "../../fuzz/targets/core/campaign.ts";
 import type { ProofResult } from "../../prove/prover/prove.ts";
 import { type Model, readManifest } from "../../tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";

@@ -1,6 +1,6 @@
 /** The table with which `npm start` ends. */
 
-import { FAULT_KINDS, type FaultKind } from "../../fuzz/sim/faults.ts";
+import { FAULT_KINDS, type FaultKind } from "../../fuzz/moves/faults.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";

@@ -1,6 +1,6 @@
 /** The failures of a search that keeps going. */
-import type { Deadline } from "../causes/deadline.ts";
-import { type Group, Groups, type Sighting } from "../causes/groups.ts";
+import type { Deadline } from "./deadline.ts";
+import { type Group, Groups, type Sighting } from "./groups.ts";
 
 /** Explaining all causes gets at most this share of the time. */
 const SHARE_FOR_CAUSES = 0.4;

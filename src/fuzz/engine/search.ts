@@ -8,8 +8,9 @@
  *
  * The caller then shrinks each failure that has moves, with `explain` of `../moves/shrink/`.
  */
-import type { Deadline } from "../causes/deadline.ts";
+
 import type { Causes } from "./causes.ts";
+import type { Deadline } from "./deadline.ts";
 import { runInOrder } from "./in-order.ts";
 import type { Runner, Target } from "./target.ts";
 

@@ -5,7 +5,7 @@
 import { randomInt } from "node:crypto";
 import type { RunningNode, StartNode } from "../maelstrom/nodes.ts";
 import type { Simulation } from "../maelstrom/service.ts";
-import { EventQueue } from "../sim/event-queue.ts";
+import { EventQueue } from "../targets/core/event-queue.ts";
 import { MARK, type Order } from "./events.ts";
 
 /** The hosts get their orders together, once in so many milliseconds. */

@@ -6,7 +6,7 @@ import {
   Groups,
   maskValues,
   type Sighting,
-} from "../causes/groups.ts";
+} from "../engine/groups.ts";
 import {
   type CauseKind,
   type CauseRow,
@@ -14,7 +14,7 @@ import {
   isHarm,
   rankRule,
   summarize,
-} from "../causes/table.ts";
+} from "../engine/table.ts";
 import { type CheckedRun, isBadInput } from "./campaign.ts";
 import { checkMessages } from "./checkers.ts";
 

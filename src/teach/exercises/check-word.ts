@@ -1,6 +1,7 @@
 /** Checks the exercises whose answer is one word. It computes the truth, and stores no answer. */
+
+import { forgetRule } from "../../fuzz/moves/forgotten-rules.ts";
 import { TraceReplay } from "../../fuzz/replay/replay-trace.ts";
-import { forgetRule } from "../../fuzz/sim/forgotten-rules.ts";
 import { parseValue } from "../../tla/engine/printed-value.ts";
 import type { Progress } from "../../tla/engine/search.ts";
 import {

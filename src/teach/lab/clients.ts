@@ -1,8 +1,8 @@
 /** The clients of the stage key-value. Each sends one request at a time, and retries it. */
-import type { ExtraClients } from "../../fuzz/adapter/extra-checker.ts";
-import type { AdapterHost } from "../../fuzz/adapter/host.ts";
-import type { MoveRecord } from "../../fuzz/adapter/move-record.ts";
-import type { ClientRequest } from "../../fuzz/adapter/requests.ts";
+import type { ExtraClients } from "../../fuzz/targets/adapter/extra-checker.ts";
+import type { AdapterHost } from "../../fuzz/targets/adapter/host.ts";
+import type { MoveRecord } from "../../fuzz/targets/adapter/move-record.ts";
+import type { ClientRequest } from "../../fuzz/targets/adapter/requests.ts";
 
 const NAMES = ["alice", "bob"] as const;
 export type ClientName = (typeof NAMES)[number];

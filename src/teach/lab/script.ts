@@ -5,12 +5,13 @@
  * unless the script then delivers it. So a `takeSent()` whose result is unused empties the network.
  * Every move is checked. A scenario without an expectation fails only by these checks.
  */
-import type { Summary } from "../../fuzz/adapter/answer.ts";
-import type { AdapterHost } from "../../fuzz/adapter/host.ts";
-import type { ClientRequest } from "../../fuzz/adapter/requests.ts";
-import { AdapterWorld, type Packet, type Subject } from "../../fuzz/adapter/world.ts";
-import { serverIndexOf } from "../../fuzz/sim/cluster.ts";
-import { faultFreeParameters } from "../../fuzz/sim/parameters.ts";
+
+import { serverIndexOf } from "../../fuzz/moves/cluster.ts";
+import { faultFreeParameters } from "../../fuzz/moves/parameters.ts";
+import type { Summary } from "../../fuzz/targets/adapter/answer.ts";
+import type { AdapterHost } from "../../fuzz/targets/adapter/host.ts";
+import type { ClientRequest } from "../../fuzz/targets/adapter/requests.ts";
+import { AdapterWorld, type Packet, type Subject } from "../../fuzz/targets/adapter/world.ts";
 import { type ClientName, clientNumber, type Sending } from "./clients.ts";
 
 /** One named situation. In its texts, a handler's name stands in braces, as TypeScript spells it. */

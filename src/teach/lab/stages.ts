@@ -2,7 +2,7 @@
  * The stages of the lab. Every move is checked, so a scenario states only the progress that it
  * expects.
  */
-import type { SimulationParameters } from "../../fuzz/sim/parameters.ts";
+import type { SimulationParameters } from "../../fuzz/moves/parameters.ts";
 import { CLIENT_NUMBERS } from "./clients.ts";
 import { ELECTIONS } from "./scenarios/elections.ts";
 import { FIGURE_8 } from "./scenarios/figure-8.ts";

@@ -1,10 +1,18 @@
 /** The tests of a stage: its scenarios, and then its random runs. */
-import { ADAPTER_SIZES, replayReport, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
-import { type Counterexample, counterexampleOf } from "../../fuzz/adapter/counterexample.ts";
-import { explainFailure } from "../../fuzz/adapter/find.ts";
-import { adapterParameters } from "../../fuzz/adapter/run.ts";
-import type { AdapterWorld, Subject } from "../../fuzz/adapter/world.ts";
-import type { Schedule } from "../../fuzz/sim/schedule.ts";
+
+import type { Schedule } from "../../fuzz/moves/schedule.ts";
+import {
+  ADAPTER_SIZES,
+  replayReport,
+  runAdapterCampaign,
+} from "../../fuzz/targets/adapter/campaign.ts";
+import {
+  type Counterexample,
+  counterexampleOf,
+} from "../../fuzz/targets/adapter/counterexample.ts";
+import { explainFailure } from "../../fuzz/targets/adapter/find.ts";
+import { adapterParameters } from "../../fuzz/targets/adapter/run.ts";
+import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world.ts";
 import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";

@@ -11,7 +11,13 @@ import { eventsFromElsewhere, observerCallsElsewhere } from "./trace-writers.ts"
 import { mutatorsOf, writersAmongHosts, writersOutsideOfActions } from "./writes.ts";
 
 const CORE = ["src/core"];
-const HOSTS = ["src/core", "src/fuzz/sim", "src/server", "src/fuzz/cluster"];
+const HOSTS = [
+  "src/core",
+  "src/fuzz/moves",
+  "src/fuzz/targets/core",
+  "src/server",
+  "src/fuzz/cluster",
+];
 
 const variables = new Set<string>(VARIABLES);
 
@@ -91,7 +97,7 @@ const PROOFS: readonly {
       {
         does: "an assignment in the simulator",
         planted: inFile(
-          "src/fuzz/sim/world.ts",
+          "src/fuzz/targets/core/world.ts",
           "this.#callCore(serverIndex, held, () => leaderTimeout(server));",
           "server.votedFor = null;\n    this.#callCore(serverIndex, held, () => leaderTimeout(server));",
         ),
@@ -266,7 +272,7 @@ const PROOFS: readonly {
       {
         does: "an event that the simulator makes up",
         planted: inFile(
-          "src/fuzz/sim/world.ts",
+          "src/fuzz/targets/core/world.ts",
           "    host.disk.write(record);\n",
           '    host.disk.write(record);\n    this.#trace?.({ server: host.id, seq: 1, action: "Timeout" });\n',
         ),
@@ -275,7 +281,7 @@ const PROOFS: readonly {
       {
         does: "a step that nobody took",
         planted: inFile(
-          "src/fuzz/sim/world.ts",
+          "src/fuzz/targets/core/world.ts",
           "    host.disk.write(record);\n",
           "    host.disk.write(record);\n    this.recorder.observe(host.server, made);\n",
         ),

@@ -1,6 +1,6 @@
 /** Servers of the real core, driven by the commands that `docs/scripts/README.md` lists. */
 import * as core from "../../../src/core/index.ts";
-import { serverNames } from "../../../src/fuzz/sim/cluster.ts";
+import { serverNames } from "../../../src/fuzz/moves/cluster.ts";
 import { createRecorder, type TraceEvent, traceText, VARIABLES } from "../../../src/trace/index.ts";
 import {
   type Cluster,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { nameException } from "../../../src/fuzz/adapter/exceptions.ts";
-import { Skips } from "../../../src/fuzz/adapter/skips.ts";
+import { nameException } from "../../../src/fuzz/targets/adapter/exceptions.ts";
+import { Skips } from "../../../src/fuzz/targets/adapter/skips.ts";
 
 test.each([
   "assertion failed at line LINE: VALUE",

@@ -1,25 +1,25 @@
 /** Bugs that an election repairs or that need a slow write, and safe designs that look like bugs. */
 import { describe, expect, test } from "vitest";
+import { Deadline } from "../../../src/fuzz/engine/deadline.ts";
+import { formatSchedule, parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
 import {
   connectAdapter,
   replayReport,
   runAdapterCampaign,
-} from "../../../src/fuzz/adapter/campaign.ts";
-import { explainGroups, makeExample } from "../../../src/fuzz/adapter/cause-rows.ts";
-import { counterexampleOf } from "../../../src/fuzz/adapter/counterexample.ts";
-import { counterexampleText } from "../../../src/fuzz/adapter/counterexample-text.ts";
-import { identifyCause } from "../../../src/fuzz/adapter/failure-cause.ts";
-import { PROGRESS_LIMITS } from "../../../src/fuzz/adapter/progress.ts";
-import { reachLines } from "../../../src/fuzz/adapter/reach.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
+} from "../../../src/fuzz/targets/adapter/campaign.ts";
+import { explainGroups, makeExample } from "../../../src/fuzz/targets/adapter/cause-rows.ts";
+import { counterexampleOf } from "../../../src/fuzz/targets/adapter/counterexample.ts";
+import { counterexampleText } from "../../../src/fuzz/targets/adapter/counterexample-text.ts";
+import { identifyCause } from "../../../src/fuzz/targets/adapter/failure-cause.ts";
+import { PROGRESS_LIMITS } from "../../../src/fuzz/targets/adapter/progress.ts";
+import { reachLines } from "../../../src/fuzz/targets/adapter/reach.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
 import {
   adapterParameters,
   emptySchedule,
   runPlan,
   runSeed,
-} from "../../../src/fuzz/adapter/run.ts";
-import { Deadline } from "../../../src/fuzz/causes/deadline.ts";
-import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+} from "../../../src/fuzz/targets/adapter/run.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { type Habit, queuedRaft } from "./queued-raft.ts";
 import { failureOf, type Raft } from "./replays.ts";

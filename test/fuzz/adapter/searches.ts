@@ -6,12 +6,12 @@ import {
   type FuzzReport,
   fuzzRaft,
 } from "../../../src/check.ts";
-import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
-import { replayToHarm, searchForHarm } from "../../../src/fuzz/adapter/harm.ts";
-import type { AdapterAnswer } from "../../../src/fuzz/adapter/protocol.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
-import { emptySchedule } from "../../../src/fuzz/adapter/run.ts";
-import { parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+import { parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
+import { replayToHarm, searchForHarm } from "../../../src/fuzz/targets/adapter/harm.ts";
+import type { AdapterAnswer } from "../../../src/fuzz/targets/adapter/protocol.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
+import { emptySchedule } from "../../../src/fuzz/targets/adapter/run.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
 type Raft = (request: Request) => AdapterAnswer;

@@ -1,8 +1,8 @@
 /** The engine on a target that knows nothing of Raft: a run is its seed, and some seeds fail. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Deadline } from "../../../src/fuzz/causes/deadline.ts";
 import { Causes } from "../../../src/fuzz/engine/causes.ts";
+import { Deadline } from "../../../src/fuzz/engine/deadline.ts";
 import { search } from "../../../src/fuzz/engine/search.ts";
 import type { Target } from "../../../src/fuzz/engine/target.ts";
 

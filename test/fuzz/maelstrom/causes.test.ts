@@ -1,6 +1,6 @@
 /** Which failures of nodes get a row, and which rule is blamed for harm. */
 import { expect, test } from "vitest";
-import { describeCause, isHarm } from "../../../src/fuzz/causes/table.ts";
+import { describeCause, isHarm } from "../../../src/fuzz/engine/table.ts";
 import { groupFailures, type NodeFailure } from "../../../src/fuzz/maelstrom/causes.ts";
 
 /** @param runs the failures of each run, in their order */

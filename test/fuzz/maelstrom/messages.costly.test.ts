@@ -7,7 +7,7 @@ import { readRun } from "../../../src/fuzz/maelstrom/read-run.ts";
 import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
 import type { RunOptions } from "../../../src/fuzz/maelstrom/run.ts";
 import { LinesFile } from "../../../src/fuzz/maelstrom/run-folder.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { listSeeds } from "../../sample.ts";
 import { checked, failureWithout, folder } from "./messages.setup.ts";
 import { type Json, type MockOptions, virtualRun } from "./virtual.ts";

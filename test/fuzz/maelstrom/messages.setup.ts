@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll } from "vitest";
 import { checkMessages } from "../../../src/fuzz/maelstrom/checkers.ts";
 import { LinesFile, packIfLarge } from "../../../src/fuzz/maelstrom/run-folder.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { type MockOptions, virtualRun } from "./virtual.ts";
 
 export const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));

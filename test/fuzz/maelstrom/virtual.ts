@@ -7,7 +7,7 @@ import { Dialect } from "../../../src/fuzz/maelstrom/reading/dialect.ts";
 import { type LoggedLine, writeWireTrace } from "../../../src/fuzz/maelstrom/reading/wire-trace.ts";
 import { type RunOptions, runNodes } from "../../../src/fuzz/maelstrom/run.ts";
 import type { Clock } from "../../../src/fuzz/maelstrom/timers.ts";
-import { EventQueue } from "../../../src/fuzz/sim/event-queue.ts";
+import { EventQueue } from "../../../src/fuzz/targets/core/event-queue.ts";
 import { Random } from "../../../src/support/random.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: a mock takes any JSON

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
 
 /** Loads the fuzzer anew, with more records in its table. */
 async function loadWith(records: object) {
@@ -8,11 +8,11 @@ async function loadWith(records: object) {
   Object.assign(MOVE_KINDS, records);
   Object.assign(MOVE_TYPES, Object.keys(MOVE_KINDS));
 
-  const { coreRunner } = await import("../../../src/fuzz/sim/core-runner.ts");
+  const { coreRunner } = await import("../../../src/fuzz/targets/core/core-runner.ts");
   const runner = coreRunner({ seed: 0, checkEvery: 1, keepsEvents: false, isGuiding: true });
   const start = { parameters: faultFreeParameters, forgotten: null, moves: [] };
   const { moves } = await runner({ seed: 1, choices: 1, start, newMoves: 200 });
-  return { MOVE_KINDS, moves, ...(await import("../../../src/fuzz/sim/moves.ts")) };
+  return { MOVE_KINDS, moves, ...(await import("../../../src/fuzz/moves/move.ts")) };
 }
 
 test("a new record is parsed and renamed, and changes no run of a target that lacks it", async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { type ExecutionTrace, runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { FAULT_KINDS } from "../../../src/fuzz/sim/faults.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { runExecution } from "../../../src/fuzz/sim/run.ts";
+import { FAULT_KINDS } from "../../../src/fuzz/moves/faults.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { type ExecutionTrace, runCampaign } from "../../../src/fuzz/targets/core/campaign.ts";
+import { runExecution } from "../../../src/fuzz/targets/core/run.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 
 const RUNS = Number(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../../src/core/index.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { World } from "../../../src/fuzz/sim/world.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { World } from "../../../src/fuzz/targets/core/world.ts";
 
 /** A cluster whose first server has been elected, and all of whose messages have arrived. */
 function ledCluster(servers: number, down: readonly number[] = []): World {

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { findCopy } from "../../../src/fuzz/sim/oracles/copies.ts";
+import { findCopy } from "../../../src/fuzz/targets/core/oracles/copies.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 
-const FOLDER = "src/fuzz/sim/oracles";
+const FOLDER = "src/fuzz/targets/core/oracles";
 const read = (path: string) => readFileSync(join(packageFolder(), path), "utf8");
 
 test("a property has a copy exactly if an oracle and the trace spec both check it", () => {

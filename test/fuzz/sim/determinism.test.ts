@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
-import { executionHeader } from "../../../src/fuzz/sim/execution-header.ts";
 import {
   faultFreeParameters,
   type SimulationParameters,
-} from "../../../src/fuzz/sim/parameters.ts";
-import { runExecution } from "../../../src/fuzz/sim/run.ts";
-import { recordSchedule, replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
-import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+} from "../../../src/fuzz/moves/parameters.ts";
+import { formatSchedule, parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
+import { defaultParameters } from "../../../src/fuzz/targets/core/campaign.ts";
+import { executionHeader } from "../../../src/fuzz/targets/core/execution-header.ts";
+import { runExecution } from "../../../src/fuzz/targets/core/run.ts";
+import { recordSchedule, replaySchedule } from "../../../src/fuzz/targets/core/schedule.ts";
 import { Random } from "../../../src/support/random.ts";
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import { traceText } from "../../../src/trace/writer.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { endsWithin } from "../../../src/cli/fuzz/time-limit.ts";
-import { runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { runCampaign } from "../../../src/fuzz/targets/core/campaign.ts";
+import { replaySchedule } from "../../../src/fuzz/targets/core/schedule.ts";
 
 describe("a run that does not end", () => {
   it("is ended in the middle of a loop", () => {

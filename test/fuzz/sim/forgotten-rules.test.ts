@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { defaultParameters, runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
-import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
-import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
-import { forgetRule, RULE_NAMES } from "../../../src/fuzz/sim/forgotten-rules.ts";
-import { replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
+import { forgetRule, RULE_NAMES } from "../../../src/fuzz/moves/forgotten-rules.ts";
+import type { Failure } from "../../../src/fuzz/moves/shrink/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/moves/shrink/shrink.ts";
+import { defaultParameters, runCampaign } from "../../../src/fuzz/targets/core/campaign.ts";
+import { coreFailureOf } from "../../../src/fuzz/targets/core/core-failure.ts";
+import { replaySchedule } from "../../../src/fuzz/targets/core/schedule.ts";
 import { sampled } from "../../sample.ts";
 
 const RUNS = 500;

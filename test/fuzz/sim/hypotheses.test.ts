@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { type Rules, raftRules, type Server } from "../../../src/core/index.ts";
-import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
-import { SeededRun } from "../../../src/fuzz/sim/seeded-run.ts";
+import { defaultParameters } from "../../../src/fuzz/targets/core/campaign.ts";
+import { SeededRun } from "../../../src/fuzz/targets/core/seeded-run.ts";
 
 type Fault = (server: Server) => object;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Entry, Message } from "../../../src/core/index.ts";
-import { serverNames } from "../../../src/fuzz/sim/cluster.ts";
-import { Disk } from "../../../src/fuzz/sim/disk.ts";
-import { Invariants } from "../../../src/fuzz/sim/oracles/invariants.ts";
-import { Verdict, type Violation } from "../../../src/fuzz/sim/oracles/violation.ts";
-import type { StepRecord } from "../../../src/fuzz/sim/step-record.ts";
+import { serverNames } from "../../../src/fuzz/moves/cluster.ts";
+import { Verdict, type Violation } from "../../../src/fuzz/moves/violation.ts";
+import { Disk } from "../../../src/fuzz/targets/core/disk.ts";
+import { Invariants } from "../../../src/fuzz/targets/core/oracles/invariants.ts";
+import type { StepRecord } from "../../../src/fuzz/targets/core/step-record.ts";
 
 /** Three servers with invented steps, to test that the invariants detect wrong ones. */
 class FakeCluster {

@@ -1,6 +1,6 @@
 /** The long cases of long-logs.test.ts. */
 import { expect, test } from "vitest";
-import { runExecution } from "../../../src/fuzz/sim/run.ts";
+import { runExecution } from "../../../src/fuzz/targets/core/run.ts";
 import { burst } from "./long-logs.setup.ts";
 
 test("logs pass the index 65,536", { timeout: 900_000 }, () => {

@@ -1,7 +1,7 @@
 import {
   faultFreeParameters,
   type SimulationParameters,
-} from "../../../src/fuzz/sim/parameters.ts";
+} from "../../../src/fuzz/moves/parameters.ts";
 
 /** So many clients that a leader commits thousands of commands before the state machine's next turn. */
 export const burst: SimulationParameters = {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { SimulationParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { type RunResult, runExecution } from "../../../src/fuzz/sim/run.ts";
+import type { SimulationParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { type RunResult, runExecution } from "../../../src/fuzz/targets/core/run.ts";
 import { burst } from "./long-logs.setup.ts";
 
 /** Runs it to its end. @returns the result, and the most entries that a state machine had to execute in a turn */

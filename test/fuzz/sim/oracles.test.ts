@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Acknowledged } from "../../../src/fuzz/sim/oracles/acknowledged.ts";
-import { Replicas } from "../../../src/fuzz/sim/oracles/replicas.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { World } from "../../../src/fuzz/sim/world.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { Acknowledged } from "../../../src/fuzz/targets/core/oracles/acknowledged.ts";
+import { Replicas } from "../../../src/fuzz/targets/core/oracles/replicas.ts";
+import { World } from "../../../src/fuzz/targets/core/world.ts";
 
 describe("acknowledged commands", () => {
   const entry = { term: 1, command: "a" };

@@ -1,13 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
-import { deltaDebug } from "../../../src/fuzz/sim/driver/delta-debugging.ts";
-import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
-import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
-import { formatMove, type Move, parseMove } from "../../../src/fuzz/sim/moves.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
-import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/sim/schedule-file.ts";
+import { formatMove, type Move, parseMove } from "../../../src/fuzz/moves/move.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import type { Schedule } from "../../../src/fuzz/moves/schedule.ts";
+import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/moves/schedule-file.ts";
+import { deltaDebug } from "../../../src/fuzz/moves/shrink/delta-debugging.ts";
+import type { Failure } from "../../../src/fuzz/moves/shrink/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/moves/shrink/shrink.ts";
+import { coreFailureOf } from "../../../src/fuzz/targets/core/core-failure.ts";
+import { replaySchedule } from "../../../src/fuzz/targets/core/schedule.ts";
 import { isLong } from "../../sample.ts";
 
 const serverIndex = fc.nat(4);

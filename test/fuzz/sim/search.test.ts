@@ -1,21 +1,22 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { Corpus } from "../../../src/fuzz/engine/corpus.ts";
 import { search } from "../../../src/fuzz/engine/search.ts";
 import type { Runner } from "../../../src/fuzz/engine/target.ts";
+import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
+import { MovePlanner, type Plan } from "../../../src/fuzz/moves/planner.ts";
+import type { Schedule } from "../../../src/fuzz/moves/schedule.ts";
+import { formatSchedule, parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
+import type { Failure } from "../../../src/fuzz/moves/shrink/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/moves/shrink/shrink.ts";
 import {
   type CheckedDivergence,
   coreTarget,
   defaultParameters,
-} from "../../../src/fuzz/sim/campaign.ts";
-import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
-import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
-import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
-import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
-import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
-import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
-import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
-import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
-import { MovePlanner, type Plan } from "../../../src/fuzz/sim/search/search.ts";
+} from "../../../src/fuzz/targets/core/campaign.ts";
+import { coreFailureOf } from "../../../src/fuzz/targets/core/core-failure.ts";
+import { type CoreRun, coreRunner } from "../../../src/fuzz/targets/core/core-runner.ts";
+import { replaySchedule } from "../../../src/fuzz/targets/core/schedule.ts";
 import { Random } from "../../../src/support/random.ts";
 
 type Run = CoreRun<CheckedDivergence>;

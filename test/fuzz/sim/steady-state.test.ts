@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { propose, type Rules, raftRules } from "../../../src/core/index.ts";
-import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
 import {
   faultFreeParameters,
   type SimulationParameters,
-} from "../../../src/fuzz/sim/parameters.ts";
-import { runExecution } from "../../../src/fuzz/sim/run.ts";
-import { SeededRun } from "../../../src/fuzz/sim/seeded-run.ts";
-import { checkSteadyState } from "../../../src/fuzz/sim/steady-state.ts";
-import { World } from "../../../src/fuzz/sim/world.ts";
+} from "../../../src/fuzz/moves/parameters.ts";
+import { defaultParameters } from "../../../src/fuzz/targets/core/campaign.ts";
+import { runExecution } from "../../../src/fuzz/targets/core/run.ts";
+import { SeededRun } from "../../../src/fuzz/targets/core/seeded-run.ts";
+import { checkSteadyState } from "../../../src/fuzz/targets/core/steady-state.ts";
+import { World } from "../../../src/fuzz/targets/core/world.ts";
 
 /** The property that is violated with these rules; null for none. */
 function violatedWith(

@@ -12,10 +12,13 @@ import {
   takeOutput,
   timeout,
 } from "../../../src/core/index.ts";
-import { textOf } from "../../../src/fuzz/whole-servers/contract/arguments.ts";
-import { Cluster } from "../../../src/fuzz/whole-servers/contract/cluster.ts";
-import { Incarnation, type Place } from "../../../src/fuzz/whole-servers/contract/incarnation.ts";
-import type { Report } from "../../../src/fuzz/whole-servers/contract/report.ts";
+import { textOf } from "../../../src/fuzz/targets/whole-servers/contract/arguments.ts";
+import { Cluster } from "../../../src/fuzz/targets/whole-servers/contract/cluster.ts";
+import {
+  Incarnation,
+  type Place,
+} from "../../../src/fuzz/targets/whole-servers/contract/incarnation.ts";
+import type { Report } from "../../../src/fuzz/targets/whole-servers/contract/report.ts";
 import { HOST_CONTRACT } from "../../../src/prove/code-proof/host-contract.ts";
 
 const servers = ["a", "b", "c"];

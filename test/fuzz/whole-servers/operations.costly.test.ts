@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import type { RunResult } from "../../../src/fuzz/whole-servers/run.ts";
+import type { RunResult } from "../../../src/fuzz/targets/whole-servers/run.ts";
 import * as library from "../../../src/index.ts";
 import { ROOT } from "../../../tools/build/prepare.mjs";
 
@@ -31,7 +31,7 @@ function listOperations(): string[] {
 
 /** @param first code that runs in the simulator's thread before it */
 function startSimulator(first = ""): (seed: number) => Promise<RunResult> {
-  const url = pathToFileURL(join(ROOT, "dist/src/fuzz/whole-servers/worker.js"));
+  const url = pathToFileURL(join(ROOT, "dist/src/fuzz/targets/whole-servers/worker.js"));
   const worker = new Worker(`${first}; import(${JSON.stringify(url)});`, { eval: true });
   const folder = mkdtempSync(join(tmpdir(), "lockstep-operations-"));
   onTestFinished(async () => {

@@ -6,8 +6,8 @@ import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
-import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
-import { chooseSubject, type Subject } from "../../../src/fuzz/whole-servers/subject.ts";
+import type { Simulator } from "../../../src/fuzz/targets/whole-servers/simulator.ts";
+import { chooseSubject, type Subject } from "../../../src/fuzz/targets/whole-servers/subject.ts";
 import { ROOT } from "../../../tools/build/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
 import { StoredSeeds } from "../../stored-seeds.ts";
@@ -37,7 +37,7 @@ async function simulatorWith(name: string, folder: string): Promise<Simulator> {
     writeFileSync(join(folder, file.replace(/ts$/, "js")), code);
   }
   const module = await import(
-    pathToFileURL(join(folder, "src/fuzz/whole-servers/simulator.js")).href
+    pathToFileURL(join(folder, "src/fuzz/targets/whole-servers/simulator.js")).href
   );
   return new module.Simulator();
 }

@@ -14,7 +14,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     planted: [
       {
-        file: "src/fuzz/sim/world.ts",
+        file: "src/fuzz/targets/core/world.ts",
         find: `    const batch = this.#requests.sort(host, server, clients, requests);
     if (batch.commands.length + batch.readers.length === 0) return { type: "unheard" };
 `,
@@ -62,7 +62,7 @@ export const clientDefects: readonly Defect[] = [
     sources: [gitHub("shaj13/raft", 27), gitHub("baidu/braft", 121)],
     planted: [
       {
-        file: "src/fuzz/sim/host.ts",
+        file: "src/fuzz/targets/core/host.ts",
         find: "    this.readers.clear();\n    this.machine = new KeyValueStore({ maxSessions: this.#options.maxSessions });\n",
         by: "    this.readers.clear();\n",
       },
@@ -77,7 +77,7 @@ export const clientDefects: readonly Defect[] = [
     sources: [gitHub("Hoverbear/old-raft-rs", 115)],
     planted: [
       {
-        file: "src/fuzz/sim/execution.ts",
+        file: "src/fuzz/targets/core/execution.ts",
         find: "      if (answer === null || waiting.command !== entry.command) continue;\n",
         by: "      if (answer === null) continue;\n",
       },

@@ -61,7 +61,7 @@ export const progressDefects: readonly Defect[] = [
     ],
     planted: [
       {
-        file: "src/fuzz/sim/timers.ts",
+        file: "src/fuzz/targets/core/timers.ts",
         find: "this.#electionTimeout + this.#random.below(this.#electionSpread + 1)",
         by: "this.#electionTimeout",
       },

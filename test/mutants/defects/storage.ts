@@ -8,7 +8,11 @@ export const storageDefects: readonly Defect[] = [
     kind: "safety",
     sources: [gitHub("datatechnology/cornerstone", 65), gitHub("xnnyygn/xraft", 29)],
     planted: [
-      { file: "src/fuzz/sim/disk.ts", find: "    this.#votedFor = record.votedFor;\n", by: "" },
+      {
+        file: "src/fuzz/targets/core/disk.ts",
+        find: "    this.#votedFor = record.votedFor;\n",
+        by: "",
+      },
     ],
     seenBy: "trace check",
   },
@@ -19,7 +23,7 @@ export const storageDefects: readonly Defect[] = [
     sources: [gitHub("hashicorp/raft", 661), gitHub("willemt/raft", 47)],
     planted: [
       {
-        file: "src/fuzz/sim/disk.ts",
+        file: "src/fuzz/targets/core/disk.ts",
         find: "    this.#currentTerm = record.currentTerm;\n",
         by: "    if (record.votedFor === this.#votedFor) this.#currentTerm = record.currentTerm;\n",
       },
@@ -33,7 +37,7 @@ export const storageDefects: readonly Defect[] = [
     sources: [gitHub("etcd-io/etcd", 22442)],
     planted: [
       {
-        file: "src/fuzz/sim/disk.ts",
+        file: "src/fuzz/targets/core/disk.ts",
         find: `    this.#log.length = record.logChangedFrom - 1;
     for (const entry of record.newEntries) this.#log.push(entry);`,
         by: `    for (const [offset, entry] of record.newEntries.entries()) {
@@ -50,7 +54,7 @@ export const storageDefects: readonly Defect[] = [
     sources: [gitHub("etcd-io/etcd", 14370), gitHub("tikv/tikv", 994)],
     planted: [
       {
-        file: "src/fuzz/sim/world.ts",
+        file: "src/fuzz/targets/core/world.ts",
         find: "    if (!held) this.persist(serverIndex);\n    return true;",
         by: `    for (const message of held ? (host.server?.output.messages.splice(0) ?? []) : []) {
       this.sent.push(message);
@@ -61,7 +65,7 @@ export const storageDefects: readonly Defect[] = [
     return true;`,
       },
       {
-        file: "src/fuzz/sim/seeded-run.ts",
+        file: "src/fuzz/targets/core/seeded-run.ts",
         find: "    if (this.#crashes.crashesInNextStep(serverIndex)) {\n",
         by: "    this.#takeEffects();\n    if (this.#crashes.crashesInNextStep(serverIndex)) {\n",
       },
@@ -75,19 +79,19 @@ export const storageDefects: readonly Defect[] = [
     sources: [gitHub("cockroachdb/cockroach", 37102)],
     planted: [
       {
-        file: "src/fuzz/sim/disk.ts",
+        file: "src/fuzz/targets/core/disk.ts",
         find: "    if (record.logChangedFrom === 0) return;\n",
         by: `    if (record.logChangedFrom === 0) return;
     if (record.lastIndex % 7 === 6) this.#failedFrom = Math.min(this.#failedFrom, record.lastIndex);
 `,
       },
       {
-        file: "src/fuzz/sim/disk.ts",
+        file: "src/fuzz/targets/core/disk.ts",
         find: "  readonly #log: Entry[] = [];\n",
         by: "  readonly #log: Entry[] = [];\n  #failedFrom = Infinity;\n",
       },
       {
-        file: "src/fuzz/sim/disk.ts",
+        file: "src/fuzz/targets/core/disk.ts",
         find: "    return { currentTerm",
         by: `    if (this.#log.length >= this.#failedFrom) this.#log.length = this.#failedFrom - 1;
     this.#failedFrom = Infinity;

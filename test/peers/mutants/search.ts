@@ -1,17 +1,17 @@
 /** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
 
-import { BlockingPipe } from "../../../src/fuzz/adapter/blocking-pipe.ts";
+import { search } from "../../../src/fuzz/engine/search.ts";
+import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
   connectAdapter,
-} from "../../../src/fuzz/adapter/campaign.ts";
-import { OpenQuestion } from "../../../src/fuzz/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../../src/fuzz/adapter/child.ts";
-import { type Adapter, AdapterError } from "../../../src/fuzz/adapter/protocol.ts";
-import { adapterParameters } from "../../../src/fuzz/adapter/run.ts";
-import { TriedSenders } from "../../../src/fuzz/adapter/senders.ts";
-import { search } from "../../../src/fuzz/engine/search.ts";
+} from "../../../src/fuzz/targets/adapter/campaign.ts";
+import { OpenQuestion } from "../../../src/fuzz/targets/adapter/checked-trace.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
+import { type Adapter, AdapterError } from "../../../src/fuzz/targets/adapter/protocol.ts";
+import { adapterParameters } from "../../../src/fuzz/targets/adapter/run.ts";
+import { TriedSenders } from "../../../src/fuzz/targets/adapter/senders.ts";
 
 export interface Budget {
   readonly calls: number;

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { foundFolder } from "../../../src/server/storage/found-folder.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandOf, configurationIn } from "../../../src/core/index.ts";
-import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { openDisk } from "../../../src/server/storage/disk-storage.ts";
 import { systemError } from "../../../src/server/storage/files.ts";
 import { claimFolder, isClaimed } from "../../../src/server/storage/identity.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from "vitest";
-import { MemoryFiles } from "../../../src/fuzz/whole-servers/memory-files.ts";
+import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { wholeText } from "../../../src/server/codec/index.ts";
 import { SnapshotStore } from "../../../src/server/storage/snapshot-store.ts";
 import type { SnapshotInfo } from "../../../src/server/storage/snapshots.ts";

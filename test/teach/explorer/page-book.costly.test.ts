@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { describeTime, summarize } from "../../../src/fuzz/sim/elections/curves.ts";
-import { runTrials } from "../../../src/fuzz/sim/elections/trial.ts";
+import { describeTime, summarize } from "../../../src/fuzz/targets/core/elections/curves.ts";
+import { runTrials } from "../../../src/fuzz/targets/core/elections/trial.ts";
 import { MANUAL } from "../../../tools/build/page.mjs";
 import { PAGE_FILES } from "../../docs/book/book.ts";
 import { isLong, sampled } from "../../sample.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { createCompiledEngine } from "../../../trace-check/index.ts";
 import { record } from "../../trace-check/record.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { type ExecutionTrace, runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { executionHeader } from "../../../src/fuzz/sim/execution-header.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
-import { runExecution } from "../../../src/fuzz/sim/run.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
+import { type ExecutionTrace, runCampaign } from "../../../src/fuzz/targets/core/campaign.ts";
+import { executionHeader } from "../../../src/fuzz/targets/core/execution-header.ts";
+import { runExecution } from "../../../src/fuzz/targets/core/run.ts";
 import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
 import { createCompiledEngine, type Divergence, Watch } from "../../../trace-check/index.ts";
 import { isLong } from "../../sample.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { raftRules } from "../../../src/core/index.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { record } from "../record.ts";
 import { byHandler } from "./by-handler.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
 import { checkLoadedTrace } from "../../../trace-check/search/steps/watch.ts";
 import { sampled } from "../../sample.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Rules } from "../../../src/core/index.ts";
-import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { forgetRule } from "../../../src/fuzz/moves/forgotten-rules.ts";
 import { isSoak } from "../../sample.ts";
 import { StoredSeeds } from "../../stored-seeds.ts";
 import { randomFrom } from "../damage/correct-runs.ts";

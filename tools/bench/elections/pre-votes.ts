@@ -1,5 +1,5 @@
 import type { Server, ServerId } from "../../../src/core/index.ts";
-import type { PreVotes, TrialCluster } from "../../../src/fuzz/sim/elections/trial.ts";
+import type { PreVotes, TrialCluster } from "../../../src/fuzz/targets/core/elections/trial.ts";
 import { HeardPeers } from "../../../src/server/host/heard-peers.ts";
 import { PreVote } from "../../../src/server/host/pre-vote.ts";
 import type { LogEnd } from "../../../src/server/transport/transport.ts";

@@ -13,9 +13,9 @@ import {
   type Step,
   takeOutput,
 } from "../../../core/index.ts";
+import { forgetRule } from "../../../fuzz/moves/forgotten-rules.ts";
 import { storedOf } from "../../../fuzz/replay/server-state.ts";
 import { type ReplayStep, takeStep } from "../../../fuzz/replay/take-step.ts";
-import { forgetRule } from "../../../fuzz/sim/forgotten-rules.ts";
 import type { TraceEvent } from "../../../trace/format.ts";
 import { createRecorder } from "../../../trace/recorder.ts";
 

@@ -1,7 +1,11 @@
 /** The checker compares the commands that were applied with the log. This finds those that were not. */
-import { isObject, type Summary, withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
+import {
+  isObject,
+  type Summary,
+  withNormalizedNames,
+} from "../../../fuzz/targets/adapter/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
 
 /**
  * Fails a call that raises lastApplied over more commands than it gives to the state machine.

@@ -1,7 +1,10 @@
 /** What the lab checks besides the specification, from what the skeleton has observed. */
-import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
-import type { AdvisedViolation, ExtraChecker } from "../../../fuzz/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
+import type { Fields, Summary } from "../../../fuzz/targets/adapter/answer.ts";
+import type {
+  AdvisedViolation,
+  ExtraChecker,
+} from "../../../fuzz/targets/adapter/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { checkApplied } from "./applied.ts";
 import { causeOfException } from "./exception-causes.ts";

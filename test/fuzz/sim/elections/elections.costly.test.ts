@@ -1,12 +1,16 @@
 /** The manual and the book show what the experiment gives. With `-u`, their pictures are written. */
 import { expect, test } from "vitest";
-import { describeTime, drawCurves, summarize } from "../../../../src/fuzz/sim/elections/curves.ts";
+import {
+  describeTime,
+  drawCurves,
+  summarize,
+} from "../../../../src/fuzz/targets/core/elections/curves.ts";
 import {
   type Experiment,
   PAPER_DELAY,
   runTrials,
   TRIALS,
-} from "../../../../src/fuzz/sim/elections/trial.ts";
+} from "../../../../src/fuzz/targets/core/elections/trial.ts";
 import { Random } from "../../../../src/support/random.ts";
 import { measureElections } from "../../../../tools/bench/elections.ts";
 import { ROOT, readDocument } from "../../../docs/documents.ts";

@@ -1,11 +1,11 @@
 /** The shape of the paper's Figure 16. The seeds are fixed. */
 import { expect, test } from "vitest";
-import { summarize } from "../../../../src/fuzz/sim/elections/curves.ts";
+import { summarize } from "../../../../src/fuzz/targets/core/elections/curves.ts";
 import {
   type Experiment,
   PAPER_DELAY,
   runTrials,
-} from "../../../../src/fuzz/sim/elections/trial.ts";
+} from "../../../../src/fuzz/targets/core/elections/trial.ts";
 import { makePreVotes } from "../../../../tools/bench/elections/pre-votes.ts";
 
 function measure(timeouts: Experiment["timeouts"], count: number, more: Partial<Experiment> = {}) {

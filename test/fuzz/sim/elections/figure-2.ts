@@ -1,7 +1,7 @@
 /** The same trial with only the paper's rules for elections, and none of our core. */
 
-import type { Experiment } from "../../../../src/fuzz/sim/elections/trial.ts";
-import { EventQueue } from "../../../../src/fuzz/sim/event-queue.ts";
+import type { Experiment } from "../../../../src/fuzz/targets/core/elections/trial.ts";
+import { EventQueue } from "../../../../src/fuzz/targets/core/event-queue.ts";
 import type { Random } from "../../../../src/support/random.ts";
 
 interface Voter {

@@ -1,4 +1,4 @@
-import { Network } from "../../../../src/fuzz/whole-servers/network.ts";
+import { Network } from "../../../../src/fuzz/targets/whole-servers/network.ts";
 import type { Address } from "../../../../src/server/transport/address.ts";
 
 type Socket = ReturnType<Network["connect"]>;

@@ -1,9 +1,9 @@
 /** Runs unchanged servers on the simulator's platform, which takes over this thread. */
 import { parentPort } from "node:worker_threads";
-import { Clock, Process } from "../../../../src/fuzz/whole-servers/clock.ts";
-import { Disk } from "../../../../src/fuzz/whole-servers/disk.ts";
-import { Kernel } from "../../../../src/fuzz/whole-servers/kernel.ts";
-import { enter } from "../../../../src/fuzz/whole-servers/platform.ts";
+import { Clock, Process } from "../../../../src/fuzz/targets/whole-servers/clock.ts";
+import { Disk } from "../../../../src/fuzz/targets/whole-servers/disk.ts";
+import { Kernel } from "../../../../src/fuzz/targets/whole-servers/kernel.ts";
+import { enter } from "../../../../src/fuzz/targets/whole-servers/platform.ts";
 import type { NodeServer } from "../../../../src/server/node-server.ts";
 import { startServer } from "../../../../src/server/start-server.ts";
 import { FrameSender } from "../../../../src/server/transport/frame-sender.ts";

@@ -10,12 +10,12 @@ import {
   type Server,
   type ServerId,
 } from "../../../../core/index.ts";
+import { serverIndexOf } from "../../../../fuzz/moves/cluster.ts";
 import { isOfCore, type MoveType } from "../../../../fuzz/moves/kinds.ts";
-import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
-import type { Move } from "../../../../fuzz/sim/moves.ts";
-import type { ScheduledCluster, ServerView } from "../../../../fuzz/sim/search/cluster.ts";
-import { Scheduler } from "../../../../fuzz/sim/search/scheduler.ts";
-import { storedSwitches } from "../../../../fuzz/sim/search/switches.ts";
+import type { Move } from "../../../../fuzz/moves/move.ts";
+import type { ScheduledCluster, ServerView } from "../../../../fuzz/moves/scheduler/cluster.ts";
+import { Scheduler } from "../../../../fuzz/moves/scheduler/scheduler.ts";
+import { storedSwitches } from "../../../../fuzz/moves/scheduler/switches.ts";
 import type { Random } from "../../../../support/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import { ACTION, RULE, type RuleName } from "../../../../trace/protocol/index.ts";

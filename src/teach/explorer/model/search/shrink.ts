@@ -1,6 +1,6 @@
 /** Removes the steps that a violation does not need, and renames servers and commands in order. */
 import type { ServerId } from "../../../../core/index.ts";
-import { deltaDebug } from "../../../../fuzz/sim/driver/delta-debugging.ts";
+import { deltaDebug } from "../../../../fuzz/moves/shrink/delta-debugging.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
 import type { Start } from "./start.ts";

@@ -14,13 +14,13 @@ import {
   type Step,
   takeOutput,
 } from "../../../../core/index.ts";
+import { serverIndexOf } from "../../../../fuzz/moves/cluster.ts";
+import { forgetRule } from "../../../../fuzz/moves/forgotten-rules.ts";
+import { Verdict } from "../../../../fuzz/moves/violation.ts";
 import { takeStep } from "../../../../fuzz/replay/take-step.ts";
-import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
-import { Disk } from "../../../../fuzz/sim/disk.ts";
-import { forgetRule } from "../../../../fuzz/sim/forgotten-rules.ts";
-import { Invariants } from "../../../../fuzz/sim/oracles/invariants.ts";
-import { Verdict } from "../../../../fuzz/sim/oracles/violation.ts";
-import { recordStep } from "../../../../fuzz/sim/step-record.ts";
+import { Disk } from "../../../../fuzz/targets/core/disk.ts";
+import { Invariants } from "../../../../fuzz/targets/core/oracles/invariants.ts";
+import { recordStep } from "../../../../fuzz/targets/core/step-record.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
 import type { Start } from "./start.ts";

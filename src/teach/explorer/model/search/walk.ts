@@ -1,6 +1,6 @@
 /** One walk from the start of a search. It ends at a wanted violation. */
-import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
-import { SentMessages } from "../../../../fuzz/sim/network.ts";
+import { serverIndexOf } from "../../../../fuzz/moves/cluster.ts";
+import { SentMessages } from "../../../../fuzz/moves/network.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice, Planned } from "../move.ts";
 import type { Trial } from "./trial.ts";

@@ -1,13 +1,17 @@
 /** The paper's Figure 16, for the reader to try. The real core runs each trial, here in the page. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { describeTime, drawCurves, summarize } from "../../../../fuzz/sim/elections/curves.ts";
+import {
+  describeTime,
+  drawCurves,
+  summarize,
+} from "../../../../fuzz/targets/core/elections/curves.ts";
 import {
   type Experiment,
   GIVE_UP_AFTER,
   PAPER_DELAY,
   runTrial,
   TRIALS,
-} from "../../../../fuzz/sim/elections/trial.ts";
+} from "../../../../fuzz/targets/core/elections/trial.ts";
 
 /** The picture of the book whose place this takes. */
 export const ELECTIONS_FIGURE = "figures/elections.svg";

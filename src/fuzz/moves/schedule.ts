@@ -1,0 +1,26 @@
+import type { Move } from "./kinds.ts";
+import type { SimulationParameters } from "./parameters.ts";
+
+/** An execution that needs no seed: the parameters of a cluster, and all its moves. */
+export interface Schedule {
+  readonly parameters: SimulationParameters;
+  /** The rule that the servers forget; null for none. */
+  readonly forgotten: string | null;
+  readonly moves: readonly Move[];
+  /** For our own Raft: the faults end after the moves, and a run with this seed must make progress. */
+  readonly healingSeed?: number;
+  /** For another Raft. */
+  readonly adapter?: {
+    readonly seed: number;
+    /** Whether progress is checked after the moves. */
+    readonly heals: boolean;
+    /** Whether the servers that the moves leave down stay down then. Otherwise `downForGood` counts. */
+    readonly staysDown?: boolean;
+    /** Whether `LeaderIsFollowed` is demanded then. */
+    readonly demandsFollowing?: boolean;
+    /** Whether `LastEntryCommits` is demanded then. */
+    readonly demandsLastEntry?: boolean;
+    /** Other failures of the Raft, which a replay must go past to reach its own. */
+    readonly skips?: readonly string[];
+  };
+}

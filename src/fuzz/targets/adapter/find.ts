@@ -1,0 +1,145 @@
+/** Turns a failure of another Raft into a short counterexample. */
+
+import type { Schedule } from "../../moves/schedule.ts";
+import { parseSchedule } from "../../moves/schedule-file.ts";
+import { explain, type Find } from "../../moves/shrink/explain.ts";
+import { READABLE_MOVES } from "../../moves/shrink/shrink.ts";
+import { type Counterexample, counterexampleOf } from "./counterexample.ts";
+import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
+import { failureOf } from "./failure.ts";
+import { keepsCause } from "./failure-cause.ts";
+import { shrinkableHang } from "./hang.ts";
+import { type Origin, searchForHarm, seekingHarm } from "./harm.ts";
+import { AdapterError, Interrupted } from "./protocol.ts";
+import { replay, scheduleOf } from "./replay.ts";
+import type { AdapterWorld, Subject } from "./world.ts";
+
+type Repeated = ReturnType<Find<Counterexample>["repeat"]>;
+
+/** Under a time limit: the share of one step, if another must follow it. */
+const FIRST_SHARE = 0.6;
+
+/** The shortest run so far. It is reported if the adapter can answer no more calls. */
+class BestSoFar {
+  #world: AdapterWorld | null = null;
+  #moves = Number.POSITIVE_INFINITY;
+
+  readonly offer = (world: AdapterWorld): void => {
+    const { length } = scheduleOf(world).moves;
+    if (length < this.#moves) [this.#world, this.#moves] = [world, length];
+  };
+
+  /** @param known the counterexample if no run was offered @param unfinished a sentence */
+  async describeAfter(
+    error: unknown,
+    known: Counterexample,
+    unfinished: string,
+  ): Promise<Counterexample> {
+    if (!(error instanceof AdapterError || error instanceof Interrupted)) throw error;
+    const best = this.#world === null ? known : await counterexampleOf(this.#world);
+    const why = error instanceof Interrupted ? "It was interrupted." : error.message;
+    return { ...best, warning: `${unfinished} ${why}` };
+  }
+}
+
+/**
+ * A failed run of a search, or of a replay.
+ *
+ * @param harmMoves the limit of the search for harm. Without it, the result does not mention harm
+ */
+export function findOf(
+  subject: Subject,
+  unshrunk: Counterexample,
+  harmMoves?: number,
+): Find<Counterexample> {
+  const best = new BestSoFar();
+  return {
+    repeat: async () => {
+      if (unshrunk.property === "NeverHangs") return await shrinkableHang(subject, unshrunk);
+      const world = await repeatCheaply(subject, parseSchedule(unshrunk.schedule));
+      if (world.violation === null)
+        return { counterexample: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
+
+      const seekHarm = (short: Counterexample, clusterOf?: Origin["clusterOf"]) =>
+        harmFindOf(subject, short, { long: scheduleOf(world), clusterOf }, harmMoves);
+      const seeksHarm = Boolean(harmMoves) && unshrunk.firstWrongStep !== null;
+      return {
+        ...(await shrinkable(seeksHarm ? withFirstShare(subject) : subject, world, best)),
+        seekHarm,
+      };
+    },
+    counterexampleAfter: (error) =>
+      best.describeAfter(error, unshrunk, "The failure could not be shrunk to the end."),
+  };
+}
+
+/** Many stalls need no move at all. If the cause is known, that saves several long replays. */
+async function repeatCheaply(subject: Subject, schedule: Schedule): Promise<AdapterWorld> {
+  const isLongStall = schedule.adapter?.heals && schedule.moves.length > READABLE_MOVES;
+  if (isLongStall && subject.cause !== undefined) {
+    const calm = await replay(subject, { ...schedule, moves: [] });
+    if (await keepsCause(subject, calm)) return calm;
+  }
+  return await replay(subject, schedule);
+}
+
+/** Shrinks a failed run and describes it. */
+export function explainFailure(subject: Subject, world: AdapterWorld): Promise<Counterexample> {
+  return explain({ repeat: () => shrinkable(subject, world) });
+}
+
+/**
+ * Continues from a broken rule to its harm, within `moves` moves. Without `moves` the
+ * counterexample stays as it is.
+ */
+export function harmFindOf(
+  subject: Subject,
+  counterexample: Counterexample,
+  origin: Origin,
+  moves?: number,
+): Find<Counterexample> {
+  const { firstWrongStep, warning, schedule } = counterexample;
+  const best = new BestSoFar();
+  return {
+    repeat: async () => {
+      if (moves === undefined || firstWrongStep === null || warning !== null)
+        return { counterexample };
+      if (moves === 0) return { counterexample: { ...counterexample, movesWithoutHarm: 0 } };
+
+      const found = await searchForHarm(
+        withFirstShare(subject),
+        parseSchedule(schedule),
+        origin,
+        moves,
+      );
+      if (found.world === null)
+        return { counterexample: { ...counterexample, movesWithoutHarm: found.moves } };
+      return await shrinkable(seekingHarm(subject), found.world, best);
+    },
+    counterexampleAfter: (error) =>
+      best.describeAfter(error, counterexample, "The search for harm did not reach its end."),
+  };
+}
+
+function withFirstShare(subject: Subject): Subject {
+  return { ...subject, deadline: subject.deadline?.share(FIRST_SHARE) };
+}
+
+/** The failure for the shrinker. A hang, or a run that does not repeat, is reported at once. */
+async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFar): Repeated {
+  best?.offer(world);
+  // Only `findOf` shortens the time for an answer. Without that, each attempt would take all of it.
+  if (world.violation?.property === "NeverHangs")
+    return { counterexample: await counterexampleOf(world) };
+  const warning = await differenceOnRepeat(subject, world);
+  if (warning !== null) return { counterexample: { ...(await counterexampleOf(world)), warning } };
+  const counterexampleFor = async (short: Schedule) => {
+    for (const schedule of [short, scheduleOf(world)]) {
+      await subject.adapter.takeOutput();
+      const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
+      if (replayed.violation !== null) return await counterexampleOf(replayed);
+    }
+    return { ...(await counterexampleOf(world)), warning: DID_NOT_REPEAT };
+  };
+  return { failure: failureOf(subject, world, { onAlike: best?.offer }), counterexampleFor };
+}

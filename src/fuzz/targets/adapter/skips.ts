@@ -1,0 +1,89 @@
+/**
+ * The known failures that a run goes past, so that they do not hide others. Each has a name:
+ *
+ * - A safe design, or a rule in one handler, is waived as by `--allow`.
+ * - An exception from one place stops its server, as a crash does.
+ * - One kind of stall ends its phase without faults, and not the run.
+ * - A property of progress on which no other relies is not demanded.
+ * - If a failed write is ignored, no write fails.
+ *
+ * A saved schedule may also name a whole rule, or the message of an exception from any place.
+ */
+import { type AllowedRule, isAllowable } from "../../../../trace-check/index.ts";
+import { EXCEPTION, nameException, nameMessage } from "./exceptions.ts";
+
+/** A server that throws again after each restart would keep its run from ending. */
+const MAX_EXCEPTIONS = 20;
+
+/** The cause of a restart that loses something only after a fault of the storage. */
+export const IGNORES_FAILED_WRITE = "a failed write is ignored";
+
+/** The name by which a run skips one kind of stall. */
+export function nameStallCase(property: string, stall: string): string {
+  return `${property}@${stall}`;
+}
+
+/** Whether a server may stop in any call. Its calls cannot be sent in batches then. */
+export function skipsExceptions(names: readonly string[] | undefined): boolean {
+  return names?.some((name) => name.startsWith(EXCEPTION)) === true;
+}
+
+/** Those of these names that `--allow` takes. */
+export function listRules(names: readonly string[] = []): readonly string[] {
+  return names.filter(isAllowable);
+}
+
+/** What one run may skip, and what it has skipped. */
+export class Skips {
+  readonly #names: readonly string[];
+  readonly #exceptions: string[] = [];
+  readonly #demands = new Set<string>();
+
+  constructor(names: readonly string[] = []) {
+    this.#names = names;
+  }
+
+  has(name: string): boolean {
+    return this.#names.includes(name);
+  }
+
+  /** Whether some kind of stall of this property is skipped. */
+  hasStallOf(property: string): boolean {
+    return this.#names.some((name) => name.startsWith(nameStallCase(property, "")));
+  }
+
+  /** Whether the run goes on after this exception. */
+  skipException(explanation: string): boolean {
+    const isKnown = this.has(nameException(explanation)) || this.has(nameMessage(explanation));
+    if (!isKnown || this.#exceptions.length === MAX_EXCEPTIONS) return false;
+    this.#exceptions.push(explanation);
+    return true;
+  }
+
+  /** Whether a phase without faults leaves out this demand. */
+  skipDemand(property: string): boolean {
+    if (this.has(property)) this.#demands.add(property);
+    return this.has(property);
+  }
+
+  /**
+   * What a replay must skip to take the same course.
+   *
+   * @param ending whether the replay demands progress, and the explanation of its failure
+   */
+  listUsed(
+    allowed: readonly AllowedRule[],
+    ending: { heals: boolean; failure: string },
+  ): readonly string[] {
+    const others = this.#names.filter(
+      (name) =>
+        allowed.some(({ rule, count }) => rule === name && count > 0) ||
+        (ending.heals && this.#demands.has(name)),
+    );
+    // An edit moves the lines. So a place is stored only if the failure has the same message.
+    const exceptions = this.#exceptions.map((each) =>
+      nameMessage(each) === nameMessage(ending.failure) ? nameException(each) : nameMessage(each),
+    );
+    return [...others, ...new Set(exceptions)];
+  }
+}

@@ -1,0 +1,44 @@
+/** The operator restarts servers with settings that could change what a command means. */
+import { SessionClient } from "../../../../server/client/session-client.ts";
+import { encodeCommand } from "../../../../server/state-machine/index.ts";
+import { addressesOf } from "../computer.ts";
+import type { Operator } from "../operator.ts";
+import type { Task } from "./task.ts";
+
+/** More than the lowest `maxSessions` of a server. */
+const SESSIONS = 8;
+
+/** Each client writes twice. By its second write, a low limit has ended its session. */
+async function writeInSessions({ world, members, clients }: Operator): Promise<void> {
+  const options = { servers: addressesOf(members), timeoutMilliseconds: 3000 };
+  const writers = Array.from({ length: SESSIONS }, () => new SessionClient(options));
+  world.narrate(`${SESSIONS} clients write in sessions`);
+
+  for (const [turn, writer] of [...writers, ...writers].entries()) {
+    const key = `session-${world.timeline.length}-${turn}`;
+    const put = encodeCommand({ operation: { type: "put", key, value: key } });
+    await world.retry("no command of a session is acknowledged", () => writer.propose(put));
+    clients.acknowledged.push(key);
+  }
+  for (const writer of writers) writer.close();
+}
+
+export const OTHER_SETTINGS: Task = {
+  name: "restart a server without its wrapper, and then with other limits",
+  async run(operator) {
+    const { world, members } = operator;
+    await writeInSessions(operator);
+    await operator.expectService();
+
+    const computer = world.random.pick(members);
+    world.narrate(`${computer.id} is started without its SessionMachine`);
+    world.countFault("a start without the wrapper");
+    const refusal = await computer.tryToStart({ lacksWrapper: true });
+    if (!refusal?.includes("Wrap the state machine in a SessionMachine")) {
+      world.fail("StatesAgree", `${computer.id} does not ask for its missing SessionMachine`);
+    }
+
+    await computer.start();
+    await operator.underFaults(() => writeInSessions(operator));
+  },
+};
