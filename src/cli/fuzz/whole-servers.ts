@@ -21,7 +21,6 @@ import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 import type { OwnRuns } from "./own-reports.ts";
 import { keepGoing, runSearch } from "./search.ts";
 
-export { WholeServers };
 
 interface Failure extends Violation {
   readonly seed: number;

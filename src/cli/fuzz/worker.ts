@@ -31,7 +31,7 @@ export type Job =
 async function openRunner(job: Job): Promise<Runner<Plan, unknown>> {
   if (job.kind === "whole-servers") {
     // The single file leaves this module out.
-    const { WholeServers } = await import("./whole-servers.ts");
+    const { WholeServers } = await import("../../fuzz/targets/whole-servers/target.ts");
     return new WholeServers(job.settings).runner;
   }
   if (job.kind === "core") {

@@ -44,6 +44,8 @@ export const PROGRESS_PROPERTIES = [
 export interface PhasePlan {
   /** May inject faults. */
   between?(): Promise<void>;
+  /** The run ends after so many phases, even if some minorities were never down. */
+  readonly maxPhases?: number;
   /** It may choose from `all`, and so give a minority a second phase. */
   choose(untried: readonly Minority[], all: readonly Minority[]): Minority;
 }
@@ -61,7 +63,7 @@ export async function checkProgress(
   // The empty minority is the phase with all servers up. The list changes with the members.
   const all = () => [...minoritiesOf(world), []];
   let repeats = 0;
-  while (canCheckProgress(world)) {
+  for (let phase = 1; canCheckProgress(world); phase++) {
     const choices = all();
     // A change of members may have removed the servers of all untried minorities.
     const untried = choices.some(isUntried) ? choices.filter(isUntried) : [[]];
@@ -71,6 +73,7 @@ export async function checkProgress(
     tried.add(down.join());
     await checkProgressWithout(world, down, limits);
     if (!canCheckProgress(world) || tried.size === MAX_PHASES || !all().some(isUntried)) return;
+    if (phase === plan.maxPhases) return;
     await plan.between?.();
   }
 }

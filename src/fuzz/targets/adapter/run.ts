@@ -3,6 +3,7 @@
  * without faults.
  */
 
+import { listHardMinorities } from "./hard-endings.ts";
 import { Random, scatter } from "../../../support/random.ts";
 import type { FaultCounts } from "../../moves/faults.ts";
 import type { Move } from "../../moves/move.ts";
@@ -34,10 +35,19 @@ const ENTRIES_BETWEEN_SNAPSHOTS = [0, 1, 1, 1, 2, 2, 2, 4, 4, 4, 4, 8, 8, 8, 12,
 /** How many moves with faults come between two phases without faults. One number is drawn. */
 const MOVES_BETWEEN_PHASES = [20, 60, 120, 200];
 
+/**
+ * How many phases without faults a run has at most. One number is drawn. Short runs try more
+ * clusters and settings with the same calls.
+ */
+const PHASES = [1, 2, 2, 4];
+
+/** In thousandths: the rounds that end the faults, if an election would be hard just then. */
+const HARD_ENDING_RATE = 200;
+
 /** In thousandths: the runs that have a slow write, if the adapter offers `writesLater`. */
 const SLOW_WRITE_RATE = 500;
 
-/** The slow server must catch up. The run has checked changes and transfers already. */
+/** The slow server must catch up. Other phases check changes and transfers. */
 const AFTER_SLOW_WRITE: ProgressLimits = { ...PROGRESS_LIMITS, lastProperty: "FollowersCatchUp" };
 
 /** A failure may be due to a slow write within so many moves before it. */
@@ -117,11 +127,14 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   world.onMove = observe;
   // Another seed than the scheduler's, so that the two do not draw the same numbers.
   const random = new Random(~plan.choices);
+  // The lab's grades rest on runs that try each minority. A schedule of the corpus gets that too.
+  const isExhaustive = subject.extraChecker !== undefined || plan.newMoves === 0;
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
       if (scheduler.endsEarly()) return;
+      if (!isExhaustive && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0) return;
     }
   };
   const outcome = () => ({
@@ -142,7 +155,11 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
     await checkProgress(world, {
       // A plan without new moves gets no faults between its phases either.
       between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
-      choose: (untried, all) => scheduler.chooseDown(untried, all),
+      choose: (untried, all) => {
+        const hard = isExhaustive ? [] : listHardMinorities(world);
+        return hard.length > 0 ? random.pick(hard) : scheduler.chooseDown(untried, all);
+      },
+      ...(!isExhaustive && { maxPhases: random.pick(PHASES) }),
     });
 
     // The slow write comes last, and the corpus does not get it. So it takes nothing from the
