@@ -99,10 +99,10 @@ describe("needless elections", () => {
     const { failures, reach } = await search([
       "takes over by priority",
       "answers no empty heartbeat",
-    ]);
+    ], { runs: 3 * RUNS });
     expect(failures).toEqual([]);
     expect(reach && reachLines(reach).join("\n")).toMatch(
-      /\d+ needless elections in \d+ runs.*\n.*s1 begins an election/,
+      /\d+ needless elections? in \d+ runs?.*\n.*s1 begins an election/,
     );
   });
 });

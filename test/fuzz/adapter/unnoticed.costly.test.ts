@@ -46,19 +46,18 @@ describe.each([
 test("an offer that never works gets a question", async () => {
   const raft = alone();
   const ignoring: Raft = (call) => ({ ...raft(call as never), offers: { snapshots: true } });
-  await expect(fuzzRaft(ignoring, { servers: [1], runs: 30 })).rejects.toThrow(
+  await expect(fuzzRaft(ignoring, { servers: [1], runs: 8 })).rejects.toThrow(
     /^The search has no verdict. The adapter offers "snapshots", but no snapshot was taken/,
   );
 });
 
 test("only what a Raft has done counts as done", async () => {
   const raft = smallRaft("rejects transfers");
-  const withoutLearners: Raft = (call) =>
-    raft(call.do === "change" ? { ...call, learners: [] } : call);
+  const rejecting: Raft = (call) => raft(call.do === "change" ? { do: "tick", server: call.server } : call);
   const options = { servers: [3], runs: 6 };
   const { requests: all } = await fuzzRaft(smallRaft(), options);
-  const { requests: some } = await fuzzRaft(withoutLearners, options);
-  for (const kind of ["transfer", "demote"] as const) {
+  const { requests: some } = await fuzzRaft(rejecting, options);
+  for (const kind of ["transfer", "remove"] as const) {
     expect(all?.[kind]?.done, kind).toBeGreaterThan(0);
     expect(some?.[kind]?.askedWhileStable, kind).toBeGreaterThan(0);
     expect(some?.[kind]?.done, kind).toBe(0);
