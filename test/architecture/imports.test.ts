@@ -77,7 +77,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "src/fuzz/history",
     "trace-check",
   ],
-  "src/fuzz/labrpc": ["src/fuzz/targets/core", "src/fuzz/maelstrom", "src/fuzz/moves", "trace-check"],
+  "src/fuzz/labrpc": [
+    "src/fuzz/targets/core",
+    "src/fuzz/maelstrom",
+    "src/fuzz/moves",
+    "trace-check",
+  ],
   "src/fuzz/replay": ["src/core", "src/trace", "src/tla/engine"],
   "src/teach/lab": ["src/fuzz/targets/adapter", "src/fuzz/moves", "src/trace"],
   "src/teach/exercises": [

@@ -37,7 +37,7 @@ import {
 } from "./plants.ts";
 import { buildRaftRs } from "./rust-driver.ts";
 
-const RUNS = chooseCount({ long: 25, soak: 1000 });
+const RUNS = chooseCount({ long: 40, soak: 1000 });
 const MAX_RUNS_FOR_A_BUG = 1000;
 const LONG = { timeout: 3_600_000 };
 

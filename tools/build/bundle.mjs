@@ -89,7 +89,11 @@ const leaveOut = {
       const module = relative(cli, resolve(resolveDir, path)).replaceAll(sep, "/");
       const isOtherCommand =
         importer === join(cli, "commands.ts") && !Object.values(COMMANDS).includes(module);
-      const isOtherOption = ["fuzz/whole-servers.ts", "../fuzz/targets/whole-servers/target.ts", "model/accept.ts"].includes(module);
+      const isOtherOption = [
+        "fuzz/whole-servers.ts",
+        "../fuzz/targets/whole-servers/target.ts",
+        "model/accept.ts",
+      ].includes(module);
       return isOtherCommand || isOtherOption ? { external: true } : null;
     });
   },

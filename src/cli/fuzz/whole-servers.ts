@@ -21,7 +21,6 @@ import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 import type { OwnRuns } from "./own-reports.ts";
 import { keepGoing, runSearch } from "./search.ts";
 
-
 interface Failure extends Violation {
   readonly seed: number;
   /** The run's timeline. Users' scripts read it from the JSON report by this name. */

@@ -96,10 +96,10 @@ describe("needless elections", () => {
   });
 
   test("are only counted if a silent follower takes over by its priority", async () => {
-    const { failures, reach } = await search([
-      "takes over by priority",
-      "answers no empty heartbeat",
-    ], { runs: 3 * RUNS });
+    const { failures, reach } = await search(
+      ["takes over by priority", "answers no empty heartbeat"],
+      { runs: 3 * RUNS },
+    );
     expect(failures).toEqual([]);
     expect(reach && reachLines(reach).join("\n")).toMatch(
       /\d+ needless elections? in \d+ runs?.*\n.*s1 begins an election/,

@@ -53,7 +53,8 @@ test("an offer that never works gets a question", async () => {
 
 test("only what a Raft has done counts as done", async () => {
   const raft = smallRaft("rejects transfers");
-  const rejecting: Raft = (call) => raft(call.do === "change" ? { do: "tick", server: call.server } : call);
+  const rejecting: Raft = (call) =>
+    raft(call.do === "change" ? { do: "tick", server: call.server } : call);
   const options = { servers: [3], runs: 6 };
   const { requests: all } = await fuzzRaft(smallRaft(), options);
   const { requests: some } = await fuzzRaft(rejecting, options);

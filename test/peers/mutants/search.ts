@@ -1,7 +1,7 @@
 /** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
 
-import type { Plan } from "../../../src/fuzz/moves/planner.ts";
 import { search } from "../../../src/fuzz/engine/search.ts";
+import type { Plan } from "../../../src/fuzz/moves/planner.ts";
 import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
 import {
   ADAPTER_SIZES,

@@ -3,7 +3,6 @@
  * without faults.
  */
 
-import { listHardMinorities } from "./hard-endings.ts";
 import { Random, scatter } from "../../../support/random.ts";
 import type { FaultCounts } from "../../moves/faults.ts";
 import type { Move } from "../../moves/move.ts";
@@ -12,6 +11,7 @@ import type { Plan, SearchedRun } from "../../moves/planner.ts";
 import type { Schedule } from "../../moves/schedule.ts";
 import { Scheduler } from "../../moves/scheduler/scheduler.ts";
 import { storedSwitches } from "../../moves/scheduler/switches.ts";
+import { listHardMinorities } from "./hard-endings.ts";
 import { canCheckProgress } from "./phase.ts";
 import {
   checkProgress,
@@ -134,7 +134,8 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
       if (scheduler.endsEarly()) return;
-      if (!isExhaustive && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0) return;
+      if (!isExhaustive && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0)
+        return;
     }
   };
   const outcome = () => ({
