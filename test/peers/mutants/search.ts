@@ -10,7 +10,11 @@ import {
 } from "../../../src/fuzz/targets/adapter/campaign.ts";
 import { OpenQuestion } from "../../../src/fuzz/targets/adapter/checked-trace.ts";
 import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
-import { type Adapter, AdapterError } from "../../../src/fuzz/targets/adapter/protocol.ts";
+import {
+  type Adapter,
+  AdapterError,
+  Interrupted,
+} from "../../../src/fuzz/targets/adapter/protocol.ts";
 import { adapterParameters } from "../../../src/fuzz/targets/adapter/run.ts";
 import { TriedSenders } from "../../../src/fuzz/targets/adapter/senders.ts";
 
@@ -28,7 +32,7 @@ export interface Report {
   readonly calls: number;
 }
 
-/** Null if nothing is reported. The run in which the budget ends is finished. */
+/** Null if nothing is reported. */
 export async function searchWithin(
   command: string,
   budget: Budget,
@@ -41,6 +45,7 @@ export async function searchWithin(
   const { seed } = budget;
   let calls = 0;
   const adapter = watchCalls(child, (call) => {
+    if (calls === budget.calls) throw new Interrupted();
     calls++;
     onCall(call);
   });
@@ -57,16 +62,18 @@ export async function searchWithin(
       if (run.question !== undefined) throw new AdapterError(run.question);
       return run;
     };
-    const isOver = () => calls >= budget.calls;
-    const found = await search({ ...target, runner, isOver }, { seed, runs: budget.calls });
+    const found = await search({ ...target, runner }, { seed, runs: budget.calls }).catch(
+      (error: unknown) => {
+        if (error instanceof Interrupted) return null;
+        throw error;
+      },
+    );
     if (found !== null) return { by: found.property, calls: calls + (calls - callsBeforeRun) };
 
     target.reportOf([]);
     return null;
   } catch (error) {
-    // A question about the whole search comes at its end, whatever the budget.
-    if (error instanceof OpenQuestion)
-      return { by: "a question", calls: Math.min(calls, budget.calls) };
+    if (error instanceof OpenQuestion) return { by: "a question", calls };
     if (error instanceof AdapterError) return { by: "exit code 2", calls };
     throw error;
   } finally {
