@@ -60,7 +60,8 @@ const REJECTABLE: readonly {
     offer: "handover",
     kinds: ["transfer", "followerTransfer"],
     missing: "no transfer elected its target",
-    check: 'the call "handover" reaches your Raft, and that its answer has the messages',
+    check:
+      'the call "handover" reaches your Raft, and that the target gets a message of the type "TimeoutNow"',
   },
   {
     offer: "snapshots",

@@ -17,10 +17,8 @@ interface Cluster {
 interface Transfer {
   readonly kind: RequestKind;
   readonly term: number;
-  /** The target's ticks since a message of the leader that came after the request. */
-  ticks: number;
-  /** Whether the target has campaigned without waiting for its election timer. */
-  isPrompt: boolean;
+  /** Whether the target has got a TimeoutNow, or has campaigned at some other message. */
+  isPrompted: boolean;
 }
 
 type Counts = Partial<Record<RequestKind, Record<keyof RequestCount, number>>>;
@@ -56,8 +54,7 @@ export class RequestTally {
       this.#transfers.set(call.to, {
         kind,
         term: host.state.term,
-        isPrompt: false,
-        ticks: Infinity,
+        isPrompted: false,
       });
     }
   }
@@ -73,24 +70,19 @@ export class RequestTally {
     this.#followTransfer(record, before);
   }
 
-  /** A target that wins by its own election timer shows no transfer. It may wait for one tick. */
-  #followTransfer({ host, move, received }: MoveRecord, before: Summary): void {
+  /** A target that wins by its own election timer shows no transfer. */
+  #followTransfer({ host, received, lines }: MoveRecord, before: Summary): void {
     const transfer = this.#transfers.get(host.id);
     if (transfer === undefined) return;
 
-    if (move?.type === "tick") transfer.ticks++;
-    if (move?.type === "timeout") transfer.ticks = Infinity;
-    if (received?.leaderTerm === transfer.term) transfer.ticks = 0;
-
     const { role, term } = host.state;
-    if (before.role === "Follower" && role !== "Follower") {
-      const isByTimer = move?.type === "tick" || move?.type === "timeout";
-      transfer.isPrompt = !isByTimer || transfer.ticks <= 1;
-    }
+    const campaigns = before.role === "Follower" && role !== "Follower";
+    const isTimeoutNow = /timeout.?now/i.test(`${received?.type} ${lines?.[0]?.received?.type}`);
+    transfer.isPrompted ||= received !== undefined && (campaigns || isTimeoutNow);
     if (role !== "Leader") return;
 
     this.#transfers.delete(host.id);
-    if (transfer.isPrompt && term > transfer.term) findCount(this.#counts, transfer.kind).done++;
+    if (transfer.isPrompted && term > transfer.term) findCount(this.#counts, transfer.kind).done++;
   }
 
   /** The counts at the end of the run. */
