@@ -43,6 +43,9 @@ Exit codes: 0 every trace is certified; 1 the certificate does not explain a tra
 nobody; 2 a file is missing or damaged; 3 the machine lacks something.
 `;
 
+const RENEWED =
+  "the certificate lacked steps of the missing lines, and a search has found them. To store those, run check --certificate again";
+
 export const verifyCommand: Command = {
   name: "verify",
   help: HELP,
@@ -93,6 +96,7 @@ function linesOf(
   const taken = `${counted(steps, "step")} of SafeRaft${engine === "tlc" ? ", confirmed by TLC" : ""}`;
   // The certificate chooses what these names mean, so the reader must always see them.
   const details = [
+    ...(verdict.isRenewed ? [`  note: ${RENEWED}`] : []),
     ...(assumed ? describeAssumed(assumed) : []).map((it) => `  assumed: ${it}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
     ...(isVerbose ? unread : []).map(

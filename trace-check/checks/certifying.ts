@@ -3,6 +3,7 @@
 import { HeapFullError } from "../../src/support/heap.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Certificate } from "../kernel/certificate.ts";
 import type { Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
 import type { Work } from "../read/files/work.ts";
@@ -23,6 +24,9 @@ export interface CertifiedPart {
   readonly counts: Partial<CertificateCounts>;
   /** The lines of the certificate. Only a certified trace has them. */
   readonly lines?: () => Iterable<string>;
+  readonly certificate?: Certificate;
+  /** Whether it has no certificate for a reason that no further search can narrow down. */
+  readonly isFinal?: true;
 }
 
 /** For a trace that fails, or whose certificate is not sought. It does not count as certified. */
@@ -161,7 +165,10 @@ function* followCalls(
 
 function withoutMemory([first]: readonly Section[], { name }: CallChecker, reason: string) {
   const file = first?.file ?? name;
-  return uncertified({ trace: name, file, line: WHOLE_FILE, reason });
+  return {
+    ...uncertified({ trace: name, file, line: WHOLE_FILE, reason }),
+    isFinal: true,
+  } as const;
 }
 
 /** Certifies a trace that was checked by its messages, if they break no rule. */
@@ -183,7 +190,7 @@ function ifAllowed(trace: string, allowed: readonly AllowedRule[]): CertifiedPar
   if (broken === undefined) return null;
   const { file = trace, line = WHOLE_FILE } = broken.first ?? {};
   const reason = `${broken.rule} is false, and only --allow or the header lets it pass`;
-  return uncertified({ trace, file, line, reason });
+  return { ...uncertified({ trace, file, line, reason }), isFinal: true };
 }
 
 /** For these reasons of the kernel, a correct program writes the same lines as a faulty one. */
@@ -218,7 +225,7 @@ function partOf(trace: string, { verdict, certificate }: Certification): Certifi
   };
   return {
     counts: { certifiedTraces: 1, values, unread, readAs, unseen, hiddenEntries, ...assumed },
-    ...(certificate !== null && { lines: () => certificateLines(trace, certificate) }),
+    ...(certificate !== null && { certificate, lines: () => certificateLines(trace, certificate) }),
   };
 }
 

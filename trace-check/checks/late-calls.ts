@@ -1,6 +1,7 @@
 /**
  * Checks a handler trace that begins late. The search goes on from a past that it has made up, so a
- * line at which it stops accuses nobody. A failure needs harm, or messages that break a rule.
+ * line at which it stops accuses nobody. A failure needs harm, a broken promise that the trace has
+ * logged, or messages that break a rule.
  */
 import { withCommas } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
@@ -11,16 +12,18 @@ import { Rejection } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
-import { mapBatches, type Work } from "../read/files/work.ts";
+import { finished, mapBatches, type Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
+import { accuseCall } from "../report/explain/calls/accusation.ts";
 import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { countsOf } from "../search/calls/summary.ts";
 import { PastOfCalls } from "../search/past/for-calls.ts";
+import { breaksLoggedPromise } from "../search/past/logged-promises.ts";
 import { proposePasts } from "../search/past/plan.ts";
-import { readCallOpening } from "../search/past/read-calls.ts";
+import { type CallOpening, readCallOpening } from "../search/past/read-calls.ts";
 import { shortenCall } from "../search/past/shorten-call.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
@@ -54,6 +57,8 @@ export function* checkLateCalls(
       const learned = yield* surveyEntries(past.adapt(sections));
       const result = yield* tryPast(sections, { ...options, past, learned });
       if ("findings" in result) return result;
+      const lost = result.checker && accuseOfLoss(read, result.checker);
+      if (lost) return { ...lost, ...prepareForHarm(sections, omitted) };
       stops.push(result);
     }
   } catch (error) {
@@ -76,6 +81,16 @@ export function* checkLateCalls(
     shown: { ready: { name, counts } },
     ...prepareForHarm(sections, omitted),
   };
+}
+
+/** The failure of the search, if it is a lost term or vote that no other past can excuse. */
+function accuseOfLoss(read: CallOpening, checker: CallChecker): Omit<Checked, "notes"> | null {
+  if (checker.failure === null || !breaksLoggedPromise(read, checker.failure.call)) return null;
+  const shown = { checker };
+  const found = { ...accuseCall(checker, checker.failure), show: () => finished(shown) };
+  return /^Recovered(VotedFor|\w*Term)$/.test(found.rule)
+    ? { findings: [found], part: NOT_SOUGHT, shown }
+    : null;
 }
 
 const MILLION = 1_000_000;

@@ -5,37 +5,56 @@
  */
 import type { Start } from "./certificate.ts";
 import { countLostLines, isNextSeq } from "./decode.ts";
-import type { Context } from "./entries.ts";
+import { type Content, type Context, configurationOf, votersOf } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { isSame, list, NONE } from "./json.ts";
+import type { Lines, Place } from "./lines.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
+import { isBeforeElection } from "./start.ts";
 import { type Assumed, need } from "./verdict.ts";
+
+/** These reasons come last. With one of them, all steps and lines of a certificate are right. */
+export const NO_WITNESS = {
+  start: "the certificate assumes a leader or a commit without its quorum",
+  gap: "the certificate needs more lines than are lost before this one",
+} as const;
 
 export class Assumptions {
   /** Whether the certificate has a past from before the first line. */
   readonly hasPast: boolean;
   readonly #firstTerm: number;
-  readonly #voters: readonly number[];
+  readonly #isBeforeElection: boolean;
+  readonly #lines: Lines;
+  /** Those at the first logged line. */
+  #voters: readonly number[];
   readonly #header: Header;
   readonly #context: Context;
-  /** The servers whose next logged line must follow a gap, or be their first. */
-  readonly #inGap = new Set<Host>();
+  /** By server: its made-up lines since its last logged one. Its next must follow a gap, or be its first. */
+  readonly #inGap = new Map<Host, Line[]>();
+  /** The line after the first gap that is too small for its made-up lines. */
+  #overfull: Place | undefined;
+  /** By receiver: the last entry in a made-up send. That request may stand for a lost snapshot. */
+  readonly #brought = new Map<number, number>();
   /** By server: the last entry in the requests of its made-up lines. It may store them later. */
   readonly #offered = new Map<Host, number>();
   #start: Assumed["start"];
+  readonly #oldChanges: Content[] = [];
   #lostLines = 0;
   /** The servers with made-up lines between the first line of the trace and their own first. */
   readonly #late: number[] = [];
   /** Whether the header or a line has had the voters of the start. */
-  #areVotersLogged: boolean;
+  #areVotersLogged = true;
 
-  constructor({ voters, firstTerm }: Start, header: Header, context: Context) {
+  constructor(start: Start, lines: Lines, context: Context) {
+    const { voters, firstTerm } = start;
+    const { header } = lines;
     this.hasPast = voters !== undefined;
     this.#firstTerm = firstTerm;
     this.#voters = voters ?? header.voters;
-    this.#areVotersLogged = isSame(this.#voters, header.voters);
+    this.#isBeforeElection = !this.hasPast || isBeforeElection(start, header, context.spec);
+    this.#lines = lines;
     this.#header = header;
     this.#context = context;
   }
@@ -43,30 +62,34 @@ export class Assumptions {
   /** A made-up line has only messages, and shows nothing of their entries. */
   buildLine(host: Host, receipts: unknown, sends: unknown): Line {
     const { server } = host;
-    const isBeforeTrace = this.hasPast && this.#start === undefined;
-    if (!isBeforeTrace) this.#inGap.add(host);
-
     const read = (messages: unknown, end: "from" | "to") =>
       (list(messages, "the messages") as readonly Message[]).map((message) => {
         need(message[end] === server, "a made-up line has the message of another server");
-        const { kind, term = 0, index = 0, count = 0 } = message;
+        const { kind, to, term = 0, index = 0, count = 0 } = message;
         if (kind === "Entries" && term >= this.#firstTerm)
           this.#offered.set(host, Math.max(this.#offered.get(host) ?? 0, index + count));
+        if (end === "from" && count > 0)
+          this.#brought.set(to, Math.max(this.#brought.get(to) ?? 0, index + count));
         return { ...message, entries: undefined, configuration: undefined, values: 0 };
       });
     const empty = { isInitial: false, isRestart: false, asked: NONE, answered: NONE };
-    return {
+    const line = {
       ...empty,
       server,
       state: NO_STATE,
       received: read(receipts, "to"),
       sent: read(sends, "from"),
     };
+
+    const isBeforeTrace = this.hasPast && this.#start === undefined;
+    if (!isBeforeTrace && !this.#inGap.has(host)) this.#inGap.set(host, []);
+    this.#inGap.get(host)?.push(line);
+    return line;
   }
 
   /** Call it for each logged line, before its server takes it. */
   takeLogged({ seq, isRestart, received, sent, state }: Line, host: Host): void {
-    if (this.hasPast) this.#start ??= this.#describeStart();
+    if (this.hasPast) this.#start ??= this.#endPast();
     this.#areVotersLogged ||= showVoters([...received, ...sent, state.log ?? {}], this.#voters);
 
     const isFirst = host.lastLine < 0;
@@ -79,9 +102,14 @@ export class Assumptions {
     host.seq = seq;
 
     if (!followsMissing) return;
+    const { shape, place } = this.#lines;
+    if (lost > 0 && shape.countLines(this.#inGap.get(host) ?? NONE) > lost)
+      this.#overfull ??= { ...place };
     if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
     this.#lostLines += lost;
-    host.machine.loseTrack(this.#offered.get(host) ?? 0);
+
+    if (isFirst) host.machine.loseTrack(this.#offered.get(host) ?? 0);
+    else host.machine.loseLines(shape.countCommands(lost), this.#brought.get(host.server) ?? 0);
   }
 
   /**
@@ -99,9 +127,14 @@ export class Assumptions {
   finish(): Assumed | undefined {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
     need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
+    need(this.#isBeforeElection, NO_WITNESS.start);
+    Object.assign(this.#lines.place, this.#overfull);
+    need(this.#overfull === undefined, NO_WITNESS.gap);
     if (this.#start === undefined && this.#lostLines === 0) return undefined;
     const lateServers = this.#listNames(this.#late);
-    return { ...(this.#start && { start: this.#start }), lostLines: this.#lostLines, lateServers };
+    const hasUnloggedChange = this.#oldChanges.some(({ firstLogged }) => firstLogged === undefined);
+    const start = this.#start && { ...this.#start, hasUnloggedChange };
+    return { ...(start && { start }), lostLines: this.#lostLines, lateServers };
   }
 
   #listNames(servers: readonly number[]): readonly string[] {
@@ -110,10 +143,28 @@ export class Assumptions {
     );
   }
 
-  #describeStart(): Assumed["start"] {
-    const { spec, reader } = this.#context;
+  /** Committed entries of the past may have changed the voters. The trace must confirm the result. */
+  #endPast(): Assumed["start"] {
+    const { spec, reader, entries } = this.#context;
     const servers = [...reader.servers];
+    const [, knower] =
+      servers.find(([, it]) => spec.of("commitIndex", it) === spec.committed()) ?? [];
+
+    const committed = knower === undefined ? 0 : spec.committed();
+    for (let index = entries.committedAtStart + 1; index <= committed; index++) {
+      const entry = spec.entry(knower as number, index);
+      const content = entries.contentOf(entry);
+      if (!content.isChange) continue;
+      const { voters, newVoters } = votersOf(configurationOf(entry));
+      this.#voters = newVoters.length > 0 ? newVoters : voters;
+      this.#oldChanges.push(content);
+      content.isUnloggedChange = false;
+    }
+    entries.committedAtStart = spec.committed();
+    this.#areVotersLogged = isSame(this.#voters, this.#header.voters);
+
     return {
+      hasUnloggedChange: false,
       committed: reader.omitted.expand(spec.committed()),
       voters: this.#listNames(this.#voters),
       hasOtherVoters: !isSame(this.#voters, this.#header.voters),

@@ -3,7 +3,7 @@
 import type { Context, Entries } from "./entries.ts";
 import { isSame } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
-import type { Spec } from "./spec.ts";
+import type { Spec, Value } from "./spec.ts";
 import { reject } from "./verdict.ts";
 
 /** A retry comes at most this many entries after the attempt before it. */
@@ -38,6 +38,8 @@ export class StateMachine {
   #isSnapshotUnknown = false;
   /** Missing lines may have taken it to any index up to here; -1 if it has shown one since. */
   #hiddenUpTo = -1;
+  /** Lost lines may have applied so many commands, up to that index. */
+  #lost = { commands: 0, upTo: 0 };
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -88,7 +90,7 @@ export class StateMachine {
   }
 
   /**
-   * Lines of its server are missing here. The next index that it shows says where it is.
+   * Its server has run before its first line. The next index that it shows says where it is.
    *
    * @param offered the last entry in the requests that stand for those lines
    */
@@ -96,6 +98,20 @@ export class StateMachine {
     this.#position = undefined;
     this.#hiddenUpTo = Math.max(this.#spec.lastIndex(this.#server), offered);
     this.#stored = Math.max(this.#stored, Math.min(this.#hiddenUpTo, this.#spec.committed()));
+    this.#isSnapshotUnknown = true;
+  }
+
+  /**
+   * Some lines of its server are lost here. One of them may be a restart.
+   *
+   * @param commands how many those lines can have applied
+   * @param snapshot the last entry that a snapshot in them can have had
+   */
+  loseLines(commands: number, snapshot: number): void {
+    const upTo = Math.max(this.#spec.lastIndex(this.#server), this.#spec.committed());
+    this.#position = undefined;
+    this.#hiddenUpTo = Math.max(this.#hiddenUpTo, snapshot);
+    this.#lost = { commands: this.#lost.commands + commands, upTo };
     this.#isSnapshotUnknown = true;
   }
 
@@ -235,10 +251,20 @@ export class StateMachine {
         reject(`the state machine goes back to entry ${end} without a restart or a snapshot`);
       const entry = this.#spec.entry(this.#server, index);
       const isEmpty = this.#entries.isEmpty(entry);
+      if (this.#mayBeLost(entry, index)) continue;
       if (!this.logsApplied) {
         if (!isEmpty) this.#unlisted = Math.min(this.#unlisted ?? index, index);
       } else if (isEmpty || !this.#takesParts([], index)) this.#entries.skip(entry, index);
     }
+  }
+
+  /** Whether a lost line may have applied an entry. Each command uses up a line. */
+  #mayBeLost(entry: Value, index: number): boolean {
+    if (index > this.#lost.upTo) return false;
+    const { firstLogged, isApplied } = this.#entries.contentOf(entry);
+    const isCommand = firstLogged === undefined ? isApplied : !this.#entries.isEmpty(entry);
+    const isRetry = this.#entries.listCommands(entry).every((it) => this.#isRetry(it, index));
+    return !isCommand || isRetry || this.#lost.commands-- > 0;
   }
 
   /** It holds only this many entries. No read that it has served may have needed more. */
@@ -256,6 +282,7 @@ export class StateMachine {
 
   #moveTo(index: number): void {
     this.#hiddenUpTo = -1;
+    if (index > this.#stored) this.#lost.commands = this.#lost.upTo = 0;
     this.#position = index;
     this.#stored = Math.max(this.#stored, index);
   }

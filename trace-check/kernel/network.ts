@@ -88,7 +88,11 @@ export class Network {
   ): void {
     const { spec } = this.#context;
     const message = step === 0 ? undefined : this.sentBy(step);
-    if (message !== undefined) this.#compare(logged, message, host, received);
+    const isVoid = message !== undefined && this.#lacksPreviousTerm(logged, message);
+    if (isVoid) {
+      this.#compare({ ...logged, indexTerm: undefined }, message, host, received);
+      this.#context.reader.leaveUnread("a prevLogTerm of 0 for a compacted entry", 0);
+    } else if (message !== undefined) this.#compare(logged, message, host, received);
     else if (!claimsNothing(logged.kind)) {
       need(
         this.#requests.promisesNothing(logged, host, received, spec.of("currentTerm", host.server)),
@@ -126,7 +130,7 @@ export class Network {
     copies.message = message ?? copies.message;
     copies.clock = clock;
     if (message !== undefined && logged.id !== undefined) copies.unreceived++;
-    for (const each of [message, this.#namedCommit(logged, commits, host)]) {
+    for (const each of [isVoid ? undefined : message, this.#namedCommit(logged, commits, host)]) {
       if (each === undefined) continue;
       each.id = each.isLogged ? undefined : logged.id;
       each.clock ??= clock;
@@ -226,6 +230,15 @@ export class Network {
     const all = [peer, term, id, isPositive, index, kind, peer === to ? from : to];
     const logged = raw ?? all.filter((it) => it !== undefined).slice(0, values);
     this.#context.reader.leaveUnread("replies that promise nothing", logged);
+  }
+
+  /**
+   * A leader may send the term 0 for an entry that it has compacted. The rest of that request must
+   * be true. No log matches it, so it never arrives in the spec, and no step can use it.
+   */
+  #lacksPreviousTerm({ kind, indexTerm }: Message, message: SpecMessage): boolean {
+    const isUnknown = kind === "Entries" && indexTerm === 0 && message.indexTerm > 0;
+    return isUnknown && this.#header.format === "wire";
   }
 
   /** A message that claims nothing is only evidence for a read, and a wire trace has no reads. */

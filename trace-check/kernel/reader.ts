@@ -115,9 +115,13 @@ export class Reader {
     return index === undefined ? undefined : natural(this.omitted.read(index) + by, "an index");
   }
 
-  /** A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. */
-  finish(): void {
+  /**
+   * A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. A late
+   * trace may have no empty log, and there it moves nothing if all indexes are shifted alike.
+   */
+  finish({ lateStart }: { lateStart: boolean }): void {
     need(!this.mapping.isFull, `the trace has more than ${MAX_NAMES} unknown names`);
+    if (lateStart && this.numbering.positions === this.numbering.progress) return;
     for (const kind of ["positions", "progress"] as const)
       need(
         this.numbering[kind] === 0 || this.#hasMinusOne[kind],

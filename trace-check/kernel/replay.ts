@@ -23,6 +23,9 @@ import { compareState, noteSnapshot } from "./state.ts";
 import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
+/** Nothing passes because nothing happened. */
+export const SHOWS_NOTHING = "the trace logs no state and no message of Raft";
+
 export class Replay {
   readonly #lines: Lines;
   readonly #header: Header;
@@ -62,7 +65,7 @@ export class Replay {
     this.#reads = new Reads(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
-    this.#assumptions = new Assumptions(first, lines.header, this.#context);
+    this.#assumptions = new Assumptions(first, lines, this.#context);
     this.#hasBegun = header.format === "wire" || this.#assumptions.hasPast;
     entries.committedAtStart = entriesIn(first.committed);
     if (header.isLoggedAsWire && reader.logEnds.hasAny)
@@ -108,10 +111,7 @@ export class Replay {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
     this.#lines.finish();
-    need(
-      this.#hasComparedState || this.#network.hasCompared,
-      "the trace logs no state and no message of Raft",
-    );
+    need(this.#hasComparedState || this.#network.hasCompared, SHOWS_NOTHING);
     // In one file, the order of the lines determines what a client could know at its request.
     need(
       !this.#clients.hasAnswers || this.#lines.isInOrder,
@@ -128,7 +128,7 @@ export class Replay {
     if (!this.#servers.some(({ machine }) => machine.listsLate))
       for (const { machine } of this.#servers) machine.requireListed();
     requireWholeSnapshots(this.#servers, this.#lines.place);
-    reader.finish();
+    reader.finish(this.#header);
     entries.finish();
     this.#network.finish();
     this.#clients.finish();

@@ -210,10 +210,13 @@ export class Spec {
   }
 }
 
+/** The smallest election quorum that intersects every other one, and every commit quorum. */
+export function countElectors(voters: number, commitQuorum: number): number {
+  return 1 + Math.max(Math.floor(voters / 2), commitQuorum && voters - commitQuorum);
+}
+
 function dialectOf({ voters, witnesses, goesByApplied, commitQuorum }: Header): Value {
-  // The smallest election quorum that intersects every other one, and every commit quorum.
-  const count = new Set(voters).size;
-  const electionQuorum = commitQuorum && 1 + Math.max(Math.floor(count / 2), count - commitQuorum);
+  const electionQuorum = commitQuorum && countElectors(new Set(voters).size, commitQuorum);
   const sets = { voters: setOf(voters), witnesses: setOf(witnesses) };
   return record({ ...sets, goesByApplied, electionQuorum, commitQuorum });
 }

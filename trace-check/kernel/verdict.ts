@@ -8,6 +8,8 @@ export interface Assumed {
     readonly voters: readonly string[];
     /** Whether they are those of a logged configuration, and not the header's. */
     readonly hasOtherVoters: boolean;
+    /** Whether old entries that no line has have changed them. */
+    readonly hasUnloggedChange: boolean;
     readonly leaders: readonly (readonly [server: string, term: number])[];
   };
   /** How many lines are lost at gaps in `seq`. */

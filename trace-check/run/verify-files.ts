@@ -1,5 +1,6 @@
 /**
- * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part.
+ * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part,
+ * except in `renew-past.ts`.
  */
 
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
@@ -28,9 +29,14 @@ import {
 import type { Engine } from "../search/steps/engine.ts";
 import { KernelRun } from "../search/tlc/kernel-run.ts";
 import { executionKey } from "./executions.ts";
+import { lacksOnlyWitness, renewPast } from "./renew-past.ts";
 
 /** The kernel's verdict on one execution. */
-export type Verified = Verdict & { readonly trace: string };
+export type Verified = Verdict & {
+  readonly trace: string;
+  /** Whether the stored certificate lacked the steps of its past, and a search has found them. */
+  readonly isRenewed?: true;
+};
 
 /** One run of one cluster. */
 export interface Execution {
@@ -134,18 +140,11 @@ export async function verify(
   observer?: Observer,
 ): Promise<Verdict> {
   const { sections } = execution;
-  const { mapping = new Mapping() } = certificate;
   if (fieldsOf(sections[0]?.header.value).format === undefined)
     return await replay(execution, certificate, observer);
   try {
-    // The entries of the header hold, even if the certificate leaves them out.
-    const stated = [
-      ...readHeaderEntries(sections).filter((it) => !mapping.statedTexts.includes(it)),
-      ...mapping.statedTexts,
-    ];
-    const whole = new Mapping(stated, [...mapping.known.keys()], mapping.speller);
     return await replay(
-      { ...execution, sections: [...(await runAsync(mapSections(sections, whole)))] },
+      { ...execution, sections: await mapBy(certificate, sections) },
       certificate,
       observer,
     );
@@ -154,6 +153,19 @@ export async function verify(
     const { file, line, field, problem } = error;
     return { isCertified: false, file, line, reason: field ? `${field}: ${problem}` : problem };
   }
+}
+
+async function mapBy(
+  { mapping = new Mapping() }: Certificate,
+  sections: readonly Section[],
+): Promise<Section[]> {
+  // The entries of the header hold, even if the certificate leaves them out.
+  const stated = [
+    ...readHeaderEntries(sections).filter((it) => !mapping.statedTexts.includes(it)),
+    ...mapping.statedTexts,
+  ];
+  const whole = new Mapping(stated, [...mapping.known.keys()], mapping.speller);
+  return [...(await runAsync(mapSections(sections, whole)))];
 }
 
 /** Reads each line when a move needs it. */
@@ -211,12 +223,22 @@ async function bestVerdict(
   execution: Execution,
   candidates: readonly Certificate[],
   tlc: Engine | undefined,
-): Promise<Verdict> {
+  { mayRenew = true } = {},
+): Promise<Verdict & Pick<Verified, "isRenewed">> {
   const { sections } = execution;
   let best = rejectAtHeader(sections, "the file has no certificate for a trace of this length");
   for (const certificate of candidates) {
     const run = tlc && new KernelRun();
     const verdict = await verify(execution, certificate, run);
+    const renewed =
+      mayRenew &&
+      lacksOnlyWitness(verdict) &&
+      (await renewPast(await mapBy(certificate, sections)));
+    if (renewed)
+      return {
+        ...(await bestVerdict(execution, [renewed], tlc, { mayRenew: false })),
+        isRenewed: true,
+      };
     if (!verdict.isCertified) {
       if (verdict.line >= best.line) best = verdict;
       continue;

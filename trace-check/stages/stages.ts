@@ -5,6 +5,7 @@
 import { leaveUncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions } from "../checks/checked.ts";
 import { checkHarm, checkInHindsight, checkRules } from "../checks/checks.ts";
+import { locateStop } from "../checks/longest-prefix.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
 import { surveyEntries } from "../survey/entries.ts";
@@ -56,10 +57,14 @@ export function* checkExecution(
   const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
   const decision = decide([...names.findings, ...findings]);
 
-  // Report.
-  const part = unconfirmed
-    ? leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options))
-    : checked.part;
+  // Report. Without a certificate, it names the line after the longest beginning that has one.
+  const certify = function* (some: readonly Section[]) {
+    return (yield* checkLines(some, { ...options, skipsHarm: true, omitsNothing: true })).part;
+  };
+  let { part } = checked;
+  if (unconfirmed) part = leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options));
+  else if (decision.verdict === "UNCERTIFIED" && options.from === undefined)
+    part = yield* locateStop(sections, part, certify);
   return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
 }
 

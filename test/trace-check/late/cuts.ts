@@ -124,6 +124,15 @@ export function loseAtRandom(whole: readonly Line[], random: Random): Line[] {
   return lines.filter((line, at) => at < first || at >= end || !isLost(line));
 }
 
+/** Loses one line in so many. A server keeps its first and its last. */
+export function loseSome(whole: readonly Line[], random: Random, oneIn: number): Line[] {
+  const lines = numberLines(whole);
+  const lasts = new Map(lines.map((line) => [line.server, line]));
+  return lines.filter(
+    (line) => line.seq === 1 || lasts.get(line.server) === line || random(oneIn) > 0,
+  );
+}
+
 const INDEX = /"(\w*[iI]ndex|leaderCommit|commit|lastApplied)":([1-9]\d*)|"log":\[(\d+)/g;
 
 /** The same trace, as if each log had so many more old entries. */

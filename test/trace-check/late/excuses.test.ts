@@ -75,6 +75,19 @@ test("a reply that nobody sends is not put before the trace, if lower ones have 
   expect(await decide(script)).toMatch(/^UNCERTIFIED .*no earlier line sends/);
 });
 
+test("an election that the trace has is not put before it, to give a server an entry", async () => {
+  const accept = (followers: string) => {
+    const script = and(new Script(), (it) => it.receive(OLD_REPLY))
+      .commit(1, 7, [40, 7])
+      .elect(2, "3", 8, [40, 7])
+      .copy(2, followers, 8, [40, 7], [entry(8)])
+      .copy(2, "1", 8, [41, 8], [entry(8)]);
+    return decide(script);
+  };
+  expect(await accept("13")).toBe("PASSED");
+  expect(await accept("3")).toMatch(/^UNCERTIFIED/);
+});
+
 test("a disk from before the trace fails after its restart, and not before", async () => {
   const script = and(running().restart(2), (it) => it.ask(2, 3, 4, [17, 3]));
   expect(await decide(script)).toBe(`FAILED KeepsShownTerm at ${script.lines.length}`);

@@ -9,7 +9,7 @@ test("a gap in seq is no fault, and the pass names it", async () => {
   const report = await checkTraces({ name: "run", lines: withGap() });
   expect(report).toMatchObject({
     certified: true,
-    assumed: ["any number of safe steps in 8 lost lines in run"],
+    assumed: ["safe steps that fit into 8 lost lines in run"],
   });
   expect(report.notes).toContain("run:18: a gap in seq: n1 has lost 4 lines before this one");
   expect(describeVerdict(await checkTraces(filesOf(withGap())))).toBe("PASSED");

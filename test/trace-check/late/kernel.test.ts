@@ -33,7 +33,7 @@ test("a past needs the user's word, and a start that satisfies IsStart", async (
   expect(await replay(LATE, LATE)).toBe("certified");
   expect(await replay(LATE, running().lines)).toContain("needs --late-start");
   expect(
-    await replay(LATE, LATE, ({ start }) => ({ start: { ...start, firstTerm: 6 } })),
+    await replay(LATE, LATE, ({ start }) => ({ start: { ...start, firstTerm: 0 } })),
   ).toContain("IsStart");
 });
 

@@ -26,11 +26,12 @@ export type Drawn = ReturnType<typeof draw>;
 const SCHEDULES = 20;
 
 /** An even seed gives a correct run. The odd ones take the bugs in turn. */
-export function draw(seed: number) {
+export function draw(seed: number, chosen?: Format) {
   const random = new Random(seed);
   const bugs = Object.keys(BUGS) as Bug[];
   const bug = seed % 2 === 1 ? bugs[(seed >> 1) % bugs.length] : undefined;
-  const format = random.pickWeighted(Object.keys(FORMATS) as Format[], (it) => FORMATS[it]);
+  const format =
+    chosen ?? random.pickWeighted(Object.keys(FORMATS) as Format[], (it) => FORMATS[it]);
   const slip = random.happens(200)
     ? random.pick(SLIPS.filter((it) => it !== "askedUnwrapped" || format !== "wire"))
     : undefined;

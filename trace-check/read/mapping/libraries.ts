@@ -103,6 +103,8 @@ export const LIBRARIES: readonly Library[] = [
       ["request_vote_response", "RequestVoteResponse", "voteGranted=accepted ignore=next_idx"],
       ["append_entries_request", "AppendEntriesRequest", "prevLogIndex=last_log_idx prevLogTerm=last_log_term leaderCommit=commit_idx entries=log_entries"],
       ["append_entries_response", "AppendEntriesResponse", "success=accepted matchIndex=next_idx-1"],
+      ["join_cluster_request leave_cluster_request add_server_request remove_server_request", "Other", "ignore=commit_idx"],
+      ["join_cluster_response leave_cluster_response add_server_response remove_server_response", "Other", "ignore=next_idx"],
       ["", "state", "lastLogIndex=last_log_idx commitIndex=quick_commit_index"],
     ],
   },

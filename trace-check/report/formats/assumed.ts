@@ -5,9 +5,8 @@ import type { Assumed } from "../../kernel/verdict.ts";
 
 /** One clause each for a late start, for servers whose lines begin even later, and for the gaps. */
 export function describeAssumed({ start, lostLines, lateServers }: Assumed): readonly string[] {
-  // A line may have a list of messages, so the size of a gap does not bound its steps.
   const gaps =
-    lostLines === 0 ? [] : [`any number of safe steps in ${counted(lostLines, "lost line")}`];
+    lostLines === 0 ? [] : [`safe steps that fit into ${counted(lostLines, "lost line")}`];
   if (start === undefined) return gaps;
 
   const leaders = start.leaders.map(([server, term]) => `${server} leads term ${term}`);
@@ -15,6 +14,7 @@ export function describeAssumed({ start, lostLines, lateServers }: Assumed): rea
     leaders.length === 0 ? "no leader" : joined(leaders),
     counted(start.committed, "committed entry", "committed entries"),
     `voters ${start.voters.join(" ")}${start.hasOtherVoters ? " by a logged configuration, not by the header" : ""}`,
+    ...(start.hasUnloggedChange ? ["other voters before entries that no line has"] : []),
   ];
   const late =
     lateServers.length === 0 ? [] : [`safe steps before the first line of ${joined(lateServers)}`];

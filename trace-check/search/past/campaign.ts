@@ -32,6 +32,7 @@ export class Campaign {
 
     if (demands.led.has(term)) {
       this.#collectQuorum([]);
+      this.#receiveLoggedVotes();
       const state = { role: "Candidate", votedFor: candidate.id };
       if (candidate.vote === 0) this.#stage.write(candidate, { state }, this.#claim);
     } else if (demands.findLastTerm(candidate.id) >= term)
@@ -74,6 +75,17 @@ export class Campaign {
     for (const peer of this.#stage.listPeers(candidate).sort((a, b) => rank(b) - rank(a)))
       if (!mayElect(counting, hasVoted) && !hasVoted(peer.id) && rank(peer) > 0)
         this.#collect(peer.id);
+  }
+
+  /** The lines of a voter may begin before the election, and those of its winner after it. */
+  #receiveLoggedVotes(): void {
+    const stage = this.#stage;
+    const counting = stage.count(this.#claim, this.#candidate.commitIndex);
+    for (const voter of stage.players) {
+      if (mayElect(counting, (it) => this.#voters.has(it)) || this.#voters.has(voter.id)) continue;
+      if (stage.receiveLogged(this.#candidate, voter, ({ kind }) => kind === "Vote"))
+        this.#voters.add(voter.id);
+    }
   }
 
   #collect(voter: number): void {
@@ -132,6 +144,13 @@ export class Campaign {
     const vote = voter.vote || (this.#stage.findState(voter).votedFor ?? logged?.to ?? own);
     const log = this.#stage.opening.header.format === "wire" ? voter.promised : voter.log;
     if ((vote ?? candidate) !== candidate || isLater(log, claim)) return 0;
+
+    // A server keeps a vote that it has sent.
+    const losesVote = voter.opening.lines.some(
+      ({ state }) =>
+        state.currentTerm === this.#stage.term && (state.votedFor ?? candidate) !== candidate,
+    );
+    if (losesVote) return 0;
     return (
       1 + Number(vote === candidate) + 2 * Number(voter.opening.likelyTerm >= this.#stage.term)
     );

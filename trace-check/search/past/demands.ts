@@ -2,6 +2,7 @@
 import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 import { byKey, obtain } from "../../violations/wire/collections.ts";
+import { isLater } from "../../violations/wire/logs.ts";
 import { type FirstCommits, findFirstCommits } from "./credits.ts";
 import { findFirstLog } from "./first-log.ts";
 import { findFirstTerm } from "./first-term.ts";
@@ -43,6 +44,8 @@ export class Demands {
   readonly orphans: readonly Message[];
   /** By server: the logs that it needs, and that have entries from within the trace. */
   readonly newLogs = new Map<number, Log[]>();
+  /** By server: how much it must know to be committed before its first line. */
+  readonly knownCommits = new Map<number, number>();
   /** What was committed before the trace. */
   committed = EMPTY;
   readonly #tree: LogTree;
@@ -83,6 +86,17 @@ export class Demands {
     return this.#needs.get(server) ?? [];
   }
 
+  /** Whether a server can have had a committed entry by the end of a term. It never loses one. */
+  mayHold(server: number, entry: Log, term: number): boolean {
+    const isShorter = this.listNeeds(server).some(
+      (it) => it.isWhole && it.term >= term && !this.#tree.has(it.log, entry),
+    );
+    const votesForLess = [...this.opening.get(server).answered.values()].some(
+      (it) => it?.kind === "Ask" && (it.term ?? 0) >= term && isLater(entry, findNamed(it)),
+    );
+    return !isShorter && !votesForLess;
+  }
+
   /** The highest term in which a server may have been before the trace. */
   findLastTerm(server: number): number {
     const { highestTerm, likelyTerm } = this.opening.get(server);
@@ -112,11 +126,22 @@ export class Demands {
       if (state.currentTerm === term && (state.role ?? "Leader") !== "Leader")
         return state.role === "Follower" && !isVoted;
       // The vote may be one that it no longer needed.
-      if (isVoted) return this.hasLateSends && this.#mayHaveVoters(term);
+      if (isVoted)
+        return this.hasLateSends && this.#mayHaveVoters(term) && !this.#logsQuorum(leader, term);
       if (state.role === "Leader" || sent.some((it) => it.kind === "Entries" && it.term === term))
         break;
     }
     return true;
+  }
+
+  /** Whether a leader logs a majority of votes before its first request. That is then its election. */
+  #logsQuorum(leader: number, term: number): boolean {
+    const voters = new Set([leader]);
+    for (const { received, sent } of this.opening.get(leader).lines) {
+      for (const it of received) if (it.kind === "Vote" && it.term === term) voters.add(it.from);
+      if (sent.some((it) => it.kind === "Entries" && it.term === term)) break;
+    }
+    return 2 * voters.size > this.opening.header.voters.length;
   }
 
   #mayHaveVoters(term: number): boolean {
@@ -245,8 +270,10 @@ export class Demands {
       const requests = line.sent.filter(({ kind }) => kind === "Entries");
       const index = Math.max(findKnownCommit(line), ...requests.map((it) => it.leaderCommit ?? 0));
       const hasState = line.state.commitIndex !== undefined;
-      if (index > told && (index < lowestNew || (hasState && line.state.role !== "Leader")))
+      if (index > told && (index < lowestNew || (hasState && line.state.role !== "Leader"))) {
         this.#commit(index);
+        this.knownCommits.set(id, Math.max(index, this.knownCommits.get(id) ?? 0));
+      }
       if (hasState || requests.some((it) => findLastIndex(it) > 0)) return;
     }
   }

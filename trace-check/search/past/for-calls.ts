@@ -2,7 +2,7 @@
 import type { DecodedCall } from "../../kernel/decode.ts";
 import type { Fields } from "../../kernel/json.ts";
 import type { OmittedRuns } from "../../kernel/omitted.ts";
-import type { Entry } from "../../kernel/read-entry.ts";
+import type { Entry, Voters } from "../../kernel/read-entry.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
@@ -77,7 +77,6 @@ export class PastOfCalls implements AssumedPast {
       readEntry(this.#read.entries.find(index, term));
     cluster.start.assume(start, describe);
     cluster.beginWith([]);
-    cluster.leaders += Number(start.leader > 0);
 
     // These calls count from 1, however the trace does.
     const reader = new CallReader(file, new Indexing());
@@ -93,17 +92,28 @@ export class PastOfCalls implements AssumedPast {
     const queues = this.past.leadIns.map((lines) => [...lines]);
     /** By server: the place after its last call. */
     const reached = new Map<string, number>();
-    const isDue = ({ after }: LeadInLine) =>
-      after.position < (reached.get(this.#name(after.server)) ?? 0);
+    const unsent = new Set(queues.flat().flatMap(({ sent }) => sent));
+    /** The server for whose line a made-up one still waits. */
+    const findSender = ({ after, received }: LeadInLine) => {
+      if (after === undefined) return received.find((it) => unsent.has(it))?.from;
+      return after.position < (reached.get(this.#name(after.server)) ?? 0)
+        ? undefined
+        : after.server;
+    };
+    const takeDue = () => queues.find(([next]) => next && findSender(next) === undefined)?.shift();
 
     return {
       follow: ({ server, line }) => {
         reached.set(server, placeLine(0, line + 1));
-        for (const queue of queues) while (queue[0] && isDue(queue[0])) take(queue.shift() as Line);
+        for (let due = takeDue(); due !== undefined; due = takeDue()) {
+          take(due);
+          for (const message of due.sent) unsent.delete(message);
+        }
       },
       findAwaited: (server) => {
-        const next = queues.find(([first]) => first && this.#name(first.server) === server)?.[0];
-        return next && this.#name(next.after.server);
+        const next = queues[this.#read.names.indexOf(server)]?.[0];
+        const sender = next && findSender(next);
+        return sender === undefined ? undefined : this.#name(sender);
       },
     };
   }
@@ -168,6 +178,13 @@ export class PastOfCalls implements AssumedPast {
   }
 
   #writeEntries(first: number, entries: readonly Entry[]): Fields[] {
-    return entries.map(({ term = 0 }, offset) => this.#read.entries.find(first + offset, term));
+    const writeVoters = ({ voters, newVoters }: Voters) => ({
+      voters: voters.map((it) => this.#name(it)),
+      ...(newVoters.length > 0 && { newVoters: newVoters.map((it) => this.#name(it)) }),
+    });
+    return entries.map(({ term = 0, configuration }, offset) => ({
+      ...(configuration && { configuration: writeVoters(configuration) }),
+      ...this.#read.entries.find(first + offset, term),
+    }));
   }
 }

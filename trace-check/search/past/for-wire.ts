@@ -7,7 +7,7 @@ import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 import { type Part, searchWire } from "../wire/search.ts";
 import { Stuck } from "../wire/stuck.ts";
-import { fillGaps } from "./gaps.ts";
+import { fillGaps } from "./gaps/fill.ts";
 import { writeAssumption } from "./made-up.ts";
 import { NamedIndexes } from "./omitted.ts";
 import { Opening } from "./opening.ts";
@@ -56,7 +56,7 @@ export function* searchCompleted(
   };
   const preface = past ? [...past.lines, ...past.leadIns.flat()] : [];
   const rest = hasGaps
-    ? fillGaps(header, lines.packed, read, preface)
+    ? fillGaps({ header, start: past?.start, preface, read }, lines)
     : Array.from({ length: lines.packed.length }, (_, position) => position);
   const all = [...preface, ...rest];
   const packed = new PackedLines();

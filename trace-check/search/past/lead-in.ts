@@ -2,11 +2,10 @@ import type { Message } from "../../kernel/read-message.ts";
 import { findKnownCommit } from "./demands.ts";
 import type { LateServer, Offer } from "./late-servers.ts";
 import { findNamed, findToldCommit, isOfLeader } from "./made-up.ts";
-import type { LeadInLine, Player, Stage } from "./stage.ts";
+import type { Player, Stage } from "./stage.ts";
 import type { Log } from "./tree.ts";
 
 export class LeadIn {
-  readonly #lines: LeadInLine[] = [];
   readonly #stage: Stage;
   readonly #server: LateServer;
   readonly #player: Player;
@@ -20,11 +19,10 @@ export class LeadIn {
     this.#player = stage.get(server.id);
   }
 
-  play(): readonly LeadInLine[] {
+  play(): void {
     const terms = new Set(this.#server.offers.map(({ request }) => request.term ?? 0));
     for (const term of [...terms].sort((a, b) => a - b))
       if (term >= this.#stage.demands.lastLed) this.#playTerm(term);
-    return this.#lines;
   }
 
   #playTerm(term: number): void {
@@ -79,11 +77,11 @@ export class LeadIn {
     const isNews = this.#fits(offer) && !this.#stage.tree.has(player.log, log);
     const state = request.kind === "Ask" ? { votedFor: request.from } : { role: "Follower" };
 
-    const taken = this.#stage.advance(
+    const after = { server: line.server, position: line.position };
+    this.#stage.write(
       player,
-      { received: [request], sent, state },
+      { received: [request], sent, state, after },
       isNews ? log : player.log,
     );
-    this.#lines.push({ ...taken, after: { server: line.server, position: line.position } });
   }
 }

@@ -40,7 +40,7 @@ export class OldEntries {
   find(index: number, term: number): Fields {
     const key = `${index} ${term}`;
     const entry = this.#inLogs.get(key) ?? this.#elsewhere.get(key) ?? { term };
-    return "index" in entry ? { ...entry, index } : entry;
+    return entry.index === undefined ? entry : { ...entry, index };
   }
 }
 

@@ -151,9 +151,11 @@ export class Opening {
     for (const { send } of receipts) if (send) send.surplus--;
     const rounds = new Rounds();
     for (const { line, message, send } of receipts) {
-      const isEarly =
-        send?.file === line.file ? send.position > line.position : (send?.surplus ?? -1) < 0;
       const term = claimsNothing(message.kind) ? 0 : (message.term ?? 0);
+      // A message of a later term that arrives more often than it is sent is a copy by the network.
+      const isSurplus = (send?.surplus ?? 0) < 0 && term <= this.get(message.from).likelyTerm;
+      const isEarly =
+        send?.file === line.file ? send.position > line.position : send === undefined || isSurplus;
       if (!isEarly) rounds.add(message);
       else if (term <= this.get(message.from).highestTerm && !rounds.precede(message))
         this.inFlight.set(message, line);

@@ -1,23 +1,21 @@
 /** Proposes pasts for a trace that begins late: each is a first state, and lines that follow it. */
 import type { Start } from "../../kernel/certificate.ts";
-import { isSame } from "../../kernel/json.ts";
 import type { Line } from "../../kernel/read-line.ts";
-import { isReply, type Message } from "../../kernel/read-message.ts";
-import { byKey } from "../../violations/wire/collections.ts";
+import { isReply } from "../../kernel/read-message.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { Demands, type PastKind } from "./demands.ts";
+import { type FirstState, listFirstStates } from "./first-state.ts";
 import { findLateServers } from "./late-servers.ts";
 import { LeadIn } from "./lead-in.ts";
 import { isOfLeader } from "./made-up.ts";
 import type { Opening } from "./opening.ts";
 import { playPreface } from "./preface.ts";
-import type { FirstState, LeadInLine } from "./stage.ts";
-import { chooseLonger, EMPTY, type Log } from "./tree.ts";
+import type { LeadInLine } from "./stage.ts";
 
 export interface Past {
   readonly start: Start;
   readonly lines: readonly Line[];
-  /** What servers do until their first lines, if those come later than others. Each list is in order. */
+  /** By server, from 0: what it does until its first line, after logged lines of others. */
   readonly leadIns: readonly (readonly LeadInLine[])[];
   /** By the position of a line: which of its receipts are from before the trace, and have no effect. */
   readonly idle: ReadonlyMap<number, readonly number[]>;
@@ -40,12 +38,13 @@ export function* proposePasts(opening: Opening): Generator<Past> {
 
     for (const state of listFirstStates(demands)) {
       const start = describe(state, demands);
-      const stage = playPreface(demands, state);
-      const leadIns = [
-        ...kind.lateServers.map((it) => new LeadIn(stage, it).play()),
-        ...stage.lateReceipts.map((line) => [line]),
-      ];
-      const past = { start, lines: stage.lines, leadIns };
+      const { lines, players } = opening.tree.withChanges(demands.firstTerm, state.changes, () => {
+        const stage = playPreface(demands, state);
+        for (const server of kind.lateServers) new LeadIn(stage, server).play();
+        return stage;
+      });
+      const leadIns = players.map(({ leadIn }) => leadIn);
+      const past = { start, lines, leadIns };
       const text = JSON.stringify(past);
       if (!tried.has(text)) yield { ...past, idle: listIdle(demands, leadIns) };
       tried.add(text);
@@ -83,72 +82,17 @@ function looksNew({ servers, tree, inFlight }: Opening): boolean {
   return term === 1 && !indexTerm && firsts.every(mayBeFirst);
 }
 
-/** One for each set of voters that may have been in force. */
-function listFirstStates(demands: Demands): readonly FirstState[] {
-  const { opening, firstTerm } = demands;
-  const { tree, servers } = opening;
-  const leader = findFirstLeader(demands);
-
-  let committed = tree.cutBefore(demands.committed, firstTerm + Number(leader > 0));
-  for (const [term, own] of byKey(tree.terms))
-    if (term >= firstTerm && own.leader > 0) committed = tree.share(committed, tree.findLog(term));
-  const change = tree.listVoters(committed).at(-1);
-  if (change?.voters.newVoters.length && change.term === firstTerm)
-    committed = tree.cut(committed, change.index - 1);
-
-  const keepFirst = (log: Log) =>
-    chooseLonger(tree.cutBefore(log, firstTerm), tree.share(log, committed));
-  const logs = servers.map(({ id }) => {
-    if (id === leader) return keepFirst(tree.findLog(firstTerm));
-    let log = EMPTY;
-    for (const need of demands.listNeeds(id)) {
-      if (tree.has(keepFirst(need.log), log)) log = keepFirst(need.log);
-      if (need.isWhole) break;
-    }
-    return log;
-  });
-
-  return listFirstVoters(opening, committed).map((voters) => ({ leader, committed, logs, voters }));
-}
-
-/** The sets of voters that may be in force after the committed entries. */
-function listFirstVoters({ tree, header }: Opening, committed: Log): (readonly number[])[] {
-  const later = tree.listVoters(tree.trunk).filter(({ index }) => index > committed.index);
-  const next = later[0]?.voters;
-  // A joint phase has the voters before it as its first set.
-  const before = next?.newVoters.length ? next.voters : [];
-
-  // An entry that no line has may have replaced an old change. Its few voters would excuse any commit.
-  const shown = [...tree.listVoters(committed), ...tree.listVoters(committed, "snapshots")];
-  const last = shown.sort((a, b) => a.index - b.index).at(-1);
-  const isHeaderLater = later.some(({ voters }) => isSame(voters.voters, header.voters));
-  const counts = last !== undefined && (isHeaderLater || tree.isLoggedAfter(committed, last.index));
-  const logged = counts ? [last.voters.voters, last.voters.newVoters] : [];
-
-  return [before, ...logged, header.voters].filter((voters) => voters.length > 0);
-}
-
-/** The server that leads in the first state, or 0. It cannot campaign for that term any more. */
-function findFirstLeader({ opening, firstTerm, led, inFlight }: Demands): number {
-  if (!led.has(firstTerm)) return 0;
-  const { leader } = opening.tree.get(firstTerm);
-  const sent = opening.servers.flatMap(({ lines }) => lines.flatMap((line) => line.sent));
-  const isOfCampaign = ({ kind, from, to, term }: Message) =>
-    term === firstTerm && (kind === "Ask" ? from === leader : kind === "Vote" && to === leader);
-  return [...sent, ...inFlight].some(isOfCampaign) ? 0 : leader;
-}
-
-function describe({ leader, committed, logs, voters }: FirstState, demands: Demands): Start {
+function describe({ committed, logs, voters }: FirstState, demands: Demands): Start {
   const { firstTerm } = demands;
   const { tree } = demands.opening;
   return {
-    currentTerm: logs.map((_, at) => (at + 1 === leader ? firstTerm : 0)),
+    currentTerm: logs.map(() => 0),
     votedFor: logs.map(() => 0),
     log: logs.map((log) => tree.toRuns(log)),
     commitIndex: logs.map((log) => tree.share(log, committed).index),
     committed: tree.toRuns(committed),
     firstTerm,
-    leader,
+    leader: 0,
     voters,
   };
 }

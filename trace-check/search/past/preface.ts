@@ -2,8 +2,9 @@
 import { byKey } from "../../violations/wire/collections.ts";
 import { Campaign } from "./campaign.ts";
 import type { Demands } from "./demands.ts";
+import type { FirstState } from "./first-state.ts";
 import { Replication } from "./replication.ts";
-import { type FirstState, Stage } from "./stage.ts";
+import { Stage } from "./stage.ts";
 
 /** Its lines meet the demands. If none can, the search gets stuck at one of them or later. */
 export function playPreface(demands: Demands, first: FirstState): Stage {
@@ -12,9 +13,9 @@ export function playPreface(demands: Demands, first: FirstState): Stage {
     stage.beginTerm(term);
     playElection(stage, term >= demands.firstTerm ? leader : 0);
 
-    if (demands.led.has(term)) new Replication(stage).play(stage.get(leader));
+    if (demands.led.has(term)) new Replication(stage, stage.get(leader)).play();
     for (const snapshot of stage.listInFlight("Commit"))
-      stage.write(stage.get(snapshot.from), { sent: [snapshot] });
+      if (!stage.hasSent(snapshot)) stage.write(stage.get(snapshot.from), { sent: [snapshot] });
   }
   return stage;
 }
@@ -24,6 +25,5 @@ function playElection(stage: Stage, winner: number): void {
   for (const player of stage.players)
     if (player.id !== winner) new Campaign(stage, player, { wins: false }).play();
 
-  const leadsAlready = stage.term === stage.demands.firstTerm && stage.first.leader > 0;
-  if (winner > 0 && !leadsAlready) new Campaign(stage, stage.get(winner), { wins: true }).play();
+  if (winner > 0) new Campaign(stage, stage.get(winner), { wins: true }).play();
 }

@@ -8,6 +8,7 @@ import type { Line, State } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 import { byKey, obtain } from "../../violations/wire/collections.ts";
 import type { LogPoint } from "../../violations/wire/logs.ts";
+import { areSame, type Configuration } from "../wire/log-tree.ts";
 
 /** A log is its last entry. */
 export type Log = LogPoint;
@@ -84,6 +85,18 @@ export class LogTree {
     }
   }
 
+  /** Does some work as if lines showed these changes in the entries of a term. */
+  withChanges<Result>(
+    term: number,
+    changes: ReadonlyMap<number, Voters>,
+    work: () => Result,
+  ): Result {
+    for (const [index, voters] of changes) this.get(term).changes.set(index, voters);
+    const result = work();
+    for (const index of changes.keys()) this.get(term).changes.delete(index);
+    return result;
+  }
+
   /** The log of a term's leader, with all that any line shows of it. */
   findLog(term: number): Log {
     const { base = EMPTY, high, length } = this.get(term);
@@ -143,6 +156,14 @@ export class LogTree {
         index <= end ? { index, term, voters } : [],
       ),
     );
+  }
+
+  /** The voters at the end of a log. @param first the voters at the index `since` */
+  findConfiguration(log: Log, first: readonly number[], since = 0): Configuration {
+    let latest: Configuration = { voters: first, newVoters: [], index: 0, previous: undefined };
+    for (const { index, voters: next } of this.listVoters(log))
+      if (index > since && !areSame(next, latest)) latest = { ...next, index, previous: latest };
+    return latest;
   }
 
   /** Whether lines have all entries of a log after an index. */

@@ -144,7 +144,7 @@ export class Agenda {
       addNews(isDone ? this.snapshots : this.commits, this.#history.find(index, indexTerm), false);
     if (kind !== "Entries") return;
     const end = this.#history.leaderships.get(term)?.last.upTo(endOf(message));
-    if (end === undefined) return;
+    if (end === undefined || (indexTerm === 0 && end.upTo(index).term > 0)) return;
     const { requests } = this.#open(term, position);
     const before = requests.at(-1)?.mostCommitted ?? send;
     const mostCommitted = before.message.leaderCommit >= message.leaderCommit ? before : send;

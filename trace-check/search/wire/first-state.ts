@@ -9,17 +9,6 @@ export function listFirstStates(start: Start, { firstLogs }: History): State[] {
     const state = new State(log);
     state.commitIndex = start.commitIndex[at] as number;
     state.left = { term: 0, commitIndex: state.commitIndex, before: undefined };
-    if (start.leader !== at + 1) return state;
-
-    // As in the spec, it takes up its role by the action Resume.
-    const term = start.firstTerm;
-    const firstOwnIndex = log.term === term ? log.index : log.index + 1;
-    return Object.assign(state, {
-      term,
-      campaigned: term,
-      shownTerm: term,
-      lastLed: { term, log },
-      firstOwnIndex,
-    });
+    return state;
   });
 }

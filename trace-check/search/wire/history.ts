@@ -46,10 +46,9 @@ export class History {
     let trunk = this.start;
     for (const [term, mentions] of terms) {
       if (proposed !== undefined && term < proposed.firstTerm) continue;
-      const base = term === proposed?.firstTerm ? this.firstLogs[proposed.leader - 1] : undefined;
       const isOfStart = mentions.highest > 0 && mentions.highest <= this.start.index;
       const isLed = term > 0 && mentions.leader > 0 && (!isOfStart || mentions.claims.size > 0);
-      if (isLed || base) trunk = this.#lead(term, mentions, base).last;
+      if (isLed) trunk = this.#lead(term, mentions).last;
     }
     this.trunk = trunk;
     const committed = trunk.upTo(this.#mentions.committed);
@@ -88,17 +87,21 @@ export class History {
     let log = empty;
     // A single voter may have written the entries of earlier terms itself, without a message.
     const firstTerm = empty.configuration.voters.length === 1 ? 1 : this.#mentions.firstTerm;
-    for (const [term, { lowest, highest }] of terms) {
+    // Above the first entry with a term, the term 0 stands for one that a leader no longer knows.
+    const written = terms.find(([term, { highest }]) => term > 0 && highest > 0)?.[1].lowest;
+    for (const [term, { lowest, highest: named }] of terms) {
+      const isKnown = (index: number) => term > 0 || index < (written ?? Infinity);
+      const highest = [named, lowest].find(isKnown) ?? 0;
       if (startIndex === undefined ? term < firstTerm : lowest <= startIndex)
         log = this.#extend(log, Math.min(highest, startIndex ?? highest), term);
     }
     return this.#extend(log, startIndex ?? 0, log.term);
   }
 
-  #lead(term: number, mentions: TermMentions, first: Entry | undefined): Leadership {
+  #lead(term: number, mentions: TermMentions): Leadership {
     const { leader, claims, before, highest } = mentions;
     const point = claims.get(leader) ?? before;
-    const base = first ?? (point && this.find(...point)) ?? this.#guessBase(mentions);
+    const base = (point && this.find(...point)) ?? this.#guessBase(mentions);
     const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
     this.leaderships.set(term, leadership);
     this.#inOrder.push(leadership);

@@ -16,14 +16,14 @@ const NEEDS_VOTERS_CHANGE =
 
 export function sendEntries(server: Server, { send, holds }: Decision): void {
   const { state, leadership } = server;
-  const { to, index: previous = 0, leaderCommit } = send.message;
+  const { to, index: previous = 0, indexTerm, leaderCommit } = send.message;
   const end = endOf(send.message);
   if (leadership === undefined) server.fail("SendEntries", "IsLeader");
   lead(server, leadership, end);
   if (!commitKnown(server, leaderCommit) && !commitUnsent(server, leaderCommit))
     server.fail("SendEntries", "IsCommitted");
-  if (holds === undefined || end > state.log.index || !state.log.has(holds))
-    server.fail("SendEntries", "LogMatching");
+  const fits = holds === undefined ? indexTerm === 0 : state.log.has(holds);
+  if (!fits || end > state.log.index) server.fail("SendEntries", "LogMatching");
   server.match(send, server.take("SendEntries", [to, previous, end, leaderCommit]));
 }
 

@@ -9,6 +9,7 @@ import { NO_INDEX } from "../../read/wire/format.ts";
 import { firstPosition, obtain } from "./collections.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Claim, type Credit, eventsOf, type Facts, type WireServer } from "./facts.ts";
+import { findReach } from "./hidden-commits.ts";
 import { nameOf } from "./logs.ts";
 import { endOf, isBetter, namedBy, type WireRequest } from "./requests.ts";
 
@@ -117,11 +118,10 @@ export function reachOf(
   term: number,
 ): number {
   const sender = facts.server(from);
-  if (sender.missing.hides(term)) return Number.POSITIVE_INFINITY;
   // A logger may leave out all replies that a server sends.
   if (!sender.replyTypes.has("AppendEntriesResponse") || !isWholeAt(facts, sender, leader, at))
     return Number.POSITIVE_INFINITY;
-  return sender.tenures.get(term)?.exchanges.get(leader.name)?.reach ?? NO_INDEX;
+  return findReach(sender, leader, term);
 }
 
 /** The two servers of an exchange, and its term. */
@@ -144,11 +144,23 @@ export function checkReceipts(facts: Facts, receiver: WireServer): void {
   }
 }
 
+/** A receipt without a logged send, and whether missing lines of its sender may have that. */
+interface Unsent {
+  readonly at: At;
+  readonly isHidden: boolean;
+}
+
 /** Reports a receipt without a send, unless the lines of the sender may end before that send. */
-function accuse(link: Link, at: At, evidence: readonly At[], what: string, why: string): void {
+function accuse(
+  link: Link,
+  { at, isHidden }: Unsent,
+  evidence: readonly At[],
+  what: string,
+  why: string,
+): void {
   const { facts, sender, receiver, term } = link;
   if (!isWholeAt(facts, sender, receiver, at)) return;
-  if (sender.missing.hides(term)) {
+  if (isHidden) {
     facts.hasExcusedReceipt = true;
     return;
   }
@@ -168,9 +180,13 @@ function checkReplies(link: Link, received: Exchange): void {
     const evidence = [...eventsOf(claim), rejection ?? other ?? claim.at];
     const why =
       rejection === undefined ? "has sent none" : "has sent a rejection, and no such reply";
+    // A follower may also answer with its commit index.
+    const { missing, tenures, announcedCommit } = sender;
+    const received = Math.max(tenures.get(term)?.compared ?? NO_INDEX, announcedCommit);
+    const isHidden = missing.hides(term) && claim.index <= missing.findAcknowledged(term, received);
     accuse(
       link,
-      claim.at,
+      { at: claim.at, isHidden },
       evidence.filter((it) => it !== claim.at),
       what,
       why,
@@ -187,8 +203,9 @@ function checkReplies(link: Link, received: Exchange): void {
     const next = accepted[firstPosition(accepted, (it) => it >= index)];
     return (next === undefined || next > sentUpTo) && index > (sent?.bareReach ?? NO_INDEX);
   });
-  const matched = received.matched.find(({ index }) => index > (sent?.reach ?? NO_INDEX));
-  if (matched !== undefined) unsent.push(matched);
+  unsent.push(
+    ...listUnsent(received.matched, sent?.reach ?? NO_INDEX, findReach(sender, receiver, term)),
+  );
   for (const claim of unsent) {
     const what = `an acknowledgement up to index ${claim.index}`;
     accuseOf(type, claim, what, sent?.sentAcknowledgement);
@@ -198,27 +215,40 @@ function checkReplies(link: Link, received: Exchange): void {
     accuseOf(type, { index: NO_INDEX, at: received.acknowledgement }, "an acknowledgement");
 }
 
+/** Of rising claims, the first beyond the logged sends, and the first that missing lines cannot have either. */
+function listUnsent(claims: readonly Claim[], logged: number, hidden: number): Set<Claim> {
+  const limits = [logged, Math.max(logged, hidden)];
+  return new Set(limits.flatMap((limit) => claims.find(({ index }) => index > limit) ?? []));
+}
+
 function checkRequests(link: Link, { voteRequests }: Exchange): void {
   const sent = link.sender.sent.get(link.receiver.name)?.ofTerm(true, link.term)?.best;
   const ask = sent && voteRequests.find((it) => isBetter(it, sent));
   if (sent === undefined || ask === undefined) return;
   const what = `a RequestVote that claims ${nameOf(namedBy(ask))}`;
-  accuse(link, ask.at, [sent.at], what, `has claimed only ${nameOf(namedBy(sent))}`);
+  accuse(
+    link,
+    { at: ask.at, isHidden: link.sender.missing.hides(link.term) },
+    [sent.at],
+    what,
+    `has claimed only ${nameOf(namedBy(sent))}`,
+  );
 }
 
 function checkEntries(link: Link, { ends, commits }: Exchange): void {
   const { sender, receiver, term } = link;
   const sent = sender.sent.get(receiver.name)?.ofTerm(false, term)?.best;
   if (sent === undefined) return;
-  const end = ends.find(({ index }) => index > endOf(sent));
-  if (end !== undefined) {
+  const hidden = sender.missing.findSent(term, receiver.name);
+  const describe = ({ at, index }: Claim) => ({ at, isHidden: index <= hidden });
+  for (const end of listUnsent(ends, endOf(sent), hidden)) {
     const why = `has sent it none beyond index ${endOf(sent)}`;
-    accuse(link, end.at, [sent.at], `a request up to index ${end.index}`, why);
+    accuse(link, describe(end), [sent.at], `a request up to index ${end.index}`, why);
   }
   const called = sender.tenures.get(term)?.commits.at(-1);
-  const commit = called && commits.find(({ index }) => index > called.index);
-  if (commit !== undefined && called !== undefined) {
+  if (called === undefined) return;
+  for (const commit of listUnsent(commits, called.index, hidden)) {
     const why = `has sent none above ${called.index}`;
-    accuse(link, commit.at, [called.at], `the commit index ${commit.index}`, why);
+    accuse(link, describe(commit), [called.at], `the commit index ${commit.index}`, why);
   }
 }

@@ -130,7 +130,7 @@ export class WireChecker {
   /** The lost lines may have anything, also a restart. */
   takeGap({ server: name, at }: Gap): void {
     const server = this.facts.server(name);
-    server.missing.add(at);
+    server.missing.add(at, server.shown?.term);
     server.applyOrder = new ApplyOrder();
   }
 
@@ -188,7 +188,7 @@ export class WireChecker {
       start,
       members,
       holdingsOf,
-      findHiddenCommit: boundHiddenCommits(facts),
+      findHiddenCommit: boundHiddenCommits(facts, members),
     };
     const isExact = meansIndexes(ended);
     excuseByUnknown(ended);

@@ -62,7 +62,7 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
       // The server may have had that entry before the trace began.
       if (claim.term < facts.firstTerm || claim.index <= (facts.header.startIndex ?? NO_INDEX))
         continue;
-      if (server.missing.hides(claim.term, at)) continue;
+      if (server.missing.findFirst({ ...claim, index: claim.index - 1 }) < at) continue;
       // A single voter writes entries without a message.
       if (members.mayLeadAlone.has(server.name)) continue;
       const isReported = facts.findings.wouldBeFirst({ rule: "ClaimsOwnLog", term, at });

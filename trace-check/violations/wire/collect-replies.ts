@@ -200,6 +200,7 @@ function isAnsweredBy(request: WireRequest, { id, matchIndex }: LoggedMessage): 
 function acknowledge(facts: Facts, server: WireServer, reply: PositiveReply): void {
   const { message, at, requests, term } = reply;
   const { id, matchIndex, to } = message;
+  if (server.missing.isAny && matchIndex !== 0) server.missing.acknowledge(message.term);
   // Some Rafts acknowledge a heartbeat without checking their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
@@ -228,7 +229,7 @@ function acknowledge(facts: Facts, server: WireServer, reply: PositiveReply): vo
 }
 
 /**
- * Keeps the highest acknowledgement of a term, and the highest that goes beyond what any request
+ * Keeps the highest acknowledgement of a term, and each that goes beyond what any request
  * has shown.
  */
 function recordPromise(server: WireServer, term: number, claim: Claim): void {
@@ -240,9 +241,9 @@ function recordPromise(server: WireServer, term: number, claim: Claim): void {
   const explained = Math.max(
     tenure.compared,
     server.highestNamed,
-    tenure.uncompared?.index ?? NO_INDEX,
+    tenure.uncompared.at(-1)?.index ?? NO_INDEX,
   );
-  if (claim.index > explained) tenure.uncompared = claim;
+  if (claim.index > explained) tenure.uncompared.push(claim);
 }
 
 /**

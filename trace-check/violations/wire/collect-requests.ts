@@ -6,7 +6,7 @@ import { NO_INDEX } from "../../read/wire/format.ts";
 import { noteReceivedEntries, noteReceivedVoteRequest } from "./both-ends.ts";
 import type { Claim, Facts, WireServer } from "./facts.ts";
 import type { LogPoint } from "./logs.ts";
-import type { WireRequest } from "./requests.ts";
+import { endOf, type WireRequest } from "./requests.ts";
 
 const NO_ENTRIES: readonly LoggedEntry[] = [];
 
@@ -19,8 +19,11 @@ export function collectRequest(facts: Facts, server: WireServer, event: MessageE
   const { message, at } = event;
   const isSent = event.kind === "sent";
   const request = requestOf(message, at, isSent ? undefined : server.shown);
-  server.route(isSent, isSent ? message.to : message.from).add(request, message.id);
+  const route = server.route(isSent, isSent ? message.to : message.from);
+  route.add(request, message.id);
   if (isSent) server.missing.sendRequest(message);
+  if (server.missing.isAny && request.kind === "entries")
+    server.missing.takeEntries(event, endOf(route.ofTerm(false, message.term)?.best ?? request));
   facts.firstTerm = Math.min(facts.firstTerm, message.term);
   facts.lastTerm = Math.max(facts.lastTerm, message.term);
   // Any server may send a snapshot, so that shows neither a term of its own nor a leader.

@@ -207,8 +207,10 @@ export class Commits {
     if (term !== undefined && !isEarly) return;
     if (members.mayLeadAlone.has(server)) return;
     // Missing lines may have the commit, and may have told the server of it.
-    const lastHidden = facts.server(server).missing.findLastTerm(at);
-    if (lastHidden >= 0 && index <= this.committedBy(lastHidden)) return;
+    const { missing } = facts.server(server);
+    const lastHidden = missing.findLastTerm(at);
+    const told = missing.findReceived(Math.max(lastHidden, 0), at);
+    if (index <= Math.min(told, this.committedBy(lastHidden))) return;
     if (!isEarly && index <= this.committedBy(facts.lastTerm)) return;
     const why =
       term === undefined

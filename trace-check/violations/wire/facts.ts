@@ -74,8 +74,8 @@ export class Tenure {
   readonly ownCounts: Claim[] = [];
   /** The highest index that requests of this term have shown to it. */
   compared = NO_INDEX;
-  /** The highest index that it has acknowledged beyond that. */
-  uncompared: Claim | undefined;
+  /** What it has acknowledged beyond that, in rising order. */
+  readonly uncompared: Claim[] = [];
   /** The first request of this term that could change its log. */
   heard: At | undefined;
   /** By peer. */

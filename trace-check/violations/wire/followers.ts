@@ -36,12 +36,14 @@ export function checkAcknowledgements(
     if (requests.some((it) => members.mayHaveWritten(server.name, it.indexTerm))) continue;
     accuseOfAccepting(ended, server, acceptance);
   }
-  for (const [term, { uncompared }] of server.tenures) {
+  for (const [term, tenure] of server.tenures) {
+    const uncompared = tenure.uncompared.findLast(
+      ({ index, at }) => index > server.missing.findReceived(term, at),
+    );
     // A follower may answer with its commit index. This term must not count: the answer commits in
     // it.
     if (uncompared === undefined || uncompared.index <= committedBy(term - 1)) continue;
-    if (members.mayLeadAlone.has(server.name) || server.missing.hides(term, uncompared.at))
-      continue;
+    if (members.mayLeadAlone.has(server.name)) continue;
     const text = `${server.name} acknowledges index ${uncompared.index} in term ${term}, but no request of that term has shown it that index`;
     findings.add({
       rule: "AcknowledgedIndex",

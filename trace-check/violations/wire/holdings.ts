@@ -127,7 +127,7 @@ export class Holdings {
   #hadSince({ index, term }: LogPoint): At {
     if (term === 0) return ALWAYS;
     const received = this.#since.get(term)?.get(index) ?? NEVER;
-    const hidden = this.#server.missing.findFirst(term);
+    const hidden = this.#server.missing.findFirst({ index, term });
     return Math.min(received, hidden, this.#led.get(term) ?? NEVER, this.#inSnapshotSince(index));
   }
 

@@ -16,6 +16,7 @@ import {
   type WireServer,
 } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
+import { findHiddenCredit } from "./hidden-commits.ts";
 import type { Holdings } from "./holdings.ts";
 import { nameOf } from "./logs.ts";
 import { isJoint, type Members, type Phase, type Voters, votersText } from "./members.ts";
@@ -139,15 +140,12 @@ export class Leadership {
 
   /** The followers whose acknowledgements of an index it may have received in missing lines. */
   #listHiddenHolders(index: number): string[] {
-    const { servers } = this.#ended.facts;
+    const { facts } = this.#ended;
     const leader = this.#server;
-    const term = this.#term;
-    const mayHold = ({ name, missing, tenures }: WireServer) =>
-      name !== leader.name &&
-      index <= leader.missing.findCredit(name, term, this.#now, servers.size - 1) &&
-      (missing.hides(term) ||
-        index <= (tenures.get(term)?.exchanges.get(leader.name)?.reach ?? NO_INDEX));
-    return [...servers.values()].filter(mayHold).map((it) => it.name);
+    const mayHold = (follower: WireServer) =>
+      follower !== leader &&
+      index <= findHiddenCredit(facts, { leader, follower, term: this.#term }, this.#now);
+    return [...facts.servers.values()].filter(mayHold).map((it) => it.name);
   }
 
   /** An acknowledgement of a heartbeat does not count if its sender cannot have had the entry. */

@@ -1,6 +1,17 @@
 /** Lines that a certificate makes up, indexes that it omits, and entries that a server has lost. */
 import type { OmittedRuns } from "../../../../trace-check/kernel/omitted.ts";
-import { A, ACK, APPEND, ASK, CAMPAIGN, type Case, FROM_ONE, type Run, wire } from "../run.ts";
+import {
+  A,
+  ACK,
+  APPEND,
+  ASK,
+  CAMPAIGN,
+  type Case,
+  FROM_ONE,
+  LAST,
+  type Run,
+  wire,
+} from "../run.ts";
 
 const PAST = { voters: [1, 2, 3] };
 
@@ -21,7 +32,73 @@ const announceCommit = () => {
   return wire().committed().call(1, { sent }, ["SendEntries", 1, 2, 0, 1, 1]);
 };
 
+const ASKED = { kind: "Ask", from: 1, to: 2, term: 1, index: 0, indexTerm: 0 };
+const REJECTED = { kind: "NegativeReply", from: 2, to: 1, term: 1 };
+
 export const LATE: readonly Case[] = [
+  [
+    "a past that begins with a leader",
+    "without its quorum",
+    (ok) => {
+      const run = wire({ lateStart: true });
+      if (ok) return run.from(PAST).elected().sends();
+      return run
+        .from({ ...PAST, currentTerm: [1, 0, 0], leader: 1 })
+        .take(["Resume", 1])
+        .sends();
+    },
+  ],
+  ...(["of the first term", "that one server stores"] as const).map(
+    (what): Case => [
+      `a past that begins with a committed entry ${what}`,
+      "without its quorum",
+      (ok) => {
+        const committed = [[ok || what !== "of the first term" ? 1 : 2, 1]] as const;
+        const third = ok || what === "of the first term" ? committed : [];
+        return wire({ lateStart: true })
+          .from({ ...PAST, firstTerm: 2, committed, log: [[], committed, third] })
+          .asks();
+      },
+    ],
+  ),
+  [
+    "two messages in one lost line, if no logged line has two",
+    "more lines than are lost",
+    (ok) =>
+      makeUpSecondLine()
+        .take(["assume", 1, [], [ASKED, ASKED]], ["end", { sent: [4, 4] }])
+        .call(
+          1,
+          { seq: 3, sent: ok ? [ASK, ASK] : ASK },
+          ["AskForVote", 1, 2],
+          ["AskForVote", 1, 2],
+        ),
+  ],
+  [
+    "a request and its reply in one lost line",
+    "more lines than are lost",
+    (ok) =>
+      makeUpSecondLine()
+        .take(
+          ["assume", 1, [], [ASKED]],
+          ["end", { sent: [4] }],
+          ["assume", 1, [REJECTED], []],
+          ["end"],
+        )
+        .call(1, { seq: ok ? 4 : 3, sent: ASK }, ["AskForVote", 1, 2])
+        .votes(),
+  ],
+  [
+    "the use of a request that has the term 0 for an entry",
+    "has not received",
+    (ok) => {
+      const sent = { ...APPEND, prevLogIndex: 1, prevLogTerm: ok ? 1 : 0 };
+      return wire()
+        .committed()
+        .call(1, { sent }, ["Propose", 1], ["SendEntries", 1, 2, 1, 2, 0])
+        .receives(2, {}, ["Take", 2, LAST]);
+    },
+  ],
   ...[1, 2].map(
     (server): Case => [
       `a pre-vote of n${server} without a committed entry`,

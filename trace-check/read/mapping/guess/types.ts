@@ -53,8 +53,36 @@ export function guessTypes(census: Census, earlier: readonly Guess[]): readonly 
   const guesses = [...byLabel].flatMap(([label, all]) => guessLabel(label, all, context));
   if (context.hasPreVoteFlag && !isWire) guesses.push(...guessReplyToPreVote(messages));
 
+  guesses.push(...guessOtherTraffic(messages, context));
+
   const requests = guesses.filter((guess) => !makesReply(guess));
   return requests.some(hasEvidence) ? requests : weakenRivals(guesses);
+}
+
+/**
+ * Some programs give all their requests the same fields. So a field does not make a RequestVote of a
+ * request to join, if the trace has a type that is named for votes, and no vote answers it.
+ */
+function guessOtherTraffic(messages: readonly Sighting[], context: Context): readonly Guess[] {
+  const isNamed = ({ name }: Sighting) => findTopic(name) !== undefined;
+  const named = new Set(messages.filter(isNamed).map(({ plan }) => plan.kind));
+  const isAnswered = ({ plan, read: { id } }: Sighting) =>
+    id !== undefined &&
+    messages.some(
+      (it) => it.read.id === id && it.plan.kind === plan.kind?.replace(/Request$/, "Response"),
+    );
+  const doubtful = messages.filter(
+    (it) =>
+      it.name !== NO_TYPE &&
+      !isNamed(it) &&
+      isOpen(it, context) &&
+      it.plan.kind?.endsWith("Request") &&
+      named.has(it.plan.kind) &&
+      !isAnswered(it),
+  );
+  return [...groupBy(doubtful, ({ name }) => name)].map(([name, [first]]) =>
+    makeGuess(`${writeType(name)}=ignore`, first?.logged, "none"),
+  );
 }
 
 /** The field that all messages without a `type` have in its place. */

@@ -1,0 +1,67 @@
+/**
+ * Finds the line at which a trace loses its certificate. A search uses all lines from its first step
+ * on, so a late line can stop it at an early one. And the kernel makes some checks only at the end.
+ */
+
+import { SHOWS_NOTHING } from "../kernel/replay.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { Work } from "../read/files/work.ts";
+import type { UncertifiedTrace } from "../report/formats/certification.ts";
+import type { CertifiedPart } from "./certifying.ts";
+import { readPrefixes } from "./prefixes.ts";
+
+/**
+ * In an UNCERTIFIED trace of up to this many lines, the report names the line after the longest
+ * beginning that has a certificate. In a longer one, it names the line where the search has stopped.
+ * @limit traces
+ */
+export const MAX_BISECTED_LINES = 200_000;
+
+const LINES_AHEAD = 64;
+
+/** Checks some of the lines of a trace. */
+type Certify = (sections: readonly Section[]) => Work<CertifiedPart>;
+
+/** The same result, with the first line that no certificate explains together with those before it. */
+export function* locateStop(
+  sections: readonly Section[],
+  part: CertifiedPart,
+  certify: Certify,
+): Work<CertifiedPart> {
+  const [stop] = part.counts.uncertified ?? [];
+  const size = sections.reduce((sum, { lineCount }) => sum + lineCount, 0);
+  if (stop === undefined || part.isFinal || size > MAX_BISECTED_LINES) return part;
+  // A limit of the search, or the encoding of a file, is reported at the header.
+  if (sections.some(({ file, header }) => file === stop.file && header.line === stop.line))
+    return part;
+
+  const { lines, cut } = yield* readPrefixes(sections);
+  const named = 1 + lines.findIndex(({ file, line }) => file === stop.file && line === stop.line);
+
+  // Before the named line, another reason comes from the cut: only a later line may show an entry.
+  function* findStop(count: number): Work<UncertifiedTrace | undefined> {
+    const [own] = (yield* certify(cut(count))).counts.uncertified ?? [];
+    const isOfCut =
+      own?.reason === SHOWS_NOTHING || (count < named && own?.reason !== stop?.reason);
+    return isOfCut ? undefined : own;
+  }
+
+  // The first `certified` lines have a certificate, and the first `open` lines have none.
+  let [certified, open, last] = [0, lines.length, stop];
+  while (certified + 1 < open) {
+    const count =
+      [named, named - 1].find((it) => certified < it && it < open) ?? (certified + open) >> 1;
+    const own = yield* findStop(count);
+    // The cut may hide a gap that has the send of a message. Some more lines then show that gap.
+    const further = count + LINES_AHEAD;
+    if (own === undefined) certified = count;
+    else if (own.reason !== stop.reason && further < open && !(yield* findStop(further)))
+      certified = further;
+    else [open, last] = [count, own];
+  }
+
+  const next = lines[open - 1];
+  if (next === undefined || (certified === 0 && named === 0)) return part;
+  const uncertified = [{ ...last, file: next.file, line: next.line }];
+  return { counts: { ...part.counts, uncertified } };
+}

@@ -1,0 +1,84 @@
+/** The beginnings of a trace. Each has the send of every message that it receives. */
+import type { DecodedCall, DecodedMessage } from "../kernel/decode.ts";
+import { toList } from "../kernel/json.ts";
+import { hashMessage } from "../kernel/same-message.ts";
+import { CausalOrder } from "../read/files/causal-order.ts";
+import type { Section } from "../read/files/sections.ts";
+import type { FileLocation } from "../read/files/traces.ts";
+import { mapBatches, receive, type Work } from "../read/files/work.ts";
+
+/** A line, with the hashes of its messages. */
+interface Placed extends FileLocation {
+  readonly server: string;
+  readonly received: readonly number[];
+  readonly sent: readonly number[];
+}
+
+export interface Prefixes {
+  /** All lines, in a causal order. */
+  readonly lines: readonly FileLocation[];
+  /** The sections with only so many of those lines. */
+  cut(count: number): readonly Section[];
+}
+
+/** @param sections canonical ones */
+export function* readPrefixes(sections: readonly Section[]): Work<Prefixes> {
+  /** By each message whose first send has not had its turn: its sender. */
+  const unsent = new Map<number, string>();
+  const order = new CausalOrder<Placed>({
+    rankOf: ({ line }) => line,
+    waitOf({ received }) {
+      const server = received.map((it) => unsent.get(it)).find((it) => it !== undefined);
+      return server === undefined ? null : { server, waitPriority: 0 };
+    },
+    taken({ sent }) {
+      for (const hash of sent) unsent.delete(hash);
+    },
+  });
+
+  for (const { file, read } of sections)
+    for (const batch of read())
+      for (const { value, line } of yield* receive(batch)) {
+        const call = value as DecodedCall;
+        const hashAll = (all: typeof call.sent | typeof call.received) =>
+          toList(all).map((it) => hash(it, call.server));
+        const placed = {
+          file,
+          line,
+          server: call.server,
+          received: hashAll(call.received),
+          sent: hashAll(call.sent),
+        };
+        order.add(placed);
+        for (const each of placed.sent) unsent.set(each, call.server);
+      }
+
+  const lines: Placed[] = [];
+  for (let next = order.take(); next !== undefined; next = order.take()) lines.push(next);
+  return { lines, cut: (count) => keepOnly(sections, lines.slice(0, count)) };
+}
+
+function keepOnly(sections: readonly Section[], lines: readonly Placed[]): readonly Section[] {
+  const lastLines = new Map<string, number>();
+  for (const { server, line } of lines) lastLines.set(server, line);
+
+  return sections.map((section) => ({
+    ...section,
+    read: (onError) =>
+      mapBatches(section.read(onError), (batch) =>
+        batch.filter(
+          ({ value, line }) => line <= (lastLines.get((value as DecodedCall).server) ?? 0),
+        ),
+      ),
+  }));
+}
+
+/** Both ends of a message get the same number. */
+function hash(message: DecodedMessage, server: string): number {
+  const { type, from = server, to = server, term, id, entries } = message;
+  const { prevLogIndex, leaderCommit, matchIndex, lastIncludedIndex, success, voteGranted } =
+    message;
+  const claim = [prevLogIndex, leaderCommit, matchIndex, lastIncludedIndex, success, voteGranted];
+  const rest = [type, from, to, term, entries?.length, ...claim].join();
+  return hashMessage({ kind: "Other", from: 0, to: 0, term: 0, id, rest });
+}

@@ -1,0 +1,66 @@
+/** The state before the election of the first term. It summarizes all earlier terms. */
+import { byKey } from "../../violations/wire/collections.ts";
+import { isLater } from "../../violations/wire/logs.ts";
+import { mayElect } from "../wire/quorums.ts";
+import type { Demands } from "./demands.ts";
+import { listOldVoters, type OldVoters } from "./old-voters.ts";
+import { EMPTY, type Log } from "./tree.ts";
+
+export interface FirstState extends OldVoters {
+  readonly committed: Log;
+  /** By server, from 0. */
+  readonly logs: readonly Log[];
+}
+
+/** One for each set of voters that may have been in force. */
+export function listFirstStates(demands: Demands): readonly FirstState[] {
+  const { opening, firstTerm } = demands;
+  const { tree, servers } = opening;
+
+  let committed = tree.cutBefore(demands.committed, firstTerm + 1);
+  for (const [term, own] of byKey(tree.terms))
+    if (term >= firstTerm && own.leader > 0) committed = tree.share(committed, tree.findLog(term));
+
+  const needed = servers.map(({ id }) => findNeededLog(demands, id));
+  return listOldVoters(demands, committed).map((old) => ({
+    ...old,
+    ...spread(demands, { ...old, committed: tree.cutBefore(committed, firstTerm), logs: needed }),
+  }));
+}
+
+/** The entries of earlier terms that a server's own lines need. */
+function findNeededLog(demands: Demands, server: number): Log {
+  const { opening, firstTerm, led } = demands;
+  const { tree } = opening;
+  const { base = EMPTY } = tree.get(firstTerm);
+  let log = EMPTY;
+  for (const need of demands.listNeeds(server)) {
+    // With these entries it could not vote for the first leader. A later one may bring them.
+    const all = tree.cutBefore(need.log, firstTerm);
+    const mayBring = (term: number) =>
+      term <= need.term && tree.get(term).leader !== server && tree.has(tree.findLog(term), all);
+    const old = isLater(all, base) && [...led.keys()].some(mayBring) ? tree.share(all, base) : all;
+    if (tree.has(old, log)) log = old;
+    if (need.isWhole) break;
+  }
+  return log;
+}
+
+/** Gives the committed entries to enough voters. If too few can have them, fewer are committed. */
+function spread(demands: Demands, state: FirstState): FirstState {
+  const { tree, header } = demands.opening;
+  const { voters } = state;
+  const latest = { voters, newVoters: [], index: 0, previous: undefined };
+
+  for (let { committed } = state; ; committed = tree.cut(committed, committed.index - 1)) {
+    const logs = [...state.logs];
+    const lacks = (voter: number) => !tree.has(logs[voter - 1] as Log, committed);
+    const mayBeLost = () => mayElect({ header, latest, commitIndex: 0 }, lacks);
+
+    for (const voter of voters) {
+      const fits = tree.has(committed, logs[voter - 1] as Log);
+      if (mayBeLost() && fits && demands.mayHold(voter, committed, 0)) logs[voter - 1] = committed;
+    }
+    if (!mayBeLost()) return { ...state, committed, logs };
+  }
+}
