@@ -23,6 +23,8 @@ export class Pruner {
   #needed = new Set<Message>();
   /** The invented messages whose senders have lacked a reason for them. */
   readonly #unfounded = new Set<Message>();
+  /** By gap: at most how many messages it has now. */
+  readonly #counts = new Map<Gap, number>();
   readonly #receipts = new Map<GapLine, Set<Message>>();
 
   /** @param lines in a causal order. A logged line is its position. */
@@ -69,6 +71,8 @@ export class Pruner {
     this.#needed = new Set();
     this.suspects = new Set();
     for (const receipts of this.#receipts.values()) receipts.clear();
+    for (const [gap, lines] of this.#byGap)
+      this.#counts.set(gap, lines.flatMap((it) => this.#trim(it).sent).length);
 
     for (const line of preface) find(line).take(line);
     for (const each of this.#lines) {
@@ -112,17 +116,26 @@ export class Pruner {
     return false;
   }
 
+  /** Whether a gap has room for the message that it has just got. Few messages need no exact count. */
   #fits(gap: Gap): boolean {
-    const lines = (this.#byGap.get(gap) ?? []).map((it) => this.#trim(it));
-    return this.#shape.countLines(lines) <= gap.size;
+    const count = 1 + (this.#counts.get(gap) ?? 0);
+    this.#counts.set(gap, count);
+    if (count <= gap.size) return true;
+    return (
+      this.#shape.countLines((this.#byGap.get(gap) ?? []).map((it) => this.#trim(it))) <= gap.size
+    );
   }
 
   /** The needs are only an estimate. So the latest messages that no line receives take the room that is left. */
   #fillUp(lines: readonly GapLine[]): void {
     for (const line of lines.toReversed())
-      for (const message of line.received.toReversed())
-        if (!this.#senders.has(message) && !this.#isReceived(message))
-          this.#tryToKeep({ line, message });
+      for (const message of line.received.toReversed()) {
+        const isFree =
+          !this.#senders.has(message) &&
+          !this.#isReceived(message) &&
+          !this.#receipts.get(line)?.has(message);
+        if (isFree && !this.#tryToKeep({ line, message })) return;
+      }
   }
 
   #trim(line: GapLine): Line {

@@ -79,6 +79,9 @@ export class Track {
   }
 
   hasRoom({ sent, size }: Gap, message: Message): boolean {
-    return this.#shape.countLines([{ received: [], sent: [...sent, message] }]) <= size;
+    return (
+      sent.length < size ||
+      this.#shape.countLines([{ received: [], sent: [...sent, message] }]) <= size
+    );
   }
 }
