@@ -5,7 +5,15 @@
 // @ts-check
 import { createHmac, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { closeSync, openSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  openSync,
+  readdirSync,
+  realpathSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer, request as sendRequest } from "node:http";
 import { connect } from "node:net";
 import { join, parse } from "node:path";
@@ -296,14 +304,15 @@ function nameNextPart(path) {
 class Part {
   path;
   bytes = 0;
-  /** Whether only the header is written. */
-  isEmpty = true;
   membership;
   /** The lines that are not written yet, because a change is in doubt. @type {object[]} */
   waiting = [];
   /** The changes in those lines. @type {{ index: number, term: number, logged: object }[]} */
   #changes = [];
+  /** @type {number | undefined} */
   #file;
+  /** A trace without a message about votes or logs is invalid. So the file waits for one. */
+  #hasMessage = false;
   #key = randomBytes(32);
   /** By server: its last `seq`. @type {Map<string, number>} */
   #counts = new Map();
@@ -311,7 +320,7 @@ class Part {
   /** @param {string} path @param {View} view */
   constructor(path, view) {
     this.path = path;
-    this.#file = openSync(path, "ax");
+    accessSync(parse(path).dir || ".", constants.W_OK);
     this.membership = new Membership(view);
     const { servers, voters } = view;
     this.waiting.push({
@@ -324,7 +333,6 @@ class Part {
       // etcd sets the hint of each rejection, so a 0 there is not a default.
       read: ["AppendEntriesResponse:lastLogIndex=lastLogIndex"],
     });
-    this.flush();
   }
 
   /** @param {string} server @param {object} fields */
@@ -336,7 +344,7 @@ class Part {
 
   /** Writes the lines, unless a change is in doubt. */
   flush() {
-    if (this.membership.doubts.length > 0 || this.waiting.length === 0) return;
+    if (!this.#hasMessage || this.membership.doubts.length > 0 || this.waiting.length === 0) return;
     for (const change of this.#changes.splice(0)) {
       const voters = this.membership.findVoters(change);
       if (voters) Object.assign(change.logged, { configuration: { voters } });
@@ -346,13 +354,13 @@ class Part {
       .splice(0)
       .map((line) => `${JSON.stringify(line)}\n`)
       .join("");
+    this.#file ??= openSync(this.path, "ax");
     writeFileSync(this.#file, text);
-    this.isEmpty = this.bytes === 0;
     this.bytes += text.length;
   }
 
   close() {
-    closeSync(this.#file);
+    if (this.#file !== undefined) closeSync(this.#file);
   }
 
   /** @param {Message} message */
@@ -361,6 +369,7 @@ class Part {
     const fields = this.#translate(message);
     // A stream keeps itself alive with messages from nobody.
     if (fields === undefined || from === "0") return;
+    this.#hasMessage ||= !fields.preVote;
     this.membership.take(message);
     this.add(from, { sent: { ...fields, term, to } });
     this.add(to, { received: { ...fields, term, from } });
@@ -563,8 +572,8 @@ export class Recorder {
   async #follow(job) {
     for (let attempts = 0; ; ) {
       await sleep(POLL_MILLISECONDS, undefined, { signal: job.signal, ref: false });
-      const { membership, bytes, isEmpty, waiting } = /** @type {Part} */ (this.#part);
-      const isFull = !isEmpty && bytes >= job.partBytes;
+      const { membership, bytes, waiting } = /** @type {Part} */ (this.#part);
+      const isFull = bytes >= job.partBytes;
       const views = membership.isDue || isFull ? (await job.look()).views : [];
 
       const { settled } = membership;
@@ -598,8 +607,7 @@ export class Recorder {
     const part = this.#part;
     this.#part = undefined;
     part?.close();
-    // A trace without messages is invalid.
-    if (part?.isEmpty && this.paths.length > 1) rmSync(`${this.paths.pop()}`, { force: true });
+    if (part?.bytes === 0) this.paths.pop();
     const doubt = part?.membership.doubts[0];
     if (part && doubt)
       this.#report(
@@ -784,7 +792,10 @@ async function main() {
   if (seconds === undefined) return;
   await sleep(1000 * Number(seconds));
   recorder.end();
-  console.log(`${recorder.paths.at(-1)} is complete, and forwarding goes on`);
+  const last = recorder.paths.at(-1);
+  console.log(
+    `${last ? `${last} is complete` : "no message was recorded"}, and forwarding goes on`,
+  );
 }
 
 if (process.argv[1] && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url))
