@@ -15,7 +15,7 @@
 (* Rounds and reads are volatile and end with the leadership.  One round   *)
 (* confirms all reads that were asked before it began.                     *)
 (*                                                                         *)
-(* Left out: leases, which rest on clocks, and safety must not.            *)
+(* Left out: leases, which rest on clocks.  See RaftLeases.tla.            *)
 (***************************************************************************)
 EXTENDS RaftProperties
 

@@ -4,9 +4,12 @@
 (* one tick its request is due.  After two, its acknowledgement is due.    *)
 (* So a majority has acknowledged it before the third.                     *)
 (***************************************************************************)
-EXTENDS RaftRoundTrip, RaftLemmas
+EXTENDS RaftClockGoesOn, RaftLemmas
 
 THEOREM CommandsTakeOneRoundTrip == TimedSpec => []OneRoundTrip
+
+THEOREM NothingBlocksTheClock ==
+  TimedSpec => [](CanSend /\ GetsInOrder /\ CanArrive /\ CanCommit /\ CanApply /\ CanTick)
 
 Accepted(p) == acked[p][currentTerm[Chief]]
 
@@ -67,7 +70,8 @@ Lemmas ==
 
 Consequences ==
   <<WinnerIsFirst, CommitsAreNotLost, CountedIsNotLost, LaterLeadersHaveCommits,
-    LaterLeadersHaveCommitted, MajorityHasOldEntries>>
+    LaterLeadersHaveCommitted, MajorityHasOldEntries,
+    CanSend, GetsInOrder, CanArrive, CanCommit, CanApply, CanTick>>
 
 Steps == <<>>
 
@@ -79,5 +83,10 @@ RequestIsDueBy          == <<IsSettled, ClockWaits>>
 ResponseIsDueBy         == <<IsSettled, ClockWaits, RequestIsDue, RequestsAreAccepted, AcceptedIsAnswered>>
 MajorityHasOldEntriesBy == <<IsSettled, ResponseIsDue, ResponsesAreCounted, LargerSetHasMore>>
 OneRoundTripBy          == <<IsSettled, NewEntriesAreOwn, MajorityHasOldEntries>>
+CanSendBy               == <<IsSettled>>
+GetsInOrderBy           == <<IsSettled, Leaders, Slices>>
+CanArriveBy             == <<IsSettled, Leaders, AcknowledgementsAreTrue>>
+CanCommitBy             == <<IsSettled, LargerSetHasMore>>
+CanApplyBy              == <<IsSettled>>
 RequestsAreOfLeadersBy  == <<Leaders>>
 =============================================================================

@@ -53,3 +53,16 @@ test("a copy is named until it is edited too", () => {
     edit(module, "AreEnoughFor(s, HoldersOf(s, index))", "TRUE");
   expect(findSpecEdits(folder).ignored).toEqual([]);
 });
+
+test("a list with a new action is ignored only if the checker lacks that, or more has changed", () => {
+  const listIgnored = () => findSpecEdits(folder).ignored.join("\n");
+  edit("Raft", /^Next ==\n.*/m, "Idle(s) == UNCHANGED vars\n$&\n    \\/ Idle(s)");
+  expect(listIgnored()).toMatch(/^Idle .* leaves it out/);
+
+  const added = "DoIdle(s) == Idle(s) /\\ KeepsRole\n$&\n    \\/ DoIdle(s)";
+  edit("RaftComplete", /^CompleteNext ==\n.*/m, added);
+  expect(listIgnored()).toBe("");
+
+  edit("Raft", "\\/ Restart(s)", "$& /\\ role[s] = Leader");
+  expect(listIgnored()).toMatch(/^Next .* has its own version/);
+});

@@ -86,11 +86,16 @@ describe("the spec as it is", () => {
 
 describe("a new action is reported, also after the edit is accepted", () => {
   test.each([
-    ["Raft", ["Plain", "RefinesSafe", "RaftProof", "RefinementProof", "RoundTripProof"]],
+    [
+      "Raft",
+      ["Plain", "SideBySide", "RefinesSafe", "RaftProof", "RefinementProof", "RoundTripProof"],
+    ],
     // A refinement shows that Raft takes only steps of SafeRaft. One more such step does no harm.
     [
       "SafeRaft",
       [
+        "SideBySide",
+        "Replacements",
         "RefinesSafe",
         "RefinesSafeSimulation",
         "RefinesSafeApplied",

@@ -4,9 +4,10 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
-import { thinned } from "../sample.ts";
+import { sampled, thin } from "../sample.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { unreached } from "./situations.ts";
+import { WITNESSES } from "./witnesses.ts";
 
 const checker = await findChecker();
 const passing = readManifest().filter(({ expected }) => expected === "pass");
@@ -30,10 +31,9 @@ test("the model Complete has every action of CompleteNext", () => {
 describe.skipIf(typeof checker === "string")("situations", { timeout: TLC_MILLISECONDS }, () => {
   if (typeof checker === "string") return;
 
-  thinned(
-    passing,
-    ({ name }) => name === "Smoke",
-    8,
+  const witnesses = passing.filter(({ name }) => WITNESSES.some(({ model }) => model === name));
+  sampled([...new Set([...witnesses, ...thin(passing, 4)])], ({ name }) =>
+    ["Smoke", "Leases"].includes(name),
   )("$name reaches its own", async (model) => {
     const { reaches = [] } = model;
     expect(await unreached(model, reaches, checker)).toEqual([]);

@@ -23,4 +23,7 @@ HalfOfVotersCommit == \E s \in Server : CommitsMore(s) /\ ~IsMajority(HoldersOf(
 
 SnapshotReplacesLog ==
   \E s \in Server : commitIndex'[s] > commitIndex[s] /\ \E i \in 1 .. Min(LastIndex(s), Len(log'[s])) : log'[s][i] # log[s][i]
+
+WitnessDecidesCommit ==
+  \E s \in Server : CommitsMore(s) /\ ~IsMajority(HoldersOf(s, commitIndex'[s]) \ WitnessesIn(Dialect), Server)
 =============================================================================

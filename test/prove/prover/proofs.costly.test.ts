@@ -41,6 +41,7 @@ const OF_SAFE_RAFT = [
 /** The manual says "for any number of servers". A new ASSUME could make that false. */
 const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
   Availability: OF_AVAILABILITY,
+  Leases: [...OF_RAFT, "Lease \\in Nat /\\ Silence \\in Nat /\\ Drift \\in Nat"],
   Raft: OF_RAFT,
   RaftComplete: [
     ...OF_RAFT,

@@ -31,3 +31,26 @@ test.each([
   // The edit is the cause, and not the single attempt.
   expect((await prove(await treeOf("RoundTrip"), options)).notProved).toEqual([]);
 });
+
+test.each([
+  ["== index <= commitIndex[s]", "== index < commitIndex[s]", "CanApply"],
+  ["[lastApplied EXCEPT ![s] = index]", "[lastApplied EXCEPT ![s] = index - 1]", "CanApply"],
+  ["\\/ \\E index \\in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)", "", "CanCommit"],
+  ["prevLogIndex + count <= LastIndex(s)", "prevLogIndex + count < LastIndex(s)", "CanSend"],
+  ["/\\ MayBeOverwritten(s, m)", "/\\ MayBeOverwritten(s, m) /\\ Len(m.entries) = 0", "CanArrive"],
+])(
+  "time stops if '%s' becomes '%s', and %s is lost",
+  { timeout: 600_000 },
+  async (find, by, lost) => {
+    expect(readBody("Raft")).toContain(find);
+    const folder = writeModules({
+      Raft: readBody("Raft").replace(find, by),
+      RoundTripProof: readBody("RoundTripProof"),
+    });
+
+    const tree = await treeOf(join(folder, "RoundTripProof.tla"));
+    const options = { ...Z3, only: new RegExp(`^${lost}:follows`), attempts: 2, stopsEarly: true };
+    expect((await prove(tree, options)).notProved).not.toEqual([]);
+    expect((await prove(await treeOf("RoundTrip"), options)).notProved).toEqual([]);
+  },
+);
