@@ -22,8 +22,6 @@ export interface CustomVerdict extends ModelVerdict {
   readonly confirmation: Confirmation | null;
   /** False if the compiled engine may count states differently from TLC. */
   readonly countsAsTlc: boolean;
-  /** Actions that no state allowed. */
-  readonly neverTaken: readonly string[];
   /** The operators that the configuration replaces: `VoteIsFree <- MyVoteIsFree`. */
   readonly overrides: readonly string[];
   /** Null if nothing is violated. */

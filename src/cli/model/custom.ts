@@ -9,7 +9,7 @@ import { itfOf } from "../../tla/model-check/custom/itf.ts";
 import { reasonOf } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
-import { verdictOnModel } from "../../tla/model-check/verdict.ts";
+import { listNeverTaken, verdictOnModel } from "../../tla/model-check/verdict.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
@@ -22,7 +22,12 @@ import {
   warnOfSlowSearch,
 } from "./earlier-release.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
-import { type SearchResult, searchCustomModel, withNamedSteps } from "./search-custom.ts";
+import {
+  type SearchResult,
+  searchCustomModel,
+  withAllActions,
+  withNamedSteps,
+} from "./search-custom.ts";
 import { announceIgnored, modelProgressReporter } from "./text.ts";
 import { searchWithoutOverrides } from "./without-overrides.ts";
 
@@ -166,10 +171,11 @@ async function verdictOf(
   isAnalysed: boolean,
   io: CommandIo,
 ): Promise<CustomVerdict> {
-  const { report, seconds, workers, engine } = searched;
+  const { seconds, workers, engine } = searched;
+  const report = await withAllActions(custom, searched.report, options.megabytes, io);
   const { expected, expectedStates, out } = options;
   const { model, folder, configuration } = custom;
-  const neverTaken = [...report.actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
+  const neverTaken = listNeverTaken(report);
   // An action that is never taken fails a model of the manifest. A custom model only gets a note,
   // so all such actions are declared as expected.
   const modelWithExpectation = { ...model, expected: expected ?? "pass", notTaken: neverTaken };
@@ -205,8 +211,6 @@ async function verdictOf(
     engine,
     confirmation: searched.confirmation ?? null,
     countsAsTlc: engine === "tlc" || configuration.symmetry === null || configuration.view === null,
-    // A search that stopped early may not have reached an action yet.
-    neverTaken: report.result === "pass" ? neverTaken : [],
     overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
     why: reasonOf(custom, verdict.violated, report),
     // This is a second search, so it is made only for a violation that was not expected.

@@ -15,6 +15,10 @@ import {
 import { parseState } from "../../tla/engine/printed-value.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
+import {
+  hasCountedActions,
+  withUntakenActions,
+} from "../../tla/model-check/compiled/with-untaken.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
 import {
@@ -241,4 +245,20 @@ export async function withNamedSteps(
     // without names.
     return named;
   }
+}
+
+/** Adds the actions that a passing model never takes, and that the engine's counts hide. */
+export async function withAllActions(
+  custom: CustomModel,
+  report: TlcReport,
+  megabytes: number | undefined,
+  io: CommandIo,
+): Promise<TlcReport> {
+  if (!hasCountedActions(report)) return report;
+  const tree = await compilerOf(custom, io)
+    .treeOf(custom.model.module)
+    .catch(() => null);
+  return await endingAtSignal(() =>
+    withUntakenActions(report, tree, custom.configuration, megabytes),
+  );
 }

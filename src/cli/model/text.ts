@@ -94,6 +94,8 @@ export function verdictText(
   // A search that has stopped at a violation has counted only a part of the steps.
   if (isOnly && verdict.result === "pass" && Object.keys(verdict.actions).length > 0)
     lines.push(actionsText(verdict));
+  const leftOut = verdict.neverTaken.filter((action) => model.notTaken?.includes(action));
+  if (isOnly && leftOut.length > 0) lines.push(`  Never taken, on purpose: ${leftOut.join(", ")}`);
   if (isOnly && verdict.notCompared) lines.push(`  ${verdict.notCompared}`);
   return `${lines.join("\n")}\n`;
 }
@@ -142,5 +144,8 @@ export function actionsText(verdict: ModelVerdict): string {
     `  ${action}`,
     withCommas(taken),
   ]);
-  return `  How often each action was taken:\n${table(rows, [1])}`;
+  const limit = verdict.mayHideActions
+    ? "\n  A row may stand for several actions. The compiled engine could not check that each was taken."
+    : "";
+  return `  How often each action was taken:\n${table(rows, [1])}${limit}`;
 }

@@ -11,16 +11,16 @@ import { type GenerateOptions, generate } from "./generate.ts";
  * @throws RefusedError with the name and location of a construct that the engine does not support
  */
 export function compileModel(
-  options: Pick<GenerateOptions, "spec" | "configuration" | "values">,
+  options: Pick<GenerateOptions, "spec" | "configuration" | "values" | "namesInnerActions">,
   loaded?: LoadedSpecs,
 ): LoadedModel {
-  const { spec, configuration } = options;
+  const { spec, configuration, namesInnerActions = false } = options;
   let cached: string | null | undefined;
   const code = {
     plain: generate(options),
     constants: configuration.constants,
     get cached() {
-      if (cached === undefined) cached = cachedCode({ spec, configuration });
+      if (cached === undefined) cached = cachedCode({ spec, configuration, namesInnerActions });
       return cached;
     },
   };

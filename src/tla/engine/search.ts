@@ -29,6 +29,8 @@ export type { Loop, TakenStep };
 export interface ExploreOptions {
   /** It may throw, to end the search. */
   readonly onProgress?: (progress: Progress) => void;
+  /** Gets the count of each action whenever progress is due. It may throw too. */
+  readonly onActions?: (actions: ReadonlyMap<string, number>) => void;
   readonly helpers?: Helpers | undefined;
   /** Allows a CHOOSE for which TLC's witness is not known, and gets the location of each. */
   readonly ownChoices?: Set<string>;
@@ -229,6 +231,7 @@ class Search {
     const visitor = this.#visitor;
     if (isDue || visitor.generated >= this.#reported + PROGRESS_EVERY.generated) {
       this.#reported = visitor.generated;
+      this.#options.onActions?.(visitor.actions);
       this.#options.onProgress?.(this.#progress());
     }
     if (!visitor.needsTidying) return;

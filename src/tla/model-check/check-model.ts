@@ -1,11 +1,13 @@
 /** Checks one model of the manifest with TLC. */
 
 import type { Environment } from "../../support/environment.ts";
+import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { readTree } from "../parser/in-node.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
 import { readTlcBuild } from "../setup/tlc-build.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
+import { hasCountedActions, withUntakenActions } from "./compiled/with-untaken.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { isNamedNext, nameActions } from "./name-actions.ts";
 import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
@@ -56,17 +58,20 @@ export async function checkModel(
   return verdictOnModel(expected, { report, seconds, workers, folder, isResumed });
 }
 
-/** TLC's report on a model of the manifest, with the name of each step's action. */
+/** TLC's report on a model of the manifest, with the actions that TLC calls `Next`. */
 export async function withActionNames(
   report: TlcReport,
   model: Model,
   folder: string,
 ): Promise<TlcReport> {
-  if (!report.counterexample.some(isNamedNext)) return report;
+  if (!hasCountedActions(report) && !report.counterexample.some(isNamedNext)) return report;
   // TLC reads more of TLA+ than our parser.
   const tree = await readTree(model.module, [folder, ...specFolders()]).catch(() => null);
+  const configuration = readConfiguration(model, folder);
+  if (report.result === "pass")
+    return await endingAtSignal(() => withUntakenActions(report, tree, configuration));
   if (tree === null) return report;
-  const counterexample = nameActions(report.counterexample, tree, readConfiguration(model, folder));
+  const counterexample = nameActions(report.counterexample, tree, configuration);
   return { ...report, counterexample };
 }
 

@@ -38,6 +38,8 @@ export interface TlcReport {
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
   readonly depth: number | null;
+  /** Present if the actions inside a counted one could not be told apart. */
+  readonly mayHideActions?: true;
   /** How often each action of the model's next-state relation was taken; empty without coverage. */
   readonly actions: ReadonlyMap<string, number>;
 }

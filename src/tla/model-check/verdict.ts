@@ -28,6 +28,10 @@ export interface ModelVerdict {
   readonly workers: number;
   /** How often each action was taken. Empty if that was not counted. */
   readonly actions: Readonly<Record<string, number>>;
+  /** After a pass, the actions with the count 0. */
+  readonly neverTaken: readonly string[];
+  /** Present if `neverTaken` may lack an action inside a counted one. */
+  readonly mayHideActions?: true;
   /** The invariants and properties of the configuration, and `Deadlock` if it is looked for. */
   readonly checked: readonly string[];
   /** The engine's warnings. */
@@ -89,6 +93,8 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     seconds,
     workers,
     actions: Object.fromEntries(report.actions),
+    neverTaken: listNeverTaken(report),
+    ...(report.mayHideActions && { mayHideActions: true }),
     checked: report.result === "error" ? [] : [...invariants, ...properties, ...deadlock],
     warnings: [...(report.warnings ?? []), ...unchecked.warnings],
     ...(unchecked.problems.length > 0 && { ignoresSpec: true }),
@@ -190,8 +196,12 @@ function countProblems(model: Model, measured: Measured, engine: string): string
 
 /** An action that is never taken is not checked, so a passing model must take all its actions. */
 function coverageProblems(model: Model, report: TlcReport): string[] {
-  if (report.result !== "pass") return [];
-  return [...report.actions]
-    .filter(([action, taken]) => taken === 0 && !(model.notTaken ?? []).includes(action))
-    .map(([action]) => `the action ${action} was never taken`);
+  return listNeverTaken(report)
+    .filter((action) => !model.notTaken?.includes(action))
+    .map((action) => `the action ${action} was never taken`);
+}
+
+/** It is empty after a search that has stopped early, which may not have reached an action yet. */
+export function listNeverTaken({ result, actions }: TlcReport): string[] {
+  return result === "pass" ? [...actions.keys()].filter((name) => actions.get(name) === 0) : [];
 }

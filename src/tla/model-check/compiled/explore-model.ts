@@ -14,6 +14,7 @@ import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-repo
 import { type ModelVerdict, readConfiguration, verdictOnModel } from "../verdict.ts";
 import { HelperThreads } from "./helper-threads.ts";
 import { MemoryWatch } from "./memory.ts";
+import { withUntakenActions } from "./with-untaken.ts";
 
 /** The compiled engine's result for a model. */
 export interface CompiledVerdict extends ModelVerdict {
@@ -38,12 +39,14 @@ export function exploreModel(
   const seconds = (performance.now() - begin) / 1000;
   const engine = "the compiled engine";
   const folder = folderOf(model);
-  const counterexample =
-    options.tree === undefined
-      ? report.counterexample
-      : nameActions(report.counterexample, options.tree, readConfiguration(model, folder));
+  const { tree, megabytes } = options;
+  const configuration = readConfiguration(model, folder);
+  const named = tree && {
+    ...withUntakenActions(report, tree, configuration, megabytes),
+    counterexample: nameActions(report.counterexample, tree, configuration),
+  };
   // With any number of workers, the states are visited in the order of one.
-  const measured = { report: { ...report, counterexample }, seconds, workers: 1, folder, engine };
+  const measured = { report: named ?? report, seconds, workers: 1, folder, engine };
   // `verdictOnModel` compares only the counts that the model has.
   const { distinctStates, generatedStates, ...uncounted } = model;
   const verdict = verdictOnModel(notCompared === null ? model : uncounted, measured);

@@ -17,6 +17,7 @@ import { lineOf, MistakeError } from "../../parser/mistake.ts";
 import { resolveSpec } from "../../parser/modules.ts";
 import { primedPartIn } from "../../parser/primed-part.ts";
 import type { ModuleParser } from "../../parser/syntax.ts";
+import { addUntakenActions } from "../untaken-actions.ts";
 import { explainedEvaluation } from "./evaluation-advice.ts";
 import { ignoredConstant, ignoredSection } from "./ignored-parts.ts";
 import { listWarnings } from "./warnings.ts";
@@ -32,6 +33,8 @@ export interface ModelTexts {
   readonly configuration: string;
   /** A definition without parameters, to be evaluated in the last state of a counterexample. */
   readonly shown?: string;
+  /** Whether `neverTaken` also has the actions inside others. That takes a second search. */
+  readonly namesInnerActions?: boolean;
 }
 
 /** A state of a counterexample. The first has no action. */
@@ -136,7 +139,10 @@ function search(
     // Without a state, every property would hold.
     if (counts.distinctStates === 0)
       return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
-    const neverTaken = [...actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
+    const all = texts.namesInnerActions
+      ? addUntakenActions({ actions, ...counts }, tree, configuration)
+      : actions;
+    const neverTaken = [...all].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
     const checked = [...configuration.invariants, ...configuration.properties];
     return {
       result: "holds",

@@ -30,7 +30,7 @@ async function outcomeOf(job: Job): Promise<JobOutcome> {
     report({ progress });
   };
   return "model" in job
-    ? checkTexts(await parser, job.model, onProgress)
+    ? checkTexts(await parser, { ...job.model, namesInnerActions: true }, onProgress)
     : checkExercise(await parser, job.exercise, onProgress);
 }
 
