@@ -1,6 +1,7 @@
 /** Of the files of docs/book/specs; see unchanged.ts. test/teach/exercises/check.test.ts writes it. */
 export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Acks.tla": 3687964803,
+  "CheckQuorum.tla": 2933105893,
   "Commits.tla": 164313100,
   "Copies.tla": 2333615585,
   "Exercise1.tla": 1510175611,
@@ -17,8 +18,10 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Exercise7c.tla": 3699587551,
   "Exercise8.tla": 3731011076,
   "Exercise9.tla": 2031817492,
+  "Exercise9b.tla": 2386094675,
   "FixedLeader.tla": 3840162919,
   "Induction.tla": 513601970,
+  "Leases.tla": 1950746646,
   "Liveness.tla": 3057625731,
   "Logs.tla": 1896813662,
   "Members.tla": 2666391805,

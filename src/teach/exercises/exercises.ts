@@ -31,6 +31,7 @@ export const EXERCISES: readonly Exercise[] = [
   { id: "7c", chapter: "07b-snapshots.md", kind: "definition", module: "Exercise7c" },
   { id: "8", chapter: "08-clients.md", kind: "definition", module: "Exercise8" },
   { id: "9", chapter: "09-reads.md", kind: "definition", module: "Exercise9" },
+  { id: "9b", chapter: "09-reads.md", kind: "definition", module: "Exercise9b" },
   { id: "10", chapter: "10-members.md", kind: "definition", module: "Exercise10" },
   { id: "11", chapter: "11-proof.md", kind: "definition", module: "Exercise11" },
   {

@@ -49,8 +49,9 @@ export function designsIn(pages: readonly string[]): readonly Design[] {
 
 export const DESIGNS = designsIn(PAGE_FILES.map((page) => FILES[page] ?? ""));
 
+/** The length of a promise belongs to a design with leases, and is no bound of its model. */
 const stepsOf = ({ module, configuration }: Design): string =>
-  [module, configuration.match(/^(INIT|NEXT|SPECIFICATION) .+$/gm)].join();
+  [module, configuration.match(/^(INIT|NEXT|SPECIFICATION| +Silence) .+$/gm)].join();
 
 /** Those that pass, unless another model of the same steps violates one of their invariants. */
 export function safeAmong(designs: readonly Design[]): readonly Design[] {
@@ -95,6 +96,11 @@ const ABOUT_A_SERVER: Readonly<Record<string, string>> = {
   commitIndex: "commitIndex[s]",
   snapshotIndex: "snapshotIndex[s]",
   acked: "acked[s]",
+  silence: "silence[s]",
+  asked: "asked[s]",
+  timer: "timer[s]",
+  lease: "lease[s]",
+  handedOver: "handedOver[s]",
   reader: "reader = s",
   committed: "committed",
   missed: "missed",

@@ -314,6 +314,20 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       ],
     ],
   },
+  "9b": {
+    right: [
+      tla`HasLease(l) /\ handedOver[l] < term[l]`,
+      tla`lease[l] > 0 /\ ~(handedOver[l] = term[l])`,
+    ],
+    wrong: [
+      [tla`HasLease(l) /\ ~asked[l]`, "unsafe", "NoStaleRead is violated"],
+      [tla`role[l] = "leader" /\ handedOver[l] # term[l]`, "unsafe"],
+      [tla`HasLease(l) /\ handedOver[l] = 0`, "too-strict", "a lease in term 2"],
+      [tla`HasLease(l) /\ (handedOver[l] = 0 \/ term[l] > 1)`, "unsafe"],
+      ["FALSE", "too-strict"],
+      [tla`HasLease(l) /\ ~IsReplaced(l)`, "forbidden"],
+    ],
+  },
   10: {
     right: [
       tla`(Cardinality(a) \div 2 + 1) + (Cardinality(b) \div 2 + 1) > Cardinality(a \cup b)`,
