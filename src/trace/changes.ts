@@ -103,7 +103,11 @@ function firstValue(variable: TraceVariable, servers: number): unknown {
  * The whole state after a Restart, so that a reader need not know the state before the crash. A
  * variable of an extension of Raft is logged only if it has, or had, a non-initial value.
  */
-export function restartedState(server: TracedServer, shadow: Shadow): TraceChanges {
+export function restartedState(
+  server: TracedServer,
+  shadow: Shadow,
+  servers: readonly string[],
+): TraceChanges {
   const changed: Record<string, unknown> = {};
   for (const variable of COMMON_VARIABLES) {
     // The number of servers matters only for variables by peer, and none of these is one.
@@ -117,7 +121,7 @@ export function restartedState(server: TracedServer, shadow: Shadow): TraceChang
   shadow.lastIndex = server.log.lastIndex;
   changed.log = wholeLog(server.log, server.snapshotIndex ?? 0);
   for (const variable of ADDED_VARIABLES) shadow.values[variable] = undefined;
-  return { ...changed, ...findAddedChanges(server, shadow) };
+  return { ...changed, ...findAddedChanges(server, shadow, servers) };
 }
 
 /** All entries after the snapshot. */
@@ -133,16 +137,21 @@ export function changesSince(
   servers: readonly string[],
 ): TraceChanges | null {
   const known = findKnownChanges(server, logChangedFrom, shadow, servers);
-  const added = ADDED_VARIABLES.length === 0 ? null : findAddedChanges(server, shadow);
+  const added = ADDED_VARIABLES.length === 0 ? null : findAddedChanges(server, shadow, servers);
   return added === null ? known : { ...known, ...added };
 }
 
 /** An added variable is logged whole whenever its JSON differs from the shadow's. */
-function findAddedChanges(server: TracedServer, { values }: Shadow): TraceChanges | null {
+function findAddedChanges(
+  server: TracedServer,
+  { values }: Shadow,
+  servers: readonly string[],
+): TraceChanges | null {
+  const peers = servers.filter((each) => each !== server.id);
   let changed: Record<string, unknown> | null = null;
   for (const variable of ADDED_VARIABLES) {
     const isInRole = (ROLE_OF[variable] ?? server.role) === server.role;
-    const value = isInRole ? toLoggedValue(server[variable], server.id) : undefined;
+    const value = isInRole ? toLoggedValue(server[variable], peers) : undefined;
     const text = JSON.stringify(value);
     if (value !== undefined && text !== values[variable]) {
       changed ??= {};
@@ -153,10 +162,11 @@ function findAddedChanges(server: TracedServer, { values }: Shadow): TraceChange
   return changed;
 }
 
-function toLoggedValue(value: unknown, self: string): unknown {
+function toLoggedValue(value: unknown, peers: readonly string[]): unknown {
   if (value instanceof Set || Array.isArray(value)) return [...value].sort();
   if (!(value instanceof Map)) return value;
-  return Object.fromEntries([...value].filter(([peer]) => peer !== self));
+  // A peer that an event leaves out would keep its old number, also after a restart.
+  return Object.fromEntries(peers.map((peer) => [peer, value.get(peer) ?? 0]));
 }
 
 function findKnownChanges(

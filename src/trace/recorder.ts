@@ -109,7 +109,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       }
       const changed =
         step.action === "Restart"
-          ? restartedState(server, shadow)
+          ? restartedState(server, shadow, servers)
           : changesSince(server, step.logChangedFrom, shadow, servers);
       if (changed !== null) event.changed = changed;
       write(event);

@@ -5,14 +5,28 @@ import { ELLIPSIS, readDocument } from "./documents.ts";
 
 const { edit, lockstep } = useCopiedClone();
 
-const BLOCKS = [
-  ...readDocument("docs/change-the-spec.md").matchAll(/^```(diff|console)\n(.*?)\n```$/gms),
-].map(([, kind, text = ""]) => ({ kind, lines: text.split("\n") }));
+const SECTIONS = readDocument("docs/change-the-spec.md").split(/^## /m);
+
+/** Follows the sections with these titles. Gives the result of each command. */
+async function follow(...titles: readonly string[]) {
+  const text = SECTIONS.filter((each) => titles.some((title) => each.startsWith(title))).join("");
+  const results = [];
+  for (const [, kind, block = ""] of text.matchAll(/^```(diff|console)\n(.*?)\n```$/gms)) {
+    if (kind === "diff") applyDiff(block.split("\n"));
+    else results.push(await runBlock(block.split("\n")));
+  }
+  return results;
+}
 
 function applyDiff([header = "", ...lines]: readonly string[]): void {
-  const side = (sign: string) =>
-    lines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join("\n");
-  edit(header.replace("--- ", ""), side("-"), side("+"));
+  for (const hunk of lines.join("\n").split("\n@@\n")) {
+    const without = (sign: string) =>
+      hunk
+        .split("\n")
+        .flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1)))
+        .join("\n");
+    edit(header.replace("--- ", ""), without("+"), without("-"));
+  }
 }
 
 /** Runs the command of a block, which must print each piece that the block shows. */
@@ -27,6 +41,7 @@ async function runBlock([command = "", ...shown]: readonly string[]) {
 test.each([
   "model docs/examples/AddVoter.cfg --engine compiled",
   "fuzz --replay docs/examples/add-voter.schedule.json",
+  "fuzz --replay docs/examples/deposed-read.schedule.json",
 ])("%s passes without the edits", async (command) => {
   expect(await lockstep(command)).toMatchObject({ exitCode: 0 });
 });
@@ -34,16 +49,78 @@ test.each([
 test("if half of the servers commit, the model and the core fail when a voter is added", {
   timeout: 900_000,
 }, async () => {
-  const results = [];
-  for (const { kind, lines } of BLOCKS) {
-    if (kind === "diff") applyDiff(lines);
-    else results.push(await runBlock(lines));
-  }
+  const results = await follow("Try an idea", "Verdicts before the proof");
 
-  expect(results.map(({ exitCode }) => exitCode)).toEqual([1, 1, 1, 1, 1, 0]);
-  const [, withFixedMembers, , fuzzed, replayed] = results;
+  expect(results.map(({ exitCode }) => exitCode)).toEqual([1, 1, 1, 3, 1, 1, 0]);
+  const [, withFixedMembers, , withStaleCopy, fuzzed, replayed] = results;
+  expect(withStaleCopy?.stdout).not.toMatch(/FAILED|is violated/);
   expect(withFixedMembers?.stdout).not.toMatch(/[A-Z]\w+ is violated/);
   // The old spec would reject the commit by its guard. So the idea is at fault, and not the code.
   for (const result of [fuzzed, replayed])
     expect(result?.stdout).toContain("AdvanceCommitIndex: the step violates a property");
+});
+
+test.each([
+  ["Try a new action", [1, 1, 1]],
+  ["Try a new variable", [2, 1, 0, 1]],
+])("%s ends with a stale read", { timeout: 900_000 }, async (title, exitCodes) => {
+  const results = await follow(title);
+
+  expect(results.map(({ exitCode }) => exitCode)).toEqual(exitCodes);
+  expect(results.at(-1)?.stderr).not.toContain("ignored:");
+});
+
+/** Each has its type, its first and next value in the spec, and the same two in the core. */
+const VARIABLES = {
+  tally: ["tally[s] \\in Nat", "1", "0", "1", "0"],
+  isNew: ["isNew[s] \\in BOOLEAN", "TRUE", "FALSE", "true", "false"],
+  rival: ["rival[s] \\in Server \\cup {Nil}", "Nil", "s", "null", "server.id"],
+  polled: ["polled[s] \\subseteq Server", "{}", "{s}", "new Set()", "server.polled.add(server.id)"],
+  tries: [
+    "\\A p \\in Server : tries[s][p] \\in Nat",
+    "[p \\in Server |-> 0]",
+    "[p \\in Server |-> 2]",
+    "new Map()",
+    "new Map([1, 2, 3, 4, 5].map((n) => ['s' + n, 2]))",
+  ],
+  mood: ['mood[s] \\in {"calm", "busy"}', '"calm"', '"busy"', "undefined", "undefined"],
+};
+
+test("a variable of each type is followed, and a wrong value is found", {
+  timeout: 900_000,
+}, async () => {
+  const rows = Object.entries(VARIABLES);
+  const names = Object.keys(VARIABLES).join(", ");
+  const write = (line: (name: string, texts: string[]) => string) =>
+    rows.map(([name, texts]) => line(name, texts)).join("");
+  const assign = (at: number) =>
+    write((x, texts) => `\n  /\\ ${x}' = [${x} EXCEPT ![s] = ${texts[at]}]`);
+  const spec = "spec/RaftComplete.tla";
+  edit(
+    spec,
+    /^(Do(?!Restart|Timeout)\w+\(.*?\)) *==(.*(?:\n .*)*)/gm,
+    `$1 == UNCHANGED <<${names}>> /\\ ($2)`,
+  );
+  edit(spec, /^(DoRestart\(s\)) *==/m, `$1 ==${assign(1)}\n  /\\`);
+  edit(spec, /^(DoTimeout\(s\)) *==/m, `$1 ==${assign(2)}\n  /\\`);
+  edit(spec, "CompleteInit == ", "$&AddedInit /\\ ");
+  const declarations = [
+    `VARIABLES ${names}`,
+    `AddedTypeOK(s) ==${write((_, [type]) => `\n  /\\ ${type}`)}`,
+    `AddedInit ==${write((x, [, first]) => `\n  /\\ ${x} = [s \\in Server |-> ${first}]`)}`,
+  ];
+  edit(spec, "completeVars ==", `${declarations.join("\n")}\n$&`);
+  edit("src/core/types.ts", "currentTerm: 0,", `$&${write((x, texts) => `${x}: ${texts[3]},`)}`);
+  const changes = write((x, texts) => `server.${x} = ${texts[4]};`);
+  edit("src/core/election.ts", /^export function timeout\(.*\{$/m, `$&${changes}`);
+
+  const right = await lockstep("fuzz --servers 3,5 --runs 20 --out traces");
+  expect(right, right.stdout + right.stderr).toMatchObject({ exitCode: 0 });
+  expect(await lockstep("check traces")).toMatchObject({ exitCode: 0 });
+
+  edit("src/core/election.ts", changes, "");
+  const wrong = await lockstep("fuzz --servers 3 --runs 20");
+  expect(wrong.exitCode, wrong.stderr).toBe(1);
+  for (const name of ["tally", "isNew", "rival", "polled", "tries"])
+    expect(wrong.stdout).toContain(name);
 });
