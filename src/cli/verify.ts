@@ -27,6 +27,7 @@ const OPTIONS = {
 
 const HELP = `Checks that a certificate explains a trace, with the kernel alone. A certificate is a behavior of
 spec/SafeRaft.tla. It comes from lockstep check --certificate FILE, or from a search of your own.
+Only if a certificate of release 0.8.0 lacks steps of missing lines, a search supplies them.
 
 Usage: lockstep verify TRACE... CERTIFICATE [OPTIONS]
 

@@ -138,11 +138,26 @@ function* tryPast(sections: readonly Section[], options: ChecksOptions): Work<Ch
     const [stop] = part.counts.uncertified ?? [];
     return stop
       ? { ...stop, checker }
-      : { findings: [{ kind: "certificate" }], part, notes, shown: { checker } };
+      : {
+          findings: [{ kind: "certificate" }],
+          part,
+          notes: [...describeLosses(checker), ...notes],
+          shown: { checker },
+        };
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
     return { file: error.file, line: error.line, reason: error.problem };
   }
+}
+
+/** That a loss in a restart was harmless rests on the made-up past. */
+function describeLosses({ cluster }: CallChecker): readonly string[] {
+  return cluster.notes.all
+    .filter(({ kind }) => kind.startsWith("Recovered"))
+    .map(
+      ({ file, line, server, kind }) =>
+        `${file}:${line}: ${kind}: the pass assumes that ${server} had not relied on the lost value before the trace. If it had, that is a bug`,
+    );
 }
 
 /** The rules for messages assume no start. */

@@ -10,9 +10,9 @@ import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { isSame, list, NONE } from "./json.ts";
 import type { Lines, Place } from "./lines.ts";
+import { isReachable } from "./reachable.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
-import { isBeforeElection } from "./start.ts";
 import { type Assumed, need } from "./verdict.ts";
 
 /** These reasons come last. With one of them, all steps and lines of a certificate are right. */
@@ -25,7 +25,7 @@ export class Assumptions {
   /** Whether the certificate has a past from before the first line. */
   readonly hasPast: boolean;
   readonly #firstTerm: number;
-  readonly #isBeforeElection: boolean;
+  readonly #isReachable: boolean;
   readonly #lines: Lines;
   /** Those at the first logged line. */
   #voters: readonly number[];
@@ -53,7 +53,7 @@ export class Assumptions {
     this.hasPast = voters !== undefined;
     this.#firstTerm = firstTerm;
     this.#voters = voters ?? header.voters;
-    this.#isBeforeElection = !this.hasPast || isBeforeElection(start, header, context.spec);
+    this.#isReachable = !this.hasPast || isReachable(start, header, context.spec);
     this.#lines = lines;
     this.#header = header;
     this.#context = context;
@@ -102,14 +102,24 @@ export class Assumptions {
     host.seq = seq;
 
     if (!followsMissing) return;
-    const { shape, place } = this.#lines;
-    if (lost > 0 && shape.countLines(this.#inGap.get(host) ?? NONE) > lost)
-      this.#overfull ??= { ...place };
-    if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
-    this.#lostLines += lost;
-
     if (isFirst) host.machine.loseTrack(this.#offered.get(host) ?? 0);
-    else host.machine.loseLines(shape.countCommands(lost), this.#brought.get(host.server) ?? 0);
+    else this.#closeGap(host, lost);
+    if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
+  }
+
+  /** The lines that the made-up messages leave free may have applied commands. */
+  #closeGap(host: Host, lost: number): void {
+    const { shape } = this.#lines;
+    const place = { ...this.#lines.place };
+    const overflow = () => {
+      this.#overfull ??= place;
+    };
+    const used = shape.countLines(this.#inGap.get(host) ?? NONE);
+    if (used > lost) overflow();
+
+    this.#lostLines += lost;
+    const snapshot = this.#brought.get(host.server) ?? 0;
+    host.machine.loseLines(shape.countCommands(lost, used), snapshot, overflow);
   }
 
   /**
@@ -127,7 +137,7 @@ export class Assumptions {
   finish(): Assumed | undefined {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
     need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
-    need(this.#isBeforeElection, NO_WITNESS.start);
+    need(this.#isReachable, NO_WITNESS.start);
     Object.assign(this.#lines.place, this.#overfull);
     need(this.#overfull === undefined, NO_WITNESS.gap);
     if (this.#start === undefined && this.#lostLines === 0) return undefined;

@@ -12,6 +12,7 @@ export class LineShape {
   #hasSends = false;
   #hasBoth = false;
   #hasCommands = false;
+  #hasCommandAndMessage = false;
 
   /** Takes a logged line. */
   add({ received, sent, applied }: Line): void {
@@ -19,6 +20,7 @@ export class LineShape {
     this.#hasSends ||= sent.length > 1;
     this.#hasBoth ||= received.length > 0 && sent.length > 0;
     this.#hasCommands ||= applied !== undefined && applied.length > 1;
+    this.#hasCommandAndMessage ||= Boolean(applied?.length) && received.length + sent.length > 0;
   }
 
   /** The fewest lines of this shape that have these messages, in this order. */
@@ -39,8 +41,9 @@ export class LineShape {
     return count;
   }
 
-  /** The most commands that so many lines apply. */
-  countCommands(lines: number): number {
-    return this.#hasCommands ? Number.POSITIVE_INFINITY : lines;
+  /** The most commands that so many lines apply, if some of them have messages. */
+  countCommands(lines: number, withMessages: number): number {
+    const free = this.#hasCommandAndMessage ? lines : lines - withMessages;
+    return this.#hasCommands && free > 0 ? Number.POSITIVE_INFINITY : free;
   }
 }

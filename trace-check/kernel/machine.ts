@@ -39,7 +39,7 @@ export class StateMachine {
   /** Missing lines may have taken it to any index up to here; -1 if it has shown one since. */
   #hiddenUpTo = -1;
   /** Lost lines may have applied so many commands, up to that index. */
-  #lost = { commands: 0, upTo: 0 };
+  #lost = { commands: 0, upTo: 0, overflow() {} };
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -106,12 +106,13 @@ export class StateMachine {
    *
    * @param commands how many those lines can have applied
    * @param snapshot the last entry that a snapshot in them can have had
+   * @param overflow is called if its next applied index needs more commands
    */
-  loseLines(commands: number, snapshot: number): void {
+  loseLines(commands: number, snapshot: number, overflow: () => void): void {
     const upTo = Math.max(this.#spec.lastIndex(this.#server), this.#spec.committed());
     this.#position = undefined;
     this.#hiddenUpTo = Math.max(this.#hiddenUpTo, snapshot);
-    this.#lost = { commands: this.#lost.commands + commands, upTo };
+    this.#lost = { commands: this.#lost.commands + commands, upTo, overflow };
     this.#isSnapshotUnknown = true;
   }
 
@@ -264,7 +265,8 @@ export class StateMachine {
     const { firstLogged, isApplied } = this.#entries.contentOf(entry);
     const isCommand = firstLogged === undefined ? isApplied : !this.#entries.isEmpty(entry);
     const isRetry = this.#entries.listCommands(entry).every((it) => this.#isRetry(it, index));
-    return !isCommand || isRetry || this.#lost.commands-- > 0;
+    if (isCommand && !isRetry && this.#lost.commands-- <= 0) this.#lost.overflow();
+    return true;
   }
 
   /** It holds only this many entries. No read that it has served may have needed more. */

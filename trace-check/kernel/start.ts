@@ -7,7 +7,7 @@ import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { canonical, list, natural } from "./json.ts";
 import type { Line } from "./read-line.ts";
-import { countElectors, record, type Spec, setOf, tuple, type Value } from "./spec.ts";
+import { record, setOf, tuple, type Value } from "./spec.ts";
 import { compareState } from "./state.ts";
 import { need } from "./verdict.ts";
 
@@ -21,7 +21,7 @@ export const MAX_CERTIFIED_START = 100_000;
 /**
  * Builds the start. The initial lines of a handler trace are compared with it later. A wire trace
  * has no such lines: its servers are new, and each has all of the first entries or none. An
- * assumed start must satisfy `isBeforeElection`.
+ * assumed start must satisfy `isReachable`.
  *
  * @param newCommand gives the command of an entry that the start has
  */
@@ -77,23 +77,6 @@ export function readFirstVoters({ voters }: Start, header: Header): Header {
   if (voters === undefined) return header;
   need(header.lateStart, "the certificate assumes a past, and that needs --late-start");
   return { ...header, voters: list(voters, "the voters").map((it) => natural(it, "a server")) };
-}
-
-/**
- * Whether an assumed start is a summary of earlier terms. IsStart says only that a start is safe: it
- * allows a leader without votes, and committed entries that nobody stores. Here the first term has
- * no leader and no entry yet, so its votes and acknowledgements must be steps. And the voters that
- * lack a committed entry are too few to elect a leader, as in each reachable state.
- */
-export function isBeforeElection(start: Start, header: Header, spec: Spec): boolean {
-  const voters = [...new Set(start.voters)];
-  const index = entriesIn(start.committed);
-  const [term = 0] = start.committed.findLast(([, count]) => count > 0) ?? [];
-  const lacking = voters.filter(
-    (voter) => spec.lastIndex(voter) < index || spec.termAt(voter, index) !== term,
-  );
-  const isStored = lacking.length < countElectors(voters.length, header.commitQuorum);
-  return start.leader === 0 && term < start.firstTerm && isStored;
 }
 
 /** How many entries these runs have. */

@@ -117,6 +117,14 @@ test.each<[what: string, run: (lost: string) => Script]>([
       lose(begin().elect(1, "2", 2, [1, 1]), `${lost}33`).copy(1, "23", 2, [1, 1], [entry(2)]),
   ],
   [
+    "an acknowledgement and an applied command",
+    (lost) => {
+      const script = begin().copy(1, "2", 1, [1, 1], [entry(1)]);
+      script.agree(script.receive(script.append(1, 3, 1, [1, 1], [entry(1)])));
+      return lose(script, lost).apply(1, 2, "set 1");
+    },
+  ],
+  [
     "two applied commands",
     (lost) =>
       lose(commitUpTo(begin(), 4).commit(1, 1, [4, 1]).apply(1, 1, "set 1"), lost).apply(

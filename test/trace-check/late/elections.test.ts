@@ -36,6 +36,9 @@ test("a follower keeps a vote without which the leader has no majority", async (
   const forget = (third: Line) =>
     decide(show("n1"), show("n2"), show("n3", third), restart("n2", { votedFor: null }));
   expect(await forget({})).toBe("PASSED");
+  expect(
+    (await check(show("n1"), show("n2"), restart("n2", { votedFor: null }))).notes[0],
+  ).toContain("If it had, that is a bug");
   expect(await forget({ currentTerm: 3, log: [] })).toMatch(/^UNCERTIFIED 5/);
 });
 
@@ -56,6 +59,32 @@ test.each([3, 4])("a majority has a committed entry of term %i", async (term) =>
   const store = (log: Line[]) => decide(leader, show("n2", { log: [] }), show("n3", { log }));
   expect(await store([entry(term)])).toBe("PASSED");
   expect(await store([])).toMatch(/^UNCERTIFIED 4/);
+});
+
+test("an entry needs an election, although no line shows its leader", async () => {
+  const restartAll = (state: Line) => decide(...["n3", "n2", "n1"].map((it) => restart(it, state)));
+  expect(await restartAll({})).toBe("PASSED");
+  expect(await restartAll({ currentTerm: 5, votedFor: null })).toBe("PASSED");
+  expect(await restartAll({ votedFor: null })).toMatch(/^UNCERTIFIED/);
+});
+
+test("no start has the commit of the paper's Figure 8", async () => {
+  const log = [entry(1), entry(2), entry(4)];
+  const begin = (length: number) =>
+    decide(
+      show("n1", { currentTerm: 5, log: log.slice(0, length), commitIndex: 2 }),
+      show("n2", { currentTerm: 5, log: log.slice(0, length) }),
+      show("n3", { currentTerm: 3, votedFor: "n3", log: [entry(1), entry(3)] }),
+    );
+  expect(await begin(3)).toBe("PASSED");
+  expect(await begin(2)).toMatch(/^UNCERTIFIED 4/);
+});
+
+test("a first state gets no note for what the made-up past lacks", async () => {
+  const lines = [HEADER, show("n1"), show("n2"), show("n3", { currentTerm: 6, votedFor: "n2" })];
+  expect(describeVerdict(await checkTraces({ lines }, { lateStart: true, strict: true }))).toBe(
+    "PASSED",
+  );
 });
 
 test("followers without a vote must have joined after the election", async () => {

@@ -320,6 +320,8 @@ export class CallChecker {
   #pass(taken: TakenCall): void {
     const { call, server, before } = taken;
     noteDifferences(taken);
+    // The first call of a late server is compared with a made-up state.
+    if (this.past !== undefined && server.calls === 1) this.cluster.notes.forgetLine();
     const name = this.cluster.notes.endLine(call);
     if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
     const checked = this.#history.add(taken, this.calls, this.#count(taken));

@@ -1,4 +1,5 @@
 /** The state before the election of the first term. It summarizes all earlier terms. */
+import { FOUNDING_TERM } from "../../kernel/reachable.ts";
 import { byKey } from "../../violations/wire/collections.ts";
 import { isLater } from "../../violations/wire/logs.ts";
 import { mayElect } from "../wire/quorums.ts";
@@ -22,10 +23,47 @@ export function listFirstStates(demands: Demands): readonly FirstState[] {
     if (term >= firstTerm && own.leader > 0) committed = tree.share(committed, tree.findLog(term));
 
   const needed = servers.map(({ id }) => findNeededLog(demands, id));
+  const summary = outlastRivals(demands, tree.cutBefore(committed, firstTerm), needed);
   return listOldVoters(demands, committed).map((old) => ({
     ...old,
-    ...spread(demands, { ...old, committed: tree.cutBefore(committed, firstTerm), logs: needed }),
+    ...spread(demands, { ...old, committed: summary, logs: needed }),
   }));
+}
+
+/**
+ * A log of a later term that lacks an entry shows that its own term has not committed it (Figure 8 of
+ * the paper). An entry of a still later term must have, and that is then committed too.
+ */
+function outlastRivals(
+  { opening: { tree }, firstTerm }: Demands,
+  committed: Log,
+  logs: readonly Log[],
+): Log {
+  const hasRival = (entry: Log) =>
+    logs.some((log) => log.term > entry.term && !tree.has(log, entry));
+  const later = tree
+    .listEnds(tree.cutBefore(tree.trunk, firstTerm))
+    .filter(({ term }) => term > committed.term)
+    .map((end) => tree.cut(end, tree.findBase(end).index + 1));
+
+  let safe = [committed, ...later].find((it) => !hasRival(it)) ?? committed;
+  while (hasRival(safe)) safe = tree.cut(safe, safe.index - 1);
+  return safe;
+}
+
+/** By server, from 0: its term. Half of the voters have left all terms of the first logs. */
+export function listFirstTerms(
+  { opening, inFlight }: Demands,
+  { logs, voters }: FirstState,
+): number[] {
+  const last = Math.max(...logs.map(({ term }) => term));
+  const sendsOld = (voter: number) =>
+    Number([...inFlight].some(({ from, term = 0 }) => from === voter && term <= last));
+  const ahead = voters
+    .filter((voter) => last > FOUNDING_TERM && opening.get(voter).highestTerm > last)
+    .sort((a, b) => sendsOld(a) - sendsOld(b))
+    .slice(0, Math.ceil(voters.length / 2));
+  return logs.map((_, at) => (ahead.includes(at + 1) ? last + 1 : 0));
 }
 
 /** The entries of earlier terms that a server's own lines need. */

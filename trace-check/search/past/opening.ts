@@ -136,6 +136,7 @@ export class Opening {
     this.header = header;
     this.servers = Array.from({ length: header.size }, (_, at) => this.get(at + 1));
     for (const server of this.servers) server.close(header);
+    this.#guessLeaders();
     for (const { kind, term = 0, to, id } of this.orphans)
       if (kind === "Ack" && id !== undefined && !this.tree.get(term).isLeaderShown)
         this.tree.get(term).leader = to;
@@ -161,6 +162,17 @@ export class Opening {
         this.inFlight.set(message, line);
     }
     this.#sends.clear();
+  }
+
+  /** A term with entries has had a leader. If no line shows it, the first states may show its votes. */
+  #guessLeaders(): void {
+    const states = this.servers.flatMap(({ lines }) => lines[0]?.state ?? []);
+    for (const [term, own] of this.tree.terms) {
+      if (own.high === 0 || own.isLeaderShown || own.length > 0) continue;
+      const votes = states.flatMap((it) => (it.currentTerm === term && it.votedFor) || []);
+      const count = (server: number) => votes.filter((it) => it === server).length;
+      own.leader = [own.leader, ...votes].sort((a, b) => count(b) - count(a))[0] as number;
+    }
   }
 
   /** The positive replies whose requests have come before the trace. */

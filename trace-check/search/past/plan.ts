@@ -4,7 +4,7 @@ import type { Line } from "../../kernel/read-line.ts";
 import { isReply } from "../../kernel/read-message.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { Demands, type PastKind } from "./demands.ts";
-import { type FirstState, listFirstStates } from "./first-state.ts";
+import { type FirstState, listFirstStates, listFirstTerms } from "./first-state.ts";
 import { findLateServers } from "./late-servers.ts";
 import { LeadIn } from "./lead-in.ts";
 import { isOfLeader } from "./made-up.ts";
@@ -82,11 +82,12 @@ function looksNew({ servers, tree, inFlight }: Opening): boolean {
   return term === 1 && !indexTerm && firsts.every(mayBeFirst);
 }
 
-function describe({ committed, logs, voters }: FirstState, demands: Demands): Start {
+function describe(state: FirstState, demands: Demands): Start {
+  const { committed, logs, voters } = state;
   const { firstTerm } = demands;
   const { tree } = demands.opening;
   return {
-    currentTerm: logs.map(() => 0),
+    currentTerm: listFirstTerms(demands, state),
     votedFor: logs.map(() => 0),
     log: logs.map((log) => tree.toRuns(log)),
     commitIndex: logs.map((log) => tree.share(log, committed).index),

@@ -8,6 +8,7 @@ export function listFirstStates(start: Start, { firstLogs }: History): State[] {
   return firstLogs.map((log, at) => {
     const state = new State(log);
     state.commitIndex = start.commitIndex[at] as number;
+    state.term = state.shownTerm = start.currentTerm[at] as number;
     state.left = { term: 0, commitIndex: state.commitIndex, before: undefined };
     return state;
   });

@@ -61,6 +61,27 @@ export const LATE: readonly Case[] = [
       },
     ],
   ),
+  ...(["lacks the committed entry", "is of a term that no voter has left"] as const).map(
+    (what): Case => [
+      `a past whose latest log ${what}`,
+      "without its quorum",
+      (ok) => {
+        const committed = [[1, 1]] as const;
+        const lacks = !ok && what === "lacks the committed entry";
+        const latest = [...(lacks ? [] : committed), [2, 1] as const];
+        const currentTerm = [0, 3, ok || lacks ? 3 : 2];
+        return wire({ lateStart: true })
+          .from({
+            ...PAST,
+            firstTerm: 3,
+            currentTerm,
+            committed,
+            log: [committed, committed, latest],
+          })
+          .asks({ lastLogIndex: 1, lastLogTerm: 1 });
+      },
+    ],
+  ),
   [
     "two messages in one lost line, if no logged line has two",
     "more lines than are lost",

@@ -111,6 +111,7 @@ function chooseGaps(track: Track, lost: readonly LostSend[]): void {
   const end: Gap = {
     at: track.positions.length,
     size: Number.POSITIVE_INFINITY,
+    skipped: 0,
     sent: [],
     misplaced: new Set(),
   };
@@ -133,7 +134,8 @@ function chooseGaps(track: Track, lost: readonly LostSend[]): void {
         (it.at < gap.at ? -1 : 1) * compareWith(message, it.message) > 0;
       const isPossible = earliest <= gap.at && gap.at <= latest && track.hasRoom(gap, message);
       const doubts = 2 * Number(!isPossible) + Number(gap.misplaced.has(hashCopies(message)));
-      return marks.filter(isWrong).length + doubts * (marks.length + 1);
+      const isCrowded = gap.sent.length + gap.skipped >= gap.size;
+      return marks.filter(isWrong).length + Number(isCrowded) / 2 + doubts * (marks.length + 1);
     };
     const costs = near.map(findCost);
     near[costs.indexOf(Math.min(...costs))]?.sent.push(message);

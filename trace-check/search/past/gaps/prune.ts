@@ -56,7 +56,7 @@ export class Pruner {
       if (before.size === this.#sent.size && [...before].every((it) => this.#sent.has(it))) break;
     }
 
-    for (const lines of this.#byGap.values()) this.#fillUp(lines);
+    for (const [gap, lines] of this.#byGap) if (gap.skipped === 0) this.#fillUp(lines);
     return this.#lines
       .map((line) => (typeof line === "number" ? line : this.#trim(line)))
       .filter((line) => typeof line === "number" || line.received.length + line.sent.length > 0);

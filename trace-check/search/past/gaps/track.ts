@@ -12,6 +12,8 @@ export interface Gap {
   /** How many logged lines of its server come before it, and how many lines it has lost. */
   readonly at: number;
   readonly size: number;
+  /** How many indexes the state machine skips here, at most. Each may need one of its lines. */
+  skipped: number;
   /** What other servers have logged as received from it. */
   readonly sent: Message[];
   /** The hashes of the messages that an earlier try has put here in vain. */
@@ -41,6 +43,9 @@ export class Track {
   readonly underWay = new Map<number, { readonly message: Message; gap?: Gap }>();
   readonly #read: (position: number) => Line;
   readonly #shape: LineShape;
+  /** Its last applied index, and the gaps after that line. */
+  #applied = 0;
+  readonly #sinceApplied: Gap[] = [];
   #seq: number | undefined;
 
   constructor(id: number, read: (position: number) => Line, shape: LineShape) {
@@ -54,11 +59,18 @@ export class Track {
     return this.gaps.get(this.taken);
   }
 
-  add({ seq }: Line, position: number): void {
+  add({ seq, applied = [] }: Line, position: number): void {
     const at = this.positions.push(position) - 1;
     const size = countLostLines(seq, this.#seq);
-    if (size > 0) this.gaps.set(at, { at, size, sent: [], misplaced: new Set() });
+    if (size > 0) this.gaps.set(at, { at, size, skipped: 0, sent: [], misplaced: new Set() });
     this.#seq = seq;
+
+    if (size > 0) this.#sinceApplied.push(this.gaps.get(at) as Gap);
+    for (const { index = 0 } of applied) {
+      for (const gap of this.#sinceApplied.splice(0))
+        gap.skipped = Math.max(0, index - this.#applied - 1);
+      this.#applied = index;
+    }
   }
 
   /** Goes back to its first line, with empty gaps. */
