@@ -5,8 +5,7 @@
  * This run reaches it, if the four conditions below hold. The voters that have left the old terms
  * elect a leader for each of them, in rising order. Each leader writes its entries. Nobody
  * acknowledges an uncommitted one, so a voter may drop it for an election, and recover it afterwards.
- * The leader of the last committed entry commits it, with the voters that store it. Half of the
- * voters are enough for each of these, because the last change of the voters may have added one.
+ * The leader of the last committed entry commits it, with the voters that store it.
  */
 import type { Start } from "./certificate.ts";
 import type { Header } from "./header.ts";
@@ -20,8 +19,8 @@ export const FOUNDING_TERM = 1;
 export function isReachable(start: Start, header: Header, spec: Spec): boolean {
   const servers = start.log.map((_, at) => at + 1);
   const voters = [...new Set(start.voters)];
-  const areFew = (test: (voter: number) => boolean) =>
-    voters.filter(test).length < countElectors(voters.length, header.commitQuorum);
+  const electors = countElectors(voters.length, header.commitQuorum);
+  const holders = header.commitQuorum || electors;
 
   const index = entriesIn(start.committed);
   const [term = 0] = start.committed.findLast(([, count]) => count > 0) ?? [];
@@ -34,8 +33,9 @@ export function isReachable(start: Start, header: Header, spec: Spec): boolean {
   const isBeforeElection = start.leader === 0 && lastTerm < start.firstTerm;
   // A voter that is still in an old term would have to show its vote.
   const areTermsOver =
-    lastTerm <= FOUNDING_TERM || areFew((it) => spec.of("currentTerm", it) <= lastTerm);
-  const isStored = areFew(lacksCommitted);
+    lastTerm <= FOUNDING_TERM ||
+    voters.filter((it) => spec.of("currentTerm", it) > lastTerm).length >= electors;
+  const isStored = voters.filter((it) => !lacksCommitted(it)).length >= holders;
   // Figure 8 of the paper: each later leader has had the committed entries.
   const hasNoRival = servers.every((it) => findLastTerm(it) <= term || !lacksCommitted(it));
   return isBeforeElection && areTermsOver && isStored && hasNoRival;

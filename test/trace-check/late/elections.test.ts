@@ -61,6 +61,20 @@ test.each([3, 4])("a majority has a committed entry of term %i", async (term) =>
   expect(await store([])).toMatch(/^UNCERTIFIED 4/);
 });
 
+test("two of four voters are too few for an old commit", async () => {
+  const store = async (count: number) => {
+    const servers = ["n1", "n2", "n3", "n4"];
+    const states = servers.map((it, at) =>
+      show(it, at < count ? { log: [entry(3)], commitIndex: 1 } : { log: [] }),
+    );
+    return describeVerdict(
+      await checkTraces({ lines: [{ ...HEADER, servers }, ...states] }, { lateStart: true }),
+    );
+  };
+  expect(await store(3)).toBe("PASSED");
+  expect(await store(2)).toMatch(/^UNCERTIFIED 5/);
+});
+
 test("an entry needs an election, although no line shows its leader", async () => {
   const restartAll = (state: Line) => decide(...["n3", "n2", "n1"].map((it) => restart(it, state)));
   expect(await restartAll({})).toBe("PASSED");

@@ -1,8 +1,9 @@
 /** The state before the election of the first term. It summarizes all earlier terms. */
 import { FOUNDING_TERM } from "../../kernel/reachable.ts";
+import { countElectors } from "../../kernel/spec.ts";
 import { byKey } from "../../violations/wire/collections.ts";
 import { isLater } from "../../violations/wire/logs.ts";
-import { mayElect } from "../wire/quorums.ts";
+import { isQuorum } from "../wire/quorums.ts";
 import type { Demands } from "./demands.ts";
 import { listOldVoters, type OldVoters } from "./old-voters.ts";
 import { EMPTY, type Log } from "./tree.ts";
@@ -51,7 +52,7 @@ function outlastRivals(
   return safe;
 }
 
-/** By server, from 0: its term. Half of the voters have left all terms of the first logs. */
+/** By server, from 0: its term. A quorum has left all terms of the first logs. */
 export function listFirstTerms(
   { opening, inFlight }: Demands,
   { logs, voters }: FirstState,
@@ -62,7 +63,7 @@ export function listFirstTerms(
   const ahead = voters
     .filter((voter) => last > FOUNDING_TERM && opening.get(voter).highestTerm > last)
     .sort((a, b) => sendsOld(a) - sendsOld(b))
-    .slice(0, Math.ceil(voters.length / 2));
+    .slice(0, countElectors(voters.length, opening.header.commitQuorum));
   return logs.map((_, at) => (ahead.includes(at + 1) ? last + 1 : 0));
 }
 
@@ -88,17 +89,16 @@ function findNeededLog(demands: Demands, server: number): Log {
 function spread(demands: Demands, state: FirstState): FirstState {
   const { tree, header } = demands.opening;
   const { voters } = state;
-  const latest = { voters, newVoters: [], index: 0, previous: undefined };
 
   for (let { committed } = state; ; committed = tree.cut(committed, committed.index - 1)) {
     const logs = [...state.logs];
-    const lacks = (voter: number) => !tree.has(logs[voter - 1] as Log, committed);
-    const mayBeLost = () => mayElect({ header, latest, commitIndex: 0 }, lacks);
+    const holds = (voter: number) => tree.has(logs[voter - 1] as Log, committed);
+    const isStored = () => isQuorum({ voters, newVoters: [] }, header.commitQuorum, holds);
 
     for (const voter of voters) {
       const fits = tree.has(committed, logs[voter - 1] as Log);
-      if (mayBeLost() && fits && demands.mayHold(voter, committed, 0)) logs[voter - 1] = committed;
+      if (!isStored() && fits && demands.mayHold(voter, committed, 0)) logs[voter - 1] = committed;
     }
-    if (!mayBeLost()) return { ...state, committed, logs };
+    if (isStored() || committed.index === 0) return { ...state, committed, logs };
   }
 }

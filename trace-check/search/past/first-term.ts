@@ -14,7 +14,7 @@ export function findFirstTerm(opening: Opening): number {
   let first = findActiveTerm(opening);
   for (const [term, { high }] of byKey(tree.terms).reverse()) {
     const behind = header.voters.filter((it) => opening.get(it).highestTerm <= term);
-    const isOpen = high > 0 && 2 * behind.length > header.voters.length;
+    const isOpen = high > 0 && 2 * behind.length >= header.voters.length;
     if (term < first && isOpen && !looksFounded(opening, term)) first = term;
   }
   return first;
