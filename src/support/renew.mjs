@@ -4,6 +4,7 @@
 import { accessSync, constants } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { waitForBuild } from "../../tools/build/build-lock.mjs";
 import { findWhyStale, PRODUCTS, ROOT } from "../../tools/build/derived.mjs";
 
 export { describeProgram, findWhyStale } from "../../tools/build/derived.mjs";
@@ -32,6 +33,8 @@ export function renew(product) {
   const output = join(ROOT, PRODUCTS[product].output);
   const renewed = process.env.LOCKSTEP_RENEWED?.split("\n") ?? [];
   if (renewed.includes(output)) return false;
+  // A build also writes the modules of a program that is up to date, to add their source maps.
+  waitForBuild((line) => process.stderr.write(`lockstep: ${line}\n`));
   const isStale = findWhyStale(product) !== null;
   if (isStale) createRequire(import.meta.url)("../../tools/build/prepare.mjs").build(product);
   process.env.LOCKSTEP_RENEWED = [...renewed, output].join("\n");

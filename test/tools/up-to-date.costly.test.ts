@@ -1,5 +1,7 @@
 /** A command of a clone brings what it uses up to date, or stops. */
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { runProgram } from "../cli/program.ts";
 import { useCopiedClone } from "./copied-clone.ts";
@@ -173,4 +175,23 @@ test("an edited spec runs without Java, and nothing certifies a trace with it", 
     exitCode: 2,
     stderr: expect.stringContaining("model --accept"),
   });
+});
+
+test("a command that starts during a build waits for it", async () => {
+  await lockstep("--version");
+  writeFileSync(locate("dist/.lock"), String(process.pid));
+  const finishModule = edit("dist/src/cli/commands.js", /.*/s, "export {");
+  const command = spawn(process.execPath, [locate("dist/src/cli/main.js"), "--version"]);
+  const exited = once(command, "exit");
+  const [said] = await once(command.stderr, "data");
+
+  finishModule();
+  rmSync(locate("dist/.lock"));
+  expect(String(said)).toContain("waiting for another build");
+  expect(await exited).toEqual([0, null]);
+});
+
+test("an empty output counts as not built", async () => {
+  edit("dist/check.cjs", /.*/s, "");
+  expect(await askWhyStale("check command")).toBe("it is not built");
 });

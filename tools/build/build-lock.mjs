@@ -1,6 +1,6 @@
 // Several commands may find the build out of date at the same time. One builds, and the others wait.
 // @ts-check
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "./derived.mjs";
 
@@ -16,25 +16,39 @@ const MAX_BUILD_MILLISECONDS = 10 * 60_000;
  * @param {(line: string) => void} say
  */
 export function withBuildLock(work, say) {
+  if (isPartOfBuild()) return work();
   mkdirSync(join(ROOT, "dist"), { recursive: true });
-  let hasSaid = false;
   while (!tryToLock()) {
-    if (isAbandoned()) {
-      unlock();
-      continue;
-    }
-    if (!hasSaid) say(`waiting for another build. If none runs, delete ${LOCK}`);
-    hasSaid = true;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MILLISECONDS);
+    if (isAbandoned()) unlock();
+    else waitForBuild(say);
   }
+  process.env.LOCKSTEP_BUILDING = LOCK;
   // A failed build exits the process.
   process.once("exit", unlock);
   try {
     work();
   } finally {
+    delete process.env.LOCKSTEP_BUILDING;
     process.off("exit", unlock);
     unlock();
   }
+}
+
+/**
+ * Returns when no other process builds this clone. It writes nothing.
+ * @param {(line: string) => void} say
+ */
+export function waitForBuild(say) {
+  const isBuilding = () => existsSync(LOCK) && !isAbandoned();
+  if (isPartOfBuild() || !isBuilding()) return;
+  say(`waiting for another build. If none runs, delete ${LOCK}`);
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (isBuilding()) Atomics.wait(sleeper, 0, 0, POLL_MILLISECONDS);
+}
+
+/** The owner of the lock and its child processes must not wait for it. */
+function isPartOfBuild() {
+  return process.env.LOCKSTEP_BUILDING === LOCK;
 }
 
 function unlock() {

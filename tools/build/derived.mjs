@@ -88,8 +88,8 @@ export const PRODUCTS = {
  */
 export function findWhyStale(product) {
   const before = readStamp(product);
-  if (before === null || !existsSync(join(ROOT, PRODUCTS[product].output)))
-    return "it is not built";
+  const output = statSync(join(ROOT, PRODUCTS[product].output), { throwIfNoEntry: false });
+  if (before === null || !output?.size) return "it is not built";
   const now = stampSources(product, before);
   const [changed] = listChanges(before, now);
   if (changed !== undefined) return `${changed} has changed`;

@@ -55,9 +55,16 @@ const STEPS = {
 /** Installs and builds all that is missing or out of date. If that fails, it exits with a message. */
 export function prepare() {
   install();
-  build("single file");
-  buildIfStale("check command");
-  buildIfStale("declarations");
+  const products = /** @type {Product[]} */ (Object.keys(PRODUCTS));
+  const stale = products.find((product) => findWhyStale(product) !== null);
+  if (stale === undefined) return;
+
+  // One lock covers all steps. A command that began between two would load half-written modules.
+  whileLocked(stale, () => {
+    build("single file");
+    buildIfStale("check command");
+    buildIfStale("declarations");
+  });
 }
 
 /** Installs the packages if they are missing or out of date. */
@@ -82,8 +89,16 @@ export function build(product) {
 
 /** @param {Product} product */
 function buildIfStale(product) {
+  if (findWhyStale(product) !== null) whileLocked(product, () => makeAndStamp(product));
+}
+
+/**
+ * @param {Product} product one that is out of date
+ * @param {() => void} work
+ */
+function whileLocked(product, work) {
   try {
-    if (findWhyStale(product) !== null) withBuildLock(() => makeAndStamp(product), say);
+    withBuildLock(work, say);
   } catch (error) {
     if (!hasCode(error, "EACCES", "EPERM", "EROFS")) throw error;
     fail(

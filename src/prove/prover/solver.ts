@@ -17,7 +17,7 @@ export function locateZ3(native?: string): Z3Command {
   try {
     require.resolve("z3-solver");
   } catch {
-    const version = require("./package.json").peerDependencies["z3-solver"];
+    const version = require("./package.json").devDependencies["z3-solver"];
     throw new EnvironmentError(
       `Proofs need z3, which is not installed. Run npm install z3-solver@${version} (35 MB) where ` +
         "lockstep-raft is installed, or set LOCKSTEP_Z3 to a z3 program.",
