@@ -65,13 +65,13 @@ const MAX_WARNINGS = 100;
  * Warns of an unknown or invalid option. It is for the calls that a release has accepted with any
  * options, where an error would break a working program.
  *
- * @returns the signal, if it is one
+ * @returns the valid options. Use only those
  */
-export function warnOfOptions(
+export function keepValidOptions<Options extends CallOptions>(
   call: string,
-  options: unknown,
+  options: Options | undefined,
   settings: Settings = READ_SETTINGS,
-): CallOptions {
+): Partial<Options> {
   // As the callback of `map`, a method gets a number here.
   if (typeof options !== "object" || options === null) return {};
 
@@ -82,8 +82,12 @@ export function warnOfOptions(
     process.emitWarning(warning, { code: "LOCKSTEP_OPTION" });
   }
 
-  const { signal } = options as CallOptions;
-  return signal instanceof AbortSignal ? { signal } : {};
+  const valid = Object.keys(settings)
+    .map((name) => [name, Reflect.get(options, name)] as const)
+    .filter(
+      ([name, value]) => value !== undefined && faultOf(settings, { [name]: value }) === null,
+    );
+  return Object.fromEntries(valid) as Partial<Options>;
 }
 
 /** Throws a SettingError for options in the place of a server's name. */

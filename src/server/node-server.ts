@@ -1,11 +1,12 @@
 import type { Command, Index, ServerId } from "../core/index.ts";
+import { codeOf } from "../support/system-error.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
 import {
   type CallOptions,
   checkServerName,
+  keepValidOptions,
   outcomeOf,
   resultOf,
-  warnOfOptions,
 } from "./call-options.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
@@ -24,7 +25,6 @@ import type { Outcome, RunningServer, ServerEvent, ServerStatus } from "./runnin
 import { isSessionCommand, RESERVED_FOR_SESSIONS } from "./session-commands.ts";
 import type { TlsOptions } from "./settings/options.ts";
 import { BOOLEAN, SettingError } from "./settings/settings.ts";
-import { codeOf } from "./storage/files.ts";
 import type { FolderLock } from "./storage/folder-lock.ts";
 import type { FolderWatch } from "./storage/folder-watch.ts";
 import { FileLost, type Storage } from "./storage/storage.ts";
@@ -176,7 +176,7 @@ export class NodeServer implements RunningServer {
    */
   async transferLeadership(to?: ServerId, options: CallOptions = {}): Promise<ServerId> {
     checkServerName(to);
-    const limits = warnOfOptions("transferLeadership", options);
+    const limits = keepValidOptions("transferLeadership", options);
     const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), limits);
     if (answer.refusal === null) return answer.leader;
     throw new NoSuccessor(answer.refusal);
@@ -188,9 +188,12 @@ export class NodeServer implements RunningServer {
    */
   async backup(options: CallOptions & { readonly latest?: boolean } = {}): Promise<Backup> {
     const { host } = this.#parts;
-    const limits = warnOfOptions("backup", options, { ...READ_SETTINGS, latest: BOOLEAN });
+    const { latest, ...limits } = keepValidOptions("backup", options, {
+      ...READ_SETTINGS,
+      latest: BOOLEAN,
+    });
     const take = async (): Promise<Backup> => {
-      if (options.latest !== true) return await host.backup(limits.signal);
+      if (latest !== true) return await host.backup(limits.signal);
       if ((await host.confirmLatest()).status !== "executed") {
         throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
       }

@@ -67,7 +67,11 @@ export class SessionMachine implements AnyStateMachine {
     checkSettings(SETTINGS, options);
     checkMachine(machine, "in the SessionMachine");
     this.#machine = machine;
-    noteWrapped(this, machine);
+    noteWrapped(
+      this,
+      machine,
+      () => this.#sessions.list().length + this.#answered.list().length > 0,
+    );
     const maxSessions = options.maxSessions ?? DEFAULT_MAX_SESSIONS;
     this.#sessions = new Sessions(maxSessions);
     this.sessionLimits = { ...machine.sessionLimits, SessionMachine: maxSessions };

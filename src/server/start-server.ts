@@ -10,7 +10,6 @@ import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
 import { assertNotRunning } from "./machine/used-machines.ts";
 import { verifyLog } from "./meaning/stored-log.ts";
-import { verifyUnrecordedLimits } from "./meaning/unrecorded-limits.ts";
 import { replaceAdvice } from "./members/advice.ts";
 import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
@@ -33,7 +32,7 @@ import type { Files } from "./storage/files.ts";
 import { beginClaim, type Claim } from "./storage/first-start.ts";
 import { FolderLock } from "./storage/folder-lock.ts";
 import { FolderWatch } from "./storage/folder-watch.ts";
-import { openHistory } from "./storage/history-file.ts";
+import { openHistory, readKeptLimits } from "./storage/history-file.ts";
 import { assertMarkMatches, isClaimed, readOwner, readRestoredBackup } from "./storage/identity.ts";
 import { lockedFiles } from "./storage/locked-files.ts";
 import { nodeFiles } from "./storage/node-files.ts";
@@ -166,14 +165,17 @@ async function startFromFolder(
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
     const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
-    await verifyLog(options.machine, stored, log);
+    const keptLimits = await readKeptLimits(options.files, folder);
+    const neededLimits = await verifyLog(options.machine, { ...stored, keptLimits }, log);
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
     // A file of an earlier release gets its checksum now.
     await history.repair();
-    const { sessionLimits } = options.machine;
-    await history.keepLimits(verifyUnrecordedLimits(sessionLimits, history.keptLimits, stored));
+    await history.keepLimits(neededLimits);
+    // A server that has run in the cluster has had its limits. A new one may have any.
+    const isEmpty = core.log.lastIndex === 0;
+    const knownLimits = isEmpty ? {} : { ...options.machine.sessionLimits, ...neededLimits };
     const overTcp = options.openTransport === undefined && {
       history,
       askServer: askOverTcp(options),
@@ -184,7 +186,7 @@ async function startFromFolder(
     const host = createHost(
       options,
       core,
-      { storage, snapshots, trace: traceLog, traceable, diskWaits, ...overTcp },
+      { storage, snapshots, trace: traceLog, traceable, diskWaits, knownLimits, ...overTcp },
       (error) => server.fail(error),
     );
     const restoredFrom = await readRestoredBackup(options.files, folder);
@@ -239,7 +241,14 @@ function createHost(
   core: Server,
   stored: Pick<
     HostOptions,
-    "storage" | "snapshots" | "trace" | "traceable" | "history" | "askServer" | "diskWaits"
+    | "storage"
+    | "snapshots"
+    | "trace"
+    | "traceable"
+    | "history"
+    | "askServer"
+    | "diskWaits"
+    | "knownLimits"
   >,
   onFailure: (error: Error) => void,
 ): Host {
@@ -248,9 +257,9 @@ function createHost(
   const timing = { ...DEFAULT_TIMING, ...onlyGiven(options.timing) };
   const limits = limitsOf(options, stored.trace !== null);
   const addressOptions = { addresses, listen: listen ?? null };
-  const { onEvent = () => {} } = options;
+  const { onEvent = () => {}, slowDiskHandover = true } = options;
   const parts = { core, ...stored, machine, log, onFailure, onEvent };
-  return new Host({ clusterId, timing, limits, ...addressOptions, ...parts });
+  return new Host({ clusterId, timing, limits, slowDiskHandover, ...addressOptions, ...parts });
 }
 
 function limitsOf(options: NodeServerOptions, isTraced: boolean): HostLimits {
@@ -339,6 +348,7 @@ async function openTransport(
     whyUnfitToLead: () => host.whyUnfitToLead,
     isBacklogFull: () => host.isBacklogFull,
     wrappers: options.machine.snapshotWrappers ?? [],
+    report: () => host.report,
     onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),

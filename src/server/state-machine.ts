@@ -70,8 +70,9 @@ export interface ReplicatedStateMachine {
    */
   readonly sessionLimits?: SessionLimits;
   /**
-   * True lets a further server start with this object, and replay the log into it. Set it only if you
-   * clear the state before that, or if `apply` skips the indexes that it has had.
+   * True lets a further server replay the log into this object, whatever its snapshot shows. Set it
+   * only if `apply` skips the indexes that it has had, or if you clear the state. Inside a
+   * `SessionMachine`, the snapshot must still show that the object is cleared.
    */
   readonly isReusable?: boolean;
   /** Replaces the state by that of a snapshot. */

@@ -10,17 +10,22 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 const PACKAGE_NAME = "lockstep-raft";
 
+const NO_PACKAGE =
+  "lockstep's own package.json is missing. If this program is a bundle, keep lockstep-raft external, as with esbuild's --external:lockstep-raft. Otherwise install lockstep again.";
+
 /**
  * The folder with package.json and `spec/`, in a clone or in the installed package. The single file
  * must unpack itself into the cache folder for this, so prefer `readPackageFile`.
  */
 export function packageFolder(): string {
   if (SINGLE_FILE !== null) return unpack(SINGLE_FILE, cacheFolder());
+  // A bundle in CommonJS has no URL.
+  if (!import.meta.url) throw new EnvironmentError(NO_PACKAGE);
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!isLockstepPackage(folder)) {
     const parent = dirname(folder);
     if (parent === folder) {
-      throw new EnvironmentError("lockstep's own package.json is missing: install lockstep again.");
+      throw new EnvironmentError(NO_PACKAGE);
     }
     folder = parent;
   }

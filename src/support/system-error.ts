@@ -1,8 +1,10 @@
 /** Explains errors of the operating system to users. */
 
+import { isError, isObject } from "./unknown.ts";
+
 /** Node's message without the system call and the path. The caller names the path itself. */
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
   return error.message.replace(/, [a-z]+(?: '.*')?$/s, "");
 }
 
@@ -12,9 +14,9 @@ export function cannotBeRead(file: string, error: unknown): string {
   return `${file} cannot be read (${reasonOf(error)})${remedy === "" ? "" : `: ${remedy}`}.`;
 }
 
-/** The system's code, as ENOSPC; empty for any other error. */
+/** The system's code, as ENOSPC; empty for any other error. It works across realms. */
 export function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
+  return isObject(error) && typeof error.code === "string" ? error.code : "";
 }
 
 /** Whether the machine has run out of a resource, so that another path would not help. */

@@ -1,4 +1,5 @@
 import { createReadStream } from "node:fs";
+import { codeOf } from "../support/system-error.ts";
 import { FormatError, TraceFormatError, WHOLE_VALUE } from "./error.ts";
 import type { TraceEvent, TraceHeader } from "./format.ts";
 import { type EventBatch, TraceParser } from "./parser.ts";
@@ -129,7 +130,7 @@ async function* readFile(path: string): AsyncGenerator<Uint8Array> {
 
 /** The error for a file that the system cannot read. */
 export function cannotRead(error: unknown): FormatError {
-  const code = error instanceof Error && "code" in error ? String(error.code) : "";
+  const code = codeOf(error);
   switch (code) {
     case "ENOENT":
       return new FormatError(WHOLE_VALUE, "there is no such file", "Check the path");

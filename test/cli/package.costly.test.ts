@@ -12,6 +12,7 @@ import { describe, expect, test } from "vitest";
 import { findProgram } from "../../src/support/environment.ts";
 import { fileLinks, readDocument } from "../docs/documents.ts";
 import { isLong } from "../sample.ts";
+import { expectBundlesWork, expectPassInRunner } from "./library-examples.ts";
 import { elsewhere, folder, installed, lockstep } from "./package.setup.ts";
 import { type ProgramResult, ROOT, runProgram } from "./program.ts";
 
@@ -253,4 +254,20 @@ describe("the package, installed elsewhere", () => {
     expect(links.map(({ page }) => page)).toContain("docs/embedding.md");
     expect(links.filter(({ file }) => !existsSync(join(installed, file)))).toEqual([]);
   });
+});
+
+describe("the manual's library examples", () => {
+  test("run in Vitest's vmForks", async () => {
+    const vitest = join(ROOT, "node_modules/vitest/vitest.mjs");
+    await expectPassInRunner(join(elsewhere, "vitest"), [
+      vitest,
+      "run",
+      "--globals",
+      "--pool=vmForks",
+    ]);
+  });
+
+  test.each(["esm", "cjs"] as const)("run in a bundle of the format %s", (format) =>
+    expectBundlesWork(join(elsewhere, format), format),
+  );
 });

@@ -2,8 +2,9 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { elsewhere, lockstep } from "./package.setup.ts";
-import { ROOT } from "./program.ts";
+import { expectPassInRunner } from "./library-examples.ts";
+import { elsewhere, folder, lockstep } from "./package.setup.ts";
+import { ROOT, runProgram } from "./program.ts";
 
 describe("the package, installed elsewhere", () => {
   test("checks traces with TLC", async () => {
@@ -15,4 +16,16 @@ describe("the package, installed elsewhere", () => {
     expect(result.valid).toBeGreaterThan(0);
     expect(exitCode).toBe(0);
   });
+});
+
+// Jest has hundreds of packages, so a clone does not install it.
+test("the manual's library examples run in Jest", async () => {
+  const prefix = join(folder, "jest");
+  const flags = ["--prefix", prefix, "--ignore-scripts", "--prefer-offline", "--no-audit"];
+  const { exitCode, stderr } = await runProgram("npm", ["install", ...flags, "jest@30.5.2"]);
+  expect(exitCode, stderr).toBe(0);
+
+  const jest = ["--experimental-vm-modules", join(prefix, "node_modules/jest/bin/jest.js")];
+  const settings = JSON.stringify({ transform: {}, roots: ["jest"] });
+  await expectPassInRunner(join(elsewhere, "jest"), [...jest, "-i", "--config", settings]);
 });

@@ -34,10 +34,10 @@ test("aborted backups are forgotten, and one whose snapshot throws is rejected",
   await cluster.startAll();
   const server = await cluster.leader();
   const machine = cluster.machines.get("s1") as Register;
-  const snapshot = vi.spyOn(machine, "snapshot");
   const { begun, release } = holdApply(machine);
   void server.execute("first");
   await begun;
+  const snapshot = vi.spyOn(machine, "snapshot");
   await expect(server.backup({ signal: AbortSignal.timeout(1) })).rejects.toThrow("aborted");
   release();
   await server.backup();

@@ -60,7 +60,8 @@ test("a snapshot does not wait for later commands", async () => {
       const machine = cluster.machines.get("s1") as Register;
       const snapshot = machine.snapshot.bind(machine);
       machine.snapshot = () => {
-        resolve(machine.commands.length);
+        // The call before the first command only shows the empty state.
+        if (machine.commands.length > 0) resolve(machine.commands.length);
         return snapshot();
       };
     });

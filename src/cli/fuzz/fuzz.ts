@@ -24,7 +24,7 @@ import {
 } from "../../fuzz/targets/core/campaign.ts";
 import type { FailedRun } from "../../fuzz/targets/core/core-failure.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
-import { cannotBeRead } from "../../support/system-error.ts";
+import { cannotBeRead, codeOf } from "../../support/system-error.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
 import {
@@ -207,7 +207,7 @@ export async function readSchedule(file: string) {
         `${file}: ${error.message}. lockstep fuzz writes schedules where a run fails.`,
       );
     }
-    if (error instanceof Error && "code" in error) {
+    if (codeOf(error) !== "") {
       throw badInput(cannotBeRead(file, error));
     }
     throw error;

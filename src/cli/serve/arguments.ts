@@ -44,6 +44,7 @@ export interface ServeSettings {
   readonly tls?: TlsOptions;
   readonly heartbeatMs?: number;
   readonly electionTimeoutMs?: number;
+  readonly slowDiskHandover?: boolean;
   readonly segmentBytes?: number;
   readonly logLevel?: LogLevelName;
 }
@@ -60,6 +61,7 @@ const SETTINGS: SettingsOf<ServeSettings> = {
   folder: TEXT,
   join: BOOLEAN,
   founding: BOOLEAN,
+  slowDiskHandover: BOOLEAN,
   listen: ADDRESS,
   http: ADDRESSES,
   health: ADDRESS,
@@ -105,6 +107,8 @@ export const SERVE_OPTIONS = {
   "heartbeat-ms MS": "the longest time between two messages of a leader (100) [heartbeatMs]",
   "election-timeout-ms MS":
     "how long a follower waits for its leader, at random from N to 2 N (500) [electionTimeoutMs]",
+  "no-slow-disk-handover":
+    "keep leading with a disk that is far slower than the others [slowDiskHandover: false]",
   "segment-bytes N":
     "the size of a file of the write-ahead log (16777216), 4096 to 1073741824 [segmentBytes]",
   "log-level info|warn|error": "the lowest level that is logged (info) [logLevel]",
@@ -155,6 +159,7 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
     folder: values.folder,
     join: values.join || undefined,
     founding: values.founding || (values["no-founding"] ? false : undefined),
+    slowDiskHandover: values["no-slow-disk-handover"] ? false : undefined,
     listen: values.listen,
     http: addressesOf("--http", values.http),
     health: values.health,

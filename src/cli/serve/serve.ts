@@ -104,7 +104,7 @@ function exitCodeOf(error: Error): ExitCode {
 function optionsOf(settings: ServeSettings, log: Log): NodeServerOptions {
   const { id, clusterId, servers = {}, folder, join = false, founding = true } = settings;
   const { listen, http, health, trace, tls } = settings;
-  const { heartbeatMs, electionTimeoutMs, segmentBytes } = settings;
+  const { heartbeatMs, electionTimeoutMs, segmentBytes, slowDiskHandover = true } = settings;
   const later = settings.traceLater?.split(",");
   const first = Object.keys(servers).filter((name) => !later?.includes(name));
   return {
@@ -113,6 +113,7 @@ function optionsOf(settings: ServeSettings, log: Log): NodeServerOptions {
     servers,
     joins: join,
     founding,
+    slowDiskHandover,
     folder,
     machine: new KeyValueMachine(),
     http: http ?? null,

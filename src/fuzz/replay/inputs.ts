@@ -1,5 +1,6 @@
 import { open, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { codeOf } from "../../support/system-error.ts";
 
 /** An input of a replay is invalid. The message says where, why, and what to do. */
 export class ReplayInputError extends Error {
@@ -89,7 +90,7 @@ async function readBeginning(file: string): Promise<string> {
 
 /** The error for a path that cannot be listed. */
 function pathError(path: string, error: unknown): ReplayInputError {
-  const code = error instanceof Error && "code" in error ? error.code : "";
+  const code = codeOf(error);
   return code === "ENOENT"
     ? new ReplayInputError(path, 0, "there is no such file or folder. Check the path")
     : new ReplayInputError(path, 0, `it cannot be read (${code}). Check its permissions`);

@@ -4,7 +4,7 @@ import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
 import type { Index, Term } from "../../core/index.ts";
-import { cannotBeRead } from "../../support/system-error.ts";
+import { cannotBeRead, codeOf } from "../../support/system-error.ts";
 import { evenParts, type Pieces } from "../codec/index.ts";
 import { isObject, isPositiveInteger, quoteValue, SettingError } from "../settings/settings.ts";
 import type { SnapshotInfo } from "../storage/snapshots.ts";
@@ -145,7 +145,7 @@ export async function readBackup(path: string): Promise<Restorable> {
   try {
     return await verifyBackup(path);
   } catch (error) {
-    if (error instanceof Error && "code" in error) {
+    if (codeOf(error) !== "") {
       throw new SettingError(cannotBeRead(`the backup ${path}`, error));
     }
     throw error;

@@ -2,8 +2,9 @@ import { randomBytes } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { codeOf } from "../../support/system-error.ts";
 import { SettingError } from "../settings/settings.ts";
-import { codeOf, type OpenFile } from "../storage/files.ts";
+import type { OpenFile } from "../storage/files.ts";
 import { nodeFiles } from "../storage/node-files.ts";
 import { DRAFT_ENDING } from "../storage/whole-files.ts";
 

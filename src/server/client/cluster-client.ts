@@ -1,5 +1,5 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
-import { checkServerName, warnOfOptions } from "../call-options.ts";
+import { checkServerName, keepValidOptions } from "../call-options.ts";
 import { isFinal, LATEST, NO_BACKUP_BEGUN, type RequestKind } from "../codec/index.ts";
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
@@ -124,7 +124,7 @@ export class ClusterClient {
    * release that does not know changes of members.
    */
   async members(options: ReadOptions = {}): Promise<ClusterMembers> {
-    const limits = warnOfOptions("members", options);
+    const limits = keepValidOptions("members", options);
     const { answer } = await this.#send("members", NO_TEXT, { ...limits, mayRepeat: true });
     return JSON.parse(answer);
   }
@@ -165,7 +165,7 @@ export class ClusterClient {
     checkServerName(to);
     // Without a name, a repetition would make the new leader hand over too.
     const { answer } = await this.#send("handover", to ?? "", {
-      ...warnOfOptions("transferLeadership", options),
+      ...keepValidOptions("transferLeadership", options),
       mayRepeat: to !== undefined,
     });
     const { refusal, leader } = JSON.parse(answer);
@@ -186,7 +186,7 @@ export class ClusterClient {
    */
   async backup(server?: string, options: ReadOptions = {}): Promise<ClusterBackup> {
     checkServerName(server);
-    return await this.#call(warnOfOptions("backup", options), async (progress) =>
+    return await this.#call(keepValidOptions("backup", options), async (progress) =>
       server === undefined
         ? await this.#beginLatestBackup(progress)
         : { ...(await this.#backups.begin(server, progress.deadline)), copyOf: server },

@@ -1,3 +1,4 @@
+import { errorText } from "../../support/unknown.ts";
 import { type RequestKind, WITH_ADDRESSES } from "../codec/index.ts";
 import { unlessLate } from "./abort.ts";
 import type { ClusterClientOptions } from "./client-options.ts";
@@ -45,7 +46,7 @@ export class Connections {
         const opening = this.#connectionTo(server, milliseconds);
         connection = await unlessLate(milliseconds, opening, () => new Error("it does not answer"));
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorText(error);
         return { status: error instanceof HandshakeError ? "misdirected" : "unreachable", reason };
       }
       this.#opened.set(server, connection);

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import { errorText } from "../../support/unknown.ts";
 import {
   ByteReader,
   DecodeError,
@@ -200,7 +201,7 @@ export class ServerConnection {
     } catch (error) {
       // An answer to the hello that cannot be read would be the same on a retry.
       this.#hasFailedForGood = !this.#isOpen;
-      this.end(error instanceof Error ? error.message : String(error));
+      this.end(errorText(error));
     }
   }
 

@@ -1,3 +1,4 @@
+import { errorText } from "../../support/unknown.ts";
 import { BEGIN_BACKUP } from "../codec/client.ts";
 import { evenParts, LATEST, NO_BACKUP_BEGUN } from "../codec/index.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
@@ -76,7 +77,7 @@ export class BackupParts {
       if (done === true && parts === this.#parts) this.#uncount();
       return { status: "executed", index: 0, answer: value };
     } catch (error) {
-      return { status: "refused", reason: error instanceof Error ? error.message : String(error) };
+      return { status: "refused", reason: errorText(error) };
     }
   }
 

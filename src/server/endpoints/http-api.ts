@@ -8,6 +8,7 @@ import {
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { ServerId } from "../../core/index.ts";
+import { errorText } from "../../support/unknown.ts";
 import { TOO_MANY_CLIENTS } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import { METRICS_CONTENT_TYPE, type Metric, metricsText } from "../monitoring/metrics.ts";
@@ -207,7 +208,7 @@ class Requests {
 
   #replyToFault(error: unknown): Reply {
     if (error instanceof HttpError) return error.reply;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     this.#log("error", `a request over HTTP failed: ${shorten(reason)}`, "", {}, "failed");
     return uncertainReply(500, "a fault of the server");
   }

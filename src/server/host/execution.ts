@@ -8,10 +8,10 @@ import {
   type Snapshot,
 } from "../../core/index.ts";
 import { textOf } from "../codec/index.ts";
-import { noteFirstCommand, noteRestored } from "../machine/used-machines.ts";
+import { beginUse, noteRestored } from "../machine/used-machines.ts";
+import type { MeaningCheck } from "../meaning/meaning-check.ts";
 import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import { findOpened } from "../meaning/session-limit.ts";
-import { WrapperCheck } from "../meaning/wrapper-check.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
@@ -29,6 +29,8 @@ export interface ExecutionOptions {
   readonly snapshots: Pick<Snapshots, "textOf">;
   readonly turns: MachineTurns;
   readonly wrappers: OwnWrappers;
+  readonly meaning: MeaningCheck;
+  isRunning(): boolean;
   readonly log: Log;
   /** Has the clients that wait for the answers. */
   readonly proposals: Proposals;
@@ -50,15 +52,13 @@ export class Execution {
   /** Whether this server has given the state machine neither a command nor a snapshot. */
   #isAtBeginning: boolean;
   #hasWarnedOfLimit = false;
-  readonly #wrapperCheck: WrapperCheck;
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
     this.#isAtBeginning = this.#executed === 0;
-    this.#wrapperCheck = new WrapperCheck(options.wrappers, this.#executed);
-    if (!this.#isAtBeginning) noteRestored(options.machine);
+    if (!this.#isAtBeginning) noteRestored(options.machine, options.isRunning);
   }
 
   /** The last index that the state machine has. */
@@ -130,8 +130,8 @@ export class Execution {
       proposals.abandonUpTo(index, "a snapshot of the leader took its place");
       compaction.replaced();
       this.#isAtBeginning = false;
-      this.#wrapperCheck.noteRestored();
-      noteRestored(machine);
+      this.#options.meaning.noteRestored();
+      noteRestored(machine, this.#options.isRunning);
     });
   }
 
@@ -139,7 +139,7 @@ export class Execution {
    * Executes the next entry. An empty entry or a configuration does not reach the state machine.
    */
   #executeNext(budget: TurnBudget): void {
-    const { core, machine, turns, proposals, wrappers } = this.#options;
+    const { core, machine, turns, proposals, wrappers, meaning, isRunning, log } = this.#options;
     const index = this.#executed + 1;
     const entry = core.log.entryAt(index);
     const { command } = entry;
@@ -148,13 +148,17 @@ export class Execution {
       return;
     }
 
-    const unknown = this.#wrapperCheck.verify(command, index);
+    const inspection = this.#isAtBeginning ? beginUse(machine, isRunning, log) : null;
+    this.#isAtBeginning = false;
+    if (inspection !== null) {
+      turns.waitFor("snapshot", index, performance.now(), inspection, () => {});
+      return;
+    }
+    const unknown = meaning.verify(command, index);
     if (unknown !== null) {
       turns.waitFor("snapshot", index, performance.now(), wrappers.search(unknown), () => {});
       return;
     }
-    if (this.#isAtBeginning) noteFirstCommand(machine, index, entry);
-    this.#isAtBeginning = false;
 
     const [sent, time] = timeOf(command);
     const context = { time, isReplayed: index <= this.#recovered };

@@ -5,7 +5,7 @@ import type { Traceable } from "../members/gate.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { ServerEvent } from "../running-server.ts";
 import type { HostLimits, Timing } from "../settings/options.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { AnyStateMachine, SessionLimits } from "../state-machine.ts";
 import type { Snapshots } from "../storage/snapshots.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
@@ -20,6 +20,9 @@ export interface HostOptions {
   readonly trace: TraceLog | null;
   readonly timing: Timing;
   readonly limits: HostLimits;
+  readonly slowDiskHandover?: boolean;
+  /** The cluster's `maxSessions` for openings without a record, as far as this server knows it. */
+  readonly knownLimits?: SessionLimits;
   readonly log: Log;
   /** The configured addresses of the other servers, by id. */
   readonly addresses: Readonly<Record<ServerId, string>>;

@@ -2,6 +2,7 @@ import { performance } from "node:perf_hooks";
 import type { Server, Term } from "../../core/index.ts";
 import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import type { Recorder } from "../meaning/recorder.ts";
+import type { SessionSupport } from "../meaning/session-support.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import { isSessionCommand } from "../session-commands.ts";
 import type { BatchPace } from "./batch-pace.ts";
@@ -13,6 +14,7 @@ import type { Proposals } from "./proposals.ts";
 interface LogIntakeOptions {
   readonly core: Server;
   readonly recorder: Recorder;
+  readonly sessionSupport: SessionSupport;
   readonly turns: MachineTurns;
   readonly wrappers: OwnWrappers;
   readonly proposals: Proposals;
@@ -72,7 +74,7 @@ export class LogIntake {
       return false;
     }
 
-    const { whyNoSessions } = recorder;
+    const { whyNoSessions } = this.#options.sessionSupport;
     if (whyNoSessions !== null) proposals.rejectQueue(whyNoSessions, isSessionCommand);
     return proposals.queued > 0;
   }

@@ -1,6 +1,7 @@
 /** Calls the user's state machine, and checks that it keeps to its interface. */
 import { performance } from "node:perf_hooks";
 import type { Command, Index } from "../../core/index.ts";
+import { isError } from "../../support/unknown.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
 import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked-restore.ts";
 import { checkedAnswer, checkedPieces, TEXTS, WrongResult } from "../machine/checks.ts";
@@ -171,7 +172,7 @@ function faultText(method: string, where: string, error: unknown): string {
   if (error instanceof WrongResult) return `${subject} ${error.what} ${where}: ${error.expected}`;
   if (error instanceof SealInState) return `${subject} was not stored ${where}: ${error.message}`;
   const verb = error instanceof MissingWrapper ? error.verb : "threw";
-  const message = error instanceof Error ? error.message : quoteValue(error);
+  const message = isError(error) ? error.message : quoteValue(error);
   return `${subject} ${verb} ${where}: ${message}`;
 }
 

@@ -1,6 +1,9 @@
 import { HistoryKeeper } from "../history/keeper.ts";
+import { MeaningCheck } from "../meaning/meaning-check.ts";
 import { OwnWrappers } from "../meaning/own-wrappers.ts";
 import { Recorder } from "../meaning/recorder.ts";
+import { SessionSupport } from "../meaning/session-support.ts";
+import { UpgradeSnapshot } from "../meaning/upgrade-snapshot.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
@@ -26,6 +29,7 @@ import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 import { Replay } from "./replay.ts";
 import { Requests } from "./requests.ts";
+import { SlowDisk } from "./slow-disk.ts";
 
 /** The host's methods that its parts call. */
 export interface HostCalls {
@@ -116,7 +120,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     trace,
     onFailure,
     snapshotBytes: limits.snapshotBytes,
-    isPaused: (peer) => members.isPaused(peer),
+    isPaused: (peer): boolean => members.isPaused(peer) || upgrade.holdsBack(peer),
     onRepairFailed: () => host.step(() => handover.begin(null)),
     onProgress: () => host.schedule(),
   });
@@ -173,13 +177,20 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const batchPace = new BatchPace(() => host.schedule());
   const wrappers = new OwnWrappers(machine);
-  const recorder = new Recorder({
-    core,
-    machine,
-    own: wrappers,
-    findPeer: (id) => members.findPeer(id),
+  const findPeer = (id: string) => members.findPeer(id);
+  const sessionSupport = new SessionSupport({ core, own: wrappers, turns, findPeer });
+  const recorder = new Recorder({ core, machine, own: wrappers, findPeer });
+  const meaning = new MeaningCheck(wrappers, {
+    own: machine.sessionLimits ?? {},
+    known: options.knownLimits ?? {},
+    base: core.snapshotIndex,
+    readCommand: (index) =>
+      index <= core.commitIndex ? core.log.entryAt(index).command : undefined,
+    log,
   });
   const execution = new Execution({
+    meaning,
+    isRunning: () => !host.hasEnded(),
     wrappers,
     log,
     core,
@@ -190,7 +201,22 @@ export function createParts(options: HostOptions, host: HostCalls) {
     compaction,
     backlog,
   });
+  const upgrade: UpgradeSnapshot = new UpgradeSnapshot({
+    core,
+    limits: meaning.limits,
+    execution,
+    findPeer,
+    log,
+    takeSnapshot() {
+      host.schedule();
+      return compaction.request(execution.executed);
+    },
+  });
+  const { flushTimes } = persistence;
   return {
+    upgrade,
+    sessionSupport,
+    slowDisk: new SlowDisk({ core, flushTimes, members, handover, counters, log, step: host.step }),
     counters,
     proposals,
     reads,
@@ -211,6 +237,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     intake: new LogIntake({
       core,
       recorder,
+      sessionSupport,
       wrappers,
       turns,
       proposals,

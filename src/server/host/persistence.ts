@@ -19,6 +19,7 @@ import type { Batch, Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
 import type { Compaction } from "./compaction.ts";
 import { calls } from "./core-calls.ts";
+import { FlushTimes } from "./flush-times.ts";
 import type { Outbox } from "./outbox.ts";
 
 type Tracing = Pick<
@@ -46,6 +47,7 @@ interface PersistenceOptions {
  * `durable.ts` decides what must wait for a batch.
  */
 export class Persistence {
+  readonly flushTimes = new FlushTimes();
   readonly #options: PersistenceOptions;
   /** Null until the server starts. */
   #outbox: Sending | null = null;
@@ -149,6 +151,7 @@ export class Persistence {
     };
     this.#beganAt = performance.now();
     if (snapshot !== null && output.snapshotInstalled) await this.#saveInstalled(snapshot);
+    const endSample = this.flushTimes.begin(entries);
     let { messages } = output;
     const sendEarly = () => {
       this.#outbox?.send(messages, null);
@@ -160,6 +163,7 @@ export class Persistence {
     const writable = events === null ? null : (trace?.writable(events) ?? null);
     await persisted;
     const milliseconds = performance.now() - this.#beganAt;
+    endSample?.();
     counters.persistSeconds.observe(milliseconds / 1000);
     this.#options.onFlushed?.(milliseconds);
     this.#persisting = null;

@@ -2,80 +2,122 @@
  * A server without a snapshot applies its log from the first entry. An object that has these
  * commands already would get them twice. So this process remembers the objects that have had any.
  */
-import type { Entry, Index } from "../../core/index.ts";
 import { StateMachineFault } from "../host/machine-calls.ts";
+import { type Log, silentLog } from "../monitoring/log.ts";
+import { type Fingerprint, type HasSnapshot, takeFingerprint } from "./fingerprint.ts";
+
+type Machine = HasSnapshot & { readonly isReusable?: boolean };
 
 /** The state machine inside each wrapper. A new wrapper does not make a used object new. */
-const wrapped = new WeakMap<object, object>();
+const wrapped = new WeakMap<Machine, Machine>();
 
-/** For each used object: a name of the first entry that it got, or null after a snapshot. */
-const used = new WeakMap<object, string | null>();
+/** For each SessionMachine: whether it has sessions or keys. */
+const remembers = new WeakMap<Machine, () => boolean>();
+
+/** For each used object: whether the server that has used it still runs. */
+const used = new WeakMap<Machine, () => boolean>();
+
+/** The state of each object before its first command. */
+const initial = new WeakMap<Machine, Fingerprint | null>();
 
 /** For each object: whether its last server still runs. */
-const running = new WeakMap<object, () => boolean>();
+const running = new WeakMap<Machine, () => boolean>();
 
-/** A log's first command begins with its time, or with a session's secret. */
-const TELLING_CHARACTERS = 200;
-
-/** Called by each wrapper. */
-export function noteWrapped(wrapper: object, machine: object): void {
+/** Called by each wrapper. Only one that remembers answers gives `hasAnswers`. */
+export function noteWrapped(wrapper: Machine, machine: Machine, hasAnswers?: () => boolean): void {
   wrapped.set(wrapper, machine);
+  if (hasAnswers !== undefined) remembers.set(wrapper, hasAnswers);
 }
 
-function findInnermost(machine: object): object {
+/** The object and all that it wraps. */
+function listLayers(machine: Machine): readonly Machine[] {
   const inner = wrapped.get(machine);
-  return inner === undefined ? machine : findInnermost(inner);
+  return inner === undefined ? [machine] : [machine, ...listLayers(inner)];
 }
 
-/** Whether the program itself sees to it that no command counts twice. */
-function isReusable(machine: object): boolean {
-  const inner = wrapped.get(machine);
-  if (inner === undefined) return "isReusable" in machine && machine.isReusable === true;
+function findInnermost(machine: Machine): Machine {
+  return listLayers(machine).at(-1) ?? machine;
+}
 
-  // A program cannot clear the sessions in a wrapper.
-  return !used.has(machine) && isReusable(inner);
+/**
+ * Whether the program itself sees to it that no command counts twice. In a SessionMachine that is
+ * not enough: it would remember what a skipped call returns, and give that to a client.
+ */
+function isTrusted(machine: Machine): boolean {
+  const hasSessions = listLayers(machine).some((layer) => remembers.has(layer));
+  return findInnermost(machine).isReusable === true && !hasSessions;
 }
 
 /** The object has got the state of a snapshot. */
-export function noteRestored(machine: object): void {
-  const innermost = findInnermost(machine);
-  if (!used.has(innermost)) used.set(innermost, null);
-  if (!used.has(machine)) used.set(machine, null);
+export function noteRestored(machine: Machine, isRunning: () => boolean): void {
+  used.set(findInnermost(machine), isRunning);
 }
 
 /** A server has started with the object. */
-export function noteStarted(machine: object, isRunning: () => boolean): void {
+export function noteStarted(machine: Machine, isRunning: () => boolean): void {
   running.set(findInnermost(machine), isRunning);
 }
 
 /** For a start from a snapshot. Throws a StateMachineFault if another server runs the object. */
-export function assertNotRunning(machine: object): void {
-  if (running.get(findInnermost(machine))?.() === true && !isReusable(machine))
-    throw describeUsed();
+export function assertNotRunning(machine: Machine): void {
+  const innermost = findInnermost(machine);
+  if (running.get(innermost)?.() === true && innermost.isReusable !== true)
+    throw describeUsed(SHARED);
 }
 
-/** For a start that will replay commands. Throws a StateMachineFault if the object has had any. */
-export function assertUnused(machine: object): void {
-  if (used.has(findInnermost(machine)) && !isReusable(machine)) throw describeUsed();
+/** Rejects with a StateMachineFault if the object still has the state of earlier commands. */
+export async function assertUnused(machine: Machine, log: Log = silentLog): Promise<void> {
+  const innermost = findInnermost(machine);
+  const isInUse = used.get(innermost);
+  if (isInUse === undefined || isTrusted(machine)) return;
+  if (isInUse() && innermost.isReusable !== true) throw describeUsed(SHARED);
+  if (listLayers(machine).some((layer) => remembers.get(layer)?.()))
+    throw describeUsed(OLD_SESSIONS);
+
+  const before = initial.get(innermost);
+  const now = before && (await takeFingerprint(innermost));
+  if (now && now.digest !== before?.digest) throw describeUsed(NOT_CLEARED);
+  if (now?.isConclusive === true) return;
+
+  const remedy = "clear it before each start, or give startServer a new one";
+  log(
+    "warn",
+    "this state machine object was used before, and its snapshot cannot show that it is cleared",
+    { remedy },
+  );
 }
 
 /**
- * Called before a server applies the first command of its log. Throws a StateMachineFault if the
- * object has had a snapshot, or that very command, as when two servers share it.
+ * Called before a server applies the first command of its log.
+ *
+ * @returns a call of `snapshot` to wait for, which rejects as `assertUnused` does; null for none
  */
-export function noteFirstCommand(machine: object, index: Index, { term, command }: Entry): void {
+export function beginUse(
+  machine: Machine,
+  isRunning: () => boolean,
+  log: Log,
+): Promise<void> | null {
   const innermost = findInnermost(machine);
-  const name = JSON.stringify([index, term, command?.slice(0, TELLING_CHARACTERS)]);
-  const first = used.get(innermost);
-  if ((first === name || first === null) && !isReusable(machine)) throw describeUsed();
-  used.set(innermost, name);
-  used.set(machine, name);
+  const inspect = async (): Promise<void> => {
+    if (used.has(innermost)) await assertUnused(machine, log);
+    else initial.set(innermost, await takeFingerprint(innermost));
+  };
+  const inspection = isTrusted(machine) ? null : inspect();
+  // This does not wait for the inspection, because two servers may begin at the same time.
+  if (used.get(innermost)?.() !== true) used.set(innermost, isRunning);
+  return inspection;
 }
 
-function describeUsed(): StateMachineFault {
+const SHARED = "Another server still runs this one";
+const OLD_SESSIONS =
+  "A cleared one needs new wrappers, because its SessionMachine still has sessions";
+const NOT_CLEARED =
+  "Or clear this one, so that it gives the same snapshot as then. " +
+  "Only without a SessionMachine may it skip known indexes instead, with isReusable: true";
+
+function describeUsed(detail: string): StateMachineFault {
   return new StateMachineFault(
     "this state machine object has had commands already, and would get them twice. Nothing is lost. " +
-      "Give each call of startServer a new state machine, in its state before the first command. " +
-      "If you clear yours, or it skips known indexes, give it isReusable: true and new wrappers",
+      `Give each call of startServer a new state machine, in its state before the first command. ${detail}`,
   );
 }

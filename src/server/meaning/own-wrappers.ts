@@ -9,6 +9,8 @@ import type { AnyStateMachine } from "../state-machine.ts";
  * it. Then the server asks it, and looks for the wrapper's mark in a snapshot.
  */
 export class OwnWrappers {
+  /** Whether a command of the log has needed the SessionMachine. */
+  areSessionsInUse = false;
   readonly #machine: AnyStateMachine;
   /** The result of each search. */
   readonly #shown = new Map<Wrapper, boolean>();

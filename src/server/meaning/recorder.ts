@@ -3,7 +3,7 @@ import { StateMachineFault } from "../host/machine-calls.ts";
 import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
 import { hasMajority } from "../majority.ts";
-import { beginsLikeSession, isSessionCommand, NO_SESSIONS } from "../session-commands.ts";
+import { beginsLikeSession, isSessionCommand } from "../session-commands.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { PeerState } from "../transport/transport.ts";
 import type { OwnWrappers } from "./own-wrappers.ts";
@@ -36,20 +36,6 @@ export class Recorder {
     const first = queued[this.#findFirstPayload(queued)];
     const mayBeBytes = first !== undefined && hasBase64Payload(first);
     return mayBeBytes && own.mayHide("BytesMachine") ? "BytesMachine" : null;
-  }
-
-  /**
-   * Why this leader rejects the commands of sessions; null if it takes them. Without a SessionMachine,
-   * such a command would mean something else on a server that has one, now or after a restart.
-   */
-  get whyNoSessions(): string | null {
-    const { core, own } = this.#options;
-    if (own.mayHide("SessionMachine") || own.hasSessions !== false) return null;
-
-    // While the servers get the wrapper one by one, the client should try again.
-    const other = core.peers.find((peer) => this.#declares(peer, "SessionMachine") === true);
-    if (other === undefined) return NO_SESSIONS;
-    return `the leader ${core.id} has no SessionMachine, and ${other} has one: restart all servers with that wrapper`;
   }
 
   /**

@@ -3,11 +3,11 @@ import { type Command, type Entry, type Index, isOfMembers } from "../../core/in
 import { StateMachineFault } from "../host/machine-calls.ts";
 import { timeOf } from "../host/timestamps.ts";
 import { assertUnused } from "../machine/used-machines.ts";
-import type { Log } from "../monitoring/log.ts";
+import { type Log, silentLog } from "../monitoring/log.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { AnyStateMachine, SessionLimits } from "../state-machine.ts";
+import { MeaningCheck } from "./meaning-check.ts";
 import { OwnWrappers } from "./own-wrappers.ts";
-import { WrapperCheck } from "./wrapper-check.ts";
 import { readPayload, readRecord } from "./wrapper-record.ts";
 
 /** A folder's log. */
@@ -15,16 +15,29 @@ export interface StoredLog {
   readonly entries: readonly Entry[];
   /** The index of its snapshot, which the state machine has restored; 0 for none. */
   readonly base: Index;
+  /** The result of `verifyLog` at the previous start. */
+  readonly keptLimits: SessionLimits;
 }
 
-/** Rejects with a StateMachineFault if this state machine would make other data of the log. */
+/**
+ * Rejects with a StateMachineFault if this state machine would make other data of the log.
+ *
+ * @returns the `maxSessions` that later starts must keep
+ */
 export async function verifyLog(
   machine: AnyStateMachine,
-  { entries, base }: StoredLog,
+  { entries, base, keptLimits }: StoredLog,
   log: Log,
-): Promise<void> {
+): Promise<SessionLimits> {
   const own = new OwnWrappers(machine);
-  const check = new WrapperCheck(own, base);
+  const check = new MeaningCheck(own, {
+    own: machine.sessionLimits ?? {},
+    known: keptLimits,
+    base,
+    readCommand: (index) => entries[index - base - 1]?.command,
+    // Each upgrade finds openings without a record.
+    log: silentLog,
+  });
   const commands: Command[] = [];
   let index = base;
   for (const { command } of entries) {
@@ -37,7 +50,7 @@ export async function verifyLog(
     }
   }
 
-  if (base === 0 && commands.length > 0) assertUnused(machine);
+  if (base === 0 && commands.length > 0) await assertUnused(machine);
   if (base === 0 && own.declares("BytesMachine")) assertDecodable(commands);
   if (!own.has("SessionMachine") && commands.some(isUnrecordedOfSession)) {
     const remedy = "wrap it in one, or name a hidden one in snapshotWrappers";
@@ -45,6 +58,7 @@ export async function verifyLog(
       remedy,
     });
   }
+  return machine.sessionLimits === undefined ? keptLimits : check.limits.needed;
 }
 
 function isUnrecordedOfSession(stored: Command): boolean {

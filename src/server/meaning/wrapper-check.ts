@@ -42,6 +42,7 @@ export class WrapperCheck {
     if (record?.needsSessions === true) {
       if (own.mayHide("SessionMachine")) return "SessionMachine";
       if (!own.has("SessionMachine")) throw describeMissing("SessionMachine", index);
+      own.areSessionsInUse = true;
     }
 
     if (!this.#awaitsFirstPayload) return null;

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Index } from "../../core/index.ts";
-import { type CallOptions, resultOf, warnOfOptions } from "../call-options.ts";
+import { type CallOptions, keepValidOptions, resultOf } from "../call-options.ts";
 import { type Abort, unlessLate } from "../client/abort.ts";
 import { READ_SETTINGS } from "../client/client-options.ts";
 import type { RunningServer } from "../running-server.ts";
@@ -91,11 +91,12 @@ const REPORT_MILLISECONDS = 1000;
 export async function carryOut(
   change: MemberChange,
   leader: LeaderAccess,
-  options: ChangeOptions = {},
+  given: ChangeOptions = {},
   rejectedMilliseconds = Number.POSITIVE_INFINITY,
 ): Promise<ClusterMembers> {
   const fault = faultOfChange(change);
   if (fault !== null) throw new MembersError(fault);
+  const { signal, ...options } = keepValidOptions("changeMembers", given, SETTINGS);
   // Once the caller has its result, no further step is sent, and no request is repeated.
   const ended = new AbortController();
   const begin = () => {
@@ -108,7 +109,7 @@ export async function carryOut(
     );
     return unlessLate(limit, steps, () => describeTimeout("a server does not answer"));
   };
-  const limits = warnOfOptions("changeMembers", options, SETTINGS);
+  const limits = signal === undefined ? {} : { signal };
   return await resultOf(begin, limits).finally(() => ended.abort());
 }
 

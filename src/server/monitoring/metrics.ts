@@ -104,6 +104,7 @@ export class HostCounters {
   preVotes = 0;
   elections = 0;
   leaderships = 0;
+  slowDiskHandovers = 0;
   /** Snapshots from a leader that have replaced this server's log. */
   snapshotsInstalled = 0;
   /** The outcomes of commands and reads. */

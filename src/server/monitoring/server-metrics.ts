@@ -41,6 +41,11 @@ export function serverMetrics(sources: MetricSources): readonly Metric[] {
     counter("elections_total", "Elections that this server has begun.", elections),
     counter("leaderships_total", "Times that this server has become leader.", leaderships),
     counter(
+      "slow_disk_handovers_total",
+      "Times that this server has handed over because its disk was slow.",
+      host.counters.slowDiskHandovers,
+    ),
+    counter(
       "snapshots_installed_total",
       "Snapshots installed from a leader.",
       host.counters.snapshotsInstalled,

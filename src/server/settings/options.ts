@@ -63,6 +63,8 @@ export interface NodeServerOptions {
   readonly onEvent?: (event: ServerEvent) => void;
   /** Other times than the defaults, such as `{ electionTimeoutMs: 2000 }`. */
   readonly timing?: Partial<Timing>;
+  /** Whether a leader hands over if its disk stays far slower than a majority's; by default true. */
+  readonly slowDiskHandover?: boolean;
   /** Other limits than the defaults, which docs/sizes.md lists. */
   readonly limits?: Partial<HostLimits>;
   /** The size of a file of the write-ahead log: 16 MiB; from 4 KiB to 1 GiB. */

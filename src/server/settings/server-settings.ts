@@ -126,6 +126,7 @@ export const SERVER_SETTINGS: SettingsOf<NodeServerOptions> = {
   servers: required(ADDRESSES),
   joins: BOOLEAN,
   founding: BOOLEAN,
+  slowDiskHandover: BOOLEAN,
   folder: required(TEXT),
   machine: MACHINE,
   listen: ADDRESS,

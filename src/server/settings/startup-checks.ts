@@ -1,6 +1,7 @@
 import { createServer } from "node:net";
 import { dirname, sep } from "node:path";
-import { codeOf, type Files } from "../storage/files.ts";
+import { codeOf } from "../../support/system-error.ts";
+import type { Files } from "../storage/files.ts";
 import { nodeFiles } from "../storage/node-files.ts";
 import {
   type Address,

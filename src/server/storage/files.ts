@@ -1,3 +1,5 @@
+import { codeOf } from "../../support/system-error.ts";
+
 /**
  * What a server needs from the file system. `nodeFiles` is the real one. Tests use others, which
  * simulate a power loss or a failing disk: see `src/fuzz/cluster/disk`.
@@ -38,12 +40,6 @@ export interface OpenFile {
    */
   isAt?(path: string): boolean;
   close(): Promise<void>;
-}
-
-/** The system's code of an error, such as `ENOSPC`; null if it has none. */
-export function codeOf(error: unknown): string | null {
-  if (!(error instanceof Error) || !("code" in error)) return null;
-  return typeof error.code === "string" ? error.code : null;
 }
 
 /** Whether the error means that the disk or the quota is full. */

@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { closeSync, futimes, openSync } from "node:fs";
 import { link, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { codeOf } from "../../support/system-error.ts";
 import { SettingError } from "../settings/settings.ts";
-import { codeOf } from "./files.ts";
 import {
   livingOwner,
   lockInKernel,

@@ -1,4 +1,4 @@
-import { codeOf } from "./files.ts";
+import { codeOf } from "../../support/system-error.ts";
 
 /** How often a running server checks its folder. */
 const CHECK_MILLISECONDS = 1000;

@@ -22,9 +22,7 @@ export interface HistoryFile extends StoredHistory {
    * @returns whether it had to
    */
   repair(): Promise<boolean>;
-  /** The `maxSessions` for the sessions in the log that have no record of it. */
-  readonly keptLimits: SessionLimits;
-  /** Stores them, if they have changed. */
+  /** Stores the next result of `readKeptLimits`, if it has changed. */
   keepLimits(limits: SessionLimits): Promise<void>;
 }
 
@@ -69,11 +67,9 @@ export async function openHistory(
     return result;
   }
 
-  const keptLimits = isObject(fields.keptLimits) ? fields.keptLimits : {};
   return {
-    keptLimits,
     async keepLimits(limits) {
-      if (JSON.stringify(limits) === JSON.stringify(keptLimits)) return;
+      if (JSON.stringify(limits) === JSON.stringify(fields.keptLimits ?? {})) return;
       await afterLast(() => write({ ...fields, keptLimits: limits }));
     },
     // A server that joined later does not know the first servers. It gets the origin from a peer.
@@ -86,4 +82,10 @@ export async function openHistory(
         return true;
       }),
   };
+}
+
+/** The `maxSessions` for the sessions in the log that have no record of it. */
+export async function readKeptLimits(files: Files, folder: string): Promise<SessionLimits> {
+  const kept = (await readIdentity(files, folder))?.keptLimits;
+  return isObject(kept) ? kept : {};
 }

@@ -1,7 +1,8 @@
 /** The format of `server.json`. See identity.ts for the meaning of its fields. */
 import { crc32 } from "node:zlib";
+import { codeOf } from "../../support/system-error.ts";
 import { isObject, SettingError } from "../settings/settings.ts";
-import { codeOf, type Files } from "./files.ts";
+import type { Files } from "./files.ts";
 import { isStamp, type Stamp } from "./stamp.ts";
 import { REPLACE } from "./storage.ts";
 import { readWhole, writeDurably } from "./whole-files.ts";

@@ -1,8 +1,9 @@
 import type { ServerId } from "../../core/index.ts";
+import { codeOf } from "../../support/system-error.ts";
 import { sameServers } from "../../trace/same-servers.ts";
 import type { History } from "../history/history.ts";
 import { SettingError } from "../settings/settings.ts";
-import { codeOf, type Files } from "./files.ts";
+import type { Files } from "./files.ts";
 import {
   IDENTITY_FILE,
   type IdentityFields,

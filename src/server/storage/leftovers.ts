@@ -1,8 +1,9 @@
 /** What an unfinished restore has left in a folder. The next restore removes only that. */
 import { lstat, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+import { codeOf } from "../../support/system-error.ts";
 import { SettingError } from "../settings/settings.ts";
-import { codeOf, type Files } from "./files.ts";
+import type { Files } from "./files.ts";
 import { isHalfRestored } from "./identity.ts";
 import { type StampedFile, stampedFilesOf } from "./stamped-files.ts";
 import { LogDamage } from "./storage.ts";

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { askSystem } from "../../support/processes/children.ts";
-import { codeOf } from "./files.ts";
+import { codeOf } from "../../support/system-error.ts";
 
 /** What a lock file says. Earlier releases read the same three fields. */
 export interface Owner {

@@ -2,7 +2,8 @@ import * as fs from "node:fs";
 import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { promisify } from "node:util";
-import { codeOf, type Files, type OpenFile } from "./files.ts";
+import { codeOf } from "../../support/system-error.ts";
+import type { Files, OpenFile } from "./files.ts";
 import { FLUSH_MARK } from "./wal/flush-mark.ts";
 
 /** The file system of the machine. */

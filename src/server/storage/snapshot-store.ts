@@ -1,4 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { codeOf } from "../../support/system-error.ts";
+import { isError } from "../../support/unknown.ts";
 import {
   DecodeError,
   evenParts,
@@ -6,7 +8,7 @@ import {
   type SnapshotEncoding,
   type SnapshotText,
 } from "../codec/index.ts";
-import { codeOf, type Files, type OpenFile } from "./files.ts";
+import type { Files, OpenFile } from "./files.ts";
 import { readSnapshotFile, SnapshotWriter, trailerOf, writeStamp } from "./snapshot-file.ts";
 import type { ArrivingText, SnapshotInfo, Snapshots } from "./snapshots.ts";
 import { baseOf, SnapshotDamage } from "./snapshots.ts";
@@ -151,7 +153,7 @@ export class SnapshotStore implements Snapshots {
       const path = `${this.#folder}/${name}`;
       const thrown = asDamage(path, error);
       // A sector that cannot be read is repaired like one that has changed.
-      const isUnreadable = error instanceof Error && codeOf(error) === "EIO";
+      const isUnreadable = isError(error) && codeOf(error) === "EIO";
       const damage = isUnreadable ? new SnapshotDamage(path, error.message) : thrown;
       // A file that this store has removed or replaced since is not damaged.
       const isCurrent = this.#texts.get(name) === reporting;

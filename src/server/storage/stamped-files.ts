@@ -1,7 +1,8 @@
 /** Reads what the files of a server's folder say about their owner. */
 import { crc32 } from "node:zlib";
+import { codeOf } from "../../support/system-error.ts";
 import { DecodeError } from "../codec/index.ts";
-import { codeOf, type Files } from "./files.ts";
+import type { Files } from "./files.ts";
 import { readSnapshotFile, SNAPSHOT_BEGINNING_BYTES, stampOfSnapshot } from "./snapshot-file.ts";
 import { isSnapshotName } from "./snapshot-store.ts";
 import { decodeStamp, MAX_STAMP_BYTES, type Stamp } from "./stamp.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { codeOf, type Files } from "./files.ts";
+import { codeOf } from "../../support/system-error.ts";
+import type { Files } from "./files.ts";
 import { isHeaderWithMembers, SNAPSHOT_HEADER_BYTES } from "./snapshot-file.ts";
 import { decodeSegmentHeader, SEGMENT_HEADER_BYTES } from "./wal/segment.ts";
 import { readBeginning } from "./whole-files.ts";

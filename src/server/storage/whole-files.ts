@@ -1,5 +1,7 @@
 /** Reads and writes whole files. */
-import { codeOf, type Files, type OpenFile } from "./files.ts";
+
+import { codeOf } from "../../support/system-error.ts";
+import type { Files, OpenFile } from "./files.ts";
 
 /** The same bytes, not a copy. */
 export function bufferOf(bytes: Uint8Array): Buffer {

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import type { Message, ServerId } from "../../core/index.ts";
+import { errorText } from "../../support/unknown.ts";
 import {
   announcedIn,
   ByteReader,
@@ -16,8 +17,9 @@ import { type Admission, readIntroduction } from "./admission.ts";
 import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import type { Accepted } from "./listener.ts";
+import { writeReport } from "./peer-report.ts";
 import { type ReceiveSnapshot, receiveInMemory, SnapshotArrival } from "./snapshot-arrival.ts";
-import type { LogEnd, TransportLimits } from "./transport.ts";
+import type { LogEnd, PeerReport, TransportLimits } from "./transport.ts";
 
 export interface IncomingPeerOptions {
   readonly accepted: Accepted;
@@ -34,6 +36,7 @@ export interface IncomingPeerOptions {
   whyUnfitToLead(): string | null;
   isBacklogFull(): boolean;
   readonly wrappers: readonly string[];
+  readonly report?: (() => PeerReport) | undefined;
   /** The connection has ended. `reason` is set if the peer is at fault. */
   onEnd(reason: string | null): void;
 }
@@ -121,7 +124,7 @@ export class IncomingPeer {
   }
 
   #sendPong(isAdmitted: boolean): void {
-    const { admission, whyUnfitToLead, isBacklogFull, wrappers } = this.#options;
+    const { admission, whyUnfitToLead, isBacklogFull, wrappers, report } = this.#options;
     const writer = this.#beginAnswer();
     writer.byte(FRAME.pong);
     writer.byte(FOLLOWS_CHANGES);
@@ -131,6 +134,7 @@ export class IncomingPeer {
       writer.text(whyUnfitToLead() ?? "");
       writer.boolean(isBacklogFull());
       for (const wrapper of WRAPPERS) writer.boolean(wrappers.includes(wrapper));
+      if (report !== undefined) writeReport(writer, report());
     }
     this.#sender.end();
   }
@@ -256,7 +260,7 @@ export class IncomingPeer {
       if (message !== null) this.#options.onMessage(message);
     } catch (error) {
       await snapshot.abandon();
-      this.end(error instanceof Error ? error.message : String(error));
+      this.end(errorText(error));
     }
   }
 

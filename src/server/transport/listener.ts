@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TLSSocket } from "node:tls";
+import { errorText } from "../../support/unknown.ts";
 import {
   ByteWriter,
   beginFrame,
@@ -146,7 +147,7 @@ export class Listener {
         const body = reader.next();
         hello = body === null ? null : readHello(body);
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorText(error);
         this.#reject(socket, { kind: reason.replaceAll(/\d+/g, "#"), reason }, null);
         return;
       }

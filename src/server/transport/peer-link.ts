@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index.ts";
+import { errorText } from "../../support/unknown.ts";
 import {
   announcedIn,
   ByteReader,
@@ -26,9 +27,10 @@ import { type Admission, readIntroduction } from "./admission.ts";
 import { watchCertificate } from "./certificate-watch.ts";
 import { OutgoingFragments, SnapshotPacing } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
+import { readReport } from "./peer-report.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import { connectionFault, dial } from "./tls.ts";
-import type { LogEnd, PeerState, TransportLimits } from "./transport.ts";
+import type { LogEnd, PeerReport, PeerState, TransportLimits } from "./transport.ts";
 
 export interface PeerLinkOptions {
   readonly id: ServerId;
@@ -83,6 +85,7 @@ export class PeerLink implements PeerState {
   whyUnfitToLead: string | null = null;
   isBacklogFull = false;
   wrappers: readonly string[] | null = null;
+  report: PeerReport | null = null;
   readonly #options: PeerLinkOptions;
   #connection: Connection | null = null;
   /** The failures in a row. They decide the delay, and which address is dialled next. */
@@ -166,7 +169,7 @@ export class PeerLink implements PeerState {
       pace: new Pace(),
       onReady: () => sender.schedule(),
       onFailure: (error) => {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = errorText(error);
         this.#end(connection, `the snapshot cannot be read: ${reason}`);
       },
     });
@@ -296,7 +299,7 @@ export class PeerLink implements PeerState {
         else this.#handleHelloAnswer(connection, body);
       }
     } catch (error) {
-      this.#end(connection, error instanceof Error ? error.message : String(error));
+      this.#end(connection, errorText(error));
     }
   }
 
@@ -351,6 +354,7 @@ export class PeerLink implements PeerState {
     this.whyUnfitToLead = (reader.remaining > 0 && shorten(reader.text())) || null;
     this.isBacklogFull = reader.remaining > 0 && reader.boolean();
     this.wrappers = reader.remaining > 0 ? WRAPPERS.filter(() => reader.boolean()) : null;
+    this.report = readReport(reader);
     // A hello without an address has the digest of the founders, and the peer has accepted it.
     const hasSameFounders = announcedIn({ servers: servers() }) === null;
     const admits = admission.admits(peer, introduction, hasSameFounders);

@@ -22,6 +22,7 @@ import {
   DEFAULT_LIMITS,
   type LogEnd,
   type Members,
+  type PeerReport,
   type PeerState,
   type Transport,
   type TransportLimits,
@@ -50,6 +51,8 @@ export interface TcpTransportOptions {
   isBacklogFull?(): boolean;
   /** Those that the state machine declares. */
   readonly wrappers?: readonly string[];
+  /** @internal */
+  report?(): PeerReport;
   /** A server has said whether it would vote for this one. */
   onVoteAnswer?(server: ServerId, wouldVote: boolean): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
@@ -369,6 +372,7 @@ class Connections {
       whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
       isBacklogFull: () => this.#options.isBacklogFull?.() === true,
       wrappers: this.#options.wrappers ?? [],
+      report: this.#options.report,
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
         // Another connection of the same name may be the admitted one.

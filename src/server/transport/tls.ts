@@ -7,6 +7,7 @@ import {
   type TLSSocket,
 } from "node:tls";
 import type { ServerId } from "../../core/index.ts";
+import { errorText } from "../../support/unknown.ts";
 import type { TlsOptions } from "../settings/options.ts";
 import { SettingError } from "../settings/settings.ts";
 import type { Address } from "./address.ts";
@@ -24,7 +25,7 @@ export function secureContextOf(options: TlsOptions) {
     for (const certificate of certificatesIn(options.authority)) new X509Certificate(certificate);
     createSecureContext(context);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     throw new SettingError(
       `the certificate, its key or the authority cannot be used (${reason}): PEM files are expected, and the key must be that of the certificate.`,
     );

@@ -62,6 +62,24 @@ export interface PeerState {
   readonly isBacklogFull?: boolean;
   /** Those that its state machine declares; null until it was heard, or before 0.8.0. May be absent. */
   readonly wrappers?: readonly string[] | null;
+  /**
+   * Null until it was heard, or before 0.9.0.
+   *
+   * @internal
+   */
+  readonly report?: PeerReport | null;
+}
+
+/**
+ * What a server has found out about itself.
+ *
+ * @internal
+ */
+export interface PeerReport {
+  /** Most of its latest flushes took at most so long; null if it has had too few. */
+  readonly flushMilliseconds: number | null;
+  /** Whether it has a SessionMachine, even a hidden one; null if it has not looked. */
+  readonly hasSessions: boolean | null;
 }
 
 /** The servers to connect to. */

@@ -16,6 +16,10 @@ const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
     at("meaning/recorder", "this.#addLimit(command)", "command"),
     at("meaning/unrecorded-limits", "earlier !== own", "false"),
   ],
+  "settings: a new server applies an upgraded log with its own maxSessions": [
+    at("meaning/unrecorded-limits", "if (limit !== null) return;", "return;"),
+    at("meaning/upgrade-snapshot", 'core.role !== "Leader" ||', "true ||"),
+  ],
   "settings: a SessionMachine obeys its own maxSessions": [
     at("session-machine", "readLimit(command)", "null"),
   ],
@@ -113,6 +117,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   "a server with a hung state machine campaigns like the others": [
     at("host/parts", " || hungMachine.skipsElection()", ""),
   ],
+  "a leader with a slow disk keeps leading": [at("host/slow-disk", "!hasLasted ||", "true ||")],
   "a server with a hung state machine never campaigns": [
     at("host/hung-machine", " && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS", ""),
   ],

@@ -13,14 +13,14 @@ let cluster: ChangingCluster;
 let servers: Record<string, string>;
 afterEach(() => cluster.remove());
 
-async function prepare(size: number): Promise<void> {
-  cluster = await ChangingCluster.start(0, size);
+async function prepare(size: number, later = 0): Promise<void> {
+  cluster = await ChangingCluster.start(0, size + later);
   const ids = Array.from({ length: size }, (_, position) => `s${position + 1}`);
   servers = Object.fromEntries(ids.map((id) => [id, cluster.addressOf(id)]));
 }
 
 /** Only s1 ever campaigns, so a test knows who leads. */
-async function start(id: string, machine: Machine, { startServer } = current) {
+async function start(id: string, machine: Machine, { startServer } = current, more = {}) {
   await cluster.stop(id);
   const server = await startServer({
     id,
@@ -31,6 +31,7 @@ async function start(id: string, machine: Machine, { startServer } = current) {
     timing: { heartbeatMs: 40, electionTimeoutMs: id === "s1" ? 1000 : 60_000 },
     segmentBytes: 16_384,
     log: (_, message, fields = {}) => cluster.logged.push({ server: id, message, fields }),
+    ...more,
   });
   cluster.running.set(id, server);
   return server;
@@ -53,6 +54,7 @@ async function writeSix(): Promise<void> {
 
 const load = async (commit: string) =>
   (await loadRelease(commit, cluster.folder)) as typeof current;
+const hasLogged = (text: string) => cluster.logged.some(({ message }) => message.includes(text));
 const withLimit = (maxSessions: number, inner = new Register()) =>
   new SessionMachine(inner, { maxSessions });
 
@@ -83,17 +85,19 @@ test("a lower maxSessions changes no replay, and counts from the next session", 
   expect(JSON.parse(line.slice("§sessions ".length)).sessions).toHaveLength(2);
 });
 
-test("sessions of release 0.7.0 need a snapshot before maxSessions changes", async () => {
+test("sessions of release 0.7.0 get a snapshot before maxSessions changes", async () => {
   await prepare(1);
   const old = await load("ff6dbd6");
   await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
-  await lead(withLimit(10));
+  // Without an election, it applies nothing and takes no snapshot.
+  await start("s1", withLimit(10), current, { timing: { electionTimeoutMs: 600_000 } });
   await expect(lead(withLimit(2))).rejects.toThrow("maxSessions has changed from 10 to 2");
   await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
 
-  await (await lead(withLimit(10))).takeSnapshot();
+  await lead(withLimit(10));
+  await until(() => hasLogged("no longer depends on maxSessions") || null);
   const inner = new Register();
   await lead(withLimit(2, inner));
   expect(inner.commands).toHaveLength(12);
@@ -240,4 +244,95 @@ test("a server does not restore its snapshot into the object of a running one", 
   await until(() => follower.status().lastApplied >= 2 || null);
   await follower.takeSnapshot();
   await expect(start("s2", shared)).rejects.toThrow("would get them twice");
+});
+
+/** Six writes under release 0.7.0, with a limit of 10. */
+async function prepareOldLog(): Promise<void> {
+  await prepare(1, 1);
+  const old = await load("ff6dbd6");
+  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
+  await writeSix();
+}
+
+async function join(leader: current.NodeServer, machine: Machine) {
+  const address = cluster.addressOf("s2");
+  const server = await start("s2", machine, current, { joins: true, servers: {}, listen: address });
+  // A server that stops is never added.
+  leader.changeMembers({ type: "add", id: "s2", address, learner: true }).catch(() => {});
+  return server;
+}
+
+test("a server with another maxSessions joins an upgraded log, and gets the same state", async () => {
+  await prepareOldLog();
+  const inner = new Register();
+  const joined = await join(await lead(withLimit(10)), withLimit(2, inner));
+  await until(() => joined.status().lastApplied > 10 || null);
+  expect(inner.commands).toHaveLength(6);
+});
+
+test("such a server stops if a leader of 0.8.0 sends it the entries", async () => {
+  await prepareOldLog();
+  const previous = await load("b74dcc1");
+  const leader = await lead(
+    new previous.SessionMachine(new Register(), { maxSessions: 10 }),
+    previous,
+  );
+  await writeSix();
+  const joined = await join(leader, withLimit(2));
+  expect((await joined.stopped)?.message).toContain("maxSessions has changed from 10 to 2");
+});
+
+test.each([
+  ["declares", () => withLimit(10)],
+  ["hides", () => decorated(withLimit(10))],
+])("a leader that %s its SessionMachine waits for a majority with one", async (_, make) => {
+  await prepare(3);
+  await start("s2", new Register());
+  const leader = await lead(make());
+  const client = new SessionClient({ servers, timeoutMilliseconds: 2000 });
+  onTestFinished(() => client.close());
+  await expect(client.propose("x", KEYED)).rejects.toThrow(current.ClientError);
+  expect(leader.status().lastIndex).toBeLessThanOrEqual(leader.status().currentTerm);
+
+  await start("s2", decorated(withLimit(10)));
+  await writeSix();
+});
+
+test("a cleared object starts again", async () => {
+  await prepare(1);
+  const machine = new Register();
+  await (await lead(machine)).execute("once");
+  machine.commands = [];
+  await lead(machine);
+  expect(machine.commands).toEqual(["once"]);
+  expect(hasLogged("used before")).toBe(false);
+});
+
+test("a used object whose snapshot shows nothing gets a warning", async () => {
+  await prepare(1);
+  const machine = { ...decorated(new Register()), snapshot: () => [] };
+  await (await lead(machine)).execute("once");
+  expect(hasLogged("used before")).toBe(false);
+  await lead(machine);
+  expect(hasLogged("used before")).toBe(true);
+});
+
+test("a reusable object that keeps its state is rejected only in a SessionMachine", async () => {
+  await prepare(1);
+  const inner = Object.assign(new Register(), { isReusable: true });
+  await (await lead(withLimit(10, inner))).execute("once");
+  await expect(lead(withLimit(10, inner))).rejects.toThrow("Only without a SessionMachine");
+  await lead(inner);
+});
+
+test("a used object gets no command of another cluster", async () => {
+  await prepare(1);
+  const used = new Register();
+  await (await lead(used)).execute("first");
+  await cluster.remove();
+  await prepare(1);
+  const server = await lead(used);
+  await server.execute("second");
+  expect((await server.stopped)?.message).toContain("has had commands already");
+  expect(used.commands).toEqual(["first"]);
 });

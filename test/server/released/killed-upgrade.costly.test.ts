@@ -18,21 +18,31 @@ const IDS = ["s1", "s2", "s3", "s4", "s5"];
 const CLIENTS = 4;
 
 const PLANS = {
+  "an upgrade from 0.8.0 and a roll-back": {
+    commit: "b74dcc1",
+    releases: ["old", "new", "old"],
+    snapshotBytes: 30_000,
+  },
   "an upgrade from 0.7.0 and a roll-back": {
+    commit: "ff6dbd6",
     releases: ["old", "new", "old"],
     snapshotBytes: 30_000,
   },
   // Without snapshots, the old release replays each record.
-  "a roll-back of a new cluster": { releases: ["new", "old"], snapshotBytes: 1e9 },
+  "a roll-back of a new cluster": {
+    commit: "ff6dbd6",
+    releases: ["new", "old"],
+    snapshotBytes: 1e9,
+  },
 } as const;
 const NAMES = Object.keys(PLANS) as (keyof typeof PLANS)[];
 
 sampled(NAMES, (name) => name === NAMES[0])("%s: no write is lost or changed", async (name) => {
-  const { releases, snapshotBytes } = PLANS[name];
+  const { commit, releases, snapshotBytes } = PLANS[name];
   const root = mkdtempSync(join(tmpdir(), "lockstep-killed-upgrade-"));
-  await loadRelease("ff6dbd6", root);
+  await loadRelease(commit, root);
   const libraries = {
-    old: pathToFileURL(join(root, "released.mjs")).href,
+    old: pathToFileURL(join(root, `${commit}.mjs`)).href,
     new: new URL("../../../dist/src/index.js", import.meta.url).href,
   };
   const ports = await freePorts(IDS.length);

@@ -16,13 +16,14 @@ export const RELEASES = [
   "b7a5161",
   "b662354",
   "ff6dbd6",
+  "b74dcc1",
 ];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;
 
 /** Unpacks a release into a folder, and loads it. */
 export function loadRelease(commit: string, folder: string): Promise<Release> {
-  const file = join(folder, "released.mjs");
+  const file = join(folder, `${commit}.mjs`);
   writeFileSync(file, gunzipSync(readFileSync(join(import.meta.dirname, `${commit}.mjs.gz`))));
   return import(pathToFileURL(file).href);
 }

@@ -1,8 +1,9 @@
 import { expect, test, vi } from "vitest";
 import { MemoryFiles } from "../../../src/fuzz/targets/whole-servers/memory-files.ts";
 import { openStorage } from "../../../src/server/storage/disk-storage.ts";
-import { codeOf, systemError } from "../../../src/server/storage/files.ts";
+import { systemError } from "../../../src/server/storage/files.ts";
 import { FLUSH_MARK_BYTES } from "../../../src/server/storage/wal/flush-mark.ts";
+import { codeOf } from "../../../src/support/system-error.ts";
 import { snapshotUpTo } from "../../core/one-server.ts";
 import { appended, VOTE } from "./wal/forged.ts";
 

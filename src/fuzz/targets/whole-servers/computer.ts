@@ -45,6 +45,10 @@ export class Computer {
   isInContainer = false;
   /** Limits of its next server, beside a random `snapshotBytes`. */
   limits: NodeServerOptions["limits"] = {};
+  /** The `maxSessions` of its next server; null for random ones. */
+  maxSessions: number | null = null;
+  /** Whether its next server writes no record of that value, as before release 0.8.0. */
+  hidesLimits = false;
   /** The snapshots that its servers have installed, by the term of the leader. */
   readonly installed = new Map<number, number>();
   /** The limit of open files of its next process. */
@@ -120,9 +124,11 @@ export class Computer {
     this.process.descriptors.limit = this.descriptorLimit;
     if (this.isInContainer) world.kernel.putInContainer(this.process);
     this.failure = null;
-    this.store = new KeyValueMachine({ maxSessions: world.random.pick(MAX_SESSIONS) });
+    this.store = new KeyValueMachine({
+      maxSessions: this.maxSessions ?? world.random.pick(MAX_SESSIONS),
+    });
     const wrapped = new SessionMachine(this.store, {
-      maxSessions: world.random.pick(MAX_SESSIONS),
+      maxSessions: this.maxSessions ?? world.random.pick(MAX_SESSIONS),
     });
     world.note(`  ${id} has the limits ${JSON.stringify(wrapped.sessionLimits)}`);
     this.remedy = "";
@@ -242,7 +248,9 @@ export class Computer {
     return {
       snapshotIsCopy: true,
       snapshotWrappers: store.snapshotWrappers,
-      sessionLimits: store.sessionLimits,
+      sessionLimits: this.hidesLimits ? {} : store.sessionLimits,
+      // Each process has a new object, so the server need not look at its first state.
+      isReusable: true,
       timestamps: this.#world.random.pick([false, true]),
       apply: (command, index, _isAwaited, context) =>
         later("apply", () => {

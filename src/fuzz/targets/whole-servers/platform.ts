@@ -64,6 +64,8 @@ function replaceTime(clock: Clock): void {
     setImmediate: () => clock.sleep(0),
   });
   performance.now = () => clock.now;
+  // Simulated code takes no time.
+  hooks.performance.eventLoopUtilization = () => ({ idle: clock.now, active: 0, utilization: 0 });
   Date.now = () => Math.floor(clock.now);
 }
 

@@ -13,8 +13,9 @@ import { DISASTERS, RECOVERY } from "./tasks/disasters.ts";
 import { FOREIGN_FILES } from "./tasks/foreign-files.ts";
 import { HUNG_MACHINES } from "./tasks/hung-machines.ts";
 import { MISTAKES } from "./tasks/mistakes.ts";
-import { OTHER_SETTINGS } from "./tasks/other-settings.ts";
+import { JOIN_UPGRADED_LOG, OTHER_SETTINGS } from "./tasks/other-settings.ts";
 import { ROUTINE } from "./tasks/routine.ts";
+import { SLOW_LEADER } from "./tasks/slow-leader.ts";
 import { SMALL_FILES } from "./tasks/small-files.ts";
 import { STOP_DURING_REPAIR } from "./tasks/stop-during-repair.ts";
 import type { Task } from "./tasks/task.ts";
@@ -65,6 +66,8 @@ const DISK_TASKS = [
   STOP_DURING_REPAIR,
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
+/** What a run ends with, by its seed. One fixes the servers' limits, and the other takes long. */
+const LAST_TASKS = [null, null, null, null, JOIN_UPGRADED_LOG, SLOW_LEADER];
 const TASKS_PER_RUN = 4;
 const MAX_RUN_MILLISECONDS = 600_000;
 
@@ -86,7 +89,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   };
   process.on("uncaughtException", crash);
   let isDone = false;
-  operate(operator, { isTraced, subject }, tasks).then(() => {
+  operate(operator, { seed, isTraced, subject }, tasks).then(() => {
     isDone = true;
   }, crash);
   clock.after(MAX_RUN_MILLISECONDS, () => world.fail("ServesAgain", "the last command never ends"));
@@ -102,7 +105,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
 /** @param names gets the name of each task before it runs, so a failed task is the last one */
 async function operate(
   operator: Operator,
-  { isTraced, subject }: { isTraced: boolean; subject: Subject },
+  { seed, isTraced, subject }: { seed: number; isTraced: boolean; subject: Subject },
   names: string[],
 ): Promise<void> {
   const { world, clients } = operator;
@@ -132,6 +135,8 @@ async function operate(
     const tasks = isAboutDisks || done === diskTaskAt ? DISK_TASKS : TASKS;
     await perform((done === 0 && upgrade) || world.random.pick(tasks.filter(isPossible)));
   }
+  const last = LAST_TASKS[seed % LAST_TASKS.length];
+  if (last && isPossible(last)) await perform(last);
   await clients.stop();
   await operator.expectService();
 }

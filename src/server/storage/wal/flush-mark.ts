@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
-import { codeOf, type Files, type OpenFile } from "../files.ts";
+import { codeOf } from "../../../support/system-error.ts";
+import type { Files, OpenFile } from "../files.ts";
 import { decodeStamp, encodeStamp, type Stamp } from "../stamp.ts";
 import { FileLost, LogDamage } from "../storage.ts";
 import { problemOfFile, readWhole, writeDurably } from "../whole-files.ts";

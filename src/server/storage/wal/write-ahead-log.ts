@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { type Index, isOfMembers } from "../../../core/index.ts";
+import { isError } from "../../../support/unknown.ts";
 import { ByteWriter } from "../../codec/index.ts";
 import type { Files, OpenFile } from "../files.ts";
 import type { Stamp } from "../stamp.ts";
@@ -195,7 +196,7 @@ export class WriteAheadLog {
     try {
       await this.#append(batch, onFlushed);
     } catch (error) {
-      this.#failure = error instanceof Error ? error : new Error(String(error));
+      this.#failure = isError(error) ? error : new Error(String(error));
       throw this.#failure;
     }
   }

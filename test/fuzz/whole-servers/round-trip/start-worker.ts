@@ -10,7 +10,12 @@ import { plant } from "../../../mutants/plant.ts";
 import type { Measured, Scenario } from "./scenario.ts";
 
 /** Starts worker.ts, with these changes of the servers' source. */
-export async function startWorker(...planted: Replacement[]) {
+export function startWorker(...planted: Replacement[]) {
+  return startProgram<Scenario, Measured>("worker.ts", planted);
+}
+
+/** Starts a worker of this folder, which answers each message with one. */
+export async function startProgram<Given, Result>(name: string, planted: Replacement[] = []) {
   const changed = plant({ name: "a slow leader", planted }, (file) =>
     readFileSync(join(ROOT, file), "utf8"),
   );
@@ -25,7 +30,7 @@ export async function startWorker(...planted: Replacement[]) {
   const { folder, remove } = makeScratchFolder("lockstep-round-trip-");
   const outfile = join(folder, "worker.mjs");
   await build({
-    entryPoints: [join(import.meta.dirname, "worker.ts")],
+    entryPoints: [join(import.meta.dirname, name)],
     outfile,
     bundle: true,
     platform: "node",
@@ -37,7 +42,7 @@ export async function startWorker(...planted: Replacement[]) {
 
   const worker = new Worker(outfile);
   return {
-    async measure(scenario: Scenario): Promise<Measured> {
+    async measure(scenario: Given): Promise<Result> {
       worker.postMessage(scenario);
       return (await once(worker, "message"))[0];
     },

@@ -2,6 +2,7 @@
 import { SessionClient } from "../../../../server/client/session-client.ts";
 import { encodeCommand } from "../../../../server/state-machine/index.ts";
 import { addressesOf } from "../computer.ts";
+import { disturb } from "../faults.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
@@ -40,5 +41,42 @@ export const OTHER_SETTINGS: Task = {
 
     await computer.start();
     await operator.underFaults(() => writeInSessions(operator));
+  },
+};
+
+export const JOIN_UPGRADED_LOG: Task = {
+  name: "add a server with other limits to an upgraded cluster",
+  // A trace's header may have no name left for a further server.
+  endsTraces: true,
+  async run(operator) {
+    const { world, members } = operator;
+    const [maxSessions = null, otherLimit = null] = world.shuffled([3, 1000]);
+    const stopAll = () => Promise.all(members.map((computer) => computer.stop()));
+
+    world.narrate(`all servers restart with maxSessions ${maxSessions}, and do not record it`);
+    await stopAll();
+    for (const computer of members) {
+      Object.assign(computer, { maxSessions, hidesLimits: true, limits: { snapshotBytes: 1e6 } });
+      await computer.start();
+    }
+    await writeInSessions(operator);
+    await operator.expectService();
+
+    // While a member is missing, no server takes a snapshot unless a new one needs it.
+    const late = members.length >= 3 && world.random.happens(500) ? members[0] : undefined;
+    world.narrate(`all servers are upgraded${late ? `, and ${late.id} stays down` : ""}`);
+    await stopAll();
+    for (const computer of members) computer.hidesLimits = false;
+    for (const computer of members) if (computer !== late) await computer.start();
+
+    const fresh = Object.assign(operator.newComputer(), { maxSessions: otherLimit });
+    world.countFault("a server joins an upgraded log with other limits");
+    await fresh.start();
+    members.push(fresh);
+    const change = { type: "add", id: fresh.id, address: fresh.address } as const;
+    const running = members.filter((computer) => computer !== late);
+    await Promise.all([disturb(world, running), operator.tryChange(change)]);
+    await late?.start();
+    await operator.change(change);
   },
 };
