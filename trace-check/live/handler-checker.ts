@@ -3,9 +3,9 @@
  * stages give each verdict, from the recorded lines.
  */
 
+import { IS_SPEC_PROVED } from "../../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Basis } from "../read/basis.ts";
-import { WHOLE_FILE } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
@@ -75,7 +75,7 @@ export class HandlerChecker {
 
   /**
    * Checks the next line, parsed. A failure is the verdict on the lines up to it. Later lines do
-   * not throw, and count only in `finish`.
+   * not throw, and count only in `finish`, up to the first invalid one. It guesses no names.
    *
    * @throws TraceFormatError
    */
@@ -122,7 +122,8 @@ export class HandlerChecker {
 
   /**
    * Ends the trace, and gives the verdict on all its lines. A later line can make an earlier one
-   * fail, and it can explain a failure that `take` has returned.
+   * fail, and it can explain a failure that `take` has returned. Null stands for PASSED and for
+   * UNCERTIFIED, so assert `certified` too.
    *
    * @throws TraceFormatError with the question, if the trace has no verdict
    */
@@ -135,9 +136,7 @@ export class HandlerChecker {
     const checksAll = !isSimulated && this.#lines.isWhole;
     if (checksAll || (isOpen && this.failure === null)) this.#check(this.#lines.last);
 
-    // Only `end` complains of a trace in which nothing can be compared.
-    if (this.#question !== null && (isOpen || this.#question.line !== WHOLE_FILE))
-      throw this.#question;
+    if (this.#question !== null) throw this.#question;
     return this.failure;
   }
 
@@ -173,6 +172,12 @@ export class HandlerChecker {
   /** The report of a verdict that rests on messages or on harm, and not on a search of calls. */
   get #ready() {
     return this.#outcome && "ready" in this.#outcome ? this.#outcome.ready : null;
+  }
+
+  /** After `finish`: whether the verdict is PASSED. A simulated run usually seeks no certificate. */
+  get certified(): boolean {
+    const hasAllLines = this.#checkedUpTo === this.#lines.last;
+    return IS_SPEC_PROVED && hasAllLines && this.#outcome?.part.counts.certifiedTraces === 1;
   }
 
   /** The allowed rules. The proof covers the verdict only if each has a count of 0. */
@@ -226,7 +231,6 @@ export class HandlerChecker {
    */
   end(): readonly string[] {
     this.finish();
-    if (this.#question !== null) throw this.#question;
     return this.#outcome?.notes ?? this.#search.listNotes();
   }
 }

@@ -71,7 +71,7 @@ export class RecordedLines {
     return recall([this.#file, JSON.stringify(options), ...texts].join("\n"), check);
   }
 
-  /** Of several Raft groups, a failure comes first, and then a question. */
+  /** Of several Raft groups, the one with the worst verdict counts. */
   *#checkGroups(texts: readonly string[], options: ChecksOptions): Work<Answer> {
     const lines = texts.map((text, position) => ({
       text,
@@ -91,6 +91,7 @@ export class RecordedLines {
     const worst =
       all.find((it) => "broken" in it) ??
       all.find((it) => it instanceof TraceFormatError) ??
+      all.find((it) => "part" in it && !it.part.counts.certifiedTraces) ??
       all[0];
     if (worst === undefined) throw new RangeError("a trace has no section");
     return worst;

@@ -106,8 +106,17 @@ test("take returns a failure at its line, and an invalid line after it changes n
   expect(checker.finish()).toEqual(failure);
 });
 
-test("only end complains of a trace without calls", () => {
-  const checker = new HandlerChecker(HEADER);
+test("a trace without calls has no verdict", () => {
+  expect(() => new HandlerChecker(HEADER).finish()).toThrow("it has no calls");
+});
+
+test.each([
+  [true, commit(LOG, [])],
+  [false, commit(LOG, []).filter(({ received }) => received !== vote)],
+])("without a failure, certified may be %s", (certified, calls) => {
+  const checker = new HandlerChecker(HEADER, { allow: ["IsMajority"] });
+  for (const call of calls) checker.take(call);
+  expect(checker.certified).toBe(false);
   expect(checker.finish()).toBeNull();
-  expect(() => checker.end()).toThrow("it has no calls");
+  expect(checker.certified).toBe(certified);
 });

@@ -20,6 +20,7 @@ test.each([
     };
     const search = fuzzRaft(slipping as never, { seed, servers: [5], onFailure() {} });
     await expect.soft(search, `seed ${seed}`).rejects.toThrow(question);
+    await expect.soft(search).rejects.not.toThrow("--read");
   }
 });
 

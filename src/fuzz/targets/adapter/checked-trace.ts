@@ -157,13 +157,24 @@ function violationOf(failure: LineFailure | null | undefined): Violation | null 
     : null;
 }
 
+/** The options that a question advises are those of `lockstep check`. The fuzzer has none of them. */
+function describeRemedy({ remedy }: Question): string {
+  const sentences = remedy.split(". ");
+  const usable = sentences.filter((sentence) => !sentence.includes(" --"));
+  if (usable.length < sentences.length)
+    usable.push(
+      "Let the adapter answer in the names and indexes of the format. If it does so already, suspect a bug in your Raft",
+    );
+  return `${usable.join(". ")}.`;
+}
+
 function asAdapterError<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
     if (error instanceof Question)
-      throw new OpenQuestion(`The run has no verdict: ${error.problem}. ${error.remedy}.`);
+      throw new OpenQuestion(`The run has no verdict: ${error.problem}. ${describeRemedy(error)}`);
     throw new AdapterError(
       `The answer cannot be read: ${error.message.replace(LOCATION_PREFIX, "")}`,
     );
