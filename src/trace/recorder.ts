@@ -96,6 +96,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       if (step.command !== null) event.command = step.command;
       if (step.configuration) event.configuration = step.configuration;
       const fields = EVENT_FIELDS[step.action];
+      if (fields === undefined) throw describeUnknownAction(step.action);
       // 0 usually means no index. But a read may wait for index 0, and must log that.
       if (step.index !== 0 || fields.index !== undefined) event.index = step.index;
       if (fields.round !== undefined) event.round = step.round ?? 0;
@@ -129,4 +130,10 @@ function stampIds(server: string, seq: number, sent: readonly TracedMessage[]): 
     const message = sent[position];
     if (message !== undefined) message.id = prefix + (position + 1);
   }
+}
+
+function describeUnknownAction(action: string): TypeError {
+  return new TypeError(
+    `the spec has no action ${action}. Correct the name, or add Do${action} to CompleteNext in spec/RaftComplete.tla`,
+  );
 }

@@ -75,7 +75,13 @@ const VARIABLES = {
   tally: ["tally[s] \\in Nat", "1", "0", "1", "0"],
   isNew: ["isNew[s] \\in BOOLEAN", "TRUE", "FALSE", "true", "false"],
   rival: ["rival[s] \\in Server \\cup {Nil}", "Nil", "s", "null", "server.id"],
-  polled: ["polled[s] \\subseteq Server", "{}", "{s}", "new Set()", "server.polled.add(server.id)"],
+  polled: [
+    "polled[s] \\in SUBSET Server",
+    "{}",
+    "{s}",
+    "new Set()",
+    "server.polled.add(server.id)",
+  ],
   tries: [
     "\\A p \\in Server : tries[s][p] \\in Nat",
     "[p \\in Server |-> 0]",
@@ -123,4 +129,19 @@ test("a variable of each type is followed, and a wrong value is found", {
   expect(wrong.exitCode, wrong.stderr).toBe(1);
   for (const name of ["tally", "isNew", "rival", "polled", "tries"])
     expect(wrong.stdout).toContain(name);
+});
+
+test("an action without Send is an error, and not a fault of the core", async () => {
+  edit("spec/RaftLeadership.tla", "Send({})", "UNCHANGED messages");
+
+  const { exitCode, stderr } = await lockstep("fuzz --runs 1");
+
+  expect(exitCode).toBe(2);
+  expect(stderr).toMatch(/StepDown .* must say by Send/);
+});
+
+test("a step that the spec lacks is named, with the place for it", async () => {
+  edit("src/core/election.ts", 'completeStep(server, "Timeout"', 'completeStep(server, "Wake"');
+
+  expect((await lockstep("fuzz --runs 1")).stdout).toContain("add DoWake to CompleteNext");
 });

@@ -61,6 +61,7 @@ test("a list with a new action is ignored only if the checker lacks that, or mor
 
   const added = "DoIdle(s) == Idle(s) /\\ KeepsRole\n$&\n    \\/ DoIdle(s)";
   edit("RaftComplete", /^CompleteNext ==\n.*/m, added);
+  edit("RaftSnapshots", "Apply(s, index)", "$&\n     \\/ Idle(s)");
   expect(listIgnored()).toBe("");
 
   edit("Raft", "\\/ Restart(s)", "$& /\\ role[s] = Leader");

@@ -239,6 +239,7 @@ async function compileIn(
   requireAssigned(protocolSpec, {
     init: "CompleteInit",
     next: NEXT,
+    needsSend: true,
     modules: readModules("RaftComplete", [folder]),
   });
   requireAssigned(clients, {

@@ -16,6 +16,8 @@ interface Behavior {
   readonly next: string;
   /** The modules whose variables it must assign. */
   readonly modules: ReadonlyMap<string, unknown>;
+  /** Whether each step must call `Send`. A trace spec replaces that, to learn what the step sends. */
+  readonly needsSend?: boolean;
 }
 
 /** A formula with the definition that has it, and the arguments of that definition. */
@@ -38,7 +40,10 @@ type Way = readonly Assignment[];
 const ONLY_TESTS: readonly Way[] = [[]];
 
 /** @throws RefusedError with each such action, its variable, and the line to correct */
-export function requireAssigned(spec: SpecTree, { init, next, modules }: Behavior): void {
+export function requireAssigned(
+  spec: SpecTree,
+  { init, next, modules, needsSend }: Behavior,
+): void {
   const variables = spec.rootDeclarations
     .flatMap((id) => spec.declarations.get(id) ?? [])
     .filter(({ kind, place }) => kind === "variable" && modules.has(place.module));
@@ -55,11 +60,22 @@ export function requireAssigned(spec: SpecTree, { init, next, modules }: Behavio
         const where = `${at.place.module}.tla, line ${at.place.line}`;
         problems.add(`${at.owner} (${where}) gives ${name} no value.`);
       }
+      if (needsSend && owner === next) requireSend(way, spec);
     }
   }
   if (problems.size === 0) return;
   const heading = "A variable is left without a value. Assign it, or add it to UNCHANGED.";
   throw new RefusedError([heading, ...problems].join("\n  "));
+}
+
+function requireSend(way: Way, spec: SpecTree): void {
+  const isNetwork = (id: Id) => spec.declarations.get(id)?.name === "messages";
+  const at = way.find(({ variables, owner }) => owner !== "Send" && variables.some(isNetwork));
+  if (at === undefined) return;
+  throw new RefusedError(
+    `${at.owner} (${at.place.module}.tla, line ${at.place.line}) must say by Send what it sends. ` +
+      "For no message, write Send({}), and leave messages and vars out of UNCHANGED.",
+  );
 }
 
 /** The assignment with the most variables of the module. That is usually the action's UNCHANGED. */

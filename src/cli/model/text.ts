@@ -111,13 +111,24 @@ export function countsText({ distinctStates, generatedStates }: ModelVerdict): s
 
 /** The result in a few words. `unnamed` stands for a violated property that TLC does not name. */
 export function resultText(
-  { result, violated, ok, checked, warnings, ignoresSpec, countsDiffer, expected }: ModelVerdict,
+  {
+    result,
+    violated,
+    ok,
+    checked,
+    warnings,
+    ignoresSpec,
+    countsDiffer,
+    expected,
+    problems,
+  }: ModelVerdict,
   unnamed = "a property",
 ): string {
   if (result === "error") return "not checked";
   if (ignoresSpec) return "a part of the spec was not checked";
   if (result === "pass") {
-    if (countsDiffer) return "the number of states has changed, and no property is violated";
+    if (countsDiffer && !problems.some((each) => each.endsWith("was never taken")))
+      return "the number of states has changed, and no property is violated";
     if (expected !== "pass") return `the expected violation of ${expected} was not found`;
     if (!ok) return "an action was never taken, and no property is violated";
     if (warnings.length > 0) return "no violation was found, but see the warning";

@@ -73,6 +73,8 @@ export class ActionCalls {
   /** See `GenerateOptions`. */
   namesInnerActions = false;
   readonly #innerActions = new Set<Argument>();
+  /** The definitions whose steps get the names of inner actions. Their own may count no step. */
+  readonly relations = new Set<string>();
   /** The definition whose body is being written. */
   #currentDefinition = "";
 
@@ -122,6 +124,7 @@ export class ActionCalls {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
     const extent = this.#innerActions.has(expression) ? "actions" : outer;
+    if (extent !== outer) this.relations.add(this.#currentDefinition);
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
       this.#writeFormula(body, inner, extent, then);

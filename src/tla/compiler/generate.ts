@@ -276,6 +276,7 @@ class Generator {
     const overridden = this.#overriddenConstants.map(({ js, target }) =>
       this.#output.memoizedFunction(js, () => this.#expressions.value(target.body, TOP)),
     );
+    const { actions, relations } = this.#actions.calls;
     const typed = this.#output.isTyped ? ": Value" : "";
     const blank = variables.map((name) => `${name}: R.UNASSIGNED`).join(", ");
     const copy = variables.map((name) => `${name}: from.${name}`).join(", ");
@@ -304,7 +305,7 @@ class Generator {
       "  copy,",
       ...Object.entries(parts).map(([name, js]) => `  ${name}: ${js},`),
       `  conjuncts: ${JSON.stringify(this.#actions.conjuncts.list)},`,
-      `  actions: ${JSON.stringify([...this.#actions.calls.actions])},`,
+      `  actions: ${JSON.stringify([...actions].filter((name) => !relations.has(name)))},`,
       `  places: ${JSON.stringify(this.#locations())},`,
       "};",
     ].join("\n");

@@ -79,7 +79,9 @@ export function digestWithout(text: string, unit: Unit, names: ReadonlySet<strin
   const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
   const disjuncts: Token[][] = [[]];
   for (const token of tokens) {
-    if (token.text === "\\/") disjuncts.push([]);
+    const [bullet] = disjuncts.at(-1) ?? [];
+    const endsList = bullet?.text === "\\/" && token.column <= bullet.column;
+    if (token.text === "\\/" || endsList) disjuncts.push([]);
     disjuncts.at(-1)?.push(token);
   }
   return digestTokens(disjuncts.filter((each) => !each.some((it) => names.has(it.text))).flat());

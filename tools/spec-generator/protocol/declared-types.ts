@@ -43,6 +43,8 @@ const IS_LOG = "IsLog";
  */
 function domainOf(set: Argument | undefined, spec: SpecTree): Domain | null {
   if (operandsOf(set, "BOOLEAN") !== null) return "boolean";
+  const [whole] = operandsOf(set, "SUBSET") ?? [];
+  if (whole !== undefined) return domainOf(whole, spec) === "server" ? "servers" : null;
   const [base, removed] = operandsOf(set, "\\") ?? [];
   if (base !== undefined) {
     const domain = domainOf(base, spec);
