@@ -320,7 +320,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       tla`lease[l] > 0 /\ ~(handedOver[l] = term[l])`,
     ],
     wrong: [
-      [tla`HasLease(l) /\ ~asked[l]`, "unsafe", "NoStaleRead is violated"],
+      ["lease[l] > 0", "unsafe", "NoStaleRead is violated"],
       [tla`role[l] = "leader" /\ handedOver[l] # term[l]`, "unsafe"],
       [tla`HasLease(l) /\ handedOver[l] = 0`, "too-strict", "a lease in term 2"],
       [tla`HasLease(l) /\ (handedOver[l] = 0 \/ term[l] > 1)`, "unsafe"],
