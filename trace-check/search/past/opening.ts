@@ -112,6 +112,8 @@ export class Opening {
   readonly tree = new LogTree();
   /** The receipts whose sends may lie before the trace, with their lines. */
   readonly inFlight = new Map<Message, PlacedLine>();
+  /** The receipts that seem early only because another file has fewer such sends. */
+  readonly #repeated: Message[] = [];
   header!: Header;
   /** By number, from 0. */
   servers: readonly ServerOpening[] = [];
@@ -157,11 +159,19 @@ export class Opening {
       const isSurplus = (send?.surplus ?? 0) < 0 && term <= this.get(message.from).likelyTerm;
       const isEarly =
         send?.file === line.file ? send.position > line.position : send === undefined || isSurplus;
+      if (isSurplus && send?.file !== line.file) this.#repeated.push(message);
       if (!isEarly) rounds.add(message);
       else if (term <= this.get(message.from).highestTerm && !rounds.precede(message))
         this.inFlight.set(message, line);
     }
     this.#sends.clear();
+  }
+
+  /** From now on, repeated receipts are copies by the network. @returns whether there are any */
+  assumeCopies(): boolean {
+    const before = this.inFlight.size;
+    for (const message of this.#repeated) this.inFlight.delete(message);
+    return this.inFlight.size < before;
   }
 
   /** A term with entries has had a leader. If no line shows it, the first states may show its votes. */

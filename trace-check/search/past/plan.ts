@@ -53,6 +53,11 @@ export function* proposePasts(opening: Opening): Generator<Past> {
 }
 
 function* listKinds(opening: Opening): Generator<PastKind> {
+  yield* listDelays(opening);
+  if (opening.assumeCopies()) yield* listDelays(opening);
+}
+
+function* listDelays(opening: Opening): Generator<PastKind> {
   yield { hasLateSends: false, lateServers: [] };
   if (opening.inFlight.size + opening.orphans.length === 0) return;
   yield { hasLateSends: true, lateServers: [] };
