@@ -114,8 +114,11 @@ func (h *Host) Wrote() {
 // ApplyLater does work when the state machine has finished its earlier work.
 func (h *Host) ApplyLater(work func()) { h.applies.work = append(h.applies.work, work) }
 
-// Send puts a message on the network.
-func (h *Host) Send(m Message) { h.out.Sent = append(h.out.Sent, m) }
+// Send puts a message on the network. Without "from", a search begins with a trial of that field.
+func (h *Host) Send(m Message) {
+	m["from"] = Name(h.ID)
+	h.out.Sent = append(h.out.Sent, m)
+}
 
 // work does what a request asks for, and all that follows from it.
 func (h *Host) work(r request) {
