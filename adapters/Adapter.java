@@ -130,7 +130,7 @@ public final class Adapter {
         error.printStackTrace();
         // With --keep-going, each place that throws gets its own row.
         var text = new StringBuilder(error.toString());
-        java.util.Arrays.stream(error.getStackTrace()).limit(4).forEach(at -> text.append("\n  at " + at));
+        java.util.Arrays.stream(error.getStackTrace()).limit(12).forEach(at -> text.append("\n  at " + at));
         answer = Map.of("error", text.toString());
       }
       answers.println(Json.write(answer));

@@ -106,6 +106,7 @@ function describeRow(failure: ReportedFailure, count: number): CauseRow {
     count,
     summary: summarize(explanation ?? step?.did ?? ""),
     harm: null,
+    harmIsUnknown: true,
     alsoBroken: [],
     followedBy: [],
     schedule: failure.scheduleFile === null ? [`the run of seed ${failure.seed}`] : moves,

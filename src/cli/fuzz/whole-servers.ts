@@ -113,6 +113,7 @@ function describeFailure(
       count,
       summary: summarize(what.trim()),
       harm: null,
+      harmIsUnknown: true,
       alsoBroken: [],
       followedBy: [],
       schedule: ["start the cluster", ...tasks],

@@ -21,6 +21,8 @@ export interface CauseRow {
   readonly summary: string;
   /** The harm that follows the broken rule; null if none was seen. */
   readonly harm: string | null;
+  /** Present if this target has no search for harm. */
+  readonly harmIsUnknown?: true;
   /** Other rules that the example breaks. The failure or its harm may come from them. */
   readonly alsoBroken: readonly string[];
   /** Failures that were seen only after this one. */
@@ -79,7 +81,13 @@ export function compareRows(
 }
 
 /** The cause of a row, with its harm. */
-export function describeCause({ kind, property, harm, alsoBroken }: CauseRow): string {
+export function describeCause({
+  kind,
+  property,
+  harm,
+  alsoBroken,
+  harmIsUnknown,
+}: CauseRow): string {
   const others = alsoBroken.join(" and ");
   if (harm !== null)
     return others
@@ -88,7 +96,7 @@ export function describeCause({ kind, property, harm, alsoBroken }: CauseRow): s
 
   const cause = others ? `${property}, after ${others}` : property;
   if (kind === "design") return `${cause} (fits a safe design)`;
-  return kind === "rule" ? `${cause} (no harm seen)` : cause;
+  return kind === "rule" && !harmIsUnknown ? `${cause} (no harm seen)` : cause;
 }
 
 /** What follows the word FAILED. */

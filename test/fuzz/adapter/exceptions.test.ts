@@ -5,8 +5,11 @@ import { Skips } from "../../../src/fuzz/targets/adapter/skips.ts";
 test.each([
   "assertion failed at line LINE: VALUE",
   "Error: no entry VALUE\n    at assert (file:///a/util.js:3:9)\n    at append (file:///a/raft.js:LINE:5)",
-  'Traceback (most recent call last):\n  File "a.py", line VALUE\n  File "raft.py", line LINE, in f\n    x[i]\nKeyError: VALUE',
-  "index out of range [VALUE]\n  at main.step (/a/raft.go:LINE)\n  at main.handle (/a/main.go:VALUE)",
+  'Traceback (most recent call last):\n  File "a.py", line 5\n  File "raft.py", line LINE, in f\n    x[i]\nKeyError: VALUE',
+  "index out of range [VALUE]\n  at main.step (/a/raft.go:LINE)\n  at main.handle (/a/main.go:5)",
+  "Error: bad VALUE\n    at must (file:///a/raft.js:3:9)\n    at append (file:///a/raft.js:LINE:5)",
+  "Index VALUE\n  at java.base/x.outOfBounds(Preconditions.java:64)\n  at java.base/x.get(ArrayList.java:427)\n  at Raft.append(Raft.java:LINE)",
+  "bad VALUE\n\t/go/src/runtime/debug/stack.go:26\n\t/a/main.go:4\n\t/a/main.go:9\n\t/go/src/runtime/panic.go:860\n\t/a/raft.go:LINE +0xVALUE",
 ])("the place of an exception counts, and its values do not: %j", (text) => {
   const name = (line: string, value: string) =>
     nameException(`s${value} threw: ${text.replace("LINE", line).replaceAll("VALUE", value)}`);

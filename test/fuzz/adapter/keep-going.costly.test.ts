@@ -124,7 +124,7 @@ test("a question gets the last row, and alone it gives no verdict", async () => 
 test("the row of a Python exception names it", async () => {
   const error = 'Traceback (most recent call last):\n  File "raft.py", line 7\nKeyError: 3\n';
   const { report } = await failureOf(() => ({ error }), { ...OPTIONS, runs: 1 });
-  expect(report.causes).toMatchObject([{ summary: "s1 threw: KeyError: 3" }]);
+  expect(report.causes).toMatchObject([{ summary: "s1 threw: KeyError: 3 (at raft.py:7)" }]);
 });
 
 /** It throws at one command, and loses its log in a restart. */

@@ -1,6 +1,7 @@
 /** Many runs of another Raft, up to the first failure. */
 
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../../trace-check/index.ts";
+import { counted } from "../../../support/counted.ts";
 import { IS_SPEC_PROVED } from "../../../tla/engine/unproved.ts";
 import type { Deadline } from "../../engine/deadline.ts";
 import { search } from "../../engine/search.ts";
@@ -18,9 +19,14 @@ import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import { readOffers } from "./offers.ts";
 import { type Adapter, AdapterError, withContext } from "./protocol.ts";
-import { type Reach, ReachCounter } from "./reach.ts";
+import { gapLines, type Reach, ReachCounter } from "./reach.ts";
 import { replay } from "./replay.ts";
-import { joinRequests, listNeverDone, type RequestCounts } from "./request-counts.ts";
+import {
+  formatRequests,
+  joinRequests,
+  listNeverDone,
+  type RequestCounts,
+} from "./request-counts.ts";
 import { emptySchedule } from "./run.ts";
 import {
   adapterRunner,
@@ -165,8 +171,15 @@ export function adapterTarget(
 
       // The lab's scenarios demand what each stage must do.
       const neverDone = listNeverDone(subject.extraChecker ? {} : requests);
-      if (failures.length === 0 && neverDone.questions.length > 0)
-        throw new OpenQuestion(`The search has no verdict. ${neverDone.questions.join("\n")}`);
+      if (failures.length === 0 && neverDone.questions.length > 0) {
+        const lines = [
+          `The search has no verdict. ${neverDone.questions.join("\n")}`,
+          `Nothing else went wrong in ${counted(totals.runs, "run")}.`,
+          `done     ${formatRequests(requests).join(", ")}`,
+          ...gapLines(reach.result()),
+        ];
+        throw new OpenQuestion(lines.join("\n"));
+      }
 
       return {
         verdict: failures.length === 0 ? "holds" : "violated",

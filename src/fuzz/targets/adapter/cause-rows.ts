@@ -1,4 +1,5 @@
 /** Turns the groups of failures of another Raft into rows, within the time that is left. */
+
 import { describeDesign, listWaivedRules } from "../../../../trace-check/index.ts";
 import type { Deadline } from "../../engine/deadline.ts";
 import { foldConsequences, type Group, type Sighting } from "../../engine/groups.ts";
@@ -16,6 +17,7 @@ import { parseSchedule } from "../../moves/schedule-file.ts";
 import { explain } from "../../moves/shrink/explain.ts";
 import { READABLE_MOVES } from "../../moves/shrink/shrink.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { listPlaces } from "./exceptions.ts";
 import { findOf, harmFindOf } from "./find.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
@@ -167,7 +169,7 @@ function describeGroup(
   listed: readonly string[],
 ): ListedCause {
   const { counterexample, property, after } = example;
-  const { explanation, diagnosis, schedule } = counterexample;
+  const { schedule } = counterexample;
   // Without time for a search, the harm of a run that has skipped the rule still counts.
   const seen = consequences.find((each) => isHarm(each.property));
   const harm = (counterexample.harm ?? seen)?.property ?? null;
@@ -180,9 +182,7 @@ function describeGroup(
     kind: kind === "rule" ? rankRule({ harm, alsoBroken }, listed) : kind,
     property,
     count,
-    summary: summarize(
-      kind === "stall" && diagnosis ? `${explanation}. ${diagnosis}` : explanation,
-    ),
+    summary: summarizeFailure(counterexample, kind),
     harm,
     alsoBroken,
     followedBy: [...later].filter((each) => each !== harm && each !== property),
@@ -195,6 +195,20 @@ function describeGroup(
   if (design === undefined || row.kind !== "rule") return { row, counterexample };
   const summary = describeDesign(design, { hasHarm: harm !== null }).join(" ");
   return { row: { ...row, kind: "design", summary }, counterexample };
+}
+
+function summarizeFailure(
+  { property, explanation, diagnosis }: Counterexample,
+  kind: CauseKind,
+): string {
+  const line = summarize(
+    kind === "stall" && diagnosis ? `${explanation}. ${diagnosis}` : explanation,
+  );
+  if (property !== "NeverThrows") return line;
+
+  // Two rows may differ only in this.
+  const places = listPlaces(explanation).filter((each) => !line.includes(each));
+  return places.length === 0 ? line : `${line} (at ${places.join(", from ")})`;
 }
 
 /** If only another run has shown the harm, the example must not call its step harmless. */

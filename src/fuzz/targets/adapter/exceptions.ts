@@ -7,8 +7,12 @@ export const EXCEPTION = "NeverThrows: ";
 /** Such as `raft.go:12`, `raft.py", line 12` or `line 12`. */
 const PLACE = /[\w-]+\.[a-z]{1,5}(?::|", line )\d+|\bline \d+/i;
 
-/** A frame of a helper that throws for its callers. */
-const HELPER = /\bnode:|\b(?:assert\w*|invariant|panicf?)\b/i;
+/** A frame of a runtime, or of a helper that throws for its callers. */
+const HELPER =
+  /\bnode:|\bjava\.base\/|\/src\/runtime\/|\/rustc\/|\b(?:assert\w*|invariant|panicf?)\b/i;
+
+/** The first frame may be a helper with any other name, so its caller counts too. */
+const FRAMES = 2;
 
 /** The message first, and then the frames from the innermost on. */
 function readLines(explanation: string): readonly string[] {
@@ -21,10 +25,18 @@ export function nameMessage(explanation: string): string {
   return EXCEPTION + maskValues(readLines(explanation)[0] ?? "");
 }
 
-/** Its message without values, and the place that has thrown it, if the text has one. */
+/** Where it was thrown, as far as its text shows that. The innermost place comes first. */
+export function listPlaces(explanation: string): readonly string[] {
+  const [message = "", ...stack] = readLines(explanation);
+  // Go's stack begins with the code that has recovered from the panic.
+  const thrownAt = stack.findLastIndex((each) => each.includes("runtime/panic.go")) + 1;
+  const frames = stack.slice(thrownAt).filter((each) => PLACE.test(each) && !HELPER.test(each));
+  return [message, ...frames.slice(0, FRAMES)].flatMap(
+    (line) => PLACE.exec(line)?.[0].replace('", line ', ":") ?? [],
+  );
+}
+
+/** Its message without values, and its place. */
 export function nameException(explanation: string): string {
-  const [message = "", ...frames] = readLines(explanation);
-  const frame = frames.find((each) => PLACE.test(each) && !HELPER.test(each)) ?? "";
-  const places = [message, frame].flatMap((line) => PLACE.exec(line)?.[0] ?? []);
-  return [nameMessage(explanation), ...places].join(" at ");
+  return [nameMessage(explanation), ...listPlaces(explanation)].join(" at ");
 }
