@@ -1,7 +1,8 @@
 import type { Command, Index } from "../core/index.ts";
 import { checkedPieces, checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
+import { FirstAnswers } from "./machine/first-answers.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
-import { noteWrapped } from "./machine/used-machines.ts";
+import { findInnermost, noteWrapped } from "./machine/used-machines.ts";
 import {
   decodeSessionCommand,
   PROBE,
@@ -54,6 +55,7 @@ export class SessionMachine implements AnyStateMachine {
   /** A long answer must not push out a key, or that command could run again. */
   readonly #answered = new AnsweredKeys<Remembered>(() => 0);
   readonly #limits: Readonly<Record<"keyed" | "numbered", AnswerLimit<Answered>>>;
+  readonly #firstAnswers: FirstAnswers | null;
   readonly snapshotIsCopy: boolean;
   readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[];
   readonly sessionLimits: SessionLimits;
@@ -79,6 +81,13 @@ export class SessionMachine implements AnyStateMachine {
       keyed: new AnswerLimit(answersOfKeys(this.#answered), sizeOf),
       numbered: new AnswerLimit(answersOfSessions(this.#sessions), sizeOf),
     };
+    const innermost = findInnermost(machine);
+    const listRemembered = () => [
+      ...answersOfKeys(this.#answered).list(),
+      ...answersOfSessions<Answered>(this.#sessions).list(),
+    ];
+    this.#firstAnswers =
+      innermost.isReusable === true ? new FirstAnswers(innermost, listRemembered) : null;
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.snapshotWrappers = ["SessionMachine", ...(machine.snapshotWrappers ?? [])];
     this.timestamps = machine.timestamps === true;
@@ -109,7 +118,10 @@ export class SessionMachine implements AnyStateMachine {
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
     const remember = (result: string): string => {
-      fresh.answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, this));
+      const answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, this));
+      // An object of the user's around this one may pass no context.
+      fresh.answer =
+        this.#firstAnswers?.choose(fresh, { index, time: context?.time, answer }) ?? answer;
       // A client may send any type. All but one count as numbered.
       this.#limits[command.type === "keyed" ? "keyed" : "numbered"].noteAdded(fresh);
       return reply();

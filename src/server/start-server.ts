@@ -166,16 +166,13 @@ async function startFromFolder(
     }
     const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
     const keptLimits = await readKeptLimits(options.files, folder);
-    const neededLimits = await verifyLog(options.machine, { ...stored, keptLimits }, log);
+    const knownLimits = await verifyLog(options.machine, { ...stored, keptLimits }, log);
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
     // A file of an earlier release gets its checksum now.
     await history.repair();
-    await history.keepLimits(neededLimits);
-    // A server that has run in the cluster has had its limits. A new one may have any.
-    const isEmpty = core.log.lastIndex === 0;
-    const knownLimits = isEmpty ? {} : { ...options.machine.sessionLimits, ...neededLimits };
+    await history.keepLimits(knownLimits);
     const overTcp = options.openTransport === undefined && {
       history,
       askServer: askOverTcp(options),

@@ -71,8 +71,7 @@ export interface ReplicatedStateMachine {
   readonly sessionLimits?: SessionLimits;
   /**
    * True lets a further server replay the log into this object, whatever its snapshot shows. Set it
-   * only if `apply` skips the indexes that it has had, or if you clear the state. Inside a
-   * `SessionMachine`, the snapshot must still show that the object is cleared.
+   * only if `apply` skips the indexes that it has had, or if you clear the state.
    */
   readonly isReusable?: boolean;
   /** Replaces the state by that of a snapshot. */

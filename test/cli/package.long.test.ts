@@ -26,6 +26,6 @@ test("the manual's library examples run in Jest", async () => {
   expect(exitCode, stderr).toBe(0);
 
   const jest = ["--experimental-vm-modules", join(prefix, "node_modules/jest/bin/jest.js")];
-  const settings = JSON.stringify({ transform: {}, roots: ["jest"] });
+  const settings = JSON.stringify({ transform: {} });
   await expectPassInRunner(join(elsewhere, "jest"), [...jest, "-i", "--config", settings]);
 });

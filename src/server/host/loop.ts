@@ -87,6 +87,7 @@ export class Loop {
     const isMoreToAnswer =
       !turns.isBusy && reads.answer(executed, this.#options.machine, new TurnBudget());
     if (executed < persistence.executable && turns.putsCommandsFirst) return isMoreToAnswer;
+    this.#parts.upgrade.check();
     compaction.begin(executed);
     backups.take(executed);
     return isMoreToAnswer;

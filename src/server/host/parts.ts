@@ -205,7 +205,8 @@ export function createParts(options: HostOptions, host: HostCalls) {
     core,
     limits: meaning.limits,
     execution,
-    findPeer,
+    machine,
+    turns,
     log,
     takeSnapshot() {
       host.schedule();

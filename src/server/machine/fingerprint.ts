@@ -9,6 +9,7 @@ export interface HasSnapshot {
 /** What a snapshot shows of a state. Other digests mean other states. */
 export interface Fingerprint {
   readonly digest: string;
+  readonly isEmpty: boolean;
   /** Whether an equal digest means an equal state. An empty snapshot may be a stub. */
   readonly isConclusive: boolean;
 }
@@ -35,5 +36,9 @@ export async function takeFingerprint(machine: HasSnapshot): Promise<Fingerprint
   } catch {
     return null;
   }
-  return { digest: hash.digest("hex"), isConclusive: length > 0 && length <= MAX_LENGTH };
+  return {
+    digest: hash.digest("hex"),
+    isEmpty: length === 0,
+    isConclusive: length > 0 && length <= MAX_LENGTH,
+  };
 }

@@ -3,7 +3,7 @@
  * commands already would get them twice. So this process remembers the objects that have had any.
  */
 import { StateMachineFault } from "../host/machine-calls.ts";
-import { type Log, silentLog } from "../monitoring/log.ts";
+import type { Log } from "../monitoring/log.ts";
 import { type Fingerprint, type HasSnapshot, takeFingerprint } from "./fingerprint.ts";
 
 type Machine = HasSnapshot & { readonly isReusable?: boolean };
@@ -35,17 +35,25 @@ function listLayers(machine: Machine): readonly Machine[] {
   return inner === undefined ? [machine] : [machine, ...listLayers(inner)];
 }
 
-function findInnermost(machine: Machine): Machine {
+/** The user's object, inside all wrappers. */
+export function findInnermost(machine: Machine): Machine {
   return listLayers(machine).at(-1) ?? machine;
 }
 
-/**
- * Whether the program itself sees to it that no command counts twice. In a SessionMachine that is
- * not enough: it would remember what a skipped call returns, and give that to a client.
- */
+/** Whether the program itself sees to it that no command counts twice. It cannot clear sessions. */
 function isTrusted(machine: Machine): boolean {
-  const hasSessions = listLayers(machine).some((layer) => remembers.has(layer));
-  return findInnermost(machine).isReusable === true && !hasSessions;
+  return findInnermost(machine).isReusable === true && !hasSessions(machine);
+}
+
+function hasSessions(machine: Machine): boolean {
+  return listLayers(machine).some((layer) => remembers.get(layer)?.());
+}
+
+/** False if `snapshot` may be a stub: it fails, is empty, or shows nothing of the commands so far. */
+export async function showsState(machine: Machine): Promise<boolean> {
+  const innermost = findInnermost(machine);
+  const now = await takeFingerprint(innermost);
+  return now !== null && !now.isEmpty && now.digest !== initial.get(innermost)?.digest;
 }
 
 /** The object has got the state of a snapshot. */
@@ -65,26 +73,29 @@ export function assertNotRunning(machine: Machine): void {
     throw describeUsed(SHARED);
 }
 
-/** Rejects with a StateMachineFault if the object still has the state of earlier commands. */
-export async function assertUnused(machine: Machine, log: Log = silentLog): Promise<void> {
+/**
+ * Rejects with a StateMachineFault if the object still has the state of earlier commands. With
+ * `log`, it warns if it cannot tell.
+ */
+export async function assertUnused(machine: Machine, log?: Log): Promise<void> {
   const innermost = findInnermost(machine);
   const isInUse = used.get(innermost);
   if (isInUse === undefined || isTrusted(machine)) return;
   if (isInUse() && innermost.isReusable !== true) throw describeUsed(SHARED);
-  if (listLayers(machine).some((layer) => remembers.get(layer)?.()))
-    throw describeUsed(OLD_SESSIONS);
+  if (hasSessions(machine)) throw describeUsed(OLD_SESSIONS);
 
   const before = initial.get(innermost);
+  if (before === undefined) throw describeUsed(RESTORED);
   const now = before && (await takeFingerprint(innermost));
   if (now && now.digest !== before?.digest) throw describeUsed(NOT_CLEARED);
-  if (now?.isConclusive === true) return;
+  if (now?.isConclusive === true || log === undefined) return;
 
   const remedy = "clear it before each start, or give startServer a new one";
-  log(
-    "warn",
-    "this state machine object was used before, and its snapshot cannot show that it is cleared",
-    { remedy },
-  );
+  const warning =
+    "this state machine object was used before, and its snapshot cannot show that it is cleared";
+  log("warn", warning, { remedy });
+  // By default, a server logs nothing.
+  process.emitWarning(`${warning}: ${remedy}.`, { code: "LOCKSTEP_USED_MACHINE" });
 }
 
 /**
@@ -108,12 +119,13 @@ export function beginUse(
   return inspection;
 }
 
+const RESTORED = "This one began with a snapshot. If you clear it, give it isReusable: true";
 const SHARED = "Another server still runs this one";
 const OLD_SESSIONS =
   "A cleared one needs new wrappers, because its SessionMachine still has sessions";
 const NOT_CLEARED =
   "Or clear this one, so that it gives the same snapshot as then. " +
-  "Only without a SessionMachine may it skip known indexes instead, with isReusable: true";
+  "If that cannot show it, or it skips known indexes, give it isReusable: true";
 
 function describeUsed(detail: string): StateMachineFault {
   return new StateMachineFault(

@@ -1,6 +1,8 @@
 import type { Index, Server, ServerId } from "../../core/index.ts";
+import type { MachineTurns } from "../host/machine-turns.ts";
+import { showsState } from "../machine/used-machines.ts";
 import type { Log } from "../monitoring/log.ts";
-import type { PeerState } from "../transport/transport.ts";
+import type { AnyStateMachine } from "../state-machine.ts";
 import type { UnrecordedLimits } from "./unrecorded-limits.ts";
 
 interface UpgradeSnapshotOptions {
@@ -8,7 +10,8 @@ interface UpgradeSnapshotOptions {
   readonly limits: UnrecordedLimits;
   readonly execution: { readonly executed: Index };
   readonly log: Log;
-  findPeer(id: ServerId): PeerState | null;
+  readonly machine: AnyStateMachine;
+  readonly turns: MachineTurns;
   takeSnapshot(): Promise<Index>;
 }
 
@@ -18,12 +21,15 @@ const PAUSE_MILLISECONDS = 10_000;
 /**
  * Replaces the openings that have no record of `maxSessions` with a snapshot, which means the same
  * on every server. A new member cannot know the value, so it gets that snapshot and not the entries.
+ *
+ * It waits until a learner needs it. Until then, a replay can still undo a wrong value.
  */
 export class UpgradeSnapshot {
   readonly #options: UpgradeSnapshotOptions;
   /** The last such opening that was not yet applied when this server looked in that term. */
   #ahead = { term: -1, index: 0 };
-  #attempts = 0;
+  /** Whether the state machine gives real snapshots; null until that is known. */
+  #hasSnapshots: boolean | null = null;
   /** When the last attempt ended. It is infinite while one runs. */
   #endedAt = -Infinity;
 
@@ -35,16 +41,21 @@ export class UpgradeSnapshot {
   holdsBack(peer: ServerId): boolean {
     const { core } = this.#options;
     if (core.role !== "Leader" || !core.configuration.learners.includes(peer)) return false;
+    if (this.#hasSnapshots === false) return false;
     return this.#findLast() > Math.max(core.snapshotIndex, core.matchIndex.get(peer) ?? 0);
   }
 
-  /** Called once in each heartbeat interval. */
+  /** Called in each turn in which a snapshot may begin. */
   check(): void {
     const { core, limits, execution, log, takeSnapshot } = this.#options;
     if (limits.lastIndex <= core.snapshotIndex || !this.#isDue) return;
     if (execution.executed < Math.min(this.#findLast(), core.log.lastIndex)) return;
 
-    this.#attempts++;
+    if (this.#hasSnapshots === null && core.snapshotIndex === 0) {
+      this.#inspectMachine();
+      return;
+    }
+
     this.#endedAt = Infinity;
     void takeSnapshot()
       .then((index) => log("info", "the log no longer depends on maxSessions", { index }))
@@ -56,14 +67,26 @@ export class UpgradeSnapshot {
   }
 
   get #isDue(): boolean {
-    const { core, findPeer } = this.#options;
-    const pauses = (performance.now() - this.#endedAt) / PAUSE_MILLISECONDS;
-    if (core.peers.some((peer) => this.holdsBack(peer))) return pauses >= 1;
+    const isNeeded = this.#options.core.configuration.learners.some((peer) => this.holdsBack(peer));
+    return isNeeded && performance.now() - this.#endedAt >= PAUSE_MILLISECONDS;
+  }
 
-    // A release before 0.8.0 names no wrappers. While it runs, the value must not change anyway.
-    const areAllUpgraded = core.peers.every((peer) => findPeer(peer)?.wrappers !== null);
-    // A leader that hides its limit writes ever more such openings, so the pause grows.
-    return areAllUpgraded && pauses >= 2 ** this.#attempts;
+  /** A program that never takes snapshots may have a stub. That must not replace its log. */
+  #inspectMachine(): void {
+    const { machine, turns, execution, log } = this.#options;
+    if (turns.isBusy) return;
+    turns.waitFor(
+      "snapshot",
+      execution.executed,
+      performance.now(),
+      showsState(machine),
+      (shows) => {
+        this.#hasSnapshots = shows;
+        if (shows) return;
+        const remedy = "give each new server the cluster's maxSessions";
+        log("warn", "the snapshot shows no state, so new servers get the whole log", { remedy });
+      },
+    );
   }
 
   /** One look ahead in a term is enough for a leader, because it records its own openings. */

@@ -85,19 +85,17 @@ test("a lower maxSessions changes no replay, and counts from the next session", 
   expect(JSON.parse(line.slice("§sessions ".length)).sessions).toHaveLength(2);
 });
 
-test("sessions of release 0.7.0 get a snapshot before maxSessions changes", async () => {
+test("sessions of release 0.7.0 need a snapshot before maxSessions changes", async () => {
   await prepare(1);
   const old = await load("ff6dbd6");
   await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
-  // Without an election, it applies nothing and takes no snapshot.
-  await start("s1", withLimit(10), current, { timing: { electionTimeoutMs: 600_000 } });
+  await lead(withLimit(10));
   await expect(lead(withLimit(2))).rejects.toThrow("maxSessions has changed from 10 to 2");
   await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
   await writeSix();
 
-  await lead(withLimit(10));
-  await until(() => hasLogged("no longer depends on maxSessions") || null);
+  await (await lead(withLimit(10))).takeSnapshot();
   const inner = new Register();
   await lead(withLimit(2, inner));
   expect(inner.commands).toHaveLength(12);
@@ -317,12 +315,58 @@ test("a used object whose snapshot shows nothing gets a warning", async () => {
   expect(hasLogged("used before")).toBe(true);
 });
 
-test("a reusable object that keeps its state is rejected only in a SessionMachine", async () => {
+test("a reusable object that skips indexes keeps its first answers", async () => {
   await prepare(1);
-  const inner = Object.assign(new Register(), { isReusable: true });
-  await (await lead(withLimit(10, inner))).execute("once");
-  await expect(lead(withLimit(10, inner))).rejects.toThrow("Only without a SessionMachine");
-  await lead(inner);
+  const indexes = new Set<number>();
+  const apply = (_: string, index: number) => String(indexes.add(index).size);
+  const inner = { ...decorated(new Register()), apply, isReusable: true };
+  const client = new SessionClient({ servers });
+  onTestFinished(() => client.close());
+  for (const key of ["a", "b", "c"]) {
+    await lead(new SessionMachine(inner));
+    expect((await client.propose("x", KEYED)).answer).toBe("1");
+    await client.propose("x", { key });
+  }
+});
+
+test("a stub of a snapshot does not replace an upgraded log", async () => {
+  await prepareOldLog();
+  const stub = { ...decorated(new Register()), snapshot: () => [] };
+  const leader = await lead(new SessionMachine(stub, { maxSessions: 10 }));
+  const inner = new Register();
+  await join(leader, withLimit(10, inner));
+  await until(() => inner.commands.length === 6 || null);
+  expect(leader.status().snapshotIndex).toBe(0);
+});
+
+test("a voter that was behind stops at sessions that had another limit", async () => {
+  await prepare(3);
+  const old = await load("ff6dbd6");
+  const makeOld = () => new old.SessionMachine(new Register(), { maxSessions: 10 });
+  await start("s2", makeOld(), old);
+  const behind = await start("s3", makeOld(), old);
+  await lead(makeOld(), old);
+  await until(() => behind.status().lastApplied > 0 || null);
+  await cluster.stop("s3");
+  await writeSix();
+  await cluster.stop("s2");
+  await cluster.stop("s1");
+  await start("s2", withLimit(10));
+  await lead(withLimit(10));
+  await writeSix();
+  expect((await (await start("s3", withLimit(2))).stopped)?.message).toContain("from 10 to 2");
+});
+
+test("an object that began with a snapshot gets no replay", async () => {
+  await prepare(1);
+  await (await lead(new Register())).takeSnapshot();
+  const used = new Register();
+  await (await lead(used)).execute("first");
+  await cluster.remove();
+  await prepare(1);
+  const server = await lead(used);
+  await server.execute("second");
+  expect((await server.stopped)?.message).toContain("began with a snapshot");
 });
 
 test("a used object gets no command of another cluster", async () => {

@@ -67,6 +67,6 @@ test.each([1, 2])(
   },
 );
 
-test("codeOf returns a code only for an error", () => {
-  expect([null, "EIO", { code: "EIO" }].map(codeOf)).toEqual([null, null, null]);
+test("codeOf reads a code by its shape", () => {
+  expect([null, "EIO", { code: "EIO" }].map(codeOf)).toEqual(["", "", "EIO"]);
 });

@@ -62,7 +62,6 @@ export const JOIN_UPGRADED_LOG: Task = {
     await writeInSessions(operator);
     await operator.expectService();
 
-    // While a member is missing, no server takes a snapshot unless a new one needs it.
     const late = members.length >= 3 && world.random.happens(500) ? members[0] : undefined;
     world.narrate(`all servers are upgraded${late ? `, and ${late.id} stays down` : ""}`);
     await stopAll();
