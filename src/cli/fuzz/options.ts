@@ -45,7 +45,7 @@ const MAX_RUNS = 100_000_000;
 const SEARCH_OPTIONS = ["for", "workers", "corpus"];
 
 export const COMMON_OPTIONS = {
-  "runs N": "number of runs (200; 500 with --forget; up to 1000 with --exec, by its offers)",
+  "runs N": "number of runs (200; 500 with --forget; up to 2000 with --exec, by its offers)",
   "for DURATION": "search for this long, on all cores: 90s, 10m, 1h30m",
   "workers N": "processes that make runs (1; all cores with --for); the result is the same",
   "keep-going": `continue after a failure, and end with a table of all causes, the harmful ones

@@ -78,7 +78,7 @@ test("without a failure, the runs before the time limit pass", async () => {
     return raft(request);
   };
   const { notes } = await fuzzRaft(counting, { servers: [1], timeLimit: 1_000_000 });
-  expect(notes).toContain("Only 1 of 200 runs were made.");
+  expect(notes).toContain("Only 1 of 400 runs were made.");
 });
 
 test.each([

@@ -396,8 +396,8 @@ test("a pass reports whether the last runs still reached new features", async ()
 });
 
 test("a default search is longer for an adapter that offers more", () => {
-  expect(defaultRunsFor({ ticks: false })).toBe(200);
-  expect(defaultRunsFor({ snapshots: true, members: "apply" })).toBe(400);
+  expect(defaultRunsFor({ ticks: false })).toBe(400);
+  expect(defaultRunsFor({ snapshots: true, members: "apply" })).toBe(800);
 });
 
 describe("late verdicts", () => {

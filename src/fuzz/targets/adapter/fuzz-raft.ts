@@ -37,7 +37,7 @@ const PLANNED_SHARE = 0.95;
 
 /** The options of `fuzzRaft`. */
 export interface FuzzRaftOptions {
-  /** By default 200, and 100 more for each offer, up to 1,000. */
+  /** By default 400, and 200 more for each offer, up to 2,000. */
   readonly runs?: number;
   /** The seed of the first run; 1 by default. */
   readonly seed?: number;

@@ -40,10 +40,10 @@ export function offersMove(offers: AdapterOffers, type: MoveType): boolean {
   return "offer" in kind ? Boolean(offers[kind.offer]) : findKind(type).only !== "core";
 }
 
-const RUNS_WITHOUT_OFFERS = 200;
-const RUNS_PER_OFFER = 100;
+const RUNS_WITHOUT_OFFERS = 400;
+const RUNS_PER_OFFER = 200;
 /** No search makes more runs unless it is asked to. */
-export const MAX_DEFAULT_RUNS = 1000;
+export const MAX_DEFAULT_RUNS = 2000;
 
 /** How many runs a search makes by default. Each offer adds situations, and each run has only some. */
 export function defaultRunsFor(offers: AdapterOffers): number {
