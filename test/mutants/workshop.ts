@@ -9,7 +9,9 @@ const ROOT = resolve(import.meta.dirname, "../..");
 /** What runs in a simulation: each defect gets a copy of its own, and is planted there. */
 const COPIED = [
   "src/core",
+  "src/fuzz/engine",
   "src/fuzz/history",
+  "src/fuzz/moves",
   "src/fuzz/targets/core",
   "src/server/state-machine",
   "src/trace",
