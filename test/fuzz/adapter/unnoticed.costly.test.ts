@@ -43,10 +43,12 @@ describe.each([
   });
 });
 
-test("an offer that never works gets a question", async () => {
+test("an offer that never works gets a question, or a note after very few runs", async () => {
   const raft = alone();
   const ignoring: Raft = (call) => ({ ...raft(call as never), offers: { snapshots: true } });
-  await expect(fuzzRaft(ignoring, { servers: [1], runs: 8 })).rejects.toThrow(
+  const { notes } = await fuzzRaft(ignoring, { servers: [1], runs: 9 });
+  expect(notes).toContainEqual(expect.stringContaining("no snapshot was taken"));
+  await expect(fuzzRaft(ignoring, { servers: [1], runs: 10 })).rejects.toThrow(
     /^The search has no verdict. The adapter offers "snapshots", but no snapshot was taken/,
   );
 });

@@ -41,6 +41,9 @@ import type { Subject } from "./world.ts";
 /** Many Rafts do not support one or two servers, so those must be asked for. */
 export const ADAPTER_SIZES: readonly number[] = [3, 3, 3, 3, 3, 4, 4, 5];
 
+/** A shorter search only tries the protocol. Programs for earlier releases do so with unfinished offers. */
+const RUNS_FOR_A_QUESTION = 10;
+
 /** Which runs to make. */
 export interface Campaign {
   readonly seed: number;
@@ -171,7 +174,8 @@ export function adapterTarget(
 
       // The lab's scenarios demand what each stage must do.
       const neverDone = listNeverDone(subject.extraChecker ? {} : requests);
-      if (failures.length === 0 && neverDone.questions.length > 0) {
+      const mayAsk = failures.length === 0 && totals.runs >= RUNS_FOR_A_QUESTION;
+      if (mayAsk && neverDone.questions.length > 0) {
         const lines = [
           `The search has no verdict. ${neverDone.questions.join("\n")}`,
           `Nothing else went wrong in ${counted(totals.runs, "run")}.`,
