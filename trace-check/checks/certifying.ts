@@ -66,10 +66,26 @@ export function* checkAndCertifyCalls(
   sections: readonly Section[],
   options: CallOptions,
 ): Work<CertifiedCalls> {
+  const outcome = yield* runPasses(sections, options);
+  if (typeof outcome !== "string") return outcome;
+
+  // Without the kernel the trace may fit, and still get a verdict.
+  const { checker, notes } = yield* checkCalls(sections, options);
+  return {
+    checker,
+    notes,
+    part: checker.failure ? NOT_SOUGHT : withoutMemory(sections, checker, outcome),
+  };
+}
+
+/** The result, or why the heap is full. A generator keeps what it has caught, so this one must end first. */
+function* runPasses(
+  sections: readonly Section[],
+  options: CallOptions,
+): Work<CertifiedCalls | string> {
   const { keepsCertificate, onStage } = options;
   const keepsAll = { period: Number.POSITIVE_INFINITY };
   let next: Pass = options.recordsSteps ? keepsAll : { period: options.period ?? RECENT_CALLS };
-  let reason: string;
   try {
     const isLong = sections.some(({ lineCount }) => lineCount > 2 * RECENT_CALLS);
     const quick =
@@ -97,15 +113,8 @@ export function* checkAndCertifyCalls(
   } catch (error) {
     if (!(error instanceof HeapFullError) || options.recordsSteps) throw error;
     // Only the message is kept. The error's stack would keep the conformance check in memory.
-    reason = error.message;
+    return error.message;
   }
-  // Without the kernel the trace may fit, and still get a verdict.
-  const { checker, notes } = yield* checkCalls(sections, options);
-  return {
-    checker,
-    notes,
-    part: checker.failure ? NOT_SOUGHT : withoutMemory(sections, checker, reason),
-  };
 }
 
 /** Null unless a pass that keeps very few messages settles the trace. */
