@@ -1,0 +1,22 @@
+/** The pages about the fuzzer show what it prints for docs/examples/raft.mjs. */
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { lockstepAgain } from "../cli/program.ts";
+import { consoleBlocks, firstNotPrinted, isAlike, ROOT, readDocument } from "./documents.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "lockstep-fuzzing-"));
+symlinkSync(join(ROOT, "docs"), join(cwd, "docs"));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+/** A report begins its commands with `npx` if npx has started the program. */
+const env = { ...process.env, NO_COLOR: "1", npm_command: "exec" };
+
+describe.each(["docs/fuzzing.md", "docs/simulator.md"])("%s", (page) => {
+  test.each(consoleBlocks(readDocument(page)))("$command", async ({ command, output }) => {
+    const words = [...command.matchAll(/"(.+?)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+    const { stdout } = await lockstepAgain(words.slice(2), { cwd, env });
+    expect(firstNotPrinted(output, stdout.trim().split("\n"), isAlike), stdout).toBeNull();
+  });
+});
