@@ -145,9 +145,8 @@ describe("lockstep client", () => {
   });
 
   test("reports at once that the servers belong to another cluster, and that one is down", async () => {
-    const begin = performance.now();
-    const all = await client("get", "x", "--cluster", "other");
-    expect(performance.now() - begin).toBeLessThan(3000);
+    // A client that tried until its time limit would outlast this test.
+    const all = await client("get", "x", "--cluster", "other", "--timeout", "3600");
     expect(all).toMatchObject({
       exitCode: 3,
       stderr: expect.stringMatching(

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { expectRate } from "../rate.ts";
 import { lockstepAgain, ROOT } from "./program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-maelstrom-"));
@@ -14,16 +15,25 @@ function fuzzExample(flags: string, ...args: readonly string[]) {
   return lockstepAgain(all, { cwd: ROOT });
 }
 
-test.each(["IsMajority", "VoteIsGranted", "LogIsUpToDate"])(
-  "the example fails without %s",
-  async (rule) => {
-    const flags = `--timeout 150 --forget ${rule}`;
-    // Runs do not repeat, so the search goes on until one fails. Each has a time limit, because two
-    // leaders of one term can exchange messages for minutes.
-    for (let tries = 0; tries < 30; tries++) {
-      const { exitCode, stdout } = await fuzzExample(flags, "--runs=1", "--for=15s");
-      if (JSON.parse(stdout).judges.messages.violated > 0) return expect(exitCode).toBe(1);
-    }
-    expect.fail("no run broke a rule");
-  },
+// Nearly every run finds its bug. Even at 85 %, chance fails a case only once in 4,000 times.
+// A fuzzer that finds them in a quarter of its runs passes all three once in 30 times.
+test.each([
+  ["IsMajority", "too-few-votes"],
+  ["VoteIsGranted", "short-log"],
+  ["LogIsUpToDate", "short-log"],
+])("without %s, the example fails in at least 3 of 8 runs of %s", (rule, scenario) =>
+  expectRate({ least: 3, of: 8 }, async (count) => {
+    const { exitCode, stdout } = await fuzzExample(
+      `--timeout 150 --forget ${rule}`,
+      `--scenarios=${scenario},${scenario}`,
+      "--servers=3",
+      "--election-timeout=150",
+      `--runs=${count}`,
+      // Two leaders of one term can exchange messages for minutes.
+      `--for=${30 * count}s`,
+    );
+    const { violated } = JSON.parse(stdout).judges.messages;
+    if (violated > 0) expect(exitCode).toBe(1);
+    return violated;
+  }),
 );

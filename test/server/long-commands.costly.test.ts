@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ClusterClient, StoreClient } from "../../src/server/client/index.ts";
 import { ServerConnection } from "../../src/server/client/server-connection.ts";
 import type { NodeServer } from "../../src/server/node-server.ts";
@@ -62,13 +62,16 @@ sampled(TOO_LONG, (_, position) => position === 0)(
   "a client does not send one that is %s",
   async (_, length) => {
     const store = new StoreClient({ servers: { s1: server.address ?? "" } });
-    const begin = performance.now();
+    const request = vi.spyOn(ServerConnection.prototype, "request");
+    onTestFinished(() => request.mockRestore());
     await expect(store.put("x", "x".repeat(length))).rejects.toMatchObject({
       code: "refused",
       mayHaveBeenExecuted: false,
     });
-    expect(performance.now() - begin).toBeLessThan(5000);
     expect(await store.get("x")).toBe(null);
+    const lengths = request.mock.calls.map(([, text]) => text.length);
+    expect(lengths).not.toEqual([]);
+    expect(Math.max(...lengths)).toBeLessThan(length);
     store.close();
   },
 );

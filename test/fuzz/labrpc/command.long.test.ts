@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckedRun } from "../../../src/fuzz/maelstrom/campaign.ts";
 import { lockstepAgain, ROOT, runProgram } from "../../cli/program.ts";
+import { expectRate } from "../../rate.ts";
 import { thin } from "../../sample.ts";
 import { folder, labWith } from "./command.setup.ts";
 import { type Edit, REMOVED_RULES } from "./removed-rules.ts";
@@ -38,6 +39,23 @@ async function fuzzSimulated(src: string, ...args: readonly string[]) {
   );
   expect(stdout, stderr).not.toBe("");
   return JSON.parse(stdout);
+}
+
+/**
+ * Two runs must find a removed rule, within `of` runs that each play its scenario `plays` times.
+ * Nearly every run does. Even at 80 %, chance fails a case less than once in 10,000 times. A fuzzer
+ * that finds them in a quarter of its runs passes ten cases once in 60 times.
+ */
+const USUAL_SEARCH = { of: 8, plays: 3, options: [] as string[] };
+const OTHER_SEARCHES: Readonly<Record<string, typeof USUAL_SEARCH>> = {
+  // Its two votes are a majority of three servers.
+  "a candidate needs a majority": { ...USUAL_SEARCH, options: ["--servers=5"] },
+  // Only about one play in ten shows it.
+  "a leader stores its entries": { of: 20, plays: 15, options: ["--servers=3"] },
+};
+
+function isUnsafe({ messages, nodeFault }: CheckedRun): boolean {
+  return messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
 }
 
 function filesOf(src: string) {
@@ -166,37 +184,41 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
 
     test.each(thin(REMOVED_RULES, 10))(
       "finds a removed rule: %s, by %s",
-      async (_, scenario, edits) => {
-        const scenarios = `--scenarios=${scenario},${scenario},${scenario}`;
+      (rule, scenario, edits) => {
+        const { of, plays, options } = OTHER_SEARCHES[rule] ?? USUAL_SEARCH;
+        const scenarios = `--scenarios=${Array(plays).fill(scenario).join()}`;
         const src = labWith(...edits);
         // A snapshot also saves the log, and so can hide that an entry was not stored.
         const snapshots = `--snapshot-every=${scenario.includes("snapshot") ? 3 : 0}`;
-        const isUnsafe = ({ messages, nodeFault }: CheckedRun) =>
-          messages.rule !== null || /KeepsInterface|SnapshotMatchesLog/.test(nodeFault?.kind ?? "");
-        let isFound = false;
-        for (let tries = 0; tries < 10 && !isFound; tries++)
-          isFound = (await fuzzSimulated(src, scenarios, snapshots, "--runs=2")).runs.some(
-            isUnsafe,
-          );
-        expect(isFound).toBe(true);
+        return expectRate({ least: 2, of }, async (count) => {
+          const args = [scenarios, snapshots, ...options, `--runs=${count}`];
+          return (await fuzzSimulated(src, ...args)).runs.filter(isUnsafe).length;
+        });
       },
     );
 
-    test("a failure gets a schedule, and its command fails again", async () => {
-      const src = labWith([" && rf.termAt(index) == rf.Term", ""]);
+    const COMMITS_OLD_TERM: Edit = [" && rf.termAt(index) == rf.Term", ""];
 
-      // Go's scheduler and the Raft's timeouts are random, so a schedule need not fail again.
-      let violated = 0;
-      for (let tries = 0; tries < 5 && violated === 0; tries++) {
-        const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
-        const [{ failure, command, failed }] = replays;
-        expect(failure).toBe("EntryIsOfThisTerm");
-        if (failed === 0) continue;
+    test("a failure gets a schedule", async () => {
+      const src = labWith(COMMITS_OLD_TERM);
+      const { replays } = await fuzzSimulated(src, "--servers", "3", "--workers=1");
+      const [{ failure, command, scenarios }] = replays;
+      expect(failure).toBe("EntryIsOfThisTerm");
+      expect(command).toContain(scenarios.join());
+    });
 
-        const words = command.split(" --json ")[1].replaceAll("'", "").split(" ");
-        violated = (await fuzzSimulated(src, ...words)).judges.messages.violated;
-      }
-      expect(violated).toBeGreaterThan(0);
+    // About 9 of 10 do. Even at 80 %, chance fails this less than once in 10,000 times.
+    test("the command of a schedule fails again in at least 3 of its 10 runs", async () => {
+      const src = labWith(COMMITS_OLD_TERM);
+      // A free search may meet this bug by luck, in a scenario that seldom shows it again.
+      const scenarios = `--scenarios=${Array(3).fill("stop-before-commit").join()}`;
+      const args = [scenarios, "--servers=3", "--runs=2", "--keep-going"];
+      const [{ command }] = (await fuzzSimulated(src, ...args)).replays;
+
+      const words: string[] = command.split(" --json ")[1].replaceAll("'", "").split(" ");
+      const again = await fuzzSimulated(src, ...words.filter((word) => word !== "--keep-going"));
+      expect(again.runs).toHaveLength(10);
+      expect(again.judges.messages.violated).toBeGreaterThanOrEqual(3);
     });
 
     const hasSynctest = spawnSync("go", ["list", "testing/synctest"]).status === 0;
