@@ -10,6 +10,7 @@ import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
 import { assertNotRunning } from "./machine/used-machines.ts";
 import { verifyLog } from "./meaning/stored-log.ts";
+import { findDemandedLimits } from "./meaning/unrecorded-limits.ts";
 import { replaceAdvice } from "./members/advice.ts";
 import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
@@ -184,7 +185,12 @@ async function startFromFolder(
       options,
       core,
       { storage, snapshots, trace: traceLog, traceable, diskWaits, knownLimits, ...overTcp },
-      (error) => server.fail(error),
+      async (error) => {
+        const limits = findDemandedLimits(error);
+        // If this write fails too, the first error is still the one to report.
+        if (limits !== undefined) await history.keepLimits(limits).catch(() => {});
+        await server.fail(error);
+      },
     );
     const restoredFrom = await readRestoredBackup(options.files, folder);
     const transport = await openTransport(options, {

@@ -1,6 +1,7 @@
 import { HistoryKeeper } from "../history/keeper.ts";
 import { MeaningCheck } from "../meaning/meaning-check.ts";
 import { OwnWrappers } from "../meaning/own-wrappers.ts";
+import { PeerLimits } from "../meaning/peer-limits.ts";
 import { Recorder } from "../meaning/recorder.ts";
 import { SessionSupport } from "../meaning/session-support.ts";
 import { UpgradeSnapshot } from "../meaning/upgrade-snapshot.ts";
@@ -183,6 +184,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   const meaning = new MeaningCheck(wrappers, {
     own: machine.sessionLimits ?? {},
     known: options.knownLimits ?? {},
+    peers: new PeerLimits(core, findPeer),
     base: core.snapshotIndex,
     readCommand: (index) =>
       index <= core.commitIndex ? core.log.entryAt(index).command : undefined,
@@ -215,6 +217,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const { flushTimes } = persistence;
   return {
+    meaning,
     upgrade,
     sessionSupport,
     slowDisk: new SlowDisk({ core, flushTimes, members, handover, counters, log, step: host.step }),

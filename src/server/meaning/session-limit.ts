@@ -17,6 +17,9 @@ const MAY_OPEN = /"register"|\\u00[67]/;
 /** The answer to an opening, up to the number of the session. */
 const OPENED = '{"status":"registered","session":';
 
+/** The state machines that have sessions. A pong lists their limits in this order. */
+export const OWNERS = ["SessionMachine", "KeyValueMachine"] as const;
+
 /** A command that opens a session. */
 export interface Opening {
   /** Whose session it is. */

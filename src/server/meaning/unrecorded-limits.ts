@@ -7,7 +7,8 @@ import { StateMachineFault } from "../host/machine-calls.ts";
 import { timeOf } from "../host/timestamps.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { SessionLimits } from "../state-machine.ts";
-import { type Opening, readOpening } from "./session-limit.ts";
+import type { PeerLimits } from "./peer-limits.ts";
+import { type Opening, OWNERS, readOpening } from "./session-limit.ts";
 
 type Owner = Opening["owner"];
 
@@ -16,11 +17,24 @@ export interface LimitOptions {
   readonly own: SessionLimits;
   /** Those of the cluster when it wrote no records, as far as this server knows them. */
   readonly known: SessionLimits;
+  /** A start has not heard them yet. */
+  readonly peers?: PeerLimits;
   /** The index of the snapshot that the state machine has; 0 for none. */
   readonly base: Index;
   /** The command of a later entry; undefined after the last one. */
   readCommand(index: Index): Command | null | undefined;
   readonly log: Log;
+}
+
+/** For each fault: the limits that the next start must have. */
+const DEMANDED = new WeakMap<Error, SessionLimits>();
+
+/**
+ * The limits to keep after a server has stopped for another `maxSessions`. Without them, its next
+ * start would look like an upgrade, and would believe its own value.
+ */
+export function findDemandedLimits(error: unknown): SessionLimits | undefined {
+  return error instanceof Error ? DEMANDED.get(error) : undefined;
 }
 
 /** Keeps an opening without a record from a state machine that would end other sessions for it. */
@@ -32,6 +46,8 @@ export class UnrecordedLimits {
   readonly #options: LimitOptions;
   /** The most sessions that can be open. */
   #open = { SessionMachine: 0, KeyValueMachine: 0 };
+  /** The same at the last opening without a record. */
+  #openWithoutRecord = { SessionMachine: 0, KeyValueMachine: 0 };
   /** Where the search for the next record goes on. */
   readonly #searched = { SessionMachine: 0, KeyValueMachine: 0 };
 
@@ -42,6 +58,12 @@ export class UnrecordedLimits {
 
   noteRestored(): void {
     this.#open = { SessionMachine: Infinity, KeyValueMachine: Infinity };
+    this.#openWithoutRecord = { SessionMachine: 0, KeyValueMachine: 0 };
+  }
+
+  /** The limits for such openings, also for those that are not applied yet. The peers get them. */
+  get inUse(): SessionLimits {
+    return { ...this.#options.known, ...this.needed };
   }
 
   /** Whether the result of a command depends on this server's own limit. */
@@ -57,17 +79,45 @@ export class UnrecordedLimits {
     const open = ++this.#open[owner];
     if (limit !== null) return;
 
-    const { known, log } = this.#options;
-    const earlier = known[owner] ?? this.#findNextRecord(owner, index);
+    const { known, peers, log } = this.#options;
+    const earlier =
+      peers?.findOfMajority(owner) ??
+      known[owner] ??
+      peers?.findOfLeader(owner) ??
+      this.#findNextRecord(owner, index);
+    this.#openWithoutRecord[owner] = open;
     if (earlier === null) {
       const message =
         "the log has sessions without a record of maxSessions: check that this server has the cluster's value";
       if (this.needed[owner] === undefined) log("warn", message, { index, maxSessions: own });
-    } else if (earlier !== own && open > Math.min(own, earlier)) {
-      throw describeChange(earlier, own);
+    } else {
+      this.#assertSameData(owner, earlier);
     }
     this.needed[owner] = earlier ?? own;
     this.lastIndex = index;
+  }
+
+  /**
+   * A server may replay its log before it has heard a majority. Until a snapshot replaces those
+   * entries, a start with the right value still gives the right data.
+   *
+   * @throws StateMachineFault
+   */
+  verifyApplied(snapshotIndex: Index): void {
+    if (this.lastIndex <= snapshotIndex) return;
+    for (const owner of OWNERS) {
+      const agreed = this.#options.peers?.findOfMajority(owner);
+      if (agreed !== undefined) this.#assertSameData(owner, agreed);
+    }
+  }
+
+  #assertSameData(owner: Owner, earlier: number): void {
+    const own = this.#options.own[owner] ?? earlier;
+    if (earlier === own || this.#openWithoutRecord[owner] <= Math.min(own, earlier)) return;
+
+    const fault = describeChange(earlier, own);
+    DEMANDED.set(fault, { ...this.inUse, [owner]: earlier });
+    throw fault;
   }
 
   /** Null also if the state machine declares no limit for that opening. */

@@ -1,5 +1,6 @@
 import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index.ts";
 import type { SnapshotText } from "../codec/index.ts";
+import type { SessionLimits } from "../state-machine.ts";
 
 /**
  * Brings messages to the other servers. Messages may be lost, repeated, delayed and reordered (§2),
@@ -80,6 +81,8 @@ export interface PeerReport {
   readonly flushMilliseconds: number | null;
   /** Whether it has a SessionMachine, even a hidden one; null if it has not looked. */
   readonly hasSessions: boolean | null;
+  /** Its `maxSessions` for the entries of its log that have no record of it. */
+  readonly unrecordedLimits: SessionLimits;
 }
 
 /** The servers to connect to. */

@@ -339,22 +339,39 @@ test("a stub of a snapshot does not replace an upgraded log", async () => {
   expect(leader.status().snapshotIndex).toBe(0);
 });
 
-test("a voter that was behind stops at sessions that had another limit", async () => {
+/** s1 and s2 are upgraded with their limit of 10. s3 is down, and no entry records the limit. */
+async function upgradeTwo({ isThirdBehind }: { isThirdBehind: boolean }): Promise<void> {
   await prepare(3);
   const old = await load("ff6dbd6");
   const makeOld = () => new old.SessionMachine(new Register(), { maxSessions: 10 });
   await start("s2", makeOld(), old);
-  const behind = await start("s3", makeOld(), old);
-  await lead(makeOld(), old);
-  await until(() => behind.status().lastApplied > 0 || null);
+  const third = await start("s3", makeOld(), old);
+  const leader = await lead(makeOld(), old);
+
+  if (!isThirdBehind) await writeSix();
+  await until(() => third.status().lastApplied === leader.status().lastIndex || null);
   await cluster.stop("s3");
-  await writeSix();
-  await cluster.stop("s2");
+  if (isThirdBehind) await writeSix();
+
   await cluster.stop("s1");
   await start("s2", withLimit(10));
   await lead(withLimit(10));
-  await writeSix();
+}
+
+test.each([
+  { name: "was behind", isThirdBehind: true, isMajorityUp: true },
+  { name: "was behind, and hears only the leader,", isThirdBehind: true, isMajorityUp: false },
+  { name: "has all entries", isThirdBehind: false, isMajorityUp: true },
+])("a voter that $name runs only with the cluster's old limit", async (how) => {
+  await upgradeTwo(how);
+  if (!how.isMajorityUp) await cluster.stop("s2");
+
   expect((await (await start("s3", withLimit(2))).stopped)?.message).toContain("from 10 to 2");
+  await expect(start("s3", withLimit(2))).rejects.toThrow("from 10 to 2");
+
+  const inner = new Register();
+  await start("s3", withLimit(10, inner));
+  await until(() => inner.commands.length === 6 || null);
 });
 
 test("an object that began with a snapshot gets no replay", async () => {
