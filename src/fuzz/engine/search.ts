@@ -8,7 +8,7 @@
  * 5. The target's `finish` makes the checks that have waited: TLC's batches, and certificates.
  *
  * The command (`src/cli/fuzz/campaign.ts`) or `fuzzRaft` then shrinks each failure that has moves,
- * with `../moves/shrink/explain.ts`../moves/shrink/`.
+ * with `../moves/shrink/explain.ts`.
  */
 
 import type { Causes } from "./causes.ts";

@@ -3,7 +3,6 @@
 import { Random, scatter } from "../../../support/random.ts";
 import { findKind, MOVE_TYPES } from "../kinds.ts";
 import { serversOf, simplerMoves } from "../move.ts";
-import type { Plan } from "../planner.ts";
 import type { Schedule } from "../schedule.ts";
 import {
   type AnchoredMove,
@@ -11,9 +10,10 @@ import {
   scriptOf,
   type WithoutSender,
 } from "./anchored-moves.ts";
-import { type Failure, PATIENCES, type Patience, type Trial } from "./failure.ts";
+import type { Failure, Trial } from "./failure.ts";
 import type { Script } from "./script.ts";
-import { calmInputsOf, causesOfLast, onlyWith, sizeOf, withSize } from "./simpler.ts";
+import { calmInputsOf, causesOfLast, isOnlyCutShort, onlyWith, sizeOf } from "./simpler.ts";
+import { MAX_COST, Trials } from "./trials.ts";
 
 /** The seeds of other runs are small, because a report shows them. */
 const SEED_BITS = 20;
@@ -21,17 +21,18 @@ const SEED_BITS = 20;
 /** When the early faults are left out, at most this share of the moves stays as it is. */
 const LONGEST_TAIL = 0.7;
 
-/** In the unit of `Trial.cost`. That is about 20 s. */
-const MAX_COST = 200_000;
-/** Other runs are tried up to this cost, even if the failure can be read already. */
+/**
+ * Other runs are tried up to this cost, even if the failure can be read already. A Raft with
+ * settings needs none: other settings save more moves, at a tenth of the cost.
+ */
 const COST_FOR_OTHER_RUNS = 25_000;
 const FEW_MOVES = 10;
 /** A longer failure is worth much work to shrink it. */
 export const READABLE_MOVES = 45;
 /** A longer failure is searched for again first, because another run often fails much sooner. */
 const MANY_MOVES = 100;
-/** That search may cost as much as this many replays of the failure. */
-const REPLAYS_FOR_A_SEARCH = 60;
+/** That search may cost as much as this many replays of its moves, without a wait for progress. */
+const REPLAYS_FOR_A_SEARCH = 70;
 /** In thousandths: the new runs that have the settings of a failure that is too long to read. */
 const NEAR_RATE = 650;
 /** The length of a new run. One number is drawn. */
@@ -40,6 +41,8 @@ const NEW_MOVES = [30, 60, 100, 200];
 const SHORTEST_TAIL = 12;
 /** With how many other settings a failure is tried. */
 const OTHER_SETTINGS = 60;
+/** So many come before the costly passes, which then have fewer moves to try. */
+const FIRST_SETTINGS = 10;
 const OPTIONAL_TYPES = MOVE_TYPES.filter((type) => findKind(type).isOftenNeedless);
 
 const lengthOf = ({ schedule }: Trial) => schedule.moves.length;
@@ -68,12 +71,14 @@ export async function shortestFailure(
     return trial !== null && lengthOf(trial) < maxMoves ? await trials.confirm(trial) : null;
   };
   // First, other runs may replace a long failure, because shrinking that one would cost much.
-  const searchCost = () => Math.min(MAX_COST / 3, REPLAYS_FOR_A_SEARCH * best.cost);
+  if (lengthOf(best) > MANY_MOVES) await trials.findPatience(best);
+  const searchCost = () => Math.min(MAX_COST / 3, REPLAYS_FOR_A_SEARCH * lengthOf(best));
   while (lengthOf(best) > MANY_MOVES && trials.cost < searchCost() && !trials.isSpent)
     best = (await otherFailure(lengthOf(best))) ?? best;
   best = await new Shrinker(trials, best).shrink();
   // Another run may shrink further, even if it is longer at first.
-  const maxCost = () => (lengthOf(best) > READABLE_MOVES ? MAX_COST : COST_FOR_OTHER_RUNS);
+  const costIfReadable = failure.hasSettings ? 0 : COST_FOR_OTHER_RUNS;
+  const maxCost = () => (lengthOf(best) > READABLE_MOVES ? MAX_COST : costIfReadable);
   while (lengthOf(best) > FEW_MOVES && trials.cost < maxCost() && !trials.isSpent) {
     const other = await otherFailure(Number.POSITIVE_INFINITY);
     const short = other === null ? best : await new Shrinker(trials, other).shrink();
@@ -89,52 +94,26 @@ function startNear(schedule: Schedule, random: Random): Schedule {
   return { ...schedule, moves: moves.slice(0, kept) };
 }
 
-/** Makes trials within one budget. Each method gives null unless the trial fails alike. */
-class Trials {
-  cost = 0;
-  readonly failure: Failure;
-  #patience: Patience = "little";
+/** Removes whole kinds of inputs, and then ever smaller pieces. Null unless all together fail alike. */
+async function dropInputs(
+  inputs: readonly AnchoredMove[],
+  play: (kept: readonly AnchoredMove[]) => Promise<Trial | null>,
+): Promise<Trial | null> {
+  let kept = inputs;
+  let best = await play(kept);
+  if (best === null) return null;
 
-  constructor(failure: Failure) {
-    this.failure = failure;
-  }
-
-  get isSpent(): boolean {
-    return this.cost >= MAX_COST || this.failure.isOutOfTime?.() === true;
-  }
-
-  async play(schedule: Schedule, script: Script): Promise<Trial | null> {
-    if (this.isSpent || schedule.parameters.servers < this.failure.minServers) return null;
-    return this.#count(await this.failure.play(schedule, script, this.#patience));
-  }
-
-  async explore(plan: Plan): Promise<Trial | null> {
-    const { start } = plan;
-    // More than three servers need more moves, and fewer often cannot fail.
-    const servers = Math.min(start.parameters.servers, Math.max(3, this.failure.minServers));
-    const small = { ...start, parameters: withSize(start.parameters, servers) };
-    const smallPlan = start.moves.length === 0 ? { ...plan, start: small } : plan;
-    return this.#count(await this.failure.explore(smallPlan, this.#patience));
-  }
-
-  /** Repeats an uncertain trial with the usual time for progress, even if the budget is spent. */
-  async confirm(trial: Trial): Promise<Trial | null> {
-    if (trial.isCertain) return trial;
-    const { schedule } = trial;
-    return this.#count(await this.failure.play(schedule, () => schedule.moves, "full"));
-  }
-
-  /** Gives progress more time from now on. @returns false if it has all already */
-  beMorePatient(): boolean {
-    const next = PATIENCES[PATIENCES.indexOf(this.#patience) + 1];
-    this.#patience = next ?? this.#patience;
-    return next !== undefined;
-  }
-
-  #count(trial: Trial): Trial | null {
-    this.cost += trial.cost;
-    return trial.failsAlike ? trial : null;
-  }
+  const tryFewer = async (fewer: readonly AnchoredMove[]) => {
+    const trial = await play(fewer);
+    if (trial !== null) [kept, best] = [fewer, trial];
+    return trial !== null;
+  };
+  for (const type of new Set(inputs.map(({ move }) => move.type)))
+    await tryFewer(kept.filter(({ move }) => move.type !== type));
+  for (let size = Math.floor(kept.length / 2); size >= 1; size = Math.floor(size / 2))
+    for (let start = 0; start < kept.length; )
+      if (!(await tryFewer(kept.toSpliced(start, size)))) start += size;
+  return best;
 }
 
 /** Makes one failed run simpler, pass by pass. */
@@ -142,6 +121,8 @@ class Shrinker {
   readonly #trials: Trials;
   #best: Trial;
   #moves: AnchoredMove[];
+  /** The parts of the best run that do not fail alike. */
+  readonly #tried = new Set<string>();
 
   constructor(trials: Trials, long: Trial) {
     this.#trials = trials;
@@ -150,53 +131,49 @@ class Shrinker {
   }
 
   /**
-   * Makes passes until none removes a move. Trials give progress little time, so each result is
-   * confirmed with the full time. If that fails, it goes back to the last `certain` run, and is
-   * more patient.
+   * Makes passes until none removes a move. Trials give progress little time, so the result is
+   * confirmed with the full time. If that fails, the passes begin again with more patience.
    */
   async shrink(): Promise<Trial> {
     const trials = this.#trials;
-    let certain = this.#best;
-    const { schedule } = certain;
-    // Find the least patience with which the unchanged run fails alike.
-    while (certain.waitsForProgress && !(await trials.play(schedule, () => schedule.moves)))
-      if (trials.isSpent || !trials.beMorePatient()) break;
-    for (;;) {
-      const before = this.#moves.length;
-      await this.#makePasses();
-      // The passes have found nothing simpler.
-      if (this.#best === certain) break;
-      const confirmed = await trials.confirm(this.#best);
-      if (confirmed === null && !trials.beMorePatient()) break;
-      certain = confirmed ?? certain;
+    const certain = this.#best;
+    await trials.findPatience(certain);
+
+    do {
       this.#take(certain);
-      // A result that was not confirmed is undone, and the passes are made again with more
-      // patience.
-      if (confirmed !== null && lengthOf(certain) === before) break;
-    }
-    this.#take(certain);
-    await this.#numberServersInOrder();
-    return (await trials.confirm(this.#best)) ?? certain;
+      for (let before = Infinity; this.#moves.length < before; ) {
+        before = this.#moves.length;
+        await this.#makePasses();
+      }
+      await this.#numberServersInOrder();
+
+      const confirmed = await trials.confirm(this.#best);
+      if (confirmed !== null) return confirmed;
+    } while (trials.beMorePatient());
+    return certain;
   }
 
-  /**
-   * Tries the passes that remove moves. Only if none does, it tries other settings and simpler
-   * moves.
-   */
+  /** Tries the passes that remove moves. Only if none does, it tries more settings and simpler moves. */
   async #makePasses(): Promise<void> {
     const before = this.#moves.length;
-    // A lack of progress has no last move to blame, and may need no move at all.
-    await this.#tryFewer(this.#best.waitsForProgress ? [] : causesOfLast(this.#moves), "skip");
-    await this.#dropServers();
+    await this.#dropUnrelated();
+    await this.#tryOtherSettings(FIRST_SETTINGS);
     await this.#dropEarlyFaults();
     await this.#dropPieces();
     if (this.#moves.length < before) return;
-    await this.#tryOtherSettings();
+    await this.#tryOtherSettings(OTHER_SETTINGS);
     await this.#simplifyMoves();
+  }
+
+  async #dropUnrelated(): Promise<void> {
+    // A lack of progress has no last move to blame, and may need no move at all.
+    await this.#tryFewer(this.#best.waitsForProgress ? [] : causesOfLast(this.#moves), "skip");
+    await this.#dropServers();
   }
 
   #take(trial: Trial): void {
     this.#best = trial;
+    this.#tried.clear();
     this.#moves = anchoredMovesOf(trial.records);
   }
 
@@ -210,6 +187,11 @@ class Shrinker {
 
   async #tryFewer(fewer: readonly AnchoredMove[], withoutSender: WithoutSender): Promise<boolean> {
     if (fewer.length === this.#moves.length) return false;
+    if (!this.#best.waitsForProgress && isOnlyCutShort(fewer, this.#moves)) return false;
+
+    const key = `${withoutSender} ${fewer.map(({ id }) => id)}`;
+    if (this.#tried.has(key)) return false;
+    this.#tried.add(key);
     return await this.#try(this.#best.schedule, scriptOf(fewer, withoutSender));
   }
 
@@ -240,17 +222,9 @@ class Shrinker {
       // The first calm network with which the run still fails is the only one that is shrunk.
       const cut = moves.length - tail;
       for (const calm of [{}, ...this.#servers().map((cutOff) => ({ cutOff }))]) {
-        let list = [...calmInputsOf(moves.slice(0, cut), calm), ...moves.slice(cut)];
-        let best = await play(list);
+        const inputs = calmInputsOf(moves.slice(0, cut), calm);
+        const best = await dropInputs(inputs, (kept) => play([...kept, ...moves.slice(cut)]));
         if (best === null) continue;
-        for (let size = Math.floor(list.length / 2); size >= 1; size = Math.floor(size / 2)) {
-          for (let start = 0; start < list.length; ) {
-            const fewer = list.toSpliced(start, size);
-            const trial: Trial | null = await play(fewer);
-            if (trial === null) start += size;
-            else [list, best] = [fewer, trial];
-          }
-        }
         if (lengthOf(best) < moves.length) this.#take(best);
         return;
       }
@@ -277,10 +251,10 @@ class Shrinker {
   }
 
   /** With other settings, a Raft may write at once, or send more entries in one message. */
-  async #tryOtherSettings(): Promise<void> {
+  async #tryOtherSettings(count: number): Promise<void> {
     const { adapter } = this.#best.schedule;
     if (adapter === undefined || !this.#trials.failure.hasSettings) return;
-    for (let other = 1; other <= OTHER_SETTINGS && this.#moves.length > READABLE_MOVES; other++) {
+    for (let other = 1; other <= count && this.#moves.length > FEW_MOVES; other++) {
       const seed = scatter(adapter.seed, other) >>> (32 - SEED_BITS);
       const schedule = { ...this.#best.schedule, adapter: { ...adapter, seed } };
       await this.#try(schedule, scriptOf(this.#moves, "takeLatest"));

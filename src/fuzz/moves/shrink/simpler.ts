@@ -33,6 +33,14 @@ export function causesOfLast(moves: readonly AnchoredMove[]): AnchoredMove[] {
   return causes.reverse();
 }
 
+/** A run ends at its first failure. So its beginning alone needs no trial. */
+export function isOnlyCutShort(
+  fewer: readonly AnchoredMove[],
+  all: readonly AnchoredMove[],
+): boolean {
+  return fewer.every((each, position) => each === all[position]);
+}
+
 /** Only the inputs among some moves, with a calm network after each. */
 export function calmInputsOf(moves: readonly AnchoredMove[], calm: Calm = {}): AnchoredMove[] {
   return moves.flatMap((each) => {

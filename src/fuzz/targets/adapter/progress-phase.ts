@@ -55,13 +55,24 @@ async function expectProgress(phase: Phase): Promise<void> {
     await expectChange(phase);
     await phase.expectCatchUp();
   }
-  // This holds once the longest election timeout has passed without an election.
-  await phase.expect("LeadersStay", () =>
-    run.now - run.lastElectionAt > run.electionTimeout
-      ? null
-      : "election timers still elapse. A leader must send heartbeats, and they must reset the timer",
-  );
+  await expectStay(phase);
   if (hasTransfers && !world.skips.skipDemand("TransfersComplete")) await expectTransfers(phase);
+}
+
+/** This holds once the longest election timeout has passed without an election. */
+function expectStay(phase: Phase): Promise<void> {
+  const { world, run } = phase;
+  let leaderlessAt = 0;
+  return phase.expect("LeadersStay", () => {
+    // Older schedules and the lab do not demand that a leader is there in that time.
+    if (world.demandsLastEntry && run.leader === undefined) leaderlessAt = run.now;
+
+    if (run.now - run.lastElectionAt <= run.electionTimeout)
+      return "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
+    return run.now - leaderlessAt > run.electionTimeout
+      ? null
+      : "each leader steps down, although all its messages are answered";
+  });
 }
 
 /**

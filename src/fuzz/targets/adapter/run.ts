@@ -129,12 +129,13 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   const random = new Random(~plan.choices);
   // The lab's grades rest on runs that try each minority. A schedule of the corpus gets that too.
   const isExhaustive = subject.extraChecker !== undefined || plan.newMoves === 0;
+  const seeksStall = !isExhaustive && short?.hasDown !== null && !subject.seeksHarm;
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
       if (scheduler.endsEarly()) return;
-      if (!isExhaustive && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0)
+      if (seeksStall && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0)
         return;
     }
   };
