@@ -48,7 +48,7 @@ export const COMMON_OPTIONS = {
   "runs N": "number of runs (200; 500 with --forget; up to 2000 with --exec, by its offers)",
   "for DURATION": "search for this long, on all cores: 90s, 10m, 1h30m",
   "workers N": "processes that make runs (1; all cores with --for); the result is the same",
-  "keep-going": `continue after a failure, and end with a table of all causes, the harmful ones
+  "keep-going": `continue after a failure, and end with a table of the causes, the harmful ones
     first. --for then includes shrinking and the search for harm`,
   "corpus DIR":
     "begin with the schedules in this folder, and keep there those that reach something new",

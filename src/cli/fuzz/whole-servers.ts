@@ -163,16 +163,21 @@ function passText(summary: Totals): string {
     `nothing went wrong in ${counted(runs, "run")} of whole servers`,
     ...undecided.map((run) => `The history of ${run} is too large to check for linearizability.`),
     `Clients got ${counted(answered, "answer")}. The spec allows all ${counted(checkedEvents, "step")} of the ${counted(tracedRuns, "traced run")}.`,
-    `The operator's tasks:\n${countsTable(tasks)}`,
-    `The operations that were drawn:\n${countsTable(summary.operations)}`,
-    `The faults that occurred:\n${countsTable(summary.faults)}`,
-    `What the servers did about bad disks:\n${countsTable(summary.outcomes)}`,
-    `The servers kept the contract of a host, also in these cases:\n${countsTable(summary.hardCases)}`,
-    `Where the operator or a damaged disk left that contract:\n${countsTable(summary.outside)}`,
+    ...listCounts("The operator's tasks", tasks),
+    ...listCounts("The operations that were drawn", summary.operations),
+    ...listCounts("The faults that occurred", summary.faults),
+    ...listCounts("What the servers did about bad disks", summary.outcomes),
+    ...listCounts(
+      "The servers kept the contract of a host, also in these cases",
+      summary.hardCases,
+    ),
+    ...listCounts("Where the operator or a damaged disk left that contract", summary.outside),
   ].join("\n");
 }
 
-function countsTable(counts: Readonly<Record<string, number>>): string {
+/** A heading and its table, unless that is empty. */
+function listCounts(heading: string, counts: Readonly<Record<string, number>>): string[] {
   const rows = Object.entries(counts).sort();
-  return table(rows.map(([name, count]) => [`  ${name}`, `${count}`]));
+  if (rows.length === 0) return [];
+  return [`${heading}:`, table(rows.map(([name, count]) => [`  ${name}`, `${count}`]))];
 }

@@ -25,6 +25,7 @@ export type Flaw =
   | "never backs off"
   | "resends only with a command"
   | "commits only with entries"
+  | "always finds its quorum lost"
   | "needs s2 to commit";
 
 interface Entry {
@@ -90,6 +91,7 @@ class Server {
   #commit = 0;
   #applied = 0;
   #ticksLeft = 0;
+  #heartbeats = 0;
   #leader: string | null = null;
   #storageFails = false;
   #hasStopped = false;
@@ -265,6 +267,8 @@ class Server {
 
   #heartbeat(): void {
     this.#replicate();
+    const checksQuorum = ++this.#heartbeats % (ELECTION_TICKS + 2) === 0;
+    if (checksQuorum && this.#flaws.has("always finds its quorum lost")) this.#role = "Follower";
     if (!this.#flaws.has("resends only with a command")) return;
     for (const message of this.#sent) if ("entries" in message) message.entries = [];
   }

@@ -7,23 +7,25 @@ import type { Raft } from "./replays.ts";
 import { ELECTION, failureOf } from "./searches.ts";
 import { smallRaft } from "./small-raft.ts";
 
+function writeSchedule(moves: readonly string[], demandsLastEntry: boolean): string {
+  const adapter = { seed: 1, heals: true, staysDown: true, demandsLastEntry };
+  return JSON.stringify({
+    format: "lockstep-schedule",
+    version: 1,
+    forgotten: null,
+    dials: {},
+    adapter,
+    moves,
+  });
+}
+
 describe.each([
   ["resends only with a command", "has not committed its own last entry"],
   ["commits only with entries", "has not learned"],
 ] as const)("a Raft that %s", (flaw, problem) => {
   /** s1 leads, and the messages with its empty entry are lost. */
   const moves = [...ELECTION, "flush s2", "deliver s2 to s1 RequestVoteResponse"];
-  const write = (demandsLastEntry: boolean) => {
-    const adapter = { seed: 1, heals: true, staysDown: true, demandsLastEntry };
-    return JSON.stringify({
-      format: "lockstep-schedule",
-      version: 1,
-      forgotten: null,
-      dials: {},
-      adapter,
-      moves,
-    });
-  };
+  const write = (demandsLastEntry: boolean) => writeSchedule(moves, demandsLastEntry);
 
   test("fails before the next command, and the correct Raft does not", async () => {
     const { counterexample } = await failureOf(smallRaft(flaw), { replay: write(true) });
@@ -41,6 +43,15 @@ describe.each([
       verdict: "holds",
     });
   });
+});
+
+test("a leader that steps down at each check of its quorum fails, but not an older schedule", async () => {
+  const raft = () => smallRaft("always finds its quorum lost");
+  const write = (demandsLastEntry: boolean) => writeSchedule([], demandsLastEntry);
+
+  await expect(fuzzRaft(raft(), { replay: write(true) })).rejects.toThrow("LeadersStay");
+  expect((await fuzzRaft(raft(), { replay: write(false) })).verdict).toBe("holds");
+  expect((await fuzzRaft(smallRaft(), { replay: write(true) })).verdict).toBe("holds");
 });
 
 test("an offer that never works gets a question, or a note after very few runs", async () => {

@@ -1,6 +1,7 @@
 /** What a cluster must achieve in one phase without faults. */
 
 import { switchesIn } from "../../moves/scheduler/switches.ts";
+import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, Phase, type ProgressLimits } from "./phase.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";
 import { expectEachRead, expectReads } from "./progress-reads.ts";
@@ -62,16 +63,21 @@ async function expectProgress(phase: Phase): Promise<void> {
 /** This holds once the longest election timeout has passed without an election. */
 function expectStay(phase: Phase): Promise<void> {
   const { world, run } = phase;
-  let leaderlessAt = 0;
+  let [ledAt, leaderlessAt] = [0, 0];
+  let hasResigned = false;
   return phase.expect("LeadersStay", () => {
     // Older schedules and the lab do not demand that a leader is there in that time.
-    if (world.demandsLastEntry && run.leader === undefined) leaderlessAt = run.now;
+    if (world.demandsLastEntry && run.leader === undefined) {
+      leaderlessAt = run.now;
+      hasResigned ||= run.lastElectionAt < ledAt - HEARTBEAT;
+    } else {
+      ledAt = run.now;
+    }
 
-    if (run.now - run.lastElectionAt <= run.electionTimeout)
-      return "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
-    return run.now - leaderlessAt > run.electionTimeout
-      ? null
-      : "each leader steps down, although all its messages are answered";
+    if (run.now - Math.max(leaderlessAt, run.lastElectionAt) > run.electionTimeout) return null;
+    return hasResigned
+      ? "no leader lasts for an election timeout. One has stepped down before any election began"
+      : "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
   });
 }
 

@@ -30,7 +30,7 @@ export class AdapterWorld extends ClusterRecord {
   readonly needlessElections: string[] = [];
   /** Whether `LeaderIsFollowed` is demanded. The lab's grades rest on its own checks of timers. */
   demandsFollowing = this.extraChecker === undefined;
-  /** Whether `LastEntryCommits` is demanded. It would change the lab's grades. */
+  /** Whether `LastEntryCommits` is demanded, and a leader during `LeadersStay`. That would change the lab's grades. */
   demandsLastEntry = this.extraChecker === undefined;
   /** Is called after each move. */
   onMove: ((record: MoveRecord) => void) | null = null;
