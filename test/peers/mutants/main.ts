@@ -91,7 +91,7 @@ function hasSameAnswers({ id }: Mutant): boolean {
 }
 
 function describeReport({ by, calls }: Report): string {
-  return `${calls > budget.calls ? "too late: " : ""}${by}, ${calls} calls`;
+  return `${by}, ${calls} calls`;
 }
 
 tuneV8();
@@ -108,7 +108,7 @@ for (const mutant of sample) {
   console.log([mutant.id, mutant.name, result, tests, mutant.line].join("\t"));
 
   const survival = mutant.name in harmless ? "survives, harmless" : "survives";
-  const outcome = report !== null && report.calls <= budget.calls ? "reported" : survival;
+  const outcome = report !== null ? "reported" : survival;
   const key = runsTests ? `${outcome}; ${tests}` : outcome;
   totals.set(key, (totals.get(key) ?? 0) + 1);
 }

@@ -1,7 +1,6 @@
 /** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
 
 import { search } from "../../../src/fuzz/engine/search.ts";
-import type { Plan } from "../../../src/fuzz/moves/planner.ts";
 import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
 import {
   ADAPTER_SIZES,
@@ -17,9 +16,6 @@ import {
 } from "../../../src/fuzz/targets/adapter/protocol.ts";
 import { adapterParameters } from "../../../src/fuzz/targets/adapter/run.ts";
 import { TriedSenders } from "../../../src/fuzz/targets/adapter/senders.ts";
-
-/** The command makes a failing run twice. Here that is only counted, which saves much time. */
-const UNCONFIRMED: NonNullable<Plan["keepsGoing"]> = { skips: [], hasFailed: true };
 
 export interface Budget {
   readonly calls: number;
@@ -55,20 +51,11 @@ export async function searchWithin(
     const subject = { ...connected, senders: new TriedSenders(connected) };
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
     const target = adapterTarget(subject, parameters, { repeatedSeed: seed, keepsTraces: false });
-    let callsBeforeRun = calls;
-    const runner = async (plan: Plan) => {
-      callsBeforeRun = calls;
-      const run = await target.runner({ ...plan, keepsGoing: UNCONFIRMED });
-      if (run.question !== undefined) throw new AdapterError(run.question);
-      return run;
-    };
-    const found = await search({ ...target, runner }, { seed, runs: budget.calls }).catch(
-      (error: unknown) => {
-        if (error instanceof Interrupted) return null;
-        throw error;
-      },
-    );
-    if (found !== null) return { by: found.property, calls: calls + (calls - callsBeforeRun) };
+    const found = await search(target, { seed, runs: budget.calls }).catch((error: unknown) => {
+      if (error instanceof Interrupted) return null;
+      throw error;
+    });
+    if (found !== null) return { by: found.property, calls };
 
     target.reportOf([]);
     return null;

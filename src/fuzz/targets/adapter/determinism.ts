@@ -34,14 +34,19 @@ function nameOf({ records, hosts, seed }: AdapterWorld, record: MoveRecord): str
   return `Move ${number} of seed ${seed} (${describeMove(record).move})`;
 }
 
-/** Makes the same moves again. @returns a message about the first different answer, or null */
+/**
+ * Makes the same moves again.
+ *
+ * @param moves the first moves of the run. By default they leave out a phase without progress,
+ * which is long and only repeats itself
+ * @returns a message about the first different answer, or null
+ */
 export async function differenceOnRepeat(
   subject: Subject,
   world: AdapterWorld,
+  moves = scheduleOf(world).moves,
 ): Promise<string | null> {
   const { parameters, seed, hosts, extraChecker, violation } = world;
-  // This leaves out a phase without progress, which is long and only repeats itself.
-  const { moves } = scheduleOf(world);
   const records = world.records.slice(0, hosts.length + moves.length);
   const again = await replay(
     // Such clients learn from the checker's logs which replies are right.

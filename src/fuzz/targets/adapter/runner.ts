@@ -36,6 +36,8 @@ export interface RunSummary
   readonly trace: string | null;
   /** The whole run, if it failed. */
   readonly counterexample: Counterexample | null;
+  /** Whether its failure needs no second run without batches. */
+  readonly isConfirmed?: boolean;
   /** In a search that keeps going: the key of the failure's cause. */
   readonly cause?: string | null;
   /** In such a search: the checker's question, if the run has no verdict. */
@@ -49,6 +51,9 @@ export interface RunnerOptions {
   /** Which runs to certify. None by default. */
   readonly certifies?: Sampling;
 }
+
+/** In moves. A whole phase of a working cluster has fewer. */
+const CONFIRMED_OF_A_STALL = 2000;
 
 /** A run that has ended with a question. It adds nothing to the counts or to the corpus. */
 const WITHOUT_VERDICT: RunSummary = {
@@ -93,10 +98,7 @@ export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<
  */
 function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan, RunSummary> {
   const { adapter } = subject;
-  const oneAtATime: Subject = {
-    ...subject,
-    adapter: { call: (call) => adapter.call(call), takeOutput: () => adapter.takeOutput() },
-  };
+  const oneAtATime = withoutBatches(subject);
   // The lab's checker relies on the verdict of each move.
   const batched: Subject = { ...subject, checksLate: subject.extraChecker === undefined };
   let usesBatches = adapter.callAll !== undefined;
@@ -111,6 +113,7 @@ function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan
     if (!usesBatches) return await summarize(oneAtATime, plan, options);
     const first = await inBatches(plan);
     if (passes(first)) return first;
+    if (!(first instanceof AdapterError) && first.isConfirmed) return first;
     // The first failure was confirmed. A replay confirms each later one that gets a row.
     if (plan.keepsGoing?.hasFailed && !(first instanceof AdapterError)) return first;
     // After a wrong line, answers may be left in the pipe.
@@ -127,6 +130,23 @@ function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan
     if (first instanceof AdapterError) throw first;
     return first;
   };
+}
+
+function withoutBatches(subject: Subject): Subject {
+  const { adapter } = subject;
+  return {
+    ...subject,
+    checksLate: false,
+    adapter: { call: (call) => adapter.call(call), takeOutput: () => adapter.takeOutput() },
+  };
+}
+
+/** A long stall is confirmed if its beginning is the same without batches. The rest repeats itself. */
+async function confirmLongStall(subject: Subject, world: AdapterWorld): Promise<boolean> {
+  const made = world.records.flatMap(({ move }) => move ?? []);
+  const end = scheduleOf(world).moves.length + CONFIRMED_OF_A_STALL;
+  if (made.length < 2 * end) return false;
+  return (await differenceOnRepeat(withoutBatches(subject), world, made.slice(0, end))) === null;
 }
 
 /** Makes one run. @throws AdapterError if the adapter, and not its Raft, is at fault */
@@ -155,6 +175,7 @@ async function summarize(
   if (shortfall !== null && failedOnMissingWork(world)) throw new AdapterError(shortfall);
   // After any failure, the search cannot pass.
   const mayPass = !run.hasFailed && !keepsGoing?.hasFailed;
+  const needsConfirming = run.hasFailed && subject.checksLate === true && !keepsGoing?.hasFailed;
   return {
     ...run,
     ...(keepsGoing &&
@@ -176,6 +197,7 @@ async function summarize(
     counterexample: run.hasFailed
       ? { ...(await counterexampleOf(world)), warning: shortfall }
       : null,
+    isConfirmed: needsConfirming && (await confirmLongStall(subject, world)),
   };
 }
 
