@@ -27,20 +27,23 @@ const LONGEST_TAIL = 0.7;
  */
 const COST_FOR_OTHER_RUNS = 25_000;
 const FEW_MOVES = 10;
+const SMALL_GAIN = 0.1;
 /** A longer failure is worth much work to shrink it. */
 export const READABLE_MOVES = 45;
 /** A longer failure is searched for again first, because another run often fails much sooner. */
-const MANY_MOVES = 100;
+const MANY_MOVES = 200;
+/** A new run begins with at most so many moves of the failure. */
+const KEPT_MOVES = 100;
 /** That search may cost as much as this many replays of its moves, without a wait for progress. */
-const REPLAYS_FOR_A_SEARCH = 70;
+const REPLAYS_FOR_A_SEARCH = 60;
 /** In thousandths: the new runs that have the settings of a failure that is too long to read. */
 const NEAR_RATE = 650;
 /** The length of a new run. One number is drawn. */
 const NEW_MOVES = [30, 60, 100, 200];
 /** When the early faults are left out, at first this many last moves stay as they are. */
 const SHORTEST_TAIL = 12;
-/** With how many other settings a failure is tried. */
-const OTHER_SETTINGS = 60;
+/** With how many other settings a failure is tried, after each round of passes. */
+const OTHER_SETTINGS = 20;
 /** So many come before the costly passes, which then have fewer moves to try. */
 const FIRST_SETTINGS = 10;
 const OPTIONAL_TYPES = MOVE_TYPES.filter((type) => findKind(type).isOftenNeedless);
@@ -90,7 +93,7 @@ export async function shortestFailure(
 /** A start with the same settings. Some failures also need all their servers, or their first moves. */
 function startNear(schedule: Schedule, random: Random): Schedule {
   const { moves } = schedule;
-  const kept = random.happens(700) ? 0 : random.below(Math.min(MANY_MOVES, moves.length));
+  const kept = random.happens(700) ? 0 : random.below(Math.min(KEPT_MOVES, moves.length));
   return { ...schedule, moves: moves.slice(0, kept) };
 }
 
@@ -121,6 +124,7 @@ class Shrinker {
   readonly #trials: Trials;
   #best: Trial;
   #moves: AnchoredMove[];
+  #settingsTried = 0;
   /** The parts of the best run that do not fail alike. */
   readonly #tried = new Set<string>();
 
@@ -131,7 +135,7 @@ class Shrinker {
   }
 
   /**
-   * Makes passes until none removes a move. Trials give progress little time, so the result is
+   * Makes passes while they remove moves. Trials give progress little time, so the result is
    * confirmed with the full time. If that fails, the passes begin again with more patience.
    */
   async shrink(): Promise<Trial> {
@@ -141,7 +145,7 @@ class Shrinker {
 
     do {
       this.#take(certain);
-      for (let before = Infinity; this.#moves.length < before; ) {
+      for (let before = Infinity; this.#isWorthPasses(before); ) {
         before = this.#moves.length;
         await this.#makePasses();
       }
@@ -153,16 +157,21 @@ class Shrinker {
     return certain;
   }
 
-  /** Tries the passes that remove moves. Only if none does, it tries more settings and simpler moves. */
+  /** Passes cost the square of the length. So a long run gets no more after a small gain. */
+  #isWorthPasses(before: number): boolean {
+    const { length } = this.#moves;
+    return length < before && (length <= READABLE_MOVES || length <= (1 - SMALL_GAIN) * before);
+  }
+
+  /** Tries the passes that remove moves. Only if none does, it tries simpler moves. */
   async #makePasses(): Promise<void> {
     const before = this.#moves.length;
     await this.#dropUnrelated();
     await this.#tryOtherSettings(FIRST_SETTINGS);
     await this.#dropEarlyFaults();
     await this.#dropPieces();
-    if (this.#moves.length < before) return;
     await this.#tryOtherSettings(OTHER_SETTINGS);
-    await this.#simplifyMoves();
+    if (this.#moves.length === before) await this.#simplifyMoves();
   }
 
   async #dropUnrelated(): Promise<void> {
@@ -255,7 +264,7 @@ class Shrinker {
     const { adapter } = this.#best.schedule;
     if (adapter === undefined || !this.#trials.failure.hasSettings) return;
     for (let other = 1; other <= count && this.#moves.length > FEW_MOVES; other++) {
-      const seed = scatter(adapter.seed, other) >>> (32 - SEED_BITS);
+      const seed = scatter(adapter.seed, ++this.#settingsTried) >>> (32 - SEED_BITS);
       const schedule = { ...this.#best.schedule, adapter: { ...adapter, seed } };
       await this.#try(schedule, scriptOf(this.#moves, "takeLatest"));
     }

@@ -1,5 +1,6 @@
 /** Turns a failure of another Raft into a short counterexample. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Schedule } from "../../moves/schedule.ts";
 import { parseSchedule } from "../../moves/schedule-file.ts";
 import { explain, type Find } from "../../moves/shrink/explain.ts";
@@ -133,7 +134,14 @@ async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFa
     return { counterexample: await counterexampleOf(world) };
   const warning = await differenceOnRepeat(subject, world);
   if (warning !== null) return { counterexample: { ...(await counterexampleOf(world)), warning } };
+
+  let latest = world;
+  const onAlike = (alike: AdapterWorld) => {
+    latest = alike;
+    best?.offer(alike);
+  };
   const counterexampleFor = async (short: Schedule) => {
+    if (await needsNoReplay(subject, latest, short)) return await counterexampleOf(latest);
     for (const schedule of [short, scheduleOf(world)]) {
       await subject.adapter.takeOutput();
       const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
@@ -141,5 +149,11 @@ async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFa
     }
     return { ...(await counterexampleOf(world)), warning: DID_NOT_REPEAT };
   };
-  return { failure: failureOf(subject, world, { onAlike: best?.offer }), counterexampleFor };
+  return { failure: failureOf(subject, world, { onAlike }), counterexampleFor };
+}
+
+/** A replay of a stall is long. It would only show which call has printed what. */
+async function needsNoReplay({ adapter }: Subject, made: AdapterWorld, schedule: Schedule) {
+  if (!schedule.adapter?.heals || !isDeepStrictEqual(scheduleOf(made), schedule)) return false;
+  return made.records.every(({ output }) => !output) && (await adapter.takeOutput()) === "";
 }
