@@ -12,6 +12,7 @@ export const RELEASES = Object.entries({
   "0.5.0": "b7a5161",
   "0.6.0": "b662354",
   "0.7.0": "ff6dbd6",
+  "0.8.0": "b74dcc1",
 });
 
 /** A shallow clone lacks the releases. */
