@@ -26,6 +26,14 @@ export class PeerLimits {
       .find((limit) => hasMajority(this.#core, (voter) => this.#read(voter, owner) === limit));
   }
 
+  /** Such as "s2 has 10", for each peer whose value `differs` accepts. */
+  describe(owner: Opening["owner"], differs: (limit: number) => boolean): readonly string[] {
+    return this.#core.peers.flatMap((peer) => {
+      const limit = this.#read(peer, owner);
+      return limit !== undefined && differs(limit) ? `${peer} has ${limit}` : [];
+    });
+  }
+
   #read(id: ServerId, owner: Opening["owner"]): number | undefined {
     const peer = id === this.#core.id ? null : this.#findPeer(id);
     // A peer that is away may have been corrected since.

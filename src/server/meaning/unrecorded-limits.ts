@@ -26,12 +26,25 @@ export interface LimitOptions {
   readonly log: Log;
 }
 
+/** Nobody has recorded the earlier value. Each of these is only evidence of it. */
+const SOURCES = {
+  majority: "most voters",
+  start: "this server's server.json",
+  leader: "the leader alone, which may be the one that is wrong",
+  record: "a later entry",
+} as const;
+
+interface Evidence {
+  readonly limit: number;
+  readonly source: keyof typeof SOURCES;
+}
+
 /** For each fault: the limits that the next start must have. */
 const DEMANDED = new WeakMap<Error, SessionLimits>();
 
 /**
- * The limits to keep after a server has stopped for another `maxSessions`. Without them, its next
- * start would look like an upgrade, and would believe its own value.
+ * The limits to keep after a majority has stopped a server. Its next start would otherwise believe
+ * its own value. No weaker evidence is kept, or one wrong server could lock a right one out.
  */
 export function findDemandedLimits(error: unknown): SessionLimits | undefined {
   return error instanceof Error ? DEMANDED.get(error) : undefined;
@@ -50,6 +63,9 @@ export class UnrecordedLimits {
   #openWithoutRecord = { SessionMachine: 0, KeyValueMachine: 0 };
   /** Where the search for the next record goes on. */
   readonly #searched = { SessionMachine: 0, KeyValueMachine: 0 };
+
+  /** The peers with another value, as they were last logged. */
+  readonly #logged = { SessionMachine: "", KeyValueMachine: "" };
 
   constructor(options: LimitOptions) {
     this.#options = options;
@@ -79,12 +95,8 @@ export class UnrecordedLimits {
     const open = ++this.#open[owner];
     if (limit !== null) return;
 
-    const { known, peers, log } = this.#options;
-    const earlier =
-      peers?.findOfMajority(owner) ??
-      known[owner] ??
-      peers?.findOfLeader(owner) ??
-      this.#findNextRecord(owner, index);
+    const { log } = this.#options;
+    const earlier = this.#findEvidence(owner, index);
     this.#openWithoutRecord[owner] = open;
     if (earlier === null) {
       const message =
@@ -93,7 +105,8 @@ export class UnrecordedLimits {
     } else {
       this.#assertSameData(owner, earlier);
     }
-    this.needed[owner] = earlier ?? own;
+    // The peers get this value, and must not count that of the leader twice.
+    this.needed[owner] = earlier === null || earlier.source === "leader" ? own : earlier.limit;
     this.lastIndex = index;
   }
 
@@ -107,17 +120,55 @@ export class UnrecordedLimits {
     if (this.lastIndex <= snapshotIndex) return;
     for (const owner of OWNERS) {
       const agreed = this.#options.peers?.findOfMajority(owner);
-      if (agreed !== undefined) this.#assertSameData(owner, agreed);
+      if (agreed !== undefined) this.#assertSameData(owner, { limit: agreed, source: "majority" });
+      this.#logDisagreement(owner);
     }
   }
 
-  #assertSameData(owner: Owner, earlier: number): void {
-    const own = this.#options.own[owner] ?? earlier;
-    if (earlier === own || this.#openWithoutRecord[owner] <= Math.min(own, earlier)) return;
+  /** The strongest that there is. */
+  #findEvidence(owner: Owner, index: Index): Evidence | null {
+    const { known, peers } = this.#options;
+    const from = (source: Evidence["source"], limit: number | null = null) =>
+      limit === null ? null : { limit, source };
+    return (
+      from("majority", peers?.findOfMajority(owner)) ??
+      from("start", known[owner]) ??
+      from("leader", peers?.findOfLeader(owner)) ??
+      from("record", this.#findNextRecord(owner, index))
+    );
+  }
 
-    const fault = describeChange(earlier, own);
-    DEMANDED.set(fault, { ...this.inUse, [owner]: earlier });
+  #mayGiveOtherData(owner: Owner, limit: number): boolean {
+    const own = this.#options.own[owner] ?? limit;
+    return limit !== own && this.#openWithoutRecord[owner] > Math.min(own, limit);
+  }
+
+  #assertSameData(owner: Owner, earlier: Evidence): void {
+    if (!this.#mayGiveOtherData(owner, earlier.limit)) return;
+
+    const fault = describeChange(earlier, this.#options.own[owner]);
+    if (earlier.source === "majority")
+      DEMANDED.set(fault, { ...this.inUse, [owner]: earlier.limit });
     throw fault;
+  }
+
+  /** Without a majority against it, a server cannot know who is wrong. So both sides say it. */
+  #logDisagreement(owner: Owner): void {
+    const { own, peers, log } = this.#options;
+    const others = (peers?.describe(owner, (it) => this.#mayGiveOtherData(owner, it)) ?? []).join(
+      ", ",
+    );
+    if (others === "" || others === this.#logged[owner]) return;
+
+    this.#logged[owner] = others;
+    const remedy =
+      "restart those that lack the value from before the upgrade, before they take a snapshot";
+    const fields = { maxSessions: own[owner] ?? null, others, remedy };
+    log(
+      "error",
+      "the servers replay old sessions with different maxSessions, so their data may differ",
+      fields,
+    );
   }
 
   /** Null also if the state machine declares no limit for that opening. */
@@ -140,11 +191,16 @@ export class UnrecordedLimits {
   }
 }
 
-function describeChange(earlier: number, own: number): StateMachineFault {
+function describeChange(
+  { limit: earlier, source }: Evidence,
+  own: number | undefined,
+): StateMachineFault {
   return new StateMachineFault(
     `maxSessions has changed from ${earlier} to ${own}, but the log has sessions that were opened without a record of it, as before release 0.8.0. ` +
-      "They need the value that the cluster had then. " +
+      `They need the value that the cluster had then. The ${earlier} comes from ${SOURCES[source]}. ` +
       `If that was ${earlier}, start with it, call takeSnapshot on all servers, and then change it. ` +
-      `If it was ${own}, set the state machine's sessionLimits to {} until it has a snapshot`,
+      (source === "leader"
+        ? `If it was ${own}, correct the leader, and start this server again`
+        : `If it was ${own}, set the state machine's sessionLimits to {} until it has a snapshot`),
   );
 }

@@ -50,8 +50,10 @@ test("a leader that steps down at each check of its quorum fails, but not an old
   const write = (demandsLastEntry: boolean) => writeSchedule([], demandsLastEntry);
 
   await expect(fuzzRaft(raft(), { replay: write(true) })).rejects.toThrow("LeadersStay");
-  expect((await fuzzRaft(raft(), { replay: write(false) })).verdict).toBe("holds");
-  expect((await fuzzRaft(smallRaft(), { replay: write(true) })).verdict).toBe("holds");
+  expect((await fuzzRaft(raft(), { replay: write(false) })).notes.join()).toContain("stepped down");
+  expect((await fuzzRaft(smallRaft(), { replay: write(true) })).notes.join()).not.toContain(
+    "stepped down",
+  );
 });
 
 test("an offer that never works gets a question, or a note after very few runs", async () => {

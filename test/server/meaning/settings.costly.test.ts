@@ -339,8 +339,8 @@ test("a stub of a snapshot does not replace an upgraded log", async () => {
   expect(leader.status().snapshotIndex).toBe(0);
 });
 
-/** s1 and s2 are upgraded with their limit of 10. s3 is down, and no entry records the limit. */
-async function upgradeTwo({ isThirdBehind }: { isThirdBehind: boolean }): Promise<void> {
+/** s1 and s2 are upgraded from a limit of 10. s3 is down, and no entry records the limit. */
+async function upgradeTwo({ isThirdBehind = true, ofLeader = 10 }): Promise<void> {
   await prepare(3);
   const old = await load("ff6dbd6");
   const makeOld = () => new old.SessionMachine(new Register(), { maxSessions: 10 });
@@ -355,19 +355,36 @@ async function upgradeTwo({ isThirdBehind }: { isThirdBehind: boolean }): Promis
 
   await cluster.stop("s1");
   await start("s2", withLimit(10));
-  await lead(withLimit(10));
+  await lead(withLimit(ofLeader));
 }
 
+test("a leader with a wrong limit is logged, locks no voter out, and stops before a majority", async () => {
+  await upgradeTwo({ ofLeader: 2 });
+  const leader = cluster.running.get("s1");
+  await until(() => hasLogged("their data may differ") || null);
+
+  expect((await (await start("s3", withLimit(10))).stopped)?.message).toContain("the leader alone");
+  await start("s3", withLimit(10));
+  expect((await leader?.stopped)?.message).toContain("The 10 comes from most voters");
+
+  const inner = new Register();
+  await lead(withLimit(10, inner));
+  expect(inner.commands).toHaveLength(6);
+});
+
 test.each([
-  { name: "was behind", isThirdBehind: true, isMajorityUp: true },
-  { name: "was behind, and hears only the leader,", isThirdBehind: true, isMajorityUp: false },
-  { name: "has all entries", isThirdBehind: false, isMajorityUp: true },
+  { name: "was behind", isThirdBehind: true },
+  { name: "has all entries", isThirdBehind: false },
 ])("a voter that $name runs only with the cluster's old limit", async (how) => {
   await upgradeTwo(how);
-  if (!how.isMajorityUp) await cluster.stop("s2");
 
   expect((await (await start("s3", withLimit(2))).stopped)?.message).toContain("from 10 to 2");
-  await expect(start("s3", withLimit(2))).rejects.toThrow("from 10 to 2");
+  // If it had heard only the leader, it starts again, until it hears the majority.
+  const again = await start("s3", withLimit(2)).then(
+    ({ stopped }) => stopped,
+    (error: Error) => error,
+  );
+  expect(again?.message).toContain("from 10 to 2");
 
   const inner = new Register();
   await start("s3", withLimit(10, inner));

@@ -14,6 +14,7 @@ import type {
 } from "./counterexample-types.ts";
 import { listOtherRules } from "./harm-rules.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
+import { RESIGNS } from "./progress-phase.ts";
 import { excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
@@ -87,7 +88,10 @@ function hasLine({ lines = [] }: MoveRecord, line: number | undefined): boolean 
  * counterexample shows.
  */
 function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: number) {
-  const faultFree = numbered.records.slice(movesBefore).filter((each) => !isSilentTick(each));
+  const changesRole = findRoleChanges(numbered.records);
+  const faultFree = numbered.records
+    .slice(movesBefore)
+    .filter((each) => changesRole.has(each) || !isSilentTick(each));
   const hasLoop = !["TransfersGoToVoters", LEADER_IS_FOLLOWED].includes(
     world.violation?.property ?? "",
   );
@@ -131,6 +135,10 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
       : withMovesForLines(renumber(excerpt(text, LONG_EXCERPT), indexes.shifts), moveAt);
   // The lab's checker may know the usual mistake behind a violation. Its words then come first.
   const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
+  // Where leaders resign, the elections that repeat are not the cause.
+  const repeated = violation?.explanation.includes(RESIGNS)
+    ? []
+    : (end?.loop.all ?? finalRepeatOf(records, moves));
   return {
     seed: world.seed,
     servers: world.hosts.length,
@@ -144,7 +152,7 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     ...(violation?.advice !== undefined && { advice: violation.advice }),
     moves,
     ending: end?.ending ?? null,
-    diagnosis: likely?.diagnosis ?? diagnosisOf(end?.loop.all ?? finalRepeatOf(records, moves)),
+    diagnosis: likely?.diagnosis ?? diagnosisOf(repeated),
     firstWrongStep:
       firstWrongStep && likely ? { ...firstWrongStep, instead: likely.instead } : firstWrongStep,
     pictures: picturesOf(world, new Set(shown), indexes),
@@ -189,6 +197,18 @@ function harmOf(
     alsoBroken: listOtherRules(trace),
     schedule,
   };
+}
+
+function findRoleChanges(records: readonly MoveRecord[]): ReadonlySet<MoveRecord> {
+  const roles = new Map<string, string>();
+  const changes = new Set<MoveRecord>();
+  for (const record of records) {
+    const { host, state } = record;
+    if (state === undefined) continue;
+    if (state.role !== (roles.get(host.id) ?? "Follower")) changes.add(record);
+    roles.set(host.id, state.role);
+  }
+  return changes;
 }
 
 function isSilentTick({ move, sent = [], pendingWrites = 0 }: MoveRecord): boolean {

@@ -50,12 +50,29 @@ export class ElectionWatch {
     const before = this.#states.get(host) ?? host.state;
     this.#states.set(host, host.state);
 
+    if (before.role === "Leader" && !host.leads) this.#noteResignation(record, now);
+
     const leadership = this.#followLeadership(leader, now);
     if (leadership === null || host === leader) return;
 
     if (!campaignsByTimer(record, before)) noteContact(leadership, record, now);
     else if (before.term <= leadership.term && this.#isNeedless(host, leadership, now))
       this.#report(host, leadership, now);
+  }
+
+  /** An earlier check of the quorum may still count the time with faults. */
+  #noteResignation({ host, move }: MoveRecord, now: number): void {
+    const isByTimer = move?.type === "tick" || move?.type === "heartbeat";
+    const isVoter = this.#world.members
+      .lastInLog(host)
+      .voterSets.every((all) => all.includes(host.id));
+    if (!isByTimer || !isVoter || host.mayStop || now <= 2 * this.#times.toReach) return;
+    if (host !== this.#leadership?.leader) return;
+
+    this.#world.noteProgress(
+      "resignation",
+      "Without faults, a leader stepped down at its own timer. If that is no design of yours, suspect its check of the quorum",
+    );
   }
 
   #followLeadership(leader: AdapterHost | undefined, since: number): Leadership | null {

@@ -11,6 +11,9 @@ import type { AdapterWorld } from "./world.ts";
 /** A storm may have so many times the messages with which it counts as one. */
 const LONGEST_STORM = 5;
 
+export const RESIGNS =
+  "no leader lasts for an election timeout. One has stepped down before any election began";
+
 /** Runs one phase without faults. It ends early if a server stops. */
 export async function checkPhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
   const phase = new Phase(world, limits);
@@ -76,7 +79,7 @@ function expectStay(phase: Phase): Promise<void> {
 
     if (run.now - Math.max(leaderlessAt, run.lastElectionAt) > run.electionTimeout) return null;
     return hasResigned
-      ? "no leader lasts for an election timeout. One has stepped down before any election began"
+      ? RESIGNS
       : "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
   });
 }
