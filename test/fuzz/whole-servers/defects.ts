@@ -14,7 +14,7 @@ const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
   "settings: a leader does not record maxSessions": [
     at("meaning/recorder", "this.#addLimit(command)", "command"),
-    at("meaning/unrecorded-limits", "earlier !== own", "false"),
+    at("meaning/unrecorded-limits", "limit !== own", "false"),
   ],
   "settings: a new server applies an upgraded log with its own maxSessions": [
     at("meaning/unrecorded-limits", "if (limit !== null) return;", "return;"),

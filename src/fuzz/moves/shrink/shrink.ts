@@ -21,21 +21,17 @@ const SEED_BITS = 20;
 /** When the early faults are left out, at most this share of the moves stays as it is. */
 const LONGEST_TAIL = 0.7;
 
-/**
- * Other runs are tried up to this cost, even if the failure can be read already. A Raft with
- * settings needs none: other settings save more moves, at a tenth of the cost.
- */
+/** Other runs are tried up to this cost, even if the failure can be read already. */
 const COST_FOR_OTHER_RUNS = 25_000;
 const FEW_MOVES = 10;
-const SMALL_GAIN = 0.1;
+/** Below this, other runs mostly gain by their settings, and those were tried at far less cost. */
+const FEW_MOVES_WITH_SETTINGS = 20;
 /** A longer failure is worth much work to shrink it. */
 export const READABLE_MOVES = 45;
 /** A longer failure is searched for again first, because another run often fails much sooner. */
-const MANY_MOVES = 200;
-/** A new run begins with at most so many moves of the failure. */
-const KEPT_MOVES = 100;
+const MANY_MOVES = 100;
 /** That search may cost as much as this many replays of its moves, without a wait for progress. */
-const REPLAYS_FOR_A_SEARCH = 60;
+const REPLAYS_FOR_A_SEARCH = 70;
 /** In thousandths: the new runs that have the settings of a failure that is too long to read. */
 const NEAR_RATE = 650;
 /** The length of a new run. One number is drawn. */
@@ -46,6 +42,8 @@ const SHORTEST_TAIL = 12;
 const OTHER_SETTINGS = 20;
 /** So many come before the costly passes, which then have fewer moves to try. */
 const FIRST_SETTINGS = 10;
+/** So many more come before a failure stays too long to read. */
+const LAST_SETTINGS = 40;
 const OPTIONAL_TYPES = MOVE_TYPES.filter((type) => findKind(type).isOftenNeedless);
 
 const lengthOf = ({ schedule }: Trial) => schedule.moves.length;
@@ -80,9 +78,9 @@ export async function shortestFailure(
     best = (await otherFailure(lengthOf(best))) ?? best;
   best = await new Shrinker(trials, best).shrink();
   // Another run may shrink further, even if it is longer at first.
-  const costIfReadable = failure.hasSettings ? 0 : COST_FOR_OTHER_RUNS;
-  const maxCost = () => (lengthOf(best) > READABLE_MOVES ? MAX_COST : costIfReadable);
-  while (lengthOf(best) > FEW_MOVES && trials.cost < maxCost() && !trials.isSpent) {
+  const few = failure.hasSettings ? FEW_MOVES_WITH_SETTINGS : FEW_MOVES;
+  const maxCost = () => (lengthOf(best) > READABLE_MOVES ? MAX_COST : COST_FOR_OTHER_RUNS);
+  while (lengthOf(best) > few && trials.cost < maxCost() && !trials.isSpent) {
     const other = await otherFailure(Number.POSITIVE_INFINITY);
     const short = other === null ? best : await new Shrinker(trials, other).shrink();
     if (sizeOf(short.schedule) < sizeOf(best.schedule)) best = short;
@@ -93,7 +91,7 @@ export async function shortestFailure(
 /** A start with the same settings. Some failures also need all their servers, or their first moves. */
 function startNear(schedule: Schedule, random: Random): Schedule {
   const { moves } = schedule;
-  const kept = random.happens(700) ? 0 : random.below(Math.min(KEPT_MOVES, moves.length));
+  const kept = random.happens(700) ? 0 : random.below(Math.min(MANY_MOVES, moves.length));
   return { ...schedule, moves: moves.slice(0, kept) };
 }
 
@@ -145,7 +143,7 @@ class Shrinker {
 
     do {
       this.#take(certain);
-      for (let before = Infinity; this.#isWorthPasses(before); ) {
+      for (let before = Infinity; this.#moves.length < before; ) {
         before = this.#moves.length;
         await this.#makePasses();
       }
@@ -157,12 +155,6 @@ class Shrinker {
     return certain;
   }
 
-  /** Passes cost the square of the length. So a long run gets no more after a small gain. */
-  #isWorthPasses(before: number): boolean {
-    const { length } = this.#moves;
-    return length < before && (length <= READABLE_MOVES || length <= (1 - SMALL_GAIN) * before);
-  }
-
   /** Tries the passes that remove moves. Only if none does, it tries simpler moves. */
   async #makePasses(): Promise<void> {
     const before = this.#moves.length;
@@ -171,7 +163,10 @@ class Shrinker {
     await this.#dropEarlyFaults();
     await this.#dropPieces();
     await this.#tryOtherSettings(OTHER_SETTINGS);
-    if (this.#moves.length === before) await this.#simplifyMoves();
+    if (this.#moves.length < before) return;
+
+    if (before > READABLE_MOVES) await this.#tryOtherSettings(LAST_SETTINGS);
+    await this.#simplifyMoves();
   }
 
   async #dropUnrelated(): Promise<void> {

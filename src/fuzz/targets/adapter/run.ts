@@ -129,7 +129,7 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   const random = new Random(~plan.choices);
   // The lab's grades rest on runs that try each minority. A schedule of the corpus gets that too.
   const isExhaustive = subject.extraChecker !== undefined || plan.newMoves === 0;
-  const seeksStall = !isExhaustive && short?.hasDown !== null && !subject.seeksHarm;
+  const seeksStall = !isExhaustive && short?.hasDown !== null;
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
