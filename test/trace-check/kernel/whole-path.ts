@@ -14,7 +14,7 @@ export type Checker = typeof calls & typeof executions & typeof wire & typeof ca
 
 export const REAL: Checker = { ...calls, ...executions, ...wire, ...canonical };
 
-const MODULES = ["calls", "executions", "wire", "read/mapping/canonical"];
+const MODULES = ["checks/calls", "checks/wire", "run/executions", "read/mapping/canonical"];
 
 /** Checks a trace while some edits are switched on. `reached` gets those whose places it passes. */
 export type ChangedCheck = (
