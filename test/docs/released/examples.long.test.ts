@@ -22,13 +22,20 @@ const NOT_RUN = {
   "searches or proves for long":
     /^(model|start|bench|cluster|compile)|^prove(?! AnySize)|\.cfg|^replay .*(MyModel|behaviours)/,
   "needs the reader's own work":
-    /^exercise|^lab (test|grade)|--(maelstrom|labrpc|replay|history|from|read|mapping) |\.\/adapter| (node1|run|all)\.|divergence\.svg/,
+    /^exercise|^lab (test|grade)|--(maelstrom|labrpc|replay|history|from|read|mapping) |\.\/adapter| (node1|run|all|etcd)\.|divergence\.svg/,
   "needs a cluster": /^(serve|client|restore|recover)/,
   "depends on the machine, or opens a browser": /^doctor|--open|^explore(?!.* --out)/,
 };
 
-/** The examples of a fault. */
-const FAILS = /^check(?! --allow).*votes-twice|^(fuzz|prove) .*--forget/;
+/** The examples of a fault, and those of a question. */
+const FAILS =
+  /^check(?! --allow).*(votes-twice|old-reply|two-leaders|wire-old-disk)|^(fuzz|prove) .*--forget/;
+const ASKS = /^check \S*(own-names|begins-late)\.ndjson$/;
+
+function findExitCode(command: string): number {
+  if (FAILS.test(command)) return 1;
+  return ASKS.test(command) ? 2 : 0;
+}
 
 /** These read no file of the release, or are slow. So the first release that shows them runs them. */
 const RUN_ONCE = /^(fuzz(?! --exec)|explore|lab|completions|prove)|--engine (tlc|both)/;
@@ -39,6 +46,9 @@ function adapt(command: string): string {
   // The folder `traces` has a step trace, which gets no certificate.
   if (command.endsWith(".certificate"))
     return command.replace("traces/", "docs/examples/one-write.ndjson");
+
+  // The folder has the release's own starting points, and the command overwrites no other text.
+  if (command.startsWith("adapter ")) return command.replace("--out ", "--out new-");
 
   // A few runs show that a search works. An adapter's skeleton is a Raft of one server.
   if (!/^fuzz(?!.* --(forget|list))/.test(command)) return command;
@@ -104,7 +114,7 @@ describe.runIf(hasHistory).each(RELEASES)("release %s", (version, commit) => {
           cwd: folder,
         });
         const message = `${block.page}: ${command}\n${(stdout + stderr).slice(-400)}`;
-        expect.soft(exitCode, message).toBe(FAILS.test(command) ? 1 : 0);
+        expect.soft(exitCode, message).toBe(findExitCode(command));
       }
     }
     expect(ran.size).toBeGreaterThan(2);
@@ -118,7 +128,7 @@ describe.runIf(hasHistory).each(RELEASES)("release %s", (version, commit) => {
     expect(traces.length).toBeGreaterThan(0);
     for (const trace of traces) {
       const { exitCode } = await lockstepAgain(["check", trace], { cwd });
-      expect.soft(exitCode, trace).toBe(/votes-twice|old-reply/.test(trace) ? 1 : 0);
+      expect.soft(exitCode, trace).toBe(findExitCode(`check ${trace}`));
     }
   });
 
