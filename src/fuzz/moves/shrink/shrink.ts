@@ -24,7 +24,7 @@ const LONGEST_TAIL = 0.7;
 /** Other runs are tried up to this cost, even if the failure can be read already. */
 const COST_FOR_OTHER_RUNS = 25_000;
 const FEW_MOVES = 10;
-/** Below this, other runs mostly gain by their settings, and those were tried at far less cost. */
+/** A Raft with settings needs no other runs below this length. Other settings cost far less. */
 const FEW_MOVES_WITH_SETTINGS = 20;
 /** A longer failure is worth much work to shrink it. */
 export const READABLE_MOVES = 45;
@@ -155,7 +155,7 @@ class Shrinker {
     return certain;
   }
 
-  /** Tries the passes that remove moves. Only if none does, it tries simpler moves. */
+  /** Tries the passes that remove moves. Only if none does, it tries more settings and simpler moves. */
   async #makePasses(): Promise<void> {
     const before = this.#moves.length;
     await this.#dropUnrelated();

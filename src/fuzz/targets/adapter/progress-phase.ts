@@ -11,6 +11,7 @@ import type { AdapterWorld } from "./world.ts";
 /** A storm may have so many times the messages with which it counts as one. */
 const LONGEST_STORM = 5;
 
+/** Why `LeadersStay` fails if no timer of a follower is to blame. */
 export const RESIGNS =
   "no leader lasts for an election timeout. One has stepped down before any election began";
 

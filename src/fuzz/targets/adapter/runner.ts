@@ -52,7 +52,7 @@ export interface RunnerOptions {
   readonly certifies?: Sampling;
 }
 
-/** In moves. A whole phase of a working cluster has fewer. */
+/** In moves. A stall has usually begun to repeat itself by then. */
 const CONFIRMED_OF_A_STALL = 2000;
 
 /** A run that has ended with a question. It adds nothing to the counts or to the corpus. */
