@@ -18,13 +18,18 @@ function fuzz(src: string, ...args: readonly string[]) {
   return runProgram(process.execPath, [single, "fuzz", "--labrpc", src, ...args], { cwd });
 }
 
-/** Runs do not repeat, so a search goes on until it has its finding. */
-async function expectFinding(src: string, finding: RegExp, ...args: readonly string[]) {
-  let result = await fuzz(src, ...args);
-  for (let more = 5; more > 0 && !finding.test(result.stdout); more--)
-    result = await fuzz(src, ...args);
-  expect(result.stdout, result.stderr).toMatch(finding);
-  expect(result.exitCode).toBe(1);
+/** Runs do not repeat. Even at 80 %, chance misses this rate less than once in 10,000 times. */
+function expectFinding(src: string, finding: RegExp, ...args: readonly string[]) {
+  return expectRate({ least: 2, of: 8 }, async (count) => {
+    let hits = 0;
+    for (let search = 0; search < count; search++) {
+      const { stdout, stderr, exitCode } = await fuzz(src, ...args);
+      if (!finding.test(stdout)) continue;
+      expect(exitCode, stderr).toBe(1);
+      hits++;
+    }
+    return hits;
+  });
 }
 
 /** The first run of a command has the race detector, and is in real time. Without C there is no detector. */
