@@ -43,7 +43,7 @@ const INDENT = " ".repeat(4);
 const LABEL_WIDTH = 10;
 
 /** What a report of only the first failure says about the option. */
-export const KEEP_GOING_ADVICE = "One failure may hide others. To list them all, add --keep-going.";
+export const KEEP_GOING_ADVICE = "One failure may hide others. To look for them, add --keep-going.";
 
 /** Whether a user of the Raft would see a violation of this property. */
 export function isHarm(property: string): boolean {

@@ -203,7 +203,7 @@ function describeFailures(
   const lines = failures.map(counterexampleText);
   if (deadline.wasReached) lines.push("The time ran out. This is the best counterexample so far.");
   if (options.replay !== undefined) return [...lines, ...notes].join("\n");
-  const advice = "One failure may hide others. To list them all, add the option keepGoing: true.";
+  const advice = "One failure may hide others. To look for them, add the option keepGoing: true.";
   return [...lines, ...gaps, advice, describeRepeat(options, runs)].join("\n");
 }
 
