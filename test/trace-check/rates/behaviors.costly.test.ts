@@ -5,7 +5,7 @@ import { isLong, listSeeds } from "../../sample.ts";
 import { writeHandlerTrace, writeWireTrace } from "./behaviors/lines.ts";
 import { PROPOSALS } from "./behaviors/proposals.ts";
 import { isUnusual, walk } from "./behaviors/walk.ts";
-import { findVerdict, type Outcome } from "./verdict.ts";
+import { findVerdict, type Outcome, VERDICTS } from "./verdict.ts";
 
 const EVENTS_PER_SERVER = 100;
 
@@ -25,7 +25,13 @@ beforeAll(async () => {
     const wire = await findVerdict([{ lines: writeWireTrace(events, size) }]);
     results.push({ seed, handlers, wire });
   }
+  if (isLong) console.table({ handlers: countVerdicts("handlers"), wire: countVerdicts("wire") });
 });
+
+function countVerdicts(format: "handlers" | "wire") {
+  const count = (verdict: string) => results.filter((it) => it[format].verdict === verdict).length;
+  return Object.fromEntries(VERDICTS.map((verdict) => [verdict, count(verdict)]));
+}
 
 test("each handler trace is certified", () => {
   expect(results.filter(({ handlers }) => handlers.verdict !== "PASSED")).toEqual([]);
