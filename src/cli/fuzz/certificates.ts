@@ -36,8 +36,7 @@ export function certificatesJson(passed: PassedRuns) {
 /** How many runs were certified, and where the first others end. */
 export function certificateLines({ runs, certificates }: PassedRuns): readonly string[] {
   const { tried, certified, uncertified } = certificates;
-  const others =
-    tried < runs ? `; there was no time for the other ${withCommas(runs - tried)}` : "";
+  const others = tried < runs ? `, as a sample of all ${withCommas(runs)}` : "";
   return [
     `certified ${withCommas(certified)} of ${counted(tried, "run")} tried${others}`,
     ...uncertified
