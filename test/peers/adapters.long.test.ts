@@ -100,8 +100,8 @@ function search(subject: Subject, runs: number, seed: number, sizes = ADAPTER_SI
   });
 }
 
-async function expectToSurvive(program: string) {
-  const { failures, faults, snapshots } = await withAdapter(program, {}, (subject) =>
+async function expectToSurvive(program: string, setup: Setup = {}) {
+  const { failures, faults, snapshots } = await withAdapter(program, setup, (subject) =>
     search(subject, RUNS, SEED_OFFSET + 1),
   );
   expect(failures.map(counterexampleText)).toEqual([]);
@@ -203,7 +203,8 @@ describe("raft-rs", LONG, () => {
   test("passes", async () => {
     const program = await raftRs();
     await expectNotAccused(program, "raft-rs");
-    await expectToSurvive(program);
+    // New seeds sometimes meet this safe design, which has its own test below.
+    await expectToSurvive(program, { allow: isSoak ? ["commitFromPreVote"] : [] });
   });
 
   test("fails by its known faults", async () => {
@@ -224,8 +225,10 @@ describe("raft-rs", LONG, () => {
       expect((await replay(program, schedule)).failures).toMatchObject([
         { property: "IsCommitted", firstWrongStep: { safeDesign: { name: "commitFromPreVote" } } },
       ]);
-      const allowed = await replay(program, schedule, { allow: ["IsCommitted"] });
-      expect(allowed).toMatchObject({ failures: [], coveredByProof: false });
+      for (const name of ["IsCommitted", "commitFromPreVote"]) {
+        const allowed = await replay(program, schedule, { allow: [name] });
+        expect(allowed, name).toMatchObject({ failures: [], coveredByProof: false });
+      }
     }
   });
 

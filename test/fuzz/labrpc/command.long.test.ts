@@ -24,9 +24,11 @@ function expectFinding(src: string, finding: RegExp, ...args: readonly string[])
     let hits = 0;
     for (let search = 0; search < count; search++) {
       const { stdout, stderr, exitCode } = await fuzz(src, ...args);
-      if (!finding.test(stdout)) continue;
-      expect(exitCode, stderr).toBe(1);
-      hits++;
+      const isHit = finding.test(stdout);
+      // A miss is a verdict too, and no crash.
+      expect(isHit ? [1] : [0, 1], stdout + stderr).toContain(exitCode);
+      if (isHit) hits++;
+      else console.log(`A search has missed ${finding}:\n${stdout}`);
     }
     return hits;
   });
