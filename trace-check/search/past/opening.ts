@@ -24,6 +24,8 @@ export interface PlacedLine extends Line {
 /** The requests that one server has received, or has sent. */
 export class Requests {
   readonly #byKey = new Map<string, Message>();
+  /** By route and term: the highest index that a request has brought or named. */
+  readonly #ends = new Map<string, number>();
 
   add(request: Message): void {
     const { kind, from, to, term, id } = request;
@@ -33,6 +35,14 @@ export class Requests {
     if (kind === "PreVote") return;
     this.#byKey.set(`${route} ${term}`, request);
     this.#byKey.set(`${route} ${term} ${findLastIndex(request)}`, request);
+    const end = this.#ends.get(`${route} ${term}`) ?? 0;
+    this.#ends.set(`${route} ${term}`, Math.max(end, findLastIndex(request)));
+  }
+
+  /** Whether an acknowledgement names no request, and one of them ends behind its index. */
+  reachBeyond({ kind, from, to, term, id, index }: Message): boolean {
+    if (kind !== "Ack" || id !== undefined || index === undefined) return false;
+    return index < (this.#ends.get(`${to} ${from} true ${term}`) ?? 0);
   }
 
   /** The latest that a positive reply may answer. Only in a wire trace does an id name one. */
@@ -69,6 +79,8 @@ export class ServerOpening {
   readonly lines: PlacedLine[] = [];
   /** By each positive reply that it sends: the request, or undefined if no line has received one. */
   readonly answered = new Map<Message, Message | undefined>();
+  /** Its acknowledgements that may cover only a part of a logged request. */
+  readonly partial = new Set<Message>();
   /** It has begun in this term or an earlier one. */
   highestTerm = Number.POSITIVE_INFINITY;
   /** The same, unless it has logged a send late. */
@@ -95,6 +107,7 @@ export class ServerOpening {
 
         const request = requests.find(message, header);
         this.answered.set(message, request);
+        if (requests.reachBeyond(message)) this.partial.add(message);
         const binds = request?.kind === "Ask" || (request?.count && (message.id ?? index));
         if (binds && state.currentTerm === undefined) this.#showTerm(request.term);
       }
@@ -114,6 +127,7 @@ export class Opening {
   readonly inFlight = new Map<Message, PlacedLine>();
   /** The receipts that seem early only because another file has fewer such sends. */
   readonly #repeated: Message[] = [];
+  #hasPartialReplies = false;
   header!: Header;
   /** By number, from 0. */
   servers: readonly ServerOpening[] = [];
@@ -174,6 +188,16 @@ export class Opening {
     return this.inFlight.size < before;
   }
 
+  /**
+   * From now on, an acknowledgement of less than a logged request needs no request of the past. For
+   * example, etcd answers a repeated request with its commit index. @returns whether there is one
+   */
+  assumePartialReplies(): boolean {
+    const before = this.orphans.length;
+    this.#hasPartialReplies = true;
+    return this.orphans.length < before;
+  }
+
   /** A term with entries has had a leader. If no line shows it, the first states may show its votes. */
   #guessLeaders(): void {
     const states = this.servers.flatMap(({ lines }) => lines[0]?.state ?? []);
@@ -187,10 +211,11 @@ export class Opening {
 
   /** The positive replies whose requests have come before the trace. */
   get orphans(): readonly Message[] {
-    return this.servers.flatMap(({ answered, highestTerm }) =>
-      [...answered].flatMap(([reply, request]) =>
-        request === undefined && reply.index !== 0 && (reply.term ?? 0) <= highestTerm ? reply : [],
-      ),
+    return this.servers.flatMap(({ answered, partial, highestTerm }) =>
+      [...answered].flatMap(([reply, request]) => {
+        const hasRequest = request !== undefined || (this.#hasPartialReplies && partial.has(reply));
+        return !hasRequest && reply.index !== 0 && (reply.term ?? 0) <= highestTerm ? reply : [];
+      }),
     );
   }
 }

@@ -55,6 +55,7 @@ export function* proposePasts(opening: Opening): Generator<Past> {
 function* listKinds(opening: Opening): Generator<PastKind> {
   yield* listDelays(opening);
   if (opening.assumeCopies()) yield* listDelays(opening);
+  if (opening.assumePartialReplies()) yield* listDelays(opening);
 }
 
 function* listDelays(opening: Opening): Generator<PastKind> {

@@ -1,0 +1,30 @@
+/** A member of etcd gets the entries 324 to 329 twice, and answers with its commit index, 324. */
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { linesOf } from "../handlers/lines.ts";
+import { findVerdict } from "../rates/verdict.ts";
+
+const RECORDING = join(import.meta.dirname, "samples/safe-etcd-acknowledges-its-commit.ndjson.gz");
+
+/** The verdict if each acknowledgement of one index has another. */
+async function checkWith(index: number, other: number) {
+  const lines = linesOf(RECORDING);
+  const replies = lines
+    .map(({ sent, received }) => sent ?? received)
+    .filter((it) => it?.matchIndex === index);
+  expect(replies).not.toEqual([]);
+  for (const reply of replies) reply.matchIndex = other;
+  return (await findVerdict([{ lines }])).verdict;
+}
+
+test("an acknowledgement of a part of a request needs no request from before the trace", async () => {
+  expect(await checkWith(324, 324)).toBe("PASSED");
+});
+
+test("one of more than the request does not pass", async () => {
+  expect(await checkWith(324, 331)).toMatch(/FAILED|UNCERTIFIED/);
+});
+
+test("such acknowledgements do not commit the rest of the request", async () => {
+  expect(await checkWith(327, 326)).toMatch(/FAILED|UNCERTIFIED/);
+});
