@@ -28,3 +28,24 @@ test("one of more than the request does not pass", async () => {
 test("such acknowledgements do not commit the rest of the request", async () => {
   expect(await checkWith(327, 326)).toMatch(/FAILED|UNCERTIFIED/);
 });
+
+const FOLLOWER = "2f218d7f3255a0a6";
+
+// Its rejection and its pre-votes say that its log ends at 323.
+test.each([
+  { index: 324, hasRestart: true },
+  { index: 327, hasRestart: true },
+  { index: 327, hasRestart: false },
+])("the past does not replace the request: %o", async ({ index, hasRestart }) => {
+  const lines = linesOf(RECORDING)
+    .filter(({ sent, received }) => (sent ?? received)?.prevLogIndex !== 323)
+    .filter(({ server, restarted }) => hasRestart || !(restarted && server === FOLLOWER))
+    .slice(0, 280)
+    .map(({ seq, ...line }) => line);
+  const replies = lines.filter(({ sent, received }) => (sent ?? received)?.matchIndex === 324);
+  const honest = lines.filter((line) => !replies.includes(line));
+  expect((await findVerdict([{ lines: honest }])).verdict).toBe("PASSED");
+
+  for (const { sent, received } of replies) (sent ?? received).matchIndex = index;
+  expect((await findVerdict([{ lines }])).verdict).toMatch(/FAILED|UNCERTIFIED/);
+});

@@ -9,6 +9,7 @@ import { findFirstTerm } from "./first-term.ts";
 import type { LateServer } from "./late-servers.ts";
 import { findLastIndex, findNamed, findToldCommit, isOfLeader, showsLeader } from "./made-up.ts";
 import type { Opening, ServerOpening } from "./opening.ts";
+import { ShownEnd } from "./shown-end.ts";
 import { chooseLonger, EMPTY, type Log, type LogTree } from "./tree.ts";
 
 /** A server must have got this log before the trace, and by the end of this term. */
@@ -48,6 +49,8 @@ export class Demands {
   readonly knownCommits = new Map<number, number>();
   /** What was committed before the trace. */
   committed = EMPTY;
+  /** Whether a server needs old entries beyond the end that it has shown. No past may give them. */
+  exceedsShownEnd = false;
   readonly #tree: LogTree;
   readonly #needs = new Map<number, Need[]>();
 
@@ -191,12 +194,14 @@ export class Demands {
     const requests: Message[] = [];
     const lateTerm = this.hasLateSends ? Math.min(highestTerm, this.lastLed) : 0;
     let lowestTerm = Math.max(this.firstTerm, lateTerm);
+    const end = new ShownEnd(this.lastLed);
     const show = ({ log, term, isWhole }: Need) => {
       const usable = requests.filter(({ term: its = 0 }) => its <= term);
       const old = this.#traceBack(id, log, usable);
       this.#need(id, old, Math.min(term, highestTerm), {
         isWhole: isWhole && old.index === log.index,
       });
+      return this.keepOld(old);
     };
 
     for (const line of lines) {
@@ -207,7 +212,13 @@ export class Demands {
       );
       if (requests.length > MAX_REQUESTS) break;
 
-      for (const shown of this.#listShown(server, line)) show(shown);
+      end.add(line);
+      const last = end.index === undefined ? Infinity : this.opening.readEnd(end.index);
+      for (const shown of this.#listShown(server, line)) {
+        const old = show(shown);
+        // A server may learn of a commit before it has the entries.
+        if (Number.isFinite(shown.term) && old.index > last) this.exceedsShownEnd = true;
+      }
       const binding = line.sent.filter(({ kind }) => ["Ask", "Vote", "Ack"].includes(kind));
       lowestTerm = Math.max(lowestTerm, ...binding.map(({ term = 0 }) => term));
     }

@@ -31,8 +31,9 @@ export function findOmitted({ packed, header }: Lines, limit: number): OmittedRu
   return named.listOmitted(limit);
 }
 
-export function listPasts({ packed, header }: Lines): Iterable<Past> {
-  const opening = new Opening();
+export function listPasts({ packed, header, reader }: Lines): Iterable<Past> {
+  const { omitted, numbering } = reader;
+  const opening = new Opening((index) => omitted.roundUp(index) + numbering.positions);
   for (let position = 0; position < packed.length; position++)
     opening.add(packed.read(position), packed.locate(position)[0], position);
   opening.close(header);

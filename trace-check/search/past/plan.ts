@@ -35,6 +35,7 @@ export function* proposePasts(opening: Opening): Generator<Past> {
   for (const kind of listKinds(opening)) {
     const demands = new Demands(opening, kind);
     if (demands.committed.index > MAX_ASSUMED_ENTRIES) return;
+    if (demands.exceedsShownEnd) continue;
 
     for (const state of listFirstStates(demands)) {
       const start = describe(state, demands);
