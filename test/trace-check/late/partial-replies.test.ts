@@ -1,14 +1,16 @@
 /** A member of etcd gets the entries 324 to 329 twice, and answers with its commit index, 324. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { Line } from "../damage/correct-runs.ts";
 import { linesOf } from "../handlers/lines.ts";
 import { findVerdict } from "../rates/verdict.ts";
 
 const RECORDING = join(import.meta.dirname, "samples/safe-etcd-acknowledges-its-commit.ndjson.gz");
+const readLines = (): Line[] => linesOf(RECORDING);
 
 /** The verdict if each acknowledgement of one index has another. */
 async function checkWith(index: number, other: number) {
-  const lines = linesOf(RECORDING);
+  const lines = readLines();
   const replies = lines
     .map(({ sent, received }) => sent ?? received)
     .filter((it) => it?.matchIndex === index);
@@ -37,7 +39,7 @@ test.each([
   { index: 327, hasRestart: true },
   { index: 327, hasRestart: false },
 ])("the past does not replace the request: %o", async ({ index, hasRestart }) => {
-  const lines = linesOf(RECORDING)
+  const lines = readLines()
     .filter(({ sent, received }) => (sent ?? received)?.prevLogIndex !== 323)
     .filter(({ server, restarted }) => hasRestart || !(restarted && server === FOLLOWER))
     .slice(0, 280)
