@@ -32,6 +32,7 @@ test("such acknowledgements do not commit the rest of the request", async () => 
 });
 
 const FOLLOWER = "2f218d7f3255a0a6";
+const LACKS_ENTRY = { verdict: "UNCERTIFIED", why: expect.stringContaining("a log without it") };
 
 // Its rejection and its pre-votes say that its log ends at 323.
 test.each([
@@ -49,5 +50,21 @@ test.each([
   expect((await findVerdict([{ lines: honest }])).verdict).toBe("PASSED");
 
   for (const { sent, received } of replies) (sent ?? received).matchIndex = index;
-  expect((await findVerdict([{ lines }])).verdict).toMatch(/FAILED|UNCERTIFIED/);
+  expect(await findVerdict([{ lines }])).toEqual(LACKS_ENTRY);
 });
+
+test.each([
+  { inRequest: 38, inPreVote: 39, outcome: LACKS_ENTRY },
+  { inRequest: 39, inPreVote: 38, outcome: LACKS_ENTRY },
+  { inRequest: 38, inPreVote: 38, outcome: { verdict: "PASSED" } },
+])(
+  "the follower accepts entries behind one of term $inRequest, and its own has term $inPreVote",
+  async ({ inRequest, inPreVote, outcome }) => {
+    const lines = readLines();
+    for (const message of lines.flatMap(({ sent, received }) => sent ?? received ?? [])) {
+      if (message.prevLogIndex === 323) message.prevLogTerm = inRequest;
+      if (message.preVote && message.lastLogIndex === 323) message.lastLogTerm = inPreVote;
+    }
+    expect(await findVerdict([{ lines }])).toMatchObject(outcome);
+  },
+);

@@ -8,7 +8,7 @@ import { findFirstLog } from "./first-log.ts";
 import { findFirstTerm } from "./first-term.ts";
 import type { LateServer } from "./late-servers.ts";
 import { findLastIndex, findNamed, findToldCommit, isOfLeader, showsLeader } from "./made-up.ts";
-import type { Opening, ServerOpening } from "./opening.ts";
+import type { Opening, PlacedLine, ServerOpening } from "./opening.ts";
 import { ShownEnd } from "./shown-end.ts";
 import { chooseLonger, EMPTY, type Log, type LogTree } from "./tree.ts";
 
@@ -49,8 +49,8 @@ export class Demands {
   readonly knownCommits = new Map<number, number>();
   /** What was committed before the trace. */
   committed = EMPTY;
-  /** Whether a server needs old entries beyond the end that it has shown. No past may give them. */
-  exceedsShownEnd = false;
+  /** A line that needs an old entry which its server has shown to lack. No past may give it. */
+  contradiction: PlacedLine | undefined;
   readonly #tree: LogTree;
   readonly #needs = new Map<number, Need[]>();
 
@@ -194,7 +194,7 @@ export class Demands {
     const requests: Message[] = [];
     const lateTerm = this.hasLateSends ? Math.min(highestTerm, this.lastLed) : 0;
     let lowestTerm = Math.max(this.firstTerm, lateTerm);
-    const end = new ShownEnd(this.lastLed);
+    const end = new ShownEnd(this.opening, this.lastLed);
     const show = ({ log, term, isWhole }: Need) => {
       const usable = requests.filter(({ term: its = 0 }) => its <= term);
       const old = this.#traceBack(id, log, usable);
@@ -213,11 +213,10 @@ export class Demands {
       if (requests.length > MAX_REQUESTS) break;
 
       end.add(line);
-      const last = end.index === undefined ? Infinity : this.opening.readEnd(end.index);
       for (const shown of this.#listShown(server, line)) {
         const old = show(shown);
         // A server may learn of a commit before it has the entries.
-        if (Number.isFinite(shown.term) && old.index > last) this.exceedsShownEnd = true;
+        if (Number.isFinite(shown.term) && end.lacks(old)) this.contradiction ??= line;
       }
       const binding = line.sent.filter(({ kind }) => ["Ask", "Vote", "Ack"].includes(kind));
       lowestTerm = Math.max(lowestTerm, ...binding.map(({ term = 0 }) => term));

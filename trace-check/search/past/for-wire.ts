@@ -31,7 +31,7 @@ export function findOmitted({ packed, header }: Lines, limit: number): OmittedRu
   return named.listOmitted(limit);
 }
 
-export function listPasts({ packed, header, reader }: Lines): Iterable<Past> {
+export function listPasts({ packed, header, reader }: Lines): Iterable<Past | Stuck> {
   const { omitted, numbering } = reader;
   const opening = new Opening((index) => omitted.roundUp(index) + numbering.positions);
   for (let position = 0; position < packed.length; position++)

@@ -99,20 +99,26 @@ export class ServerOpening {
       for (const message of received) requests.add(message);
 
       for (const message of sent) {
-        const { kind, term = 0, index } = message;
+        const { kind, term = 0 } = message;
         if (claimsNothing(kind) || term === 0) continue;
         this.likelyTerm = Math.min(this.likelyTerm, term);
         if (hasRestarted) this.#showTerm(term);
         if (kind !== "Vote" && kind !== "Ack") continue;
 
-        const request = requests.find(message, header);
-        this.answered.set(message, request);
-        if (requests.reachBeyond(message)) this.partial.add(message);
-        const binds = request?.kind === "Ask" || (request?.count && (message.id ?? index));
-        if (binds && state.currentTerm === undefined) this.#showTerm(request.term);
+        const binding = this.#addReply(message, requests, header);
+        if (state.currentTerm === undefined) this.#showTerm(binding?.term);
       }
     }
     if (this.lines[0]?.state.currentTerm !== undefined) this.likelyTerm = this.highestTerm;
+  }
+
+  /** @returns its request, if the server has surely decided on that one within the trace */
+  #addReply(reply: Message, requests: Requests, header: Header): Message | undefined {
+    const request = requests.find(reply, header);
+    this.answered.set(reply, request);
+    if (requests.reachBeyond(reply)) this.partial.add(reply);
+    const binds = request?.kind === "Ask" || (request?.count && (reply.id ?? reply.index));
+    return binds ? request : undefined;
   }
 
   #showTerm(term = Number.POSITIVE_INFINITY): void {

@@ -108,7 +108,10 @@ export class WireCertifier {
 
       for (const past of this.#listPasts()) {
         if (this.#isUsed) yield* this.#readAgain();
-        const result = this.#search(window, { past, hasGaps, hasExcusedReceipt });
+        const result =
+          past instanceof Stuck
+            ? this.#report(past)
+            : this.#search(window, { past, hasGaps, hasExcusedReceipt });
         yield [{ ...result, hasPast: past !== undefined }];
       }
     }
@@ -121,7 +124,7 @@ export class WireCertifier {
   }
 
   /** Undefined stands for new servers. */
-  *#listPasts(): Generator<Missing["past"]> {
+  *#listPasts(): Generator<Missing["past"] | Stuck> {
     const { lines, rejection } = this.#kernel;
     if (rejection === undefined && lines.header.lateStart) yield* listPasts(lines);
     yield undefined;
@@ -172,10 +175,7 @@ export class WireCertifier {
       }
     } catch (stuck) {
       if (!(stuck instanceof Stuck)) throw stuck;
-      const verdict = rejectAtHeader(this.#source, stuck.reason);
-      if (stuck.position < 0) return { verdict, certificate: null };
-      lines.goToPacked(stuck.position);
-      return { verdict: { ...verdict, ...lines.place }, certificate: null };
+      return this.#report(stuck);
     }
     const verdict = feed.finish(kernel);
     if (!verdict.isCertified) return { verdict, certificate: null };
@@ -188,6 +188,14 @@ export class WireCertifier {
     const moves = { [Symbol.iterator]: () => feed.renumber(findMoves()) };
     const certificate = { ...this.#reading, otherServers, start, moves };
     return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
+  }
+
+  #report({ position, reason }: Stuck): Certification {
+    const verdict = rejectAtHeader(this.#source, reason);
+    if (position < 0) return { verdict, certificate: null };
+    const { lines } = this.#kernel;
+    lines.goToPacked(position);
+    return { verdict: { ...verdict, ...lines.place }, certificate: null };
   }
 }
 
