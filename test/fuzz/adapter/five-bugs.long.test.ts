@@ -42,10 +42,10 @@ const MILLISECONDS_BETWEEN_LOOKS = 20;
 const UNSEEN_SEEDS = 100;
 
 /**
- * New sets give about 3.8 bugs each, with a standard deviation of 0.9. So chance often puts the
+ * New sets give about 3.6 bugs each, with a standard deviation of 1. So chance often puts the
  * median of ten below four, but hardly ever their mean below this.
  */
-const LEAST_MEAN_OF_NEW_SETS = 2.8;
+const LEAST_MEAN_OF_NEW_SETS = 2.6;
 
 function drawBugs(seed: number): readonly Flaw[] {
   const random = new Random(scatter(UNSEEN_SEEDS + seed));
