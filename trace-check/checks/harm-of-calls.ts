@@ -6,7 +6,7 @@ import { type Batches, receive, type Work } from "../read/files/work.ts";
 import { type Call, type LoggedMessage, readHandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import { isSameMessage } from "../read/handlers/same-message.ts";
+import { isSameMessage, partsOf } from "../read/handlers/same-message.ts";
 import { beginsLate } from "../read/late-start.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { LineSurvey } from "../survey/lines.ts";
@@ -230,7 +230,7 @@ class SendsFirst {
   isInTimeOrder: boolean;
   /** Whether each receipt so far had its sending. */
   hasAllSends = true;
-  readonly #sent = new Map<string, LoggedMessage[]>();
+  readonly #sent = new Map<string, RecentSends>();
 
   constructor(isOneFile: boolean) {
     this.isInTimeOrder = isOneFile;
@@ -248,17 +248,53 @@ class SendsFirst {
 
   taken({ received, sent }: Call): void {
     this.hasAllSends &&= received === null || this.#wasSent(received);
-    for (const message of sent) {
-      const route = this.#findRoute(message);
-      if (route.push(message) > 2 * RECENT_MESSAGES) route.splice(0, RECENT_MESSAGES);
-    }
+    for (const message of sent) this.#findRoute(message).add(message);
   }
 
   #wasSent(received: LoggedMessage): boolean {
-    return this.#findRoute(received).findLast((it) => isSameMessage(it, received)) !== undefined;
+    return this.#findRoute(received).has(received);
   }
 
-  #findRoute({ type, from, to }: LoggedMessage): LoggedMessage[] {
-    return obtain(this.#sent, `${type} ${from} ${to}`, () => []);
+  #findRoute({ type, from, to }: LoggedMessage): RecentSends {
+    return obtain(this.#sent, `${type} ${from} ${to}`, () => new RecentSends());
+  }
+}
+
+/** Bit `n` is set if a message has the part at position `n`. */
+function maskOf(message: LoggedMessage): number {
+  return partsOf(message).reduce<number>((mask, it, at) => mask | (Number(it != null) << at), 0);
+}
+
+function keyOf(message: LoggedMessage, mask: number): string {
+  return `${message.term} ${partsOf(message).filter((_, at) => mask & (1 << at))}`;
+}
+
+/** The last messages of one route. In separate files, most look-ups are for one that is not there. */
+class RecentSends {
+  readonly #all: LoggedMessage[] = [];
+  readonly #masks = new Set<number>();
+  /** By the parts that a receipt has: the first `count` messages, by the parts that both have. */
+  readonly #tables = new Map<number, { count: number; byKey: Map<string, LoggedMessage[]> }>();
+
+  add(message: LoggedMessage): void {
+    if (this.#all.push(message) <= 2 * RECENT_MESSAGES) return;
+    this.#all.splice(0, RECENT_MESSAGES);
+    this.#tables.clear();
+  }
+
+  has(received: LoggedMessage): boolean {
+    const isIt = (sent: LoggedMessage) => isSameMessage(sent, received);
+    if (this.#all.slice(-4).findLast(isIt)) return true;
+
+    const own = maskOf(received);
+    const table = obtain(this.#tables, own, () => ({ count: 0, byKey: new Map() }));
+    for (const sent of this.#all.slice(table.count)) {
+      this.#masks.add(maskOf(sent));
+      obtain(table.byKey, keyOf(sent, own & maskOf(sent)), (): LoggedMessage[] => []).push(sent);
+    }
+    table.count = this.#all.length;
+    return [...this.#masks].some((mask) =>
+      table.byKey.get(keyOf(received, own & mask))?.some(isIt),
+    );
   }
 }

@@ -52,13 +52,15 @@ export function* splitByGroup(
     }
   }
   if ([...sizes.keys()].every((group) => group === undefined)) return [section];
+  const latest: Latest = {};
   return passesOver(sizes).flatMap((groups) => {
-    const read = sharedReader(section, groups, findGroup);
+    const read = sharedReader(section, groups, findGroup, latest);
     return groups.map((group) => ({
       ...section,
       name: group === undefined ? section.name : `${section.name}, group ${group}`,
       header: { ...section.header, value: headerOf(section, group) },
       initial: section.initial.filter((line) => findGroup(line) === group),
+      lineCount: sizes.get(group) ?? 0,
       notices: new Set(section.notices),
       read: () => read(group),
     }));
@@ -66,6 +68,12 @@ export function* splitByGroup(
 }
 
 type Group = string | undefined;
+
+/** The buffered group of a file that was read last. Each stage of its check reads it again. */
+interface Latest {
+  group?: Group;
+  lines?: readonly ParsedLine[];
+}
 
 /** The header, with the fields that its `groups` has for this group. */
 function headerOf({ header }: Section, group: Group): unknown {
@@ -91,12 +99,13 @@ function passesOver(sizes: ReadonlyMap<Group, number>): Group[][] {
 
 /**
  * Returns a function that reads the lines of one of these groups. Reading the first group buffers
- * the lines of the others. Each buffer is freed when its group is read.
+ * the lines of the others. Each buffer is freed when the next group is read.
  */
 function sharedReader(
   section: Section,
   groups: readonly Group[],
   findGroup: (line: ParsedLine) => Group,
+  latest: Latest,
 ) {
   let kept: Map<Group, ParsedLine[]> | undefined;
   return function* (group: Group): Batches<ParsedLine> {
@@ -105,13 +114,15 @@ function sharedReader(
       for (const batch of section.read())
         for (const line of yield* receive(batch)) kept.get(findGroup(line))?.push(line);
     }
-    const own = kept?.get(group);
+    const own = kept?.get(group) ?? (latest.group === group ? latest.lines : undefined);
     if (own !== undefined) {
       kept?.delete(group);
+      latest.group = group;
+      latest.lines = own;
       yield own;
       return;
     }
-    // The group is alone in its pass, or is read a second time.
+    // The group is alone in its pass, or is read again after another one.
     yield* mapBatches(section.read(), (lines) => lines.filter((line) => findGroup(line) === group));
   };
 }

@@ -104,12 +104,13 @@ class GapFiller {
   fill(preface: readonly Line[]): readonly (number | GapLine)[] {
     this.#begin(preface);
     const isReady = ({ line }: { line: Line }) => !line.received.some((it) => this.#isAwaited(it));
+    const readHead = (track: Track) => {
+      const position = track.positions[track.taken];
+      return position === undefined ? [] : [{ track, position, line: this.#read(position) }];
+    };
+    const heads = this.#tracks.flatMap(readHead);
     for (;;) {
-      const heads = this.#tracks
-        .filter(({ positions, taken }) => taken < positions.length)
-        .map((track) => ({ track, position: track.positions[track.taken] as number }))
-        .sort((a, b) => a.position - b.position)
-        .map((head) => ({ ...head, line: this.#read(head.position) }));
+      heads.sort((a, b) => a.position - b.position);
 
       const due = this.#isInOrder ? heads.slice(0, 1) : heads;
       const ready = due.find((it) => it.track.gap === undefined && isReady(it));
@@ -126,6 +127,7 @@ class GapFiller {
       if (next === undefined) return this.#lines;
       if (next.track.gap !== undefined) this.#endGap(next.track);
       next.track.taken++;
+      heads.splice(heads.indexOf(next), 1, ...readHead(next.track));
       this.#note(next.line);
       this.#lines.push(next.position);
     }
