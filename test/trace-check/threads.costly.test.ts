@@ -1,14 +1,15 @@
-import { copyFile, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
+import { copyFile, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { traceText } from "../../src/trace/writer.ts";
-import { validCounts } from "../../trace-check/run/executions.ts";
+import { checkTask } from "../../trace-check/run/task.ts";
 import { inThreads } from "../../trace-check/run/threads.ts";
 import { lockstepAgain, ROOT } from "../cli/program.ts";
 import { mutate } from "../tla/engine/mutations.ts";
 import { record } from "./record.ts";
+import { Script } from "./wire/script.ts";
 
 /** Threads run the built JavaScript. */
 const WORKER = pathToFileURL(join(ROOT, "dist", "trace-check", "run", "threads.js"));
@@ -43,6 +44,10 @@ beforeAll(async () => {
   }
   for (const name of ["base.safe", "applies-twice.unsafe"])
     await copyFile(join(CORNERS, `${name}.ndjson`), await add(name, ""));
+  for (const name of ["two-leaders", "votes-twice"])
+    await copyFile(join(ROOT, "docs", "examples", `${name}.ndjson`), await add(name, ""));
+  const { lines } = new Script().elect(1, "2", 1).elect(3, "2", 1);
+  await add("wire", lines.map((it) => `${JSON.stringify(it)}\n`).join(""));
   for (const [execution, { header, events }] of [base, mutate(base, 1)].entries()) {
     for (const server of header.servers) {
       const own = events.filter((event) => event.server === server);
@@ -60,32 +65,48 @@ const taskOf = (file: string) => ({ files: [file], execution: null, rules: null 
 
 test("several threads give each file the same result as one thread", async () => {
   const tasks = files.map(taskOf);
-  const answers = await Promise.all(inThreads(tasks, 3, WORKER));
-  const alone = await Promise.all(tasks.map((task) => validCounts(task).catch(() => null)));
+  const answers = await Promise.all(inThreads(tasks, 3, { module: WORKER }));
+  const alone = await Promise.all(tasks.map((task) => checkTask(task).catch(() => null)));
   expect(answers).toEqual(alone);
+  expect(answers.filter((answer) => answer?.failure)).toHaveLength(4);
   expect(answers.filter((counts) => counts !== null).length).toBeGreaterThan(4);
   expect(answers.filter((counts) => counts === null).length).toBeGreaterThan(8);
 });
 
 test("the report is the same with any number of threads", async () => {
-  const [one, three] = await Promise.all(
-    ["1", "3"].map((workers) =>
-      lockstepAgain(["check", "--engine", "compiled", "--coverage", "--workers", workers, folder]),
-    ),
-  );
-  expect(one?.stdout).toMatch(/FAILED: \d+ traces, [5-9] valid, [1-9] invalid/);
-  expect(three?.stdout).toBe(one?.stdout);
+  const out = join(folder, "out");
+  const check = async (workers: string) => {
+    await rm(out, { recursive: true, force: true });
+    const written = ["--minimise", "--out", out, "--report", `html=${join(out, "report.html")}`];
+    const { stdout } = await lockstepAgain([
+      "check",
+      "--coverage",
+      "--workers",
+      workers,
+      ...written,
+      ...files,
+    ]);
+    const texts = (await readdir(out)).sort().map((name) => readFile(join(out, name), "utf8"));
+    return { stdout, texts: await Promise.all(texts) };
+  };
+
+  const one = await check("1");
+  expect(one.stdout).toMatch(/FAILED: \d+ traces, [5-9] valid, \d+ invalid/);
+  expect(one.texts.length).toBeGreaterThan(4);
+  expect(await check("3")).toEqual(one);
 });
 
 test("if a thread ends, the main thread takes its file, and a new thread continues", async () => {
   const frail = join(folder, "frail.mjs");
   await writeFile(frail, FRAIL);
   const names = [files[0] ?? "", "exit-1", "b", "throw-1", "exit-2", "c", "throw-2", "d"];
-  const answers = await Promise.all(inThreads(names.map(taskOf), 2, pathToFileURL(frail)));
+  const answers = await Promise.all(
+    inThreads(names.map(taskOf), 2, { module: pathToFileURL(frail) }),
+  );
   expect(answers).toEqual(names.map((file) => (/^(exit|throw)/.test(file) ? null : { file })));
 });
 
 test("few bytes, or one worker, start no thread", async () => {
-  expect(inThreads(files.slice(1).map(taskOf), 3, WORKER)).toEqual([]);
-  expect(inThreads(files.map(taskOf), 1, WORKER)).toEqual([]);
+  expect(inThreads(files.slice(1).map(taskOf), 3, { module: WORKER })).toEqual([]);
+  expect(inThreads(files.map(taskOf), 1, { module: WORKER })).toEqual([]);
 });

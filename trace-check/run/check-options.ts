@@ -2,6 +2,7 @@
 
 import type { CertifiedPart } from "../checks/certifying.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
+import type { minimiseCalls } from "../report/explain/calls/minimise.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
@@ -42,6 +43,11 @@ export interface CheckedTrace {
   readonly explanation: Explanation | null;
   /** The checker of a handler trace. Its events then stand for the calls that the checker kept. */
   readonly calls?: CallChecker;
+  /** In place of `calls`, if a worker thread has found the failure: the last logs, and a minimal trace. */
+  readonly fromThread?: {
+    readonly logs: string;
+    readonly minimal: Awaited<ReturnType<typeof minimiseCalls>> | null;
+  };
   /** Whether it is certified, and what was unread. */
   readonly certificates?: CertifiedPart["counts"];
 }

@@ -15,8 +15,6 @@ import { runAsync } from "../read/files/work.ts";
 import { groupOf } from "../read/handlers/groups.ts";
 import { decodeEvent } from "../read/steps/event-records.ts";
 import { Names } from "../read/steps/names.ts";
-import { asEvents } from "../report/explain/calls/as-events.ts";
-import { explainCall } from "../report/explain/calls/explain-call.ts";
 import { explain } from "../report/explain/explain.ts";
 import { rulesIn, type Words } from "../report/explain/meanings.ts";
 import { readWords } from "../report/explain/words.ts";
@@ -34,6 +32,7 @@ import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "../steps
 import type { SeenHarm } from "../verdict/findings.ts";
 import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
+import { showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
 import { inThreads } from "./threads.ts";
 
@@ -153,7 +152,7 @@ class Check {
     return this.#readWords;
   }
 
-  /** Worker threads check each item first. Items that they do not find valid go to `read`. */
+  /** Worker threads check each item first. Items that get no verdict there go to `read`. */
   async each<Item extends { files: string[]; execution: string | null }>(
     items: readonly Item[],
     read: (item: Item) => Promise<void>,
@@ -182,16 +181,18 @@ class Check {
       mapping,
       mappingFile,
       rules: this.#rules,
+      minimises: this.#options.minimise !== undefined,
     }));
-    // A thread always certifies, and sends back only counts.
+    // A thread always certifies, and sends back neither a certificate nor a mapping.
     const answers =
       skipsCertificates || onCertificate || onProposal || onCanonical
         ? []
-        : inThreads(tasks, this.#workers);
+        : inThreads(tasks, this.#workers, { onStage: this.#options.onStage });
     for (const [position, item] of items.entries()) {
-      const counts = await answers[position];
+      const answer = await answers[position];
       const [file = ""] = item.files;
-      if (counts) await this.#report({ name: file, file }, counts);
+      const checked = answer?.failure && unpackTrace(answer.failure);
+      if (answer) await this.#report({ name: file, file }, answer.counts, checked);
       else await read(item);
     }
   }
@@ -273,9 +274,8 @@ class Check {
     if ("ready" in outcome) {
       await this.endBatch();
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
-      const { counts, checked } = outcome.ready;
-      const explanation = checked?.explanation ? { ...checked.explanation, harm } : null;
-      const shown = checked && { ...checked, explanation };
+      const { counts } = outcome.ready;
+      const shown = showCounted(outcome.ready, harm);
       return await this.#report(nameTrace(sections), { ...counts, notes }, shown, part);
     }
     const { checker } = outcome;
@@ -351,21 +351,10 @@ class Check {
     return [counts, { loaded, verdict, explanation }, part];
   }
 
-  /**
-   * Takes the verdict from the checker, and explains a failure. The failing call is the last event.
-   */
   #resultOfCalls({ checker: calls, group, part, harm }: CheckedCalls): TraceResult {
     const { needsEvents } = this.#options;
     if (calls.failure === null && !needsEvents) return [countsOf(calls), undefined, part];
-    const loaded = asEvents(calls);
-    const explanation = calls.failure && {
-      ...explainCall(calls, calls.failure, loaded, this.#words),
-      ...(group !== undefined && { group }),
-      harm,
-    };
-    const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
-    const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
-    return [countsOf(calls), { loaded, verdict, explanation, calls }, part];
+    return [countsOf(calls), showCalls(calls, { group, harm }, () => this.#words), part];
   }
 
   /** Adds one trace to the result, and reports it to the caller of `checkPaths`. */

@@ -1,7 +1,7 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
 import { fieldsOf } from "../read/files/fields.ts";
-import { firstValueOf, type Section, sectionsOf } from "../read/files/sections.ts";
+import { type Section, sectionsOf } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid } from "../read/files/traces.ts";
 import { runAsync } from "../read/files/work.ts";
@@ -11,9 +11,7 @@ import { markLateStart } from "../read/late-start.ts";
 import { fieldNamed } from "../read/lenient/spelling.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
 import { isWireHeader } from "../read/wire/format.ts";
-import { countsOf } from "../search/calls/summary.ts";
-import { checkExecution } from "../stages/stages.ts";
-import { checkExactExecution, checkExactSteps } from "../steps/exact-steps.ts";
+import { checkExactExecution } from "../steps/exact-steps.ts";
 import { checkSteps } from "../steps/steps.ts";
 import type { MappingOptions } from "../survey/names/survey.ts";
 
@@ -27,14 +25,6 @@ export interface ConformanceOptions extends MappingOptions {
   readonly lateStart?: boolean | undefined;
   /** Rules of SafeRaft that may be false. They are counted, and the check goes on. */
   readonly allow?: readonly string[] | undefined;
-}
-
-/** The files of one trace, for a worker thread. */
-export interface Task extends ConformanceOptions {
-  readonly files: readonly string[];
-  readonly execution: string | null;
-  /** The rules whose results are counted. */
-  readonly rules: readonly string[] | null;
 }
 
 /** Which checker gets an execution. The header of its first section decides. */
@@ -100,40 +90,4 @@ export async function validSteps(sections: readonly Section[], rules: readonly s
   const isExecution = executionKey(sections[0]?.header.value, {}) !== null;
   const counts = isExecution ? await checkExactExecution(sections, rules) : null;
   return counts ?? (await checkSteps(sections, rules));
-}
-
-/**
- * The work of a thread: checks and certifies the files of one trace, and returns its counts. Null
- * unless they are exactly one valid trace. The main thread then reads them again, to explain the
- * failure.
- *
- * @throws TraceFormatError
- */
-export async function validCounts(task: Task) {
-  // Only the main thread notes that --allow and --read do not apply to steps.
-  const takesSteps =
-    task.from === undefined &&
-    !task.lateStart &&
-    !task.allow?.length &&
-    !task.read?.length &&
-    !task.mapping;
-  const sources = task.files.map((file) => ({ file }));
-  const isAlone = takesSteps && task.execution === null;
-  const counts = isAlone ? await checkExactSteps(sources, { rules: task.rules }) : null;
-  if (counts !== null) return counts;
-  const sections: Section[] = [];
-  for (const file of task.files) {
-    if (executionKey(await firstValueOf({ file }), task) !== task.execution) return null;
-    sections.push(...(await groupSectionsOf({ file }, task)));
-  }
-  if (sections.some(({ header }) => executionKey(header.value, task) !== task.execution))
-    return null;
-  // A file with several headers holds several traces.
-  if (sections.length > task.files.length) return null;
-  const format = formatOf(sections, task);
-  if (format === "steps") return takesSteps ? await validSteps(sections, task.rules) : null;
-  const outcome = await runAsync(checkExecution(sections, task));
-  if (outcome.broken) return null;
-  const own = "ready" in outcome ? outcome.ready.counts : countsOf(outcome.checker);
-  return { ...own, notes: outcome.notes, ...outcome.part.counts };
 }

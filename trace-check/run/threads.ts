@@ -1,15 +1,16 @@
-/** Worker threads find the traces that are valid. The main thread reads all others again. */
+/** Worker threads check whole traces. The main thread reports them in their order. */
 import { existsSync } from "node:fs";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { statsOf } from "../../src/support/folders.ts";
 import { SINGLE_FILE } from "../../src/support/single-file.ts";
-import { type Task, validCounts } from "./executions.ts";
+import type { OnStage } from "../search/feed.ts";
+import { type Answer, checkTask, type Task } from "./task.ts";
 
-/**
- * The counts of a valid trace. Null for any other, and if a thread fails: the main thread then
- * checks the trace itself.
- */
-type TaskResult = Awaited<ReturnType<typeof validCounts>>;
+/** Null if the trace has no verdict yet, or if a thread fails. The main thread then checks it. */
+type TaskResult = Answer | null;
+
+/** A thread says this often how far it is. */
+const MILLISECONDS_BETWEEN_STAGES = 1000;
 
 /** Below this size one thread is as fast, because workers are slow to start. */
 const MIN_BYTES_FOR_THREADS = 16 * 1024 * 1024;
@@ -26,8 +27,14 @@ if (SINGLE_FILE === null) serveIfWorker();
 /** Answers tasks, if this is one of the threads of `inThreads`. */
 export function serveIfWorker(): void {
   if (isMainThread || workerData !== ROLE) return;
+  let reportedAt = Date.now();
+  const onStage: OnStage = (text) => {
+    if (Date.now() - reportedAt < MILLISECONDS_BETWEEN_STAGES) return;
+    reportedAt = Date.now();
+    parentPort?.postMessage(text());
+  };
   parentPort?.on("message", async (task: Task) =>
-    parentPort?.postMessage(await validCounts(task).catch(() => null)),
+    parentPort?.postMessage(await checkTask(task, onStage).catch(() => null)),
   );
 }
 
@@ -35,9 +42,12 @@ export function serveIfWorker(): void {
 export function inThreads(
   tasks: readonly Task[],
   workers: number,
-  module = SINGLE_FILE === null
-    ? new URL("./threads.js", import.meta.url)
-    : new URL(import.meta.url),
+  {
+    onStage,
+    module = SINGLE_FILE === null
+      ? new URL("./threads.js", import.meta.url)
+      : new URL(import.meta.url),
+  }: { readonly onStage?: OnStage | undefined; readonly module?: URL } = {},
 ): readonly Promise<TaskResult>[] {
   if (workers < 2 || tasks.length < 2 || !existsSync(module)) return [];
   const stats = tasks.flatMap(({ files }) => files.map(statsOf));
@@ -49,7 +59,7 @@ export function inThreads(
   const answers = tasks.map(
     (task) => new Promise<TaskResult>((resolve) => waiting.push({ task, resolve })),
   );
-  for (const _ of tasks.slice(0, workers)) startWorker(module, waiting);
+  for (const _ of tasks.slice(0, workers)) startWorker(module, waiting, onStage);
   return answers;
 }
 
@@ -59,7 +69,7 @@ interface WaitingTask {
 }
 
 /** Starts a thread that takes tasks until none is waiting. If it dies, a new one takes the rest. */
-function startWorker(module: URL, waiting: WaitingTask[]): void {
+function startWorker(module: URL, waiting: WaitingTask[], onStage: OnStage | undefined): void {
   const worker = new Worker(module, { workerData: ROLE, resourceLimits: LARGE_YOUNG_GENERATION });
   let current: WaitingTask | undefined;
   const takeNext = () => {
@@ -67,7 +77,8 @@ function startWorker(module: URL, waiting: WaitingTask[]): void {
     if (current === undefined) void worker.terminate();
     else worker.postMessage(current.task);
   };
-  worker.on("message", (result: TaskResult) => {
+  worker.on("message", (result: TaskResult | string) => {
+    if (typeof result === "string") return onStage?.(() => result);
     current?.resolve(result);
     takeNext();
   });
@@ -75,7 +86,7 @@ function startWorker(module: URL, waiting: WaitingTask[]): void {
   worker.on("error", () => {});
   worker.on("exit", () => {
     current?.resolve(null);
-    if (waiting.length > 0) startWorker(module, waiting);
+    if (waiting.length > 0) startWorker(module, waiting, onStage);
   });
   takeNext();
 }

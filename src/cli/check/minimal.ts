@@ -24,14 +24,14 @@ export function minimalWriter(
   io: CommandIo,
 ): (checked: CheckedTrace) => Promise<Explanation["minimal"]> {
   const written = new Set<string>();
-  return async ({ loaded, verdict, calls }) => {
+  return async ({ loaded, verdict, calls, fromThread }) => {
     // The report on a wire trace already has only the few messages that break the rule.
     if (verdict.divergence === null || loaded.trace.isWire) return null;
     // Harm that the search has not reached is shown with its one line.
-    if (loaded.trace.summaries !== undefined && calls === undefined) return null;
+    if (loaded.trace.summaries !== undefined && (calls ?? fromThread) === undefined) return null;
     const { text, events, gaveUp } = calls?.failure
       ? await minimiseCalls(calls, calls.failure)
-      : await minimiseSteps(loaded.trace, verdict.divergence);
+      : (fromThread?.minimal ?? (await minimiseSteps(loaded.trace, verdict.divergence)));
     const file = join(folder, freeName(loaded.trace.name, written));
     try {
       makeFolder(folder);

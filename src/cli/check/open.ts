@@ -51,11 +51,11 @@ export function explorerReport(): ExplorerReport {
   let diverging = 0;
   let trace: TraceToCheck | null = null;
   return {
-    take: ({ loaded, verdict, calls }) => {
+    take: ({ loaded, verdict }) => {
       if (verdict.divergence === null) return;
       diverging++;
       // The explorer shows steps of Raft.tla. The report has the picture of calls and messages.
-      if (calls === undefined && !loaded.trace.isWire) trace ??= loaded.trace;
+      if (loaded.trace.summaries === undefined && !loaded.trace.isWire) trace ??= loaded.trace;
     },
     write: () => {
       if (diverging !== 1 || trace === null) return null;

@@ -68,6 +68,7 @@ export function picturesOf({
   verdict,
   explanation,
   calls,
+  fromThread,
 }: CheckedTrace): PicturedDivergence[] {
   if (verdict.divergence === null || explanation === null) return [];
   const timeline = timelineOf(loaded.trace, verdict.divergence.event);
@@ -76,6 +77,7 @@ export function picturesOf({
       divergence: explanation,
       timeline,
       ...(calls && { logs: lastLogsHtml(calls) }),
+      ...(fromThread && { logs: fromThread.logs }),
     },
   ];
 }

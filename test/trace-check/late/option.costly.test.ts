@@ -25,8 +25,15 @@ test("a thread assumes a past only with the option, and reports it", async () =>
   );
 
   const built = new URL("../../../dist/trace-check/run/threads.js", import.meta.url);
-  const passed = { certifiedTraces: 1, assumed: [expect.stringContaining("a safe start")] };
-  expect(await Promise.all(inThreads(tasks, 2, built))).toMatchObject([passed, passed, null, null]);
+  const passed = {
+    counts: { certifiedTraces: 1, assumed: [expect.stringContaining("a safe start")] },
+  };
+  expect(await Promise.all(inThreads(tasks, 2, { module: built }))).toMatchObject([
+    passed,
+    passed,
+    null,
+    null,
+  ]);
 });
 
 test("a journal keeps what was assumed, and is rejected without the option", async () => {

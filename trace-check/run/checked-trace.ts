@@ -1,0 +1,43 @@
+/** Explains a trace of calls or messages, and carries the explanation out of a worker thread. */
+import type { Counted } from "../checks/wire.ts";
+import type { FileLocation, TraceToCheck } from "../read/files/traces.ts";
+import { asEvents } from "../report/explain/calls/as-events.ts";
+import { explainCall } from "../report/explain/calls/explain-call.ts";
+import type { Words } from "../report/explain/meanings.ts";
+import type { CallChecker } from "../search/calls/checker.ts";
+import type { SeenHarm } from "../verdict/findings.ts";
+import type { CheckedTrace } from "./check-options.ts";
+
+/** A checked trace as plain data, which a thread can send. */
+export interface PackedTrace extends Pick<CheckedTrace, "verdict" | "explanation" | "fromThread"> {
+  readonly trace: TraceToCheck;
+  readonly locations: readonly FileLocation[];
+}
+
+/** Takes the verdict from the checker, and explains a failure. The failing call is the last event. */
+export function showCalls(
+  calls: CallChecker,
+  { group, harm }: { readonly group: string | undefined; readonly harm: SeenHarm | null },
+  getWords: () => Words,
+): CheckedTrace {
+  const loaded = asEvents(calls);
+  const explanation = calls.failure && {
+    ...explainCall(calls, calls.failure, loaded, getWords()),
+    ...(group !== undefined && { group }),
+    harm,
+  };
+  const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
+  const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
+  return { loaded, verdict, explanation, calls };
+}
+
+/** Adds the harm to what a check has explained already. */
+export function showCounted({ checked }: Counted, harm: SeenHarm | null): CheckedTrace | undefined {
+  const explanation = checked?.explanation ? { ...checked.explanation, harm } : null;
+  return checked && { ...checked, explanation };
+}
+
+/** Gives a packed trace its usual form again. */
+export function unpackTrace({ trace, locations, ...others }: PackedTrace): CheckedTrace {
+  return { ...others, loaded: { trace, locationOf: (event) => locations[event] as FileLocation } };
+}
