@@ -40,7 +40,6 @@ export {
   joinAllowed,
   proofWarning,
 } from "./report/formats/allowed.ts";
-export { describeAssumed } from "./report/formats/assumed.ts";
 export {
   type CertificateCounts,
   type UncertifiedTrace,
@@ -105,6 +104,7 @@ export { createTlcEngine } from "./search/tlc/engine.ts";
 export { locateTlcInstallation, type TlcInstallation } from "./search/tlc/installation.ts";
 export { checkExactSteps, decodeExactSteps } from "./steps/exact-steps.ts";
 export { checkSteps, loadSteps, openSteps } from "./steps/steps.ts";
+export { describeAssumed } from "./verdict/assumed.ts";
 export { Question } from "./verdict/question.ts";
 export { checkForViewer, recordingOfChecked } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

@@ -26,6 +26,7 @@ const LAYERS = [
   "search/calls/",
   "search/tlc/",
   "search/",
+  "diagnosis/",
   "report/explain/",
   "report/formats/",
   "checks/",

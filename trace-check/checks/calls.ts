@@ -3,6 +3,8 @@
 import { withCommas } from "../../src/support/counted.ts";
 import { requireHeap } from "../../src/support/heap.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { diagnosisOf } from "../diagnosis/diagnosis.ts";
+import { listDesigns } from "../diagnosis/find-design.ts";
 import { decodeEtcd } from "../read/etcd-raft/read.ts";
 import { mergeStreams } from "../read/files/causal-order.ts";
 import { requireSame } from "../read/files/merge.ts";
@@ -13,8 +15,6 @@ import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handle
 import { executionName } from "../read/handlers/groups.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
-import { listDesigns } from "../report/explain/calls/find-design.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { Certifier, type Pass } from "../search/certifier.ts";

@@ -1,6 +1,7 @@
 /** The third stage: the checks for harm and for rules, the search and the kernel. They only find. */
 
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { accuseOfHarm } from "../diagnosis/accusation.ts";
 import type { Section } from "../read/files/sections.ts";
 import { finished, type Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
@@ -8,7 +9,6 @@ import { executionName } from "../read/handlers/groups.ts";
 import { beginsLate } from "../read/late-start.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import { showsState } from "../read/wire/stateless.ts";
-import { accuseCall, accuseOfHarm } from "../report/explain/calls/accusation.ts";
 import { explainHarm } from "../report/explain/calls/explain-harm.ts";
 import type { LineSurvey } from "../survey/lines.ts";
 import { type Finding, isAccusation } from "../verdict/findings.ts";
@@ -20,6 +20,7 @@ import {
   NOT_SOUGHT,
 } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
+import { describeFailedCall } from "./failed-call.ts";
 import { findHarmInCalls, findHarmInHindsight, type Reached } from "./harm-of-calls.ts";
 import { checkLateCalls } from "./late-calls.ts";
 import { checkWire, findHarmInMessages } from "./wire.ts";
@@ -126,7 +127,7 @@ function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Wo
   const shown = { checker };
   if (checker.failure === null) return { findings: listCertificate(part), part, notes, shown };
 
-  const found = { ...accuseCall(checker, checker.failure), show: () => finished(shown) };
+  const found = describeFailedCall(checker, checker.failure);
   return { findings: [found], part, notes, shown };
 }
 

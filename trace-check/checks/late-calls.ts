@@ -3,8 +3,10 @@
  * line at which it stops accuses nobody. A failure needs harm, a broken promise that the trace has
  * logged, or messages that break a rule.
  */
+
 import { withCommas } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import type { DecodedCall } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { OmittedRuns } from "../kernel/omitted.ts";
@@ -12,11 +14,9 @@ import { Rejection } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
-import { finished, mapBatches, type Work } from "../read/files/work.ts";
+import { mapBatches, type Work } from "../read/files/work.ts";
 import { readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
-import { accuseCall } from "../report/explain/calls/accusation.ts";
-import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { countsOf } from "../search/calls/summary.ts";
@@ -29,6 +29,7 @@ import { Stuck } from "../search/wire/stuck.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
+import { describeFailedCall } from "./failed-call.ts";
 import { checkWire } from "./wire.ts";
 
 /** Where the search has stopped with one past. */
@@ -89,7 +90,7 @@ export function* checkLateCalls(
 function accuseOfLoss(read: CallOpening, checker: CallChecker): Omit<Checked, "notes"> | null {
   if (checker.failure === null || !breaksLoggedPromise(read, checker.failure.call)) return null;
   const shown = { checker };
-  const found = { ...accuseCall(checker, checker.failure), show: () => finished(shown) };
+  const found = describeFailedCall(checker, checker.failure);
   return /^Recovered(VotedFor|\w*Term)$/.test(found.rule)
     ? { findings: [found], part: NOT_SOUGHT, shown }
     : null;

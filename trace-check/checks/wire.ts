@@ -10,7 +10,6 @@ import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import {
-  eventsAt,
   explainFinding,
   type FieldNames,
   type Picture,
@@ -206,7 +205,9 @@ function* applyRules(
 
 /** Reads these events again. The result finds only them. */
 function* readEvents(reader: WireReader, wanted: readonly At[]) {
-  const events = wanted.length === 0 ? [] : yield* eventsAt(reader, wanted);
+  const numbers = new Set(wanted);
+  const events: WireEvent[] = [];
+  if (numbers.size > 0) yield* reader.read((it) => void (numbers.has(it.at) && events.push(it)));
   return (at: At) => events.find((it) => it.at === at) as WireEvent;
 }
 

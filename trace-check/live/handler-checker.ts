@@ -5,11 +5,11 @@
 
 import { IS_SPEC_PROVED } from "../../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { findDesign } from "../diagnosis/find-design.ts";
 import type { Basis } from "../read/basis.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
-import { findDesign } from "../report/explain/calls/find-design.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import { MEANINGS, type Words } from "../report/explain/meanings.ts";
 import { requireAllowable } from "../search/calls/allowable.ts";

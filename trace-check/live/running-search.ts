@@ -1,11 +1,11 @@
 /** The search on lines that are still being written. It says when a run stops, and gives no verdict. */
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { diagnosisOf } from "../diagnosis/diagnosis.ts";
+import { listDesigns } from "../diagnosis/find-design.ts";
 import { atLine, HEADER_LINE } from "../read/files/traces.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { CanonicalLines } from "../read/mapping/canonical.ts";
-import { diagnosisOf } from "../report/explain/calls/diagnosis.ts";
-import { listDesigns } from "../report/explain/calls/find-design.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { CommandForms } from "../survey/commands.ts";

@@ -28,6 +28,25 @@ export function* checkExecution(
   logged: readonly Section[],
   options: ChecksOptions & CommandOptions,
 ): Work<Outcome> {
+  const { decision, names, checked } = yield* decideExecution(logged, options);
+  const { sections, unconfirmed } = names;
+
+  // Report. Without a certificate, it names the line after the longest beginning that has one.
+  const certify = function* (some: readonly Section[]) {
+    return (yield* checkLines(some, { ...options, skipsHarm: true, omitsNothing: true })).part;
+  };
+  let { part } = checked;
+  if (unconfirmed) part = leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options));
+  else if (decision.verdict === "UNCERTIFIED" && options.from === undefined)
+    part = yield* locateStop(sections, part, certify);
+  return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
+}
+
+/** The stages before the report. @throws TraceFormatError if a header or a mapping is invalid */
+export function* decideExecution(
+  logged: readonly Section[],
+  options: ChecksOptions & CommandOptions,
+) {
   // The survey tries mappings. The check of the one that it chooses is not made again.
   const tried = new WeakMap<readonly Section[], Checked>();
   const probe: Probe = function* (sections, effort) {
@@ -57,15 +76,7 @@ export function* checkExecution(
   const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
   const decision = decide([...names.findings, ...findings]);
 
-  // Report. Without a certificate, it names the line after the longest beginning that has one.
-  const certify = function* (some: readonly Section[]) {
-    return (yield* checkLines(some, { ...options, skipsHarm: true, omitsNothing: true })).part;
-  };
-  let { part } = checked;
-  if (unconfirmed) part = leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options));
-  else if (decision.verdict === "UNCERTIFIED" && options.from === undefined)
-    part = yield* locateStop(sections, part, certify);
-  return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
+  return { decision, names, checked };
 }
 
 /** Surveys and checks canonical lines. */

@@ -3,13 +3,13 @@
 import { counted, withArticle } from "../../../src/support/counted.ts";
 import { joined, truncate } from "../../../src/support/text.ts";
 import { LOGGED_VARIABLES } from "../../../src/trace/protocol/index.ts";
+import { hasSameFields } from "../../diagnosis/phrases.ts";
 import type { Finding, Value } from "../../search/steps/engine.ts";
 import { list, recordOf, type ServerState } from "../../search/steps/plain-values.ts";
 import {
   differingFields,
   entryText,
   firstDifference,
-  hasSameFields,
   isByPeer,
   quoteValue,
   without,

@@ -4,6 +4,7 @@ import { counted } from "../../../src/support/counted.ts";
 import { joined, truncate } from "../../../src/support/text.ts";
 import type { TraceEntry, TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import { ACTION, messageNoun } from "../../../src/trace/protocol/index.ts";
+import { entriesText } from "../../diagnosis/phrases.ts";
 import type { TraceToCheck } from "../../read/files/traces.ts";
 import { oneLine } from "./text.ts";
 
@@ -90,10 +91,6 @@ function logText({ action, command, changed }: TraceEvent, received?: TraceMessa
   return entries.length === incoming.length
     ? `, now ${which}`
     : `, and wrote no more than ${which}`;
-}
-
-export function entriesText(first: number, last: number): string {
-  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }
 
 /** Whether two entries have the same term and command. */

@@ -4,6 +4,7 @@ import { counted, withArticle } from "../../../src/support/counted.ts";
 import { joined, truncate } from "../../../src/support/text.ts";
 import type { TraceAction } from "../../../src/trace/format.ts";
 import { ACTION, ACTION_WORDS } from "../../../src/trace/protocol/index.ts";
+import { hasSameFields } from "../../diagnosis/phrases.ts";
 import { fieldsOf } from "../../read/files/fields.ts";
 import type { Divergence, Finding, Value } from "../../search/steps/engine.ts";
 import { list, recordOf, type ServerState } from "../../search/steps/plain-values.ts";
@@ -12,7 +13,6 @@ import {
   differingFields,
   entryText,
   firstDifference,
-  hasSameFields,
   isByPeer,
   quoteValue,
   without,

@@ -1,11 +1,13 @@
 /** Recognises common bugs that the names of rules and variables alone do not explain. */
+
 import type { TraceEntry } from "../../../src/trace/format.ts";
+import { entriesAfter, hasSameFields } from "../../diagnosis/phrases.ts";
 import type { Divergence, Finding } from "../../search/steps/engine.ts";
 import { list, recordOf } from "../../search/steps/plain-values.ts";
 import type { StepContext } from "./context.ts";
 import { isSameEntry, receivedBy } from "./event-text.ts";
 import { commitIndexes } from "./facts.ts";
-import { firstDifference, hasSameFields } from "./text.ts";
+import { firstDifference } from "./text.ts";
 
 /** Extra text for a rule or a variable that rejects an event. */
 export interface SpecialCase {
@@ -144,22 +146,6 @@ function wrongPrevious({ trace, position, event }: StepContext, { name }: Findin
   const text = `The message has the prevLogIndex ${prevLogIndex}, and the prevLogTerm of entry ${intended}.`;
   const instead = `It should send both of the same entry: prevLogIndex ${intended} with prevLogTerm ${prevLogTerm}, or ${prevLogIndex} with ${own}.`;
   return { name, text, instead };
-}
-
-/**
- * The facts and the remedy, if the entries of a request are off by one from its prevLogIndex. Null
- * if they fit there, or at neither neighbour.
- *
- * @param fits whether the entries are those of the sender's log after an index
- */
-export function entriesAfter(logged: number | undefined, fits: (index: number) => boolean) {
-  const index = logged ?? 0;
-  const intended = [index, index + 1, index - 1].find((other) => other >= 0 && fits(other));
-  if (intended === undefined || intended === index) return null;
-
-  const has = logged === undefined ? "no prevLogIndex" : `the prevLogIndex ${logged}`;
-  const facts = `The message has ${has}, and the entries are those after index ${intended}.`;
-  return [facts, `It should send these entries with a prevLogIndex of ${intended}.`] as const;
 }
 
 /** The first command that was applied and is not the one in the log. */

@@ -1,13 +1,11 @@
 /** Helpers that compare the values of an engine, and format values and sentences. */
 import { truncate } from "../../../src/support/text.ts";
 import { VARIABLE, type VariableName } from "../../../src/trace/protocol/index.ts";
-import { fieldsOf } from "../../read/files/fields.ts";
 import type { Value } from "../../search/steps/engine.ts";
 import { recordOf } from "../../search/steps/plain-values.ts";
 
 const MAX_COMMAND_LENGTH = 40;
 const MAX_VALUE_LENGTH = 120;
-const MAX_LOGGED_LENGTH = 200;
 
 const isSame = (one: unknown, other: unknown) => JSON.stringify(one) === JSON.stringify(other);
 
@@ -23,11 +21,6 @@ export function differingFields(one: Value, other: Value): (readonly [string, Va
   return Object.entries(recordOf(one))
     .map(([name, own]) => [name, own, recordOf(other)[name] ?? null] as const)
     .filter(([, own, other]) => !isSame(own, other));
-}
-
-/** Whether two records have the same values in these fields. */
-export function hasSameFields(fields: readonly string[], one: unknown, other: unknown): boolean {
-  return fields.every((name) => fieldsOf(one)[name] === fieldsOf(other)[name]);
 }
 
 /** The values of `some` that are not in `others`. */
@@ -65,11 +58,6 @@ export function quoteValue(value: Value): string {
 /** A command on one line. It adds no quotes, because most commands have their own. */
 export function oneLine(command: unknown, maxLength = MAX_COMMAND_LENGTH): string {
   return truncate(String(command).replaceAll(/\s+/g, " "), maxLength);
-}
-
-/** A value of the program, cut so that a sentence about a call stays readable. */
-export function shortened(value: string): string {
-  return truncate(value, MAX_LOGGED_LENGTH);
 }
 
 /** Whether a variable has a value for each other server. */

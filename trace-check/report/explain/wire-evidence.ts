@@ -7,6 +7,7 @@ import {
   type TraceEvent,
   type TraceMessage,
 } from "../../../src/trace/format.ts";
+import { messageData } from "../../diagnosis/call-json.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
@@ -18,7 +19,6 @@ import { obtain } from "../../violations/wire/collections.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import { WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
-import { messageData } from "./calls/call-json.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
 import { nameKnownFinding } from "./known-findings.ts";
@@ -36,14 +36,6 @@ const isMessage = (event: WireEvent): event is MessageEvent =>
 
 function keyOf({ message }: MessageEvent): string {
   return [message.type, message.from, message.to, message.term, ...partsOf(message)].join(" ");
-}
-
-/** The checker keeps only the numbers of events, so this reads the trace again. */
-export function* eventsAt(reader: WireReader, all: readonly At[]): Work<WireEvent[]> {
-  const wanted = new Set(all);
-  const events: WireEvent[] = [];
-  yield* reader.read((event) => void (wanted.has(event.at) && events.push(event)));
-  return events;
 }
 
 /** The index that an event builds on; undefined if it names none. */

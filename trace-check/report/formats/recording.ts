@@ -2,13 +2,13 @@
 
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import { MESSAGE } from "../../../src/trace/protocol/index.ts";
+import { messageData } from "../../diagnosis/call-json.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import type { Call, LoggedEntry } from "../../read/handlers/call.ts";
 import type { CallChecker } from "../../search/calls/checker.ts";
 import { ServerView } from "../../search/safe-raft/state.ts";
 import type { ServerState } from "../../search/steps/plain-values.ts";
 import { INITIAL_VALUES } from "../explain/calls/as-events.ts";
-import { messageData } from "../explain/calls/call-json.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { logsHtml, type ShownEntry, UNKNOWN_COMMAND, UNKNOWN_TERM } from "./html-tables.ts";
 

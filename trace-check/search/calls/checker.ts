@@ -44,7 +44,7 @@ export interface AnswerCheckOptions extends ClientOptions {
   readonly allow?: readonly string[] | undefined;
   /**
    * The first string of its result is the rule that a report names. `--allow` takes that name too,
-   * so the verdict depends on it. It is passed in because `report/explain/` imports this folder.
+   * so the verdict depends on it. It is passed in because `diagnosis/` imports this folder.
    */
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** The safe designs that a failure fits. `--allow` takes their names too. */

@@ -8,6 +8,8 @@ import {
   type TraceEvent,
   VARIABLES,
 } from "../../../../src/trace/format.ts";
+import { messageData } from "../../../diagnosis/call-json.ts";
+import { CLIENT_DIAGNOSERS } from "../../../diagnosis/clients.ts";
 import type { LoadedTrace } from "../../../read/files/traces.ts";
 import type { Call, LoggedMessage, LoggedState } from "../../../read/handlers/call.ts";
 import { isSameMessage } from "../../../read/handlers/same-message.ts";
@@ -17,10 +19,8 @@ import type { Cluster } from "../../../search/safe-raft/cluster.ts";
 import type { Fault } from "../../../search/safe-raft/faults.ts";
 import { loggedLastIndex } from "../../../search/safe-raft/logs.ts";
 import type { ServerView } from "../../../search/safe-raft/state.ts";
-import { messageData } from "./call-json.ts";
 import { callText } from "./call-text.ts";
 import { causesOfAnswer } from "./client-causes.ts";
-import { CLIENT_DIAGNOSERS } from "./clients.ts";
 
 /** A call, without the state of the spec. */
 type ShownCall = Omit<CheckedCall, "after">;

@@ -2,10 +2,10 @@
 import { counted } from "../../../../src/support/counted.ts";
 import { joined } from "../../../../src/support/text.ts";
 import { describeValue } from "../../../../src/trace/shape.ts";
+import { entriesText } from "../../../diagnosis/phrases.ts";
 import type { Answered, Call, LoggedMessage, OtherMessage } from "../../../read/handlers/call.ts";
 import type { CheckedCall } from "../../../search/calls/history.ts";
 import { loggedLastIndex } from "../../../search/safe-raft/logs.ts";
-import { entriesText } from "../event-text.ts";
 
 /** A message in words, with its term. */
 export function messageText(message: LoggedMessage): string {

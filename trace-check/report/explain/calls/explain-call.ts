@@ -2,6 +2,9 @@
 
 import type { Conjunct } from "../../../../src/tla/engine/spec.ts";
 import type { TraceEvent, TraceMessage } from "../../../../src/trace/format.ts";
+import { messageData } from "../../../diagnosis/call-json.ts";
+import { diagnosisOf } from "../../../diagnosis/diagnosis.ts";
+import { findDesign } from "../../../diagnosis/find-design.ts";
 import type { LoadedTrace } from "../../../read/files/traces.ts";
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import type { ServerState } from "../../../search/steps/plain-values.ts";
@@ -14,9 +17,6 @@ import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { explainDesign } from "../safe-designs.ts";
 import { allowAdvice } from "./allow-advice.ts";
-import { messageData } from "./call-json.ts";
-import { diagnosisOf } from "./diagnosis.ts";
-import { findDesign } from "./find-design.ts";
 import { adviceFor } from "./logging.ts";
 
 /** SafeRaft allows more under these names than the paper does. */

@@ -1,8 +1,9 @@
 /** The explanation of harm in a call that the search has not reached. It has only logged values. */
+
+import { diagnoseViolation } from "../../../diagnosis/diagnosis.ts";
 import { OUTCOME_PROPERTIES, type Violation } from "../../../violations/invariants/violation.ts";
 import { baseExplanation } from "../explain.ts";
 import { asLoneEvent } from "./as-events.ts";
-import { diagnoseViolation } from "./diagnosis.ts";
 
 /**
  * @param name what reports call the execution

@@ -1,16 +1,16 @@
 /** Shrinks a handler trace to a few calls that still fail in the same way. */
 
 import { TraceFormatError } from "../../../../src/trace/error.ts";
+import { accuseCall } from "../../../diagnosis/accusation.ts";
+import { callsText } from "../../../diagnosis/call-json.ts";
+import { diagnosisOf } from "../../../diagnosis/diagnosis.ts";
+import { listDesigns } from "../../../diagnosis/find-design.ts";
 import type { Call } from "../../../read/handlers/call.ts";
 import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
 import { LineSurvey } from "../../../survey/lines.ts";
 import { decide } from "../../../verdict/decide.ts";
 import { weigh } from "../../../verdict/findings.ts";
 import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
-import { accuseCall } from "./accusation.ts";
-import { callsText } from "./call-json.ts";
-import { diagnosisOf } from "./diagnosis.ts";
-import { listDesigns } from "./find-design.ts";
 import { statesBefore } from "./later-start.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** What a certificate takes for granted, in words. */
-import { counted } from "../../../src/support/counted.ts";
-import { joined } from "../../../src/support/text.ts";
-import type { Assumed } from "../../kernel/verdict.ts";
+import { counted } from "../../src/support/counted.ts";
+import { joined } from "../../src/support/text.ts";
+import type { Assumed } from "../kernel/verdict.ts";
 
 /** One clause each for a late start, for servers whose lines begin even later, and for the gaps. */
 export function describeAssumed({ start, lostLines, lateServers }: Assumed): readonly string[] {

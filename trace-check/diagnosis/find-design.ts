@@ -2,12 +2,12 @@
  * Finds the safe design that a failed call fits. The broken rule is not enough for that, because
  * most steps that break it are bugs. If the kept calls do not show a condition, nothing is named.
  */
-import { type Call, type LoggedMessage, sendsAnything } from "../../../read/handlers/call.ts";
-import type { DesignName } from "../../../search/calls/cases.ts";
-import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
-import type { CheckedCall } from "../../../search/calls/history.ts";
-import type { SpecStep } from "../../../search/safe-raft/faults.ts";
-import { indexOf, NOBODY, ServerView, voterSets } from "../../../search/safe-raft/state.ts";
+import { type Call, type LoggedMessage, sendsAnything } from "../read/handlers/call.ts";
+import type { DesignName } from "../search/calls/cases.ts";
+import type { CallChecker, Failure } from "../search/calls/checker.ts";
+import type { CheckedCall } from "../search/calls/history.ts";
+import type { SpecStep } from "../search/safe-raft/faults.ts";
+import { indexOf, NOBODY, ServerView, voterSets } from "../search/safe-raft/state.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { TOO_MANY_SERVERS } from "./replication.ts";
 

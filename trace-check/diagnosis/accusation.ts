@@ -1,13 +1,12 @@
 /** A failed call, and harm among calls, as findings. */
-import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
-import { doubtSender } from "../../../search/calls/lacking-lines.ts";
-import { listAssumptions } from "../../../survey/guessed-harm.ts";
-import { listReads } from "../../../verdict/call-rules.ts";
-import { findQuestion, type Value } from "../../../verdict/doubt.ts";
-import type { Accusation } from "../../../verdict/findings.ts";
-import type { Violation } from "../../../violations/invariants/violation.ts";
-import { listCauses } from "../explain.ts";
-import { asEvents } from "./as-events.ts";
+
+import type { CallChecker, Failure } from "../search/calls/checker.ts";
+import { doubtSender } from "../search/calls/lacking-lines.ts";
+import { listAssumptions } from "../survey/guessed-harm.ts";
+import { listReads } from "../verdict/call-rules.ts";
+import { findQuestion, type Value } from "../verdict/doubt.ts";
+import type { Accusation } from "../verdict/findings.ts";
+import type { Violation } from "../violations/invariants/violation.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 
 /** The call at which the search has stopped. */
@@ -29,10 +28,7 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
     call,
     reads,
     doubt: findQuestion({ reads }, unknowns),
-    listEvidence: () => {
-      const { trace, locationOf } = asEvents(checker);
-      return listCauses(trace, trace.events.length - 1).map(locationOf);
-    },
+    listEvidence: () => [],
   };
 }
 

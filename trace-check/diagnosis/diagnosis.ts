@@ -1,16 +1,15 @@
 /** Names the rule of the paper that a failed call breaks. */
 
-import type { LoggedMessage } from "../../../read/handlers/call.ts";
-import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
-import type { Mismatch } from "../../../search/safe-raft/faults.ts";
-import { NOTES, type NoteKind } from "../../../search/safe-raft/notes.ts";
-import type { OutcomeProperty, Violation } from "../../../violations/invariants/violation.ts";
-import { entriesAfter } from "../special-cases.ts";
-import { shortened } from "../text.ts";
+import type { LoggedMessage } from "../read/handlers/call.ts";
+import type { CallChecker, Failure } from "../search/calls/checker.ts";
+import type { Mismatch } from "../search/safe-raft/faults.ts";
+import { NOTES, type NoteKind } from "../search/safe-raft/notes.ts";
+import type { OutcomeProperty, Violation } from "../violations/invariants/violation.ts";
 import { CLIENT_DIAGNOSERS } from "./clients.ts";
 import type { CallContext, Diagnosis } from "./context.ts";
 import { ELECTION_DIAGNOSERS } from "./elections.ts";
-import { neverSent } from "./logging.ts";
+import { neverSent } from "./never-sent.ts";
+import { entriesAfter, shortened } from "./phrases.ts";
 import { keptConflict, REPLICATION_DIAGNOSERS, wronglyAccepted } from "./replication.ts";
 
 /**

@@ -1,14 +1,8 @@
 /** Writes calls back to JSON, in the format's own spelling. */
-import { HANDLER_FORMAT } from "../../../kernel/decode-header.ts";
-import type {
-  Answered,
-  Asked,
-  Call,
-  LoggedMessage,
-  OtherMessage,
-} from "../../../read/handlers/call.ts";
-import { entryJson } from "../../../read/handlers/entries.ts";
-import type { Cluster } from "../../../search/safe-raft/cluster.ts";
+import { HANDLER_FORMAT } from "../kernel/decode-header.ts";
+import type { Answered, Asked, Call, LoggedMessage, OtherMessage } from "../read/handlers/call.ts";
+import { entryJson } from "../read/handlers/entries.ts";
+import type { Cluster } from "../search/safe-raft/cluster.ts";
 
 /**
  * Writes an object from plain values and from values that are JSON already.

@@ -1,15 +1,14 @@
 /** Diagnoses a rejected step about entries, commits or members, by the name of the false guard. */
 
-import { votersOf as readVoters } from "../../../kernel/entries.ts";
-import { indexOf, voterSets } from "../../../search/safe-raft/state.ts";
-import { plainValue } from "../../../search/steps/plain-values.ts";
+import { votersOf as readVoters } from "../kernel/entries.ts";
+import { indexOf, voterSets } from "../search/safe-raft/state.ts";
+import { plainValue } from "../search/steps/plain-values.ts";
 import {
   describeDisjoint,
   findDisjointQuorums,
   keepsLastSet,
   listSets,
-} from "../../../violations/wire/quorums.ts";
-import { entriesText } from "../event-text.ts";
+} from "../violations/wire/quorums.ts";
 import {
   type CallContext,
   type Diagnosers,
@@ -19,6 +18,7 @@ import {
   votersOf,
 } from "./context.ts";
 import { requestOfOtherTerm } from "./elections.ts";
+import { entriesText } from "./phrases.ts";
 
 /** Applies if the server accepted a request that it had to reject. */
 export function wronglyAccepted(context: CallContext): Diagnosis | null {

@@ -1,12 +1,12 @@
 /** The input and the result of the diagnosis of a failed call. */
 
-import { joined } from "../../../../src/support/text.ts";
-import type { Call, LoggedMessage } from "../../../read/handlers/call.ts";
-import type { Failure } from "../../../search/calls/checker.ts";
-import type { Clients } from "../../../search/safe-clients/clients.ts";
-import type { Cluster } from "../../../search/safe-raft/cluster.ts";
-import type { SpecStep } from "../../../search/safe-raft/faults.ts";
-import { voterSets } from "../../../search/safe-raft/state.ts";
+import { joined } from "../../src/support/text.ts";
+import type { Call, LoggedMessage } from "../read/handlers/call.ts";
+import type { Failure } from "../search/calls/checker.ts";
+import type { Clients } from "../search/safe-clients/clients.ts";
+import type { Cluster } from "../search/safe-raft/cluster.ts";
+import type { SpecStep } from "../search/safe-raft/faults.ts";
+import { voterSets } from "../search/safe-raft/state.ts";
 
 /**
  * What a diagnoser reads. `before` is the server in the spec before the call. `server` is the same

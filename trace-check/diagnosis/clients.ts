@@ -1,12 +1,11 @@
 /** Diagnoses a rejected answer to a client, by the name of the false guard. */
-import { describeValue } from "../../../../src/trace/shape.ts";
-import type { Subject } from "../../../search/safe-clients/clients.ts";
-import { commandAt } from "../../../search/safe-clients/entries.ts";
-import { configurationIn, type Status } from "../../../search/safe-clients/evidence.ts";
-import type { ReadBasis } from "../../../search/safe-clients/reads.ts";
-import type { Request } from "../../../search/safe-clients/requests.ts";
-import { voterSets } from "../../../search/safe-raft/state.ts";
-import { shortened } from "../text.ts";
+import { describeValue } from "../../src/trace/shape.ts";
+import type { Subject } from "../search/safe-clients/clients.ts";
+import { commandAt } from "../search/safe-clients/entries.ts";
+import { configurationIn, type Status } from "../search/safe-clients/evidence.ts";
+import type { ReadBasis } from "../search/safe-clients/reads.ts";
+import type { Request } from "../search/safe-clients/requests.ts";
+import { voterSets } from "../search/safe-raft/state.ts";
 import {
   type CallContext,
   type Diagnosers,
@@ -14,6 +13,7 @@ import {
   describeSets,
   namesOf,
 } from "./context.ts";
+import { shortened } from "./phrases.ts";
 
 /**
  * The answer that was rejected, with its request. Only AnswerIsCommitted can be false without a

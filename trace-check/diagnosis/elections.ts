@@ -1,5 +1,5 @@
 /** Diagnoses a rejected step about terms, votes or leadership, by the name of the false guard. */
-import { NOBODY, voterSets } from "../../../search/safe-raft/state.ts";
+import { NOBODY, voterSets } from "../search/safe-raft/state.ts";
 import { type CallContext, type Diagnosers, type Diagnosis, namesOf, votersOf } from "./context.ts";
 
 /** The server is in a lower term than before: after a restart, or without one. */
