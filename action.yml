@@ -10,6 +10,9 @@ inputs:
   mapping:
     description: The file that says what the names in your traces mean. lockstep check --write-mapping proposes one.
     default: ""
+  expect:
+    description: The file that lists the expected failures of the traces. A red run prints the entries for it.
+    default: ""
   late-start:
     description: Whether the cluster may have run before the first line of the traces.
     default: "false"
@@ -60,6 +63,7 @@ runs:
       env:
         LOCKSTEP_TRACES: ${{ inputs.traces }}
         LOCKSTEP_MAPPING: ${{ inputs.mapping }}
+        LOCKSTEP_EXPECT: ${{ inputs.expect }}
         LOCKSTEP_LATE_START: ${{ inputs.late-start }}
         LOCKSTEP_EXEC: ${{ inputs.exec }}
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}

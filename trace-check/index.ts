@@ -17,7 +17,6 @@ export { HarmChecker } from "./live/harm-checker.ts";
 export type * from "./public-types.ts";
 export { emptyBasis } from "./read/basis.ts";
 export { canonicalJson } from "./read/files/json.ts";
-export { encodingOf } from "./read/files/lines.ts";
 export { isTraceFile, listTraces } from "./read/files/list.ts";
 export { executionsOf, type Section, sectionsOf } from "./read/files/sections.ts";
 export { openMapping } from "./read/mapping/canonical.ts";
@@ -63,6 +62,7 @@ export {
   shownCall,
 } from "./report/formats/recording.ts";
 export * from "./report/formats/result.ts";
+export { createPathRows } from "./report/formats/rows.ts";
 export { sarifReport } from "./report/formats/sarif.ts";
 export * from "./report/formats/shiviz.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
@@ -77,8 +77,15 @@ export { timelineOf } from "./report/formats/timeline.ts";
 export { checkPaths } from "./run/check.ts";
 export type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
 export { executionKey, hasCalls } from "./run/executions.ts";
-export { type CheckTracesOptions, checkTraces, type TraceLines } from "./run/library.ts";
+export { parseExpectations } from "./run/expectations.ts";
+export {
+  assertCertified,
+  type CheckTracesOptions,
+  checkTraces,
+  type TraceLines,
+} from "./run/library.ts";
 export { lintFile } from "./run/lint.ts";
+export { concludeRun } from "./run/suite.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./run/threads.ts";
 export { type Verified, verifyFiles } from "./run/verify-files.ts";

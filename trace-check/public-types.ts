@@ -19,13 +19,14 @@ export type {
 } from "./read/handlers/call.ts";
 export type { MessageType } from "./read/lenient/messages.ts";
 export type { ExplainedConjunct } from "./report/explain/diagnose.ts";
-export type { Explanation, WithMeaning } from "./report/explain/explain.ts";
+export type { Explanation, RowCause, WithMeaning } from "./report/explain/explain.ts";
 export type { Meaning, Words } from "./report/explain/meanings.ts";
 export type { Reason, Reasons } from "./report/explain/reasons.ts";
 export type { UncertifiedTrace } from "./report/formats/certification.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
 export type { RecordedCall, Recording, ServerChange } from "./report/formats/recording.ts";
 export type { CheckResult, OtherFailure } from "./report/formats/result.ts";
+export type { Expectation, TraceRow } from "./report/formats/rows.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";
 export type { Difference, NoteKind } from "./search/safe-raft/notes.ts";
 export type { CoverageCounts, RuleCounts } from "./search/steps/coverage.ts";

@@ -1,7 +1,7 @@
 import { counted } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
-import type { Section } from "../read/files/sections.ts";
-import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
+import { areOfPlainText, type Section } from "../read/files/sections.ts";
+import { invalid, QuietTrace, WHOLE_FILE } from "../read/files/traces.ts";
 import type { ResultOf } from "../read/files/work.ts";
 import { LATE_START } from "../read/late-start.ts";
 import type { Gap, WireEvent } from "../read/wire/format.ts";
@@ -89,13 +89,7 @@ function* checkEvents(
     if (keepsEvents) all.push(event);
   }, takeGap);
   const notes = sections.flatMap(({ notices }) => [...notices]);
-  if (checker.messages === 0) {
-    const remedy = [
-      ...notes.slice(0, 1),
-      "Use the names of docs/wire.md, or add --read TYPE=KIND",
-    ].join(". ");
-    invalid({ file, line: WHOLE_FILE }, "", "it has no message about votes or logs", remedy);
-  }
+  if (checker.messages === 0) rejectSilence(file, checker, [...notes, ...describeGaps(gaps)]);
   const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
@@ -109,6 +103,27 @@ function* checkEvents(
     all,
     hasGaps: gaps.length > 0,
   };
+}
+
+/** A trace without messages is quiet only if nothing suggests that some are missing. */
+function rejectSilence(file: string, checker: WireChecker, notes: readonly string[]): never {
+  const problem = "it has no message about votes or logs";
+  const place = { file, line: WHOLE_FILE };
+  if (!areOfPlainText(notes))
+    invalid(
+      place,
+      "",
+      problem,
+      `${notes[0]}. Use the names of docs/wire.md, or add --read TYPE=KIND`,
+    );
+
+  checker.end();
+  const [finding] = checker.facts.findings.firsts;
+  if (finding !== undefined) {
+    const remedy = 'Log each message. If this test has one voter, name it in the header ("voters")';
+    invalid(place, "", `${problem}, and yet ${finding.text}`, remedy);
+  }
+  throw new QuietTrace(file, WHOLE_FILE, problem, "Check a run in which servers elect a leader");
 }
 
 const MAX_NAMED_GAPS = 20;

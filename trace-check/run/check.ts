@@ -19,6 +19,7 @@ import { explain } from "../report/explain/explain.ts";
 import { rulesIn, type Words } from "../report/explain/meanings.ts";
 import { readWords } from "../report/explain/words.ts";
 import { type CheckResult, Tally } from "../report/formats/result.ts";
+import { createPathRows, createRow, type RowName } from "../report/formats/rows.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { countsOf, runOf } from "../search/calls/summary.ts";
 import { emptyRuleCounts } from "../search/steps/coverage.ts";
@@ -34,6 +35,7 @@ import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
+import { nameRow, nameSections } from "./row-names.ts";
 import { inThreads } from "./threads.ts";
 
 /**
@@ -47,7 +49,11 @@ type TraceResult = readonly [
 ];
 
 /** The name of a trace, and its first file. */
-type Named = Pick<Section, "name" | "file">;
+interface Named extends Pick<Section, "name" | "file"> {
+  readonly row: RowName;
+  /** Why some lines of a trace cannot be read, although the others show harm. */
+  readonly questions?: readonly MalformedTrace[];
+}
 
 interface CheckedCalls extends Named {
   readonly checker: CallChecker;
@@ -82,14 +88,14 @@ export async function checkPaths(
   const check = new Check(options);
   const { sources, ...unread } = await listTraces(paths);
   const executions = new Map<string, Section[]>();
-  check.tally.add(unread);
+  check.tally.add({ ...unread, rows: createPathRows(unread.malformed) });
   const singleFiles = sources.map((source) => ({
     files: source.content ? [] : [source.file],
     execution: null,
     source,
   }));
   await check.each(singleFiles, async ({ source }) => {
-    const sections = (await check.guarded(source.file, () => check.open(source))) ?? [];
+    const sections = (await check.guarded(nameByFile(source.file), () => check.open(source))) ?? [];
     // A file of etcd's raft is one execution, whatever its lines look like.
     if (options.from !== undefined && sections.length > 0) return await check.add(sections);
     for (const section of sections) {
@@ -118,9 +124,8 @@ function enginesOf({ engine, traces, basis }: CheckResult): string {
   return engines.join(" and ");
 }
 
-function nameTrace([first]: readonly Section[]): Named {
-  if (first === undefined) throw new RangeError("a trace has no section");
-  return { name: first.name, file: first.file };
+function nameByFile(file: string, execution: string | null = null): Named {
+  return { name: file, file, row: nameRow(file, execution) };
 }
 
 /** Sends traces to the engine in batches, and adds up the results. */
@@ -133,6 +138,7 @@ class Check {
   /** The current batch: step traces to check, and checked calls for the engine to confirm. */
   readonly #steps: (LoadedSteps & Named)[] = [];
   readonly #calls: CheckedCalls[] = [];
+  readonly #rowNames = new WeakMap<Section, string>();
   #eventsWaiting = 0;
   #engineFaults = 0;
   #readWords: Words | undefined;
@@ -192,7 +198,7 @@ class Check {
       const answer = await answers[position];
       const [file = ""] = item.files;
       const checked = answer?.failure && unpackTrace(answer.failure);
-      if (answer) await this.#report({ name: file, file }, answer.counts, checked);
+      if (answer) await this.#report(nameByFile(file, item.execution), answer.counts, checked);
       else await read(item);
     }
   }
@@ -202,10 +208,24 @@ class Check {
     const source = await rereadable(input);
     const mayBeSteps = this.#workers > 0 && this.#options.from === undefined;
     const counts = mayBeSteps ? await checkExactSteps([source], { rules: this.#rules }) : null;
-    if (counts === null) return await groupSectionsOf(source, this.#options);
+    if (counts === null) {
+      const sections = await groupSectionsOf(source, this.#options);
+      for (const [section, name] of nameSections(sections)) this.#rowNames.set(section, name);
+      return sections;
+    }
     this.#noteUnusedOptions("steps");
-    await this.#report({ name: source.file, file: source.file }, counts);
+    await this.#report(nameByFile(source.file), counts);
     return [];
+  }
+
+  #nameTrace([first]: readonly Section[]): Named {
+    if (first === undefined) throw new RangeError("a trace has no section");
+    const { name, file, header } = first;
+    const row = nameRow(
+      this.#rowNames.get(first) ?? file,
+      executionKey(header.value, this.#options),
+    );
+    return { name, file, row };
   }
 
   #noteUnusedOptions(format: ReturnType<typeof formatOf>): void {
@@ -228,16 +248,18 @@ class Check {
       // Each file of steps gets its own error, so that a user can correct them all at once.
       const faults = format === "steps" && sections.length > 1 ? await faultsOf(sections) : [];
       const errors = faults.length > 0 ? faults : [error];
+      const trace = this.#nameTrace(sections);
+      const questions: MalformedTrace[] = [];
       for (const each of errors)
-        this.#fail(
-          each,
-          sections[0]?.name ?? "",
-          await completeQuestion(each, sections, this.#options),
-        );
+        questions.push({
+          ...this.#toFault(each, trace),
+          ...(await completeQuestion(each, sections, this.#options)),
+        });
 
       const readable = format === "steps" ? await loadStepsBefore(errors, sections) : null;
       if (readable && findHarmInSteps(readable))
-        this.#steps.push({ ...readable, ...nameTrace(sections) });
+        this.#steps.push({ ...readable, ...trace, questions });
+      else this.#leaveOpen(trace, questions);
     }
     // Only TLC gains from a large batch.
     if (!this.#options.engine.confirm || this.#eventsWaiting >= EVENTS_PER_BATCH)
@@ -251,10 +273,10 @@ class Check {
    */
   async #addSteps(sections: readonly Section[]): Promise<void> {
     const counts = this.#workers > 0 ? await validSteps(sections, this.#rules) : null;
-    if (counts !== null) return await this.#report(nameTrace(sections), counts);
+    if (counts !== null) return await this.#report(this.#nameTrace(sections), counts);
     const loaded = await loadSteps(sections);
     this.tally.add({ notes: loaded.notes });
-    this.#steps.push({ ...loaded, ...nameTrace(sections), name: loaded.trace.name });
+    this.#steps.push({ ...loaded, ...this.#nameTrace(sections), name: loaded.trace.name });
     this.#eventsWaiting += loaded.trace.events.length;
   }
 
@@ -276,12 +298,12 @@ class Check {
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
       const { counts } = outcome.ready;
       const shown = showCounted(outcome.ready, harm);
-      return await this.#report(nameTrace(sections), { ...counts, notes }, shown, part);
+      return await this.#report(this.#nameTrace(sections), { ...counts, notes }, shown, part);
     }
     const { checker } = outcome;
     this.tally.add({ notes });
     const group = groupOf(sections[0]?.header.value);
-    const calls = { ...nameTrace(sections), name: checker.name, checker, group, part, harm };
+    const calls = { ...this.#nameTrace(sections), name: checker.name, checker, group, part, harm };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
@@ -324,13 +346,13 @@ class Check {
     } catch (error) {
       // Bisect the batch to find the trace on which the engine fails.
       const half = Math.floor(traces.length / 2);
-      if (half === 0 || this.#isFatal(error)) return this.#fail(error, traces[0]?.name ?? "");
+      if (half === 0 || this.#isFatal(error)) return this.#fail(error, traces[0] ?? nameByFile(""));
       await this.#ask(traces.slice(0, half), ask, resultOf);
       return await this.#ask(traces.slice(half), ask, resultOf);
     }
     for (const [position, trace] of traces.entries()) {
       const answer = answers[position] as Answer;
-      const result = await this.guarded(trace.name, async () => resultOf(trace, answer));
+      const result = await this.guarded(trace, async () => resultOf(trace, answer));
       if (result !== undefined) await this.#report(trace, ...result);
     }
   }
@@ -365,15 +387,28 @@ class Check {
     const minimal = (checked?.explanation && (await minimise?.(checked))) ?? null;
     const explanation = checked?.explanation ? { ...checked.explanation, minimal } : null;
     const divergences = explanation ? [explanation] : [];
-    this.tally.add({ ...counts, ...part.counts, traces: 1, divergences });
+    const all = { ...counts, ...part.counts };
+    const row = createRow(trace.row, {
+      divergence: explanation,
+      questions: trace.questions,
+      uncertified: all.uncertified,
+      isCertified: all.certifiedTraces === 1 && !all.uncertified?.length,
+    });
+    this.tally.add({
+      ...all,
+      traces: 1,
+      divergences,
+      malformed: trace.questions ?? [],
+      rows: [row],
+    });
     if (part.lines !== undefined) onCertificate?.(part.lines());
     if (checked !== undefined) onVerdict?.({ ...checked, explanation, certificates: part.counts });
     onProgress?.(this.tally.traces, this.tally.events);
   }
 
   /** Reports an error in one trace without stopping the check of the others. */
-  async guarded<Result>(name: string, work: () => Promise<Result>): Promise<Result | undefined> {
-    return await work().catch((error: unknown) => void this.#fail(error, name));
+  async guarded<Result>(trace: Named, work: () => Promise<Result>): Promise<Result | undefined> {
+    return await work().catch((error: unknown) => void this.#fail(error, trace));
   }
 
   /**
@@ -389,13 +424,20 @@ class Check {
    *
    * @throws the error if it ends the whole check
    */
-  #fail(error: unknown, name: string, details: Partial<MalformedTrace> = {}): void {
+  #fail(error: unknown, trace: Named): void {
+    this.#leaveOpen(trace, [...(trace.questions ?? []), this.#toFault(error, trace)]);
+  }
+
+  #leaveOpen({ row }: Named, questions: readonly MalformedTrace[]): void {
+    this.tally.add({ malformed: questions, rows: [createRow(row, { questions })] });
+  }
+
+  /** @throws the error if it ends the whole check */
+  #toFault(error: unknown, { name }: Named): MalformedTrace {
     if (this.#isFatal(error)) throw error;
     if (error instanceof EngineError) this.#engineFaults++;
-    const fault = { ...malformedBy(error, name), ...details };
-    if (error instanceof HeapFullError) {
-      const message = `${name}: it has no verdict, because ${error.message}.`;
-      this.tally.add({ malformed: [{ ...fault, message }] });
-    } else this.tally.add({ malformed: [fault] });
+    const fault = malformedBy(error, name);
+    if (!(error instanceof HeapFullError)) return fault;
+    return { ...fault, message: `${name}: it has no verdict, because ${error.message}.` };
   }
 }

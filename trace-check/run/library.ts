@@ -4,13 +4,15 @@ import { lineJson } from "../read/files/json.ts";
 import type { Source } from "../read/files/source.ts";
 import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
 import { readWords } from "../report/explain/words.ts";
-import { requireCertificate as withRequiredCertificate } from "../report/formats/result.ts";
-import { type CheckReport, jsonReport } from "../report/formats/text.ts";
+import { type CheckResult, verdictOf } from "../report/formats/result.ts";
+import { type CheckReport, jsonReport, textReport } from "../report/formats/text.ts";
 import { requireAllowable } from "../search/calls/allowable.ts";
 import { createFileEngine } from "../search/steps/watch.ts";
 import { createTlcEngine } from "../search/tlc/engine.ts";
 import { locateTlcInstallation } from "../search/tlc/installation.ts";
 import { checkPaths } from "./check.ts";
+import { parseExpectations } from "./expectations.ts";
+import { concludeRun } from "./suite.ts";
 
 /** The check runs in the caller's thread, and starts no worker. */
 const THREADS = 1;
@@ -43,13 +45,36 @@ export interface CheckTracesOptions {
   readonly coverage?: boolean;
   /** Whether `passed` is false if the verdict is UNCERTIFIED. */
   readonly requireCertificate?: boolean;
+  /** The text of a file of expectations. It changes `accepted`, and neither `passed` nor `certified`. */
+  readonly expect?: string;
 }
 
 /**
  * Checks files, folders and traces in memory, and gives the report of `lockstep check --json`.
- * Assert that `certified` is true: a trace that fails or cannot be read does not throw.
+ * A trace that fails or cannot be read does not throw. In a test, use `assertCertified`.
  */
 export async function checkTraces(
+  traces: string | TraceLines | readonly (string | TraceLines)[],
+  options: CheckTracesOptions = {},
+): Promise<CheckReport> {
+  return JSON.parse(jsonReport(await runCheck(traces, options)));
+}
+
+/**
+ * Does what `lockstep check --require-certificate` does. Unless that would exit with 0, it rejects
+ * with an error whose message is the command's text.
+ */
+export async function assertCertified(
+  traces: string | TraceLines | readonly (string | TraceLines)[],
+  options: Omit<CheckTracesOptions, "requireCertificate"> = {},
+): Promise<CheckReport> {
+  const result = await runCheck(traces, { ...options, requireCertificate: true });
+  // The error has no field with the report, because test runners would print all of it.
+  if (verdictOf(result) !== "holds") throw new Error(textReport(result));
+  return JSON.parse(jsonReport(result));
+}
+
+async function runCheck(
   traces: string | TraceLines | readonly (string | TraceLines)[],
   {
     engine = "compiled",
@@ -61,8 +86,9 @@ export async function checkTraces(
     from,
     coverage = false,
     requireCertificate = false,
-  }: CheckTracesOptions = {},
-): Promise<CheckReport> {
+    expect,
+  }: CheckTracesOptions,
+): Promise<CheckResult> {
   if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
     throw new TypeError('checkTraces takes engine "compiled" or "tlc", and from "etcd-raft"');
   requireAllowable(allow);
@@ -71,6 +97,7 @@ export async function checkTraces(
   const entries = mapping === undefined ? undefined : parseMappingFile(mapping);
   if (entries && "fault" in entries)
     throw new TypeError(`mapping, line ${entries.line}: ${entries.fault}`);
+  const expectations = expect === undefined ? undefined : requireExpectations(expect);
   const sources = [traces].flat().map(sourceOf);
   const result = await checkPaths(sources, {
     engine:
@@ -86,11 +113,17 @@ export async function checkTraces(
     mapping: entries,
     from,
   });
-  const [first = ""] = sources;
-  const file = typeof first === "string" ? first : first.file;
-  return JSON.parse(
-    jsonReport(requireCertificate ? withRequiredCertificate(result, file) : result),
-  );
+  const paths = sources.map((source) => (typeof source === "string" ? source : source.file));
+  return concludeRun(result, { paths, expectations, requireCertificate });
+}
+
+/** @throws TypeError */
+function requireExpectations(text: string) {
+  if (typeof text !== "string" || /^[^\s#]+$/.test(text))
+    throw new TypeError('expect takes the text of the file: give readFileSync(path, "utf8")');
+  const entries = parseExpectations(text);
+  if ("fault" in entries) throw new TypeError(`expect, line ${entries.line}: ${entries.fault}`);
+  return entries;
 }
 
 /** A path stays as it is. Lines become a file in memory. @throws TypeError */

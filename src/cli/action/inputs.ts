@@ -21,6 +21,8 @@ export interface Inputs {
   readonly traces: readonly string[];
   /** The file for `--mapping`. Empty for none. */
   readonly mapping: string;
+  /** The file for `--expect`. Empty for none. */
+  readonly expect: string;
   readonly lateStart: boolean;
   /** The commands of `fuzz --exec` and `fuzz --maelstrom`. Each is empty if it is not given. */
   readonly exec: string;
@@ -48,6 +50,7 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     job: FUZZ_JOBS.find((job) => targets[job] !== "") ?? "check",
     traces: listed("TRACES", /\r?\n/),
     mapping: input("MAPPING"),
+    expect: input("EXPECT"),
     lateStart: input("LATE_START").toLowerCase() === "true",
     ...targets,
     options: listed("OPTIONS", /\s+/),
@@ -68,10 +71,12 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
   );
   const required = inputs.requiresCertificate ? ["--require-certificate"] : [];
   const mapping = inputs.mapping === "" ? [] : [`--mapping=${inputs.mapping}`];
+  const expect = inputs.expect === "" ? [] : [`--expect=${inputs.expect}`];
   const late = inputs.lateStart ? ["--late-start"] : [];
   return [
     ...command,
     ...mapping,
+    ...expect,
     ...late,
     ...required,
     ...inputs.options,

@@ -16,6 +16,7 @@ import {
 import { type FileReport, reportOptions } from "../report-files.ts";
 import { isStandardInput } from "../standard-input.ts";
 import { allowOption } from "./allow.ts";
+import { readExpectations } from "./expect.ts";
 import { MAPPING_OPTIONS, parseMappingOptions } from "./mapping.ts";
 
 export const FORMATS = [
@@ -51,10 +52,12 @@ export const CHECK_OPTIONS = {
     messages is`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
+  "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
+    exit code, and never a verdict. See docs/ci.md`,
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
     own certificate`,
-  verbose: `also show every note, every kind of unread value, the names that were read as the
-    format's own, and the table of actions`,
+  verbose: `also show every trace, failure and note, every kind of unread value, the names that were
+    read as the format's own, and the table of actions`,
   "workers N": "number of threads of the compiled engine (the number of cores)",
   "format FORMAT": `the report on standard output: text (the default), json (its schema is
     spec/report.schema.json), junit, github (annotations for GitHub Actions), markdown, sarif, html,
@@ -129,6 +132,12 @@ export function parseCheckArguments(args: readonly string[]) {
     countRules: values.coverage || values["require-coverage"],
     requireCoverage: values["require-coverage"],
     requireCertificate: values["require-certificate"],
+    expectations: readExpectations(values.expect, [
+      ...fileReports.map(({ file }) => file),
+      values.certificate,
+      values.canonical,
+      values.resume,
+    ]),
     /** The file for the certificates, or null. */
     certificateFile: values.certificate ?? null,
     isVerbose: values.verbose,
@@ -155,6 +164,7 @@ function requireCompatibleWithLint(
     "report",
     "require-coverage",
     "require-certificate",
+    "expect",
     "certificate",
     "coverage",
     "strict",

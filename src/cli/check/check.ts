@@ -6,12 +6,11 @@ import {
   type CheckOptions,
   type CheckResult,
   checkPaths,
+  concludeRun,
   hasFailures,
   lintFile,
   notesOf,
   PLAIN,
-  requireCertificate,
-  requireCoverage,
   stoppedResult,
   summary,
   verdictOf,
@@ -69,6 +68,7 @@ Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
   lockstep check --require-certificate traces/
+  lockstep check --require-certificate --expect expected.txt traces/
   lockstep check --write-mapping raft.mapping traces/
   lockstep check --mapping raft.mapping traces/
   lockstep check --read leaderCommit=decided --read success=status=ok traces/
@@ -82,11 +82,11 @@ Examples:
 
 The verdict is PASSED if each trace has a certificate, and FAILED if the logged values show harm or
 a broken rule. It is UNCERTIFIED if nothing fails and no certificate was found. A trace that does
-not say enough gets NO VERDICT, with a question.
+not say enough gets NO VERDICT, with a question. One without votes and entries has NOTHING TO CHECK.
 
-Exit codes: 0 PASSED or UNCERTIFIED; 1 a trace diverges, or the required coverage or certificate is
-missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 --engine tlc or
-both finds no Java or no TLC, or Lockstep itself failed on a trace.
+Exit codes: 0 PASSED or UNCERTIFIED, or all else is expected; 1 a trace diverges, or the required
+coverage or certificate is missing; 2 a trace is malformed, a path is missing, or there is nothing
+to check; 3 --engine tlc or both finds no Java or no TLC, or Lockstep itself failed on a trace.
 `;
 
 export const checkCommand: Command = {
@@ -150,9 +150,7 @@ async function checkAndReport(
     for (const report of reports.slice(isPrintedByDispatch ? 1 : 0)) report.finish?.(stopped, []);
     throw error;
   }
-  let { result } = checked;
-  if (options.requireCoverage) result = requireCoverage(result, firstPath);
-  if (options.requireCertificate) result = requireCertificate(result, firstPath);
+  const result = concludeRun(checked.result, options);
   for (const report of reports) report.finish?.(result, checked.pictured);
   for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);

@@ -1,9 +1,9 @@
 /** `--mapping`, `--write-mapping` and `--canonical`. */
+
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import {
   type CheckOptions,
-  encodingOf,
   MappingFile,
   parseMappingFile,
   printable,
@@ -11,6 +11,7 @@ import {
   writeSection,
 } from "../../../trace-check/index.ts";
 import { identityOf, makeFolder } from "../../support/folders.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import { errorText } from "../../support/unknown.ts";
 import { TraceFormatError } from "../../trace/error.ts";
 import { badInput } from "../command.ts";
@@ -35,7 +36,7 @@ export function readMappingFile(file: string): readonly string[] {
       `--mapping ${file} cannot be read (${errorText(error)}). lockstep check --write-mapping FILE writes one.`,
     );
   }
-  const entries = parseMappingFile(new TextDecoder(encodingOf(bytes)).decode(bytes));
+  const entries = parseMappingFile(decodeText(bytes));
   if ("fault" in entries) throw badInput(printable(`${file}:${entries.line}: ${entries.fault}.`));
   return entries;
 }

@@ -11,6 +11,7 @@ import {
   type CheckOptions,
   type CheckResult,
   checkPaths,
+  createPathRows,
   emptyRuleCounts,
   executionsOf,
   listTraces,
@@ -199,7 +200,8 @@ function combinedResult(
   // A result of two engines names them as "tlc and compiled". Each name must appear only once.
   const engines = new Set(results.flatMap((each) => each.engine.split(" and ")));
   const tally = new Tally([...engines].join(" and ") || engine, rules);
-  for (const part of [{ malformed, notes }, ...results]) tally.add(part);
+  for (const part of [{ malformed, notes, rows: createPathRows(malformed) }, ...results])
+    tally.add(part);
   // A result has only its speed, so its time is computed from that. A speed of 0 counts as no time.
   const seconds = results.map(({ events, eventsPerSecond: rate }) => rate && events / rate);
   const result = tally.result(seconds.reduce((sum, each) => sum + each, 0));

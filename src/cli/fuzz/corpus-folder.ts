@@ -2,6 +2,7 @@
  * `--corpus`: a folder of schedules, one in each file. A file is named after its content, so the
  * folders of several searches can be copied into one.
  */
+
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +14,7 @@ import {
   ScheduleFormatError,
 } from "../../fuzz/moves/schedule-file.ts";
 import { codeOf, reasonOf } from "../../support/system-error.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";
 
@@ -100,7 +102,7 @@ export class CorpusFolder {
       const stats = statSync(file);
       if (!stats.isFile() || stats.size > MAX_FILE_BYTES)
         throw new ScheduleFormatError("it is not a file of at most 4 MiB");
-      const schedule = parseSchedule(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
+      const schedule = parseSchedule(decodeText(readFileSync(file)));
       if (name === nameOf(formatSchedule(schedule))) this.#names.set(schedule, name);
       return schedule;
     } catch (error) {

@@ -1,5 +1,6 @@
 /** `lockstep fuzz`: the implementation under random faults. */
 
+import { buffer } from "node:stream/consumers";
 import { createReadStream, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TextDecoder } from "node:util";
@@ -9,7 +10,6 @@ import {
   crossCheck,
   type Divergence,
   type Engine,
-  encodingOf,
   locateTlcInstallation,
   Watch,
 } from "../../../trace-check/index.ts";
@@ -25,6 +25,7 @@ import {
 import type { FailedRun } from "../../fuzz/targets/core/core-failure.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { cannotBeRead, codeOf } from "../../support/system-error.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
 import {
@@ -72,7 +73,7 @@ import { readRules, rulesText } from "./rules.ts";
 import { verdictOnRun } from "./stale-copies.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
-const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
+const MAX_SCHEDULE_BYTES = 2 * 64 * 1024 * 1024;
 
 const HELP = `Runs the implementation in simulated clusters under random faults: lost, repeated and reordered
 messages, partitions, crashes, wrong clocks. It checks the properties at every step, the clients'
@@ -214,18 +215,11 @@ export async function readSchedule(file: string) {
   }
 }
 
-/** Reads in chunks and with a limit, because a wrong file, such as /dev/zero, may be endless. */
+/** Reads with a limit, because a wrong file, such as /dev/zero, may be endless. */
 async function readScheduleText(file: string): Promise<string> {
-  let text = "";
-  let decoder: TextDecoder | undefined;
-  for await (const chunk of createReadStream(file)) {
-    // It drops a byte order mark.
-    decoder ??= new TextDecoder(encodingOf(chunk));
-    text += decoder.decode(chunk, { stream: true });
-    if (text.length > MAX_SCHEDULE_LENGTH)
-      throw new ScheduleFormatError("it is too long for a schedule");
-  }
-  return text;
+  const bytes = await buffer(createReadStream(file, { end: MAX_SCHEDULE_BYTES }));
+  if (bytes.length > MAX_SCHEDULE_BYTES) throw new ScheduleFormatError("it is too long for a schedule");
+  return decodeText(bytes);
 }
 
 async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {

@@ -1,6 +1,8 @@
 /** The file in a lab's folder that says which stages it has, and whether failures give hints. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { decodeText, parseTypedJson } from "../../support/typed-text.ts";
 import { isObject } from "../../support/unknown.ts";
 import { EDITION, RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
 import { badInput, messageOf } from "../command.ts";
@@ -44,8 +46,7 @@ export function readSettingsFile(
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
   try {
-    // Some editors on Windows write a byte order mark, which JSON.parse rejects.
-    if (existsSync(file)) value = JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
+    if (existsSync(file)) value = parseTypedJson(decodeText(readFileSync(file)));
   } catch (error) {
     throw wrong(`the file cannot be read (${messageOf(error)})`);
   }

@@ -1,5 +1,6 @@
 /** The settings of `lockstep serve`: a configuration file, and flags that override it. */
 
+import { errorText } from "../../support/unknown.ts";
 import { readFileSync } from "node:fs";
 import type { TlsOptions } from "../../server/settings/options.ts";
 import {
@@ -22,6 +23,7 @@ import {
 } from "../../server/settings/settings.ts";
 import type { Environment } from "../../support/environment.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
+import { decodeText, parseTypedJson } from "../../support/typed-text.ts";
 import { badInput } from "../command.ts";
 import { type OptionValues, parseFlags } from "../option-table.ts";
 
@@ -177,17 +179,15 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
 function readConfiguration(path: string): Readonly<Record<string, unknown>> {
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = decodeText(readFileSync(path));
   } catch (error) {
     throw badInput(cannotBeRead(`the configuration ${path}`, error));
   }
   let settings: unknown;
   try {
-    settings = JSON.parse(text);
+    settings = parseTypedJson(text);
   } catch (error) {
-    // The parser quotes the text, which may have line breaks.
-    const reason = (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
-    throw badInput(`the configuration ${path} is not JSON (${reason}).`);
+    throw badInput(`the configuration ${path} is not JSON (${errorText(error)}).`);
   }
   if (!isObject(settings)) throw badInput(`the configuration ${path} is not a JSON object.`);
   const unknown = unknownName(SETTINGS, settings);

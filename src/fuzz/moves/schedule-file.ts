@@ -1,4 +1,5 @@
-import { isObject } from "../../support/unknown.ts";
+import { parseTypedJson } from "../../support/typed-text.ts";
+import { errorText, isObject } from "../../support/unknown.ts";
 import { MAX_SERVERS } from "./cluster.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import { formatMove, type Move, parseMove, serversOf } from "./move.ts";
@@ -109,8 +110,10 @@ function parseSkips(value: unknown): { readonly skips?: readonly string[] } {
 function parseObject(text: string): Readonly<Record<string, unknown>> {
   let value: unknown;
   try {
-    value = JSON.parse(text);
-  } catch {
+    value = parseTypedJson(text);
+  } catch (error) {
+    if (text.includes(`"${FORMAT}"`))
+      throw new ScheduleFormatError(`it is not JSON (${errorText(error)})`);
     throw new ScheduleFormatError(
       "it is not JSON. Name a *.schedule.json file, or give a trace to lockstep replay",
     );

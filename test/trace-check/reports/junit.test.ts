@@ -80,7 +80,7 @@ describe("lockstep check --format junit", () => {
     expect(cases.some(({ attributes }) => attributes.name?.includes("malformed.ndjson"))).toBe(
       true,
     );
-    expect(namesOfPassed(stdout)).toEqual(["1 valid trace"]);
+    expect(namesOfPassed(stdout)).toEqual([join(within, "good.ndjson")]);
   });
 
   test("has no passing case if no trace was valid", async () => {

@@ -1,7 +1,9 @@
 /**
  * Reads the lines of a file. It may be compressed, in UTF-16, unfinished, or have any line ends.
  */
+
 import { requireHeap } from "../../../src/support/heap.ts";
+import { encodingOf } from "../../../src/support/typed-text.ts";
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { LineSplitter } from "../../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";
@@ -22,7 +24,6 @@ export interface TextLine {
 const PIECE_BYTES = 32 * 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
-const BRACE = 0x7b;
 /** What a decoder makes of every invalid character. */
 const REPLACEMENT = "\ufffd";
 
@@ -75,16 +76,6 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
     lines.push({ text: "{", line: line + 1, hasEnd: false });
   }
   if (lines.length > 0) yield lines;
-}
-
-/**
- * The encoding of a JSON file. UTF-16 shows in a byte-order mark, or in a zero beside the first
- * brace.
- */
-export function encodingOf(first: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  const beginsWith = (one: number, two: number) => first[0] === one && first[1] === two;
-  if (beginsWith(0xff, 0xfe) || beginsWith(BRACE, 0x00)) return "utf-16le";
-  return beginsWith(0xfe, 0xff) || beginsWith(0x00, BRACE) ? "utf-16be" : "utf-8";
 }
 
 /** Chooses by the first bytes of a file how to convert it to UTF-8 with newlines. */

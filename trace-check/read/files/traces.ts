@@ -75,13 +75,30 @@ export interface MalformedTrace {
   readonly command?: string;
   /** True if the fault is in Lockstep, and not in the trace. */
   readonly isInternal?: true;
+  /** True if the trace is valid, and has nothing to check. */
+  readonly isQuiet?: true;
+}
+
+/** The error for a trace that was understood, and has nothing to check. */
+export class QuietTrace extends TraceFormatError {
+  constructor(file: string, line: number, problem: string, remedy: string) {
+    super(file, line, new FormatError("", problem, remedy));
+  }
 }
 
 /** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (error instanceof TraceFormatError) {
     const { file, line, field, message, problem, remedy } = error;
-    return { file, line, field, message, problem, remedy };
+    return {
+      file,
+      line,
+      field,
+      message,
+      problem,
+      remedy,
+      ...(error instanceof QuietTrace && { isQuiet: true }),
+    };
   }
 
   const blame = blameEdits(error);

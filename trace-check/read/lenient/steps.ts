@@ -30,7 +30,7 @@ import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
-import { atLine } from "../files/traces.ts";
+import { QuietTrace, atLine } from "../files/traces.ts";
 import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
 import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";
@@ -117,8 +117,11 @@ export class StepReader {
       yield onError === undefined ? lines.map(decode) : this.#decodeValid(lines, decode, onError);
     }
     // The file of one server may have no events. `openSteps` throws if no file has any.
-    if (!hasLines && this.header.server === undefined)
-      throw new TraceFormatError(file, header.line, noEvents());
+    if (!hasLines && this.header.server === undefined) {
+      const fault = noEvents();
+      if (notices.size > 0) throw new TraceFormatError(file, header.line, fault);
+      throw new QuietTrace(file, header.line, fault.problem, fault.remedy);
+    }
     const differences = Object.entries({
       "read as intended": this.#converted,
       "ignored, because they are not in the format": this.#ignored,

@@ -20,6 +20,15 @@ import { specialCaseOf } from "./special-cases.ts";
 /** What a name means; undefined for a variable, which needs no explaining. */
 export type WithMeaning = { readonly meaning: Meaning | undefined };
 
+/** One reason why a trace has not passed. */
+export interface RowCause extends FileLocation {
+  /** A rule, `UNCERTIFIED` or `NO_VERDICT`. No entry can expect `ERROR`, such as a missing file. */
+  readonly name: string;
+  /** The name of the known fault or the safe design that it fits. */
+  readonly fits?: string;
+  readonly text: string;
+}
+
 /** The explanation of the first divergence of a trace. */
 export interface Explanation
   extends Reasons,
@@ -49,6 +58,10 @@ export interface Explanation
   readonly safeDesign?: KnownDesign | undefined;
   /** The known fault of a library that fails in the same way, if there is one. */
   readonly known?: string | undefined;
+  /** The name of that fault, for `--expect`. */
+  readonly knownFault?: string | undefined;
+  /** In a wire trace: the other broken rules. They may be consequences, or come from missing lines. */
+  readonly further?: readonly RowCause[];
   /** The server's state in the spec before the event. `stateText` has the same in one line. */
   readonly state: ServerState | null;
   readonly stateText: string | null;

@@ -2,6 +2,7 @@
  * Writes the result as one self-contained HTML file without scripts. It shows each divergence, its
  * causes as a diagram and a table, and the coverage of the traces.
  */
+
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { escapeXml as text } from "../../../src/support/xml.ts";
 import { coverageGaps, coverageOf } from "../../search/steps/coverage.ts";
@@ -12,7 +13,16 @@ import { isCoveredByProof } from "./allowed.ts";
 import { uncertifiedText } from "./certification.ts";
 import { STYLE } from "./html-style.ts";
 import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
-import { type CheckResult, hasOther, notesOf, printable, verdictWordOf } from "./result.ts";
+import {
+  type CheckResult,
+  hasOther,
+  isAsExpected,
+  notesOf,
+  printable,
+  verdictWordOf,
+} from "./result.ts";
+import { groupRows } from "./row-details.ts";
+import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
 import { basisLines } from "./summary.ts";
 import { factsOf, headlineOf } from "./text.ts";
@@ -43,9 +53,7 @@ const MARKS = {
 /** @param pictured the divergences of the result, or only the first ones if there are many */
 export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
   const { traces, valid, invalid, malformed, events, otherFailures = [] } = result;
-  const [mark, sign] = hasOther(result, "certificate")
-    ? MARKS.FAILED
-    : MARKS[verdictWordOf(result)];
+  const [mark, sign] = chooseMark(result);
   const headline = titleOf(result);
   const counts = {
     Traces: traces,
@@ -70,6 +78,7 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     `<style>${STYLE}</style></head>\n<body><main>`,
     `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
     `<dl class="counts"><div>${[...cells, row("Checked by", text(result.engine))].join("</div><div>")}</div></dl>`,
+    rowsHtml(result, pictured),
     uncertifiedHtml(result),
     ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
     links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
@@ -92,10 +101,50 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
   ].join("\n");
 }
 
+function chooseMark(result: CheckResult) {
+  if (isAsExpected(result)) return MARKS.PASSED;
+  return hasOther(result, "certificate") ? MARKS.FAILED : MARKS[verdictWordOf(result)];
+}
+
+/** A row for each trace. Those that have passed are folded away. */
+function rowsHtml(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
+  const groups = groupRows(result);
+  const open = groups.filter(({ verdict }) => verdict !== "PASSED");
+  const cells = open.flatMap(({ verdict, cause, accepted, rows }) =>
+    rows.map(({ name, divergences: [own] }) => {
+      const number =
+        1 +
+        pictured.findIndex(({ divergence: it }) => it.file === own?.file && it.line === own.line);
+      const label = code(printable(name));
+      return [
+        number === 0 ? label : `<a href="#divergence-${number}">${label}</a>`,
+        accepted ? verdict : `<strong class="bad">${verdict}</strong>`,
+        text(printable(cause)),
+      ];
+    }),
+  );
+  const passed = result.rows
+    .filter(({ verdict }) => verdict === "PASSED")
+    .map(({ name }) => `<li>${code(printable(name))}</li>`);
+  const [advice, ...entries] = proposeEntries(result, true);
+  const isSuite = result.rows.length > 1 || result.expectations !== undefined;
+  return [
+    isSuite &&
+      cells.length > 0 &&
+      table("Traces that have not passed", ["Trace", "Verdict", "Cause"], cells),
+    passed.length > 0 &&
+      `<details><summary>Certified: ${counted(passed.length, "trace")}</summary><ul>${passed.join("")}</ul></details>`,
+    advice && `<p>${text(advice)}</p><p>${entries.map((it) => code(it.trim())).join("<br>")}</p>`,
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
 /** The verdict in one line of HTML. The most serious problem decides. */
 function titleOf(result: CheckResult): string {
   const { traces, invalid, malformed, otherFailures = [] } = result;
   const { byMessages = 0 } = result.basis;
+  if (isAsExpected(result)) return "Not every trace has passed, as expected";
   if (invalid > 0 && byMessages === traces) return "No correct Raft sends these messages";
   if (invalid > 0) return "Not every step is a step of Raft";
   if (hasOther(result, "certificate")) return "Uncertified, and a certificate is required";
@@ -170,6 +219,7 @@ const LABELS = {
   design: "Design",
   "why not": "Why not",
   harm: "Harm",
+  also: "Also",
   instead: "Instead",
   nearest: "Nearest",
   known: "Known",

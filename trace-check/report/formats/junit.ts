@@ -1,35 +1,48 @@
 import { escapeXml } from "../../../src/support/xml.ts";
 import { locationText } from "./certification.ts";
-import type { Outline } from "./outline.ts";
+import type { Outline, TestCase } from "./outline.ts";
 
-/**
- * Writes a verdict as JUnit XML, which most CI servers can show. Each failure is a test case, and
- * each trace without a certificate is a skipped one. One more stands for everything that passed.
- */
+/** Writes a verdict as JUnit XML, which most CI servers can show. */
 export function junitReport(outline: Outline): string {
-  const { command, failures, uncertified = [], passed, warning, notes } = outline;
-  const start = (name: string) => `    <testcase classname="${command}" name="${escapeXml(name)}"`;
-  const cases = failures.map((failure) =>
-    [
-      `${start(locationText(failure) || failure.kind)}>`,
-      `      <failure message="${escapeXml(failure.brief ?? failure.title)}">${escapeXml(failure.text)}</failure>`,
-      "    </testcase>",
-    ].join("\n"),
-  );
-  for (const each of uncertified) {
-    const skipped = `<skipped message="${escapeXml(each.brief ?? each.title)}">${escapeXml(each.text)}</skipped>`;
-    cases.push(`${start(locationText(each))}>\n      ${skipped}\n    </testcase>`);
-  }
-  const skipped = uncertified.length > 0 ? ` skipped="${uncertified.length}"` : "";
-  if (passed !== null) cases.push(`${start(warning ? `${passed} (${warning})` : passed)}/>`);
+  const { command, notes, cases = listCases(outline) } = outline;
+  const failures = cases.filter((it) => it.failures?.length);
+  const skips = cases.filter((it) => it.skipped).length;
+  const skipped = skips > 0 ? ` skipped="${skips}"` : "";
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     "<testsuites>",
     `  <testsuite name="${command}" tests="${cases.length}" failures="${failures.length}"${skipped}>`,
-    ...cases,
+    ...cases.map((each) => writeCase(command, each)),
     `    <system-out>${escapeXml(notes.join("\n"))}</system-out>`,
     "  </testsuite>",
     "</testsuites>",
     "",
   ].join("\n");
+}
+
+/** The runs of a fuzzer have no steady names, so one test stands for all that passed. */
+function listCases({ failures, uncertified = [], passed, warning }: Outline): readonly TestCase[] {
+  return [
+    ...failures.map((it) => ({ name: locationText(it) || it.kind, failures: [it] })),
+    ...uncertified.map((it) => ({
+      name: locationText(it),
+      skipped: { brief: it.brief ?? it.title, text: it.text },
+    })),
+    ...(passed ? [{ name: warning ? `${passed} (${warning})` : passed }] : []),
+  ];
+}
+
+function writeCase(command: string, { name, failures = [], skipped }: TestCase): string {
+  const start = `    <testcase classname="${command}" name="${escapeXml(name)}"`;
+  const withChild = (tag: string, message: string, text: string) =>
+    `${start}>\n      <${tag} message="${escapeXml(message)}">${escapeXml(text)}</${tag}>\n    </testcase>`;
+
+  const [first] = failures;
+  if (first)
+    return withChild(
+      "failure",
+      first.brief ?? first.title,
+      failures.map(({ text }) => text).join("\n"),
+    );
+  return skipped ? withChild("skipped", skipped.brief, skipped.text) : `${start}/>`;
 }

@@ -11,12 +11,13 @@ const MAX_INLINE_CHARACTERS = 500;
 
 /** The verdict, the first failures, and what the verdict rests on. */
 export function markdownReport(outline: Outline): string {
-  const { command, verdict, failures, uncertified = [], warning, notes } = outline;
+  const { command, verdict, failures, uncertified = [], table = [], warning, notes } = outline;
   const shown = distinctKindsFirst(failures).slice(0, MAX_FAILURES);
   const more = counted(failures.length - shown.length, "more failure is", "more failures are");
   const paragraphs = [
     `## ${command}: ${inline(verdict)}`,
     ...(warning === null ? [] : [`**Not proved:** ${inline(warning)}.`]),
+    ...(table.length === 0 ? [] : [block(table.join("\n"))]),
     ...shown.flatMap((failure) => [
       `### ${inline(failure.title)}`,
       ...(failure.file === "" ? [] : [`At ${inline(locationText(failure))}`]),

@@ -1,10 +1,12 @@
 /** A verdict and its failures, for CI. The JUnit, GitHub and Markdown reports are built from it. */
-import { counted } from "../../../src/support/counted.ts";
-import type { FileLocation } from "../../read/files/traces.ts";
+
+import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
 import { locationText, UNCERTIFIED_MEANS, type UncertifiedTrace } from "./certification.ts";
-import { type CheckResult, hasOther, notesOf, type OtherFailure, printable } from "./result.ts";
+import { type CheckResult, notesOf, type OtherFailure, printable } from "./result.ts";
+import { type DetailedRow, detailRows } from "./row-details.ts";
+import { proposeEntries, tabulateRows } from "./rows-text.ts";
 import { basisLines, verdictLine } from "./summary.ts";
 import { explanationText, ruleOf, summary } from "./text.ts";
 
@@ -19,7 +21,18 @@ export interface ReportedFailure extends FileLocation {
   readonly text: string;
 }
 
+/** One test of a JUnit report. It has passed if it neither fails nor is skipped. */
+export interface TestCase {
+  readonly name: string;
+  readonly failures?: readonly ReportedFailure[];
+  readonly skipped?: { readonly brief: string; readonly text: string };
+}
+
 export interface Outline {
+  /** One for each trace. Without them, each failure is a test, and `passed` is one more. */
+  readonly cases?: readonly TestCase[];
+  /** The traces by cause, and the entries that would accept the red ones. */
+  readonly table?: readonly string[];
   /** Such as `lockstep check`. */
   readonly command: string;
   /** One line that begins with the word of the verdict. */
@@ -28,8 +41,8 @@ export interface Outline {
   readonly failures: readonly ReportedFailure[];
   /** The traces without a certificate. If one is required, they are among the failures instead. */
   readonly uncertified?: readonly ReportedFailure[];
-  /** What has passed, such as "3 valid traces"; null if nothing has. */
-  readonly passed: string | null;
+  /** What has passed, such as "3 runs"; null if nothing has. */
+  readonly passed?: string | null;
   /** A warning, if the proof does not cover the verdict. */
   readonly warning: string | null;
   /** What the verdict rests on, and what was not looked at. */
@@ -40,33 +53,60 @@ export interface Outline {
 
 /** The outline of a check of traces. */
 export function outlineOf(result: CheckResult, isVerbose = false): Outline {
-  const uncertified = result.uncertified.map(uncertifiedReport);
+  const rows = detailRows(result);
   // The traces stand for a missing certificate, because they have its line and its reason.
-  const isRequired = hasOther(result, "certificate") && uncertified.length > 0;
-  const passed = result.valid - uncertified.length;
+  const others = (result.otherFailures ?? [])
+    .filter(({ kind }) => kind !== "certificate" || result.uncertified.length === 0)
+    .map(otherReport);
+  const cases: TestCase[] = [
+    ...rows.map(toCase),
+    ...others.map((it) => ({ name: it.kind, failures: [it] })),
+  ];
   return {
     command: "lockstep check",
     verdict: verdictLine(result),
-    failures: [
-      ...result.divergences.map(failureOf),
-      ...result.malformed.map(({ file, line, message, command }) => {
-        return {
-          file,
-          line,
-          kind: "malformed",
-          title: "malformed trace",
-          brief: "malformed",
-          text: command ? `${message}\nThen run: ${printable(command)}` : message,
-        };
-      }),
-      ...(isRequired ? uncertified : (result.otherFailures ?? []).map(otherReport)),
-    ],
-    uncertified: isRequired ? [] : uncertified,
-    passed: passed === 0 ? null : counted(passed, "valid trace"),
+    cases,
+    table: [...tabulateRows(result, isVerbose), ...proposeEntries(result, isVerbose)],
+    failures: cases.flatMap(({ failures = [] }) => failures),
+    uncertified: rows
+      .filter((row) => row.accepted && row.expected === undefined)
+      .flatMap(listFindings),
     warning: proofWarning(result.allowed),
     notes: [...basisLines(result), ...notesOf(result)],
     summary: summary(result, { isVerbose }),
   };
+}
+
+/** Only a certified trace is a passed test. */
+function toCase(row: DetailedRow): TestCase {
+  const { verdict, expected } = row;
+  const name = printable(row.name);
+  const findings = listFindings(row);
+  if (!row.accepted) return { name, failures: findings };
+  if (verdict === "PASSED") return { name };
+
+  const brief =
+    expected === undefined
+      ? (findings[0]?.brief ?? verdict.toLowerCase())
+      : printable(`${verdict}, as expected: ${expected}`);
+  return { name, skipped: { brief, text: findings.map(({ text }) => text).join("\n") } };
+}
+
+function listFindings({
+  divergences,
+  malformed,
+  uncertified,
+}: DetailedRow): readonly ReportedFailure[] {
+  return [
+    ...divergences.map(failureOf),
+    ...malformed.map(questionReport),
+    ...uncertified.map(uncertifiedReport),
+  ];
+}
+
+function questionReport({ file, line, message, command }: MalformedTrace): ReportedFailure {
+  const text = command ? `${message}\nThen run: ${printable(command)}` : message;
+  return { file, line, kind: "malformed", title: "malformed trace", brief: "malformed", text };
 }
 
 function otherReport({ kind, file, message, details }: OtherFailure): ReportedFailure {

@@ -11,6 +11,7 @@ import { obtain } from "../../violations/wire/collections.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { joinAllowed } from "./allowed.ts";
 import { type CertificateCounts, CertificateTally } from "./certification.ts";
+import type { Expectation, TraceRow } from "./rows.ts";
 
 /** The result of checking traces. */
 export interface CheckResult extends CoverageCounts, CertificateCounts {
@@ -35,6 +36,10 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly allowed: readonly AllowedRule[];
   readonly basis: Basis;
   readonly otherFailures?: readonly OtherFailure[];
+  /** One for each trace, and for each path that cannot be read, in the order of their names. */
+  readonly rows: readonly TraceRow[];
+  /** The entries of `--expect`. */
+  readonly expectations?: readonly Expectation[];
 }
 
 /** Why a check fails, although no single trace is at fault. */
@@ -55,11 +60,13 @@ export interface OtherFailure {
  * could not be checked.
  */
 export function verdictOf(result: CheckResult): "holds" | "violated" | "badInput" | "environment" {
-  const word = verdictWordOf(result);
-  if (word === "FAILED") return "violated";
-  if (word !== "NO VERDICT") return hasOther(result, "certificate") ? "violated" : "holds";
-  const isInternal = result.malformed.some((fault) => fault.isInternal);
-  return isInternal || hasOther(result, "stopped") ? "environment" : "badInput";
+  const red = new Set(result.rows.filter((row) => !row.accepted).map((row) => row.verdict));
+  if (red.has("FAILED") || hasOther(result, "coverage")) return "violated";
+  if (result.malformed.some((fault) => fault.isInternal) || hasOther(result, "stopped"))
+    return "environment";
+  if (result.traces === 0 || red.has("NO VERDICT") || red.has("NOTHING TO CHECK"))
+    return "badInput";
+  return red.has("UNCERTIFIED") ? "violated" : "holds";
 }
 
 /** The word that every report for people begins its verdict with. */
@@ -77,9 +84,15 @@ export function hasOther({ otherFailures = [] }: CheckResult, kind: OtherFailure
   return otherFailures.some((each) => each.kind === kind);
 }
 
-/** Whether the exit code is 0. A result without a certificate passes, unless one is required. */
+/** Whether the exit code is 0 without expectations. UNCERTIFIED passes, unless a certificate is required. */
 export function hasPassed(result: CheckResult): boolean {
-  return verdictOf(result) === "holds";
+  const word = verdictWordOf(result);
+  return word === "PASSED" || (word === "UNCERTIFIED" && !hasOther(result, "certificate"));
+}
+
+/** Whether the exit code is 0 only because of `--expect`. */
+export function isAsExpected(result: CheckResult): boolean {
+  return verdictOf(result) === "holds" && !hasPassed(result);
 }
 
 /** Whether nothing has failed, and each trace was counted as certified. */
@@ -93,9 +106,12 @@ export function isCertified(result: CheckResult): boolean {
  * @param file the first path that was named
  */
 export function requireCertificate(result: CheckResult, file: string): CheckResult {
-  if (verdictWordOf(result) !== "UNCERTIFIED") return result;
+  const rows = result.rows.map((row) =>
+    row.verdict === "UNCERTIFIED" ? { ...row, accepted: false } : row,
+  );
+  if (verdictWordOf(result) !== "UNCERTIFIED") return { ...result, rows };
   const message = "a certificate is required";
-  return { ...result, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
+  return { ...result, rows, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
 }
 
 /** The result of `--require-coverage`: a gap fails it. @param file the first path that was named */
@@ -122,6 +138,7 @@ export class Tally {
   readonly #coverageCounts: CoverageCounts;
   readonly #divergences: Explanation[] = [];
   readonly #malformed: MalformedTrace[] = [];
+  readonly #rows: TraceRow[] = [];
   readonly #notes = new Set<string>();
   readonly #differences = new Map<string, Difference>();
   #allowed: readonly AllowedRule[] = [];
@@ -150,6 +167,7 @@ export class Tally {
     this.#divergences.push(...(part.divergences ?? []));
     for (const each of part.malformed ?? [])
       this.#malformed.push({ ...each, message: printable(each.message) });
+    for (const row of part.rows ?? []) this.#rows.push(row);
     for (const note of part.notes ?? []) this.#notes.add(note);
     // A kind keeps the place where it was first seen. Only its count grows.
     for (const each of part.differences ?? []) {
@@ -184,6 +202,7 @@ export class Tally {
       allowed: this.#allowed,
       basis: { ...this.#basis, notCompared },
       ...counts,
+      rows: this.#rows.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name)),
     };
   }
 }

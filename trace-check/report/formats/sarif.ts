@@ -1,11 +1,13 @@
 /** Writes the result in SARIF 2.1.0 (OASIS), which code hosts show beside the lines of files. */
+
 import type { Log, Result } from "sarif";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { allowedText, proofWarning } from "./allowed.ts";
 import { UNCERTIFIED_MEANS } from "./certification.ts";
 import { pathInRepository } from "./repository.ts";
-import { type CheckResult, hasOther, notesOf, printable } from "./result.ts";
+import { type CheckResult, hasOther, isAsExpected, notesOf, printable } from "./result.ts";
+import { detailRows } from "./row-details.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 import { basisLines } from "./summary.ts";
 import { headlineOf } from "./text.ts";
@@ -44,7 +46,9 @@ const RULES = Object.entries({
  */
 export function sarifReport(result: CheckResult, version: string): string {
   const notes = [...basisLines(result), ...notesOf(result)];
-  const { otherFailures = [] } = result;
+  const otherFailures = isAsExpected(result) ? [] : (result.otherFailures ?? []);
+  // Code scanning would raise an alert for each result, so an expected one is left out.
+  const rows = detailRows(result).filter((row) => row.expected === undefined);
   const isStopped = hasOther(result, "stopped");
   const invocation = {
     executionSuccessful: !isStopped && !result.malformed.some(({ isInternal }) => isInternal),
@@ -53,7 +57,9 @@ export function sarifReport(result: CheckResult, version: string): string {
       ...messageOf(text),
     })),
   };
-  const faults = result.malformed.map((fault) => resultOf("malformed", fault.message, fault));
+  const faults = rows
+    .flatMap((row) => row.malformed)
+    .map((fault) => resultOf("malformed", fault.message, fault));
   const others = otherFailures.map(({ kind, file, message, details }) =>
     resultOf(kind, [`${message}.`, ...details].join("\n"), { file, line: 0 }),
   );
@@ -62,19 +68,21 @@ export function sarifReport(result: CheckResult, version: string): string {
       ? resultOf("allowed", `${allowedText(each)}: ${proofWarning([each])}.`, each.first)
       : [],
   );
-  const uncertified = result.uncertified.map(({ reason, ...location }) =>
-    resultOf(
-      "uncertified",
-      `${printable(reason)}.\nThis means that ${UNCERTIFIED_MEANS}.`,
-      location,
-    ),
-  );
+  const uncertified = rows
+    .flatMap((row) => row.uncertified)
+    .map(({ reason, ...location }) =>
+      resultOf(
+        "uncertified",
+        `${printable(reason)}.\nThis means that ${UNCERTIFIED_MEANS}.`,
+        location,
+      ),
+    );
   const run: Log["runs"][number] = {
     tool: { driver: { name: "lockstep check", version, rules: RULES } },
     invocations: [invocation],
     columnKind: "utf16CodeUnits",
     results: [
-      ...result.divergences.map(divergenceResult),
+      ...rows.flatMap((row) => row.divergences).map(divergenceResult),
       ...faults,
       ...others,
       ...allowed,

@@ -18,6 +18,7 @@ interface ReportSection {
     | "why not"
     | "instead"
     | "harm"
+    | "also"
     | "looks like"
     | "nearest"
     | "known"
@@ -55,6 +56,7 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
     ),
     ...section("instead", [instead]),
     ...section("harm", describeOtherHarm(divergence)),
+    ...section("also", describeFurther(divergence)),
     ...section("looks like", forgotten),
     ...section("nearest", near),
     ...section("known", divergence.known ? [divergence.known] : []),
@@ -68,6 +70,17 @@ function describeOtherHarm({ harm, file, because }: Explanation): readonly strin
   if (!harm || because.some(({ facts }) => facts?.includes(harm.text))) return [];
   const where = harm.file === file ? `Line ${harm.line}` : `${harm.file}:${harm.line}`;
   return [`${where} violates ${harm.rule}. ${harm.text}`];
+}
+
+function describeFurther({ further = [], harm, file }: Explanation): readonly string[] {
+  const sentences = further
+    .filter(({ name }) => name !== harm?.rule)
+    .map((it) => `${it.file === file ? "Line " : `${it.file}:`}${it.line}, ${it.name}: ${it.text}`);
+  if (sentences.length === 0) return [];
+  return [
+    ...sentences,
+    "That may only follow from the first failure, or from lines that are not logged.",
+  ];
 }
 
 /** The same as paragraphs. */

@@ -1,8 +1,10 @@
 /** The end of the text report. If nothing has failed, it is the whole report. */
+
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { coverageOf } from "../../search/steps/coverage.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
+import { describeExpectations, proposeEntries, tabulateRows } from "./rows-text.ts";
 import {
   assumedLines,
   listAssumptions,
@@ -37,6 +39,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
   const essential = [
     verdictLine(result, style),
     ...meaningLines(result),
+    ...describeExpectations(result),
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
     ...fitted(listAssumptions(result), isVerbose ? Number.POSITIVE_INFINITY : MAX_UNCERTIFIED),
@@ -55,30 +58,41 @@ export function passText(result: CheckResult, options: TextOptions): string {
   ];
   const room = isVerbose ? remarks.length : Math.max(2, MAX_LINES - essential.length);
   const lines = [...essential, ...fitted(remarks, room)];
-  return `${[lines, ...detailsOf(result, isVerbose)].map((part) => part.join("\n")).join("\n\n")}\n`;
+  return joinParagraphs([
+    lines,
+    ...describeRows(result, isVerbose),
+    ...detailsOf(result, isVerbose),
+  ]);
+}
+
+function describeRows(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
+  return [tabulateRows(result, isVerbose), proposeEntries(result, isVerbose)];
+}
+
+function joinParagraphs(paragraphs: readonly (readonly string[])[]): string {
+  const texts = paragraphs.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
+  return `${texts.join("\n\n")}\n`;
 }
 
 /**
  * What follows the failures and the errors. The verdict comes last, where a terminal still shows
  * it.
- *
- * @param rules the rule of each divergence
  */
 export function failureSummary(
   result: CheckResult,
-  rules: readonly string[],
   { style = PLAIN, isVerbose = false }: TextOptions,
 ): string {
-  if (result.traces === 0) return `${verdictLine(result, style)}\n`;
+  const table = describeRows(result, isVerbose);
+  if (result.traces === 0) return joinParagraphs([...table, [verdictLine(result, style)]]);
   const lines = [
-    ...listed("failed by", countedNames(rules)),
     ...someUncertified(result, isVerbose),
     seenLine(result),
     ...allowedLines(result.allowed).map(printable),
     ...littleSeen(result),
+    ...describeExpectations(result),
     verdictLine(result, style),
   ];
-  return `${[...detailsOf(result, isVerbose), lines].map((part) => part.join("\n")).join("\n\n")}\n`;
+  return joinParagraphs([...detailsOf(result, isVerbose), ...table, lines]);
 }
 
 /** The lines that fit. If some do not, the last line counts them. */
@@ -145,11 +159,4 @@ const COUNT_WIDTH = 10;
 
 function row(name: string, ...cells: readonly string[]): string {
   return `  ${name.padEnd(NAME_WIDTH)}${cells.map((cell) => cell.padStart(COUNT_WIDTH)).join("")}`;
-}
-
-/** One bug fails many runs. The counts show how many bugs there may be. */
-function countedNames(rules: readonly string[]): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const name of rules.length < 2 ? [] : rules) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${count})`);
 }

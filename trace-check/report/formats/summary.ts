@@ -1,10 +1,12 @@
 /** The verdict of a check, and the lines that say what it rests on. All reports share them. */
+
 import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { CORE_VARIABLES } from "../../read/basis.ts";
 import { allowedLines } from "./allowed.ts";
 import { UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
-import { type CheckResult, littleSeen, printable, verdictWordOf } from "./result.ts";
+import { type CheckResult, isAsExpected, littleSeen, printable, verdictWordOf } from "./result.ts";
+import { describeExpectations } from "./rows-text.ts";
 
 /** How to mark words in text: colours for a terminal, or nothing. */
 export type Style = Readonly<Record<"bad" | "good" | "open" | "strong", (text: string) => string>>;
@@ -23,14 +25,19 @@ const STYLE_OF = {
 export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
   const { traces, events, engine, otherFailures = [] } = result;
   const word = verdictWordOf(result);
+  const quiet = result.rows.filter((row) => row.verdict === "NOTHING TO CHECK" && row.accepted);
   const parts = [
     ...otherFailures.map(({ message }) => message),
     ...countsOf(result),
+    ...(quiet.length === 0 ? [] : [`${withCommas(quiet.length)} more with nothing to check`]),
     ...(traces === 0
       ? []
       : [counted(events, "event") + (engine === "compiled" ? "" : ` by ${engine}`)]),
   ];
-  return `${style[STYLE_OF[word]](word)}: ${parts.join("; ")}`;
+  const head = isAsExpected(result)
+    ? style.good(`${word}, as expected`)
+    : style[STYLE_OF[word]](word);
+  return `${head}: ${parts.join("; ")}`;
 }
 
 function countsOf(result: CheckResult): readonly string[] {
@@ -44,6 +51,7 @@ function countsOf(result: CheckResult): readonly string[] {
     case "FAILED":
       return [
         `${all}, ${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`,
+        ...(valid === 0 ? [] : [`${withCommas(certifiedTraces)} certified`]),
       ];
     case "NO VERDICT":
       if (malformed.length === 0) return otherFailures.length > 0 ? [] : ["there is no trace"];
@@ -149,7 +157,7 @@ export function assumedLines({
  * certificate are not among these lines, because each report marks them in its own way.
  */
 export function basisLines(result: CheckResult): readonly string[] {
-  return [...meaningLines(result), ...runLines(result)];
+  return [...meaningLines(result), ...describeExpectations(result), ...runLines(result)];
 }
 
 /** The same, without the line about the verdict. */

@@ -17,8 +17,10 @@ import {
   littleSeen,
   notesOf,
   printable,
+  verdictOf,
   verdictWordOf,
 } from "./result.ts";
+import { groupRows } from "./row-details.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 import { PLAIN, type Style } from "./summary.ts";
 import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
@@ -28,12 +30,20 @@ export const REPORT_VERSION = 1;
 
 const MAX_VALUE_LENGTH = 400;
 
-/** The result as text for people: every divergence explained, then a summary. */
+/** The result as text for people: each cause explained once, then a summary. */
 export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
   if (!hasFailures(result)) return passText(result, { style, isVerbose });
+  const groups = groupRows(result).filter((it) => isVerbose || !it.accepted);
+  const shown = groups.flatMap(({ rows }) => (isVerbose ? rows : rows.slice(0, 1)));
+  const left = groups.flatMap(({ verdict, rows }) =>
+    isVerbose || verdict === "UNCERTIFIED" ? [] : rows.slice(1),
+  );
   return [
-    ...result.malformed.map((fault) => questionText(fault, style)),
-    ...result.divergences.map((divergence) => explanationText(divergence, style)),
+    ...shown.flatMap((row) => row.malformed).map((fault) => questionText(fault, style)),
+    ...shown.flatMap((row) => row.divergences).map((each) => explanationText(each, style)),
+    ...(left.length === 0
+      ? []
+      : [`--verbose explains ${counted(left.length, "more trace")} with these causes.\n`]),
     ...(result.otherFailures ?? []).map(
       ({ kind, details }) => `${labelled(kind, details).join("\n")}\n`,
     ),
@@ -45,7 +55,7 @@ export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose 
 /** The text report without its failures. It has the notes only if `hasFailures` is false. */
 export function summary(result: CheckResult, options: TextOptions = {}): string {
   if (!hasFailures(result)) return passText(result, options);
-  return failureSummary(result, result.divergences.map(ruleOf), options);
+  return failureSummary(result, options);
 }
 
 /** Whether the text report has failures or errors before its summary. */
@@ -58,6 +68,8 @@ export interface CheckReport extends Omit<CheckResult, "rules"> {
   readonly report: typeof REPORT_VERSION;
   /** Whether there were traces, all of them were read and are valid, and nothing else failed. */
   readonly passed: boolean;
+  /** Whether the exit code is 0. Without expectations, it equals `passed`. */
+  readonly accepted: boolean;
   /** Whether it has passed, and each trace has a certificate. Only then is the verdict PASSED. */
   readonly certified: boolean;
   /**
@@ -83,6 +95,7 @@ export function jsonReport(result: CheckResult): string {
   const report = {
     report: REPORT_VERSION,
     passed: hasPassed(result),
+    accepted: verdictOf(result) === "holds",
     certified,
     coveredByProof:
       IS_SPEC_PROVED &&

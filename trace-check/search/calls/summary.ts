@@ -3,7 +3,8 @@
 import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
-import { invalid, WHOLE_FILE } from "../../read/files/traces.ts";
+import { areOfPlainText } from "../../read/files/sections.ts";
+import { invalid, QuietTrace, WHOLE_FILE } from "../../read/files/traces.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
 import type { SafeRun } from "../steps/engine.ts";
@@ -84,6 +85,8 @@ function requireEvidence(file: string, checker: CallChecker, notices: readonly s
   checker.begin();
   const lacks = (problem: string, remedy: string) =>
     invalid({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
+  if (checker.calls === 0 && areOfPlainText(notices))
+    throw new QuietTrace(file, WHOLE_FILE, "it has no calls", "Log at least one call");
   if (checker.calls === 0) lacks("it has no calls", "Log at least one call");
   // A term alone is too little if the rest was logged under names that the check does not know.
   const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.length === 0);

@@ -1,0 +1,71 @@
+/** The rows of a run as text, and what `--expect` has made of them. */
+import { counted, withCommas } from "../../../src/support/counted.ts";
+import { truncate } from "../../../src/support/text.ts";
+import { type CheckResult, printable } from "./result.ts";
+import { groupRows } from "./row-details.ts";
+import { nameCauses, type TraceRow } from "./rows.ts";
+
+/** Without `--verbose`, a list has at most this many lines. */
+const MAX_LISTED = 30;
+const MAX_CAUSE_LENGTH = 160;
+
+/** The traces by cause. Empty if the verdict's own line says as much. */
+export function tabulateRows(result: CheckResult, isVerbose: boolean): readonly string[] {
+  const { rows, expectations } = result;
+  if (rows.length < 2 && expectations === undefined) return [];
+  if (!isVerbose && rows.every(({ verdict }) => verdict === "PASSED")) return [];
+
+  const width = withCommas(rows.length).length;
+  const lines = groupRows(result).flatMap(({ verdict, cause, rows: own }) => {
+    const head = `${withCommas(own.length).padStart(width)} ${verdict}  ${truncate(cause, MAX_CAUSE_LENGTH)}`;
+    const names =
+      verdict === "PASSED" && !isVerbose ? [] : shorten(own.map(describeRow), isVerbose);
+    return [head.trimEnd(), ...names.map((name) => " ".repeat(width + 3) + name)];
+  });
+  return lines.map(printable);
+}
+
+function describeRow({ name, execution, verdict, causes }: TraceRow): string {
+  const [first] = causes;
+  const others = verdict === "FAILED" ? nameCauses(causes).slice(1) : [];
+  const parts = [
+    name,
+    execution !== undefined && `execution ${execution}`,
+    first?.line &&
+      (name.startsWith(first.file) ? `line ${first.line}` : `${first.file}:${first.line}`),
+    others.length > 0 && `also ${others.join(", ")}`,
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+function shorten(lines: readonly string[], isVerbose: boolean): readonly string[] {
+  if (isVerbose || lines.length <= MAX_LISTED) return lines;
+  return [
+    ...lines.slice(0, MAX_LISTED),
+    `# and ${withCommas(lines.length - MAX_LISTED)} more: add --verbose`,
+  ];
+}
+
+/** The entries that would accept the red rows, ready to be copied. */
+export function proposeEntries({ rows }: CheckResult, isVerbose: boolean): readonly string[] {
+  const entries = [...new Set(rows.flatMap(({ entry }) => entry ?? []))];
+  if (entries.length === 0) return [];
+  return [
+    "If a test does this on purpose, or the fault is known, add its entry to the file of --expect:",
+    ...shorten(entries, isVerbose).map((entry) => printable(`  ${entry}`)),
+  ];
+}
+
+/** How many traces were expected, and the entries that matched nothing. */
+export function describeExpectations({ rows, expectations }: CheckResult): readonly string[] {
+  if (expectations === undefined) return [];
+  const expected = rows.filter((row) => row.expected !== undefined).length;
+  const red = rows.filter((row) => !row.accepted).length;
+  const idle = expectations.filter(({ matches }) => matches === 0);
+  return [
+    `expected: ${counted(expected, "trace")}; not expected: ${withCommas(red)}`,
+    ...idle.map(({ line, pattern, expects }) =>
+      printable(`matched nothing: ${pattern} ${expects.join()} (line ${line} of the expectations)`),
+    ),
+  ];
+}

@@ -1,0 +1,97 @@
+/** One row for each trace of a run. The reports and the exit code are made from the rows. */
+import type { MalformedTrace } from "../../read/files/traces.ts";
+import type { Explanation, RowCause } from "../explain/explain.ts";
+import type { UncertifiedTrace } from "./certification.ts";
+
+/** The verdict of one trace. */
+export interface TraceRow {
+  /** Its first file. The second trace of a file adds `#2`, and one of several groups `@GROUP`. */
+  readonly name: string;
+  /** The execution that its header names. */
+  readonly execution?: string;
+  readonly verdict: "PASSED" | "UNCERTIFIED" | "FAILED" | "NO VERDICT" | "NOTHING TO CHECK";
+  /** The report explains the first one. The others may be its consequences. */
+  readonly causes: readonly RowCause[];
+  /** Whether the run can have exit code 0 with this row. */
+  readonly accepted: boolean;
+  /** The reasons of the entries, if they expect all its causes. */
+  readonly expected?: string;
+  /** The entry of `--expect` that would accept it. */
+  readonly entry?: string;
+}
+
+/** An entry of `--expect`. */
+export interface Expectation {
+  readonly line: number;
+  readonly pattern: string;
+  /** Names of causes, or `FAILED` for any rule. */
+  readonly expects: readonly string[];
+  readonly reason: string;
+  /** How many traces have a cause that it expects. */
+  readonly matches: number;
+}
+
+export type RowName = Pick<TraceRow, "name" | "execution">;
+
+/** What the check of one trace has found. */
+interface Findings {
+  readonly divergence?: Explanation | null;
+  readonly questions?: readonly MalformedTrace[] | undefined;
+  readonly uncertified?: readonly UncertifiedTrace[] | undefined;
+  readonly isCertified?: boolean;
+}
+
+export function createRow(name: RowName, findings: Findings): TraceRow {
+  const { divergence, questions = [], uncertified = [] } = findings;
+  const causes = [
+    ...(divergence ? listBroken(divergence) : []),
+    ...questions.map(toCause),
+    ...uncertified.map(({ file, line, reason }) => ({
+      name: "UNCERTIFIED",
+      file,
+      line,
+      text: reason,
+    })),
+  ];
+  const verdict = nameVerdict(findings);
+  return { ...name, verdict, causes, accepted: verdict === "PASSED" || verdict === "UNCERTIFIED" };
+}
+
+/** The rows of paths that cannot be read. */
+export function createPathRows(faults: readonly MalformedTrace[]): readonly TraceRow[] {
+  return faults.map((fault) => createRow({ name: fault.file }, { questions: [fault] }));
+}
+
+function nameVerdict({ divergence, questions, isCertified }: Findings): TraceRow["verdict"] {
+  if (divergence) return "FAILED";
+  if (questions?.length)
+    return questions.every((it) => it.isQuiet) ? "NOTHING TO CHECK" : "NO VERDICT";
+  return isCertified ? "PASSED" : "UNCERTIFIED";
+}
+
+function toCause({ file, line, field, problem, message }: MalformedTrace): RowCause {
+  if (problem === undefined) return { name: "ERROR", file, line, text: message };
+  return { name: "NO_VERDICT", file, line, text: field === "" ? problem : `${field}: ${problem}` };
+}
+
+function listBroken(divergence: Explanation): readonly RowCause[] {
+  const { file, line, did, harm, further = [] } = divergence;
+  const fits = divergence.knownFault ?? divergence.safeDesign?.name;
+  const causes = [
+    { name: nameRule(divergence), ...(fits && { fits }), file, line, text: did },
+    ...further,
+  ];
+  if (!harm || causes.some((it) => it.name === harm.rule && !it.fits)) return causes;
+  return [...causes, { name: harm.rule, file: harm.file, line: harm.line, text: harm.text }];
+}
+
+/** One word, which is the same in all formats. */
+function nameRule({ kind, because, property }: Explanation): string {
+  if (kind === "notSent") return "WasSent";
+  return [because[0]?.name, property].find((it) => it && /^\w+$/.test(it)) ?? kind;
+}
+
+/** The names that an entry would give these causes, each once. */
+export function nameCauses(causes: readonly RowCause[]): readonly string[] {
+  return [...new Set(causes.map(({ name, fits }) => fits ?? name))];
+}

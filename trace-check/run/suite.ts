@@ -1,0 +1,75 @@
+/**
+ * A suite is a layer above the verdict. It says which rows a run accepts, and changes no verdict of
+ * a trace.
+ */
+import { type CheckResult, requireCertificate, requireCoverage } from "../report/formats/result.ts";
+import type { Expectation, TraceRow } from "../report/formats/rows.ts";
+import { compileEntry, writeEntry } from "./expectations.ts";
+import { nameFile } from "./row-names.ts";
+
+export interface SuiteOptions {
+  /** The files and folders that the user has named. */
+  readonly paths: readonly string[];
+  readonly expectations?: readonly Expectation[] | undefined;
+  readonly requireCertificate?: boolean;
+  readonly requireCoverage?: boolean;
+}
+
+/** Applies what the user demands and expects to the result of all traces. */
+export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckResult {
+  const [firstPath = ""] = options.paths;
+  let result = setQuietApart(checked);
+  if (options.requireCoverage) result = requireCoverage(result, firstPath);
+  if (options.requireCertificate) result = requireCertificate(result, firstPath);
+
+  const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
+  return isOneFile && !options.expectations ? result : applyExpectations(result, options);
+}
+
+/** A quiet trace is a fault of the input only if the run has nothing else. */
+function setQuietApart(result: CheckResult): CheckResult {
+  const isQuiet = ({ verdict }: TraceRow) => verdict === "NOTHING TO CHECK";
+  if (result.rows.every(isQuiet)) return result;
+
+  return {
+    ...result,
+    malformed: result.malformed.filter((fault) => !fault.isQuiet),
+    rows: result.rows.map((row) => (isQuiet(row) ? { ...row, causes: [], accepted: true } : row)),
+  };
+}
+
+function applyExpectations(
+  result: CheckResult,
+  { expectations, paths }: SuiteOptions,
+): CheckResult {
+  // If no trace has a verdict, nothing can make the run green.
+  if (result.traces === 0) return result;
+
+  const entries = (expectations ?? []).map((entry) => ({
+    entry: { ...entry },
+    expects: compileEntry(entry),
+  }));
+  const rows = result.rows.map((row) => {
+    const used = entries.filter(({ expects }) => row.causes.some((cause) => expects(row, cause)));
+    for (const { entry } of used) entry.matches++;
+
+    const open = row.causes.filter((cause) => !used.some(({ expects }) => expects(row, cause)));
+    if (used.length > 0 && open.length === 0) {
+      const reasons = new Set(used.map(({ entry }) => entry.reason));
+      return { ...row, accepted: true, expected: [...reasons].join("; ") };
+    }
+    const entry = row.accepted ? null : writeEntry(omitFolder(row.name, paths), open);
+    return entry === null ? row : { ...row, entry };
+  });
+  return {
+    ...result,
+    rows,
+    ...(expectations && { expectations: entries.map(({ entry }) => entry) }),
+  };
+}
+
+/** The named folder may be a temporary one. With several paths, it tells their traces apart. */
+function omitFolder(name: string, [first = "", ...others]: readonly string[]): string {
+  const folder = nameFile(first).replace(/\/*$/, "/");
+  return others.length === 0 && name.startsWith(folder) ? name.slice(folder.length) : name;
+}
