@@ -1,9 +1,8 @@
 /** `lockstep fuzz`: the implementation under random faults. */
 
-import { buffer } from "node:stream/consumers";
 import { createReadStream, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { TextDecoder } from "node:util";
+import { buffer } from "node:stream/consumers";
 import {
   createCompiledEngine,
   createTlcEngine,
@@ -218,7 +217,8 @@ export async function readSchedule(file: string) {
 /** Reads with a limit, because a wrong file, such as /dev/zero, may be endless. */
 async function readScheduleText(file: string): Promise<string> {
   const bytes = await buffer(createReadStream(file, { end: MAX_SCHEDULE_BYTES }));
-  if (bytes.length > MAX_SCHEDULE_BYTES) throw new ScheduleFormatError("it is too long for a schedule");
+  if (bytes.length > MAX_SCHEDULE_BYTES)
+    throw new ScheduleFormatError("it is too long for a schedule");
   return decodeText(bytes);
 }
 

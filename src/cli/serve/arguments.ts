@@ -1,6 +1,5 @@
 /** The settings of `lockstep serve`: a configuration file, and flags that override it. */
 
-import { errorText } from "../../support/unknown.ts";
 import { readFileSync } from "node:fs";
 import type { TlsOptions } from "../../server/settings/options.ts";
 import {
@@ -24,6 +23,7 @@ import {
 import type { Environment } from "../../support/environment.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
 import { decodeText, parseTypedJson } from "../../support/typed-text.ts";
+import { errorText } from "../../support/unknown.ts";
 import { badInput } from "../command.ts";
 import { type OptionValues, parseFlags } from "../option-table.ts";
 

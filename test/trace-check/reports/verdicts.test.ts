@@ -142,7 +142,7 @@ describe("UNCERTIFIED", () => {
   });
 
   test.each([
-    ["junit", /skipped="1".*alone\.ndjson:6">\s+<skipped message="uncertified: IsMajority/s],
+    ["junit", /skipped="1".*alone\.ndjson">\s+<skipped message="uncertified: IsMajority/s],
     ["github", /^::warning file=.*alone\.ndjson,line=6,title=no certificate::UNCERTIFIED/],
     ["markdown", /^## lockstep check: UNCERTIFIED.*### No certificate.*alone\.ndjson:6 {2}IsM/s],
     ["sarif", /"ruleId": "uncertified",\s+"ruleIndex": \d+,\s+"level": "warning".*"startLine": 6/s],

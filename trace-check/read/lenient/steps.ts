@@ -30,7 +30,7 @@ import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson, largeInteger } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
-import { QuietTrace, atLine } from "../files/traces.ts";
+import { atLine, QuietTrace } from "../files/traces.ts";
 import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
 import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";

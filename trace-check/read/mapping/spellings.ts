@@ -41,7 +41,8 @@ const ALIASES: Partial<Record<Place, Readonly<Record<string, string>>>> = {
 /** In a request, these name its sender. In a reply, they are hints. */
 const CALLER = /^(candidate|leader)(id)?$/;
 /** It only makes a timer elapse, and an election may begin at any time. */
-const TIMEOUT_NOW = /(timeoutnow|startleaderelection)(request|req|args|response|resp|reply)?(proto)?$/;
+const TIMEOUT_NOW =
+  /(timeoutnow|startleaderelection)(request|req|args|response|resp|reply)?(proto)?$/;
 /** The reply to a snapshot in Figure 13 of the paper has no other field. */
 const TERM_ALONE = /^(term|from|to|id)$/;
 /** Fields that are too short or too rare to take a similar name for a misspelling. */

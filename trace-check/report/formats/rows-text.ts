@@ -17,7 +17,8 @@ export function tabulateRows(result: CheckResult, isVerbose: boolean): readonly 
 
   const width = withCommas(rows.length).length;
   const lines = groupRows(result).flatMap(({ verdict, cause, rows: own }) => {
-    const head = `${withCommas(own.length).padStart(width)} ${verdict}  ${truncate(cause, MAX_CAUSE_LENGTH)}`;
+    // Only the verdict of the run is in capitals, because scripts look for it.
+    const head = `${withCommas(own.length).padStart(width)} ${verdict.toLowerCase()}  ${truncate(cause, MAX_CAUSE_LENGTH)}`;
     const names =
       verdict === "PASSED" && !isVerbose ? [] : shorten(own.map(describeRow), isVerbose);
     return [head.trimEnd(), ...names.map((name) => " ".repeat(width + 3) + name)];
