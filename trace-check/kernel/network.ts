@@ -12,7 +12,7 @@ import { type IsNeeded, Recent } from "./recent.ts";
 import { Requests } from "./requests.ts";
 import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
-import { type SpecMessage, specMessage } from "./spec-message.ts";
+import { entriesOf, type SpecMessage, specMessage } from "./spec-message.ts";
 import { need, needSame, reject } from "./verdict.ts";
 
 /** Sent messages with equal logged fields. A received message may be a copy of any of them. */
@@ -89,7 +89,8 @@ export class Network {
     const { spec } = this.#context;
     const message = step === 0 ? undefined : this.sentBy(step);
     const isVoid = message !== undefined && this.#lacksPreviousTerm(logged, message);
-    if (isVoid) {
+    if (message?.type === "Log") this.#compareLateRequest(logged, message, host);
+    else if (isVoid) {
       this.#compare({ ...logged, indexTerm: undefined }, message, host, received);
       this.#context.reader.leaveUnread("a prevLogTerm of 0 for a compacted entry", 0);
     } else if (message !== undefined) this.#compare(logged, message, host, received);
@@ -239,6 +240,22 @@ export class Network {
   #lacksPreviousTerm({ kind, indexTerm }: Message, message: SpecMessage): boolean {
     const isUnknown = kind === "Entries" && indexTerm === 0 && message.indexTerm > 0;
     return isUnknown && this.#header.format === "wire";
+  }
+
+  /**
+   * A slow thread may build its RequestVote when the log has an entry of that term already. The
+   * election is over then. StoreLog shows that the claim is true, and GrantVote cannot use that
+   * step's message. So no vote for this request can count.
+   */
+  #compareLateRequest(logged: Message, message: SpecMessage, host: Host): void {
+    const { kind, term, index = 0, indexTerm } = logged;
+    need(kind === "Ask" && this.#header.format === "wire", "no line can send a stored log");
+    needSame("the sender of a message", logged.from, message.from);
+    needSame("the restarts before a message", host.incarnation, message.incarnation);
+    needSame("the term of a message", term, message.term);
+    needSame("the last term of a late RequestVote", indexTerm, message.term);
+    const entry = itemsOf(entriesOf(message.value))[index - 1];
+    needSame("the term at that index", indexTerm, entry && termOf(entry));
   }
 
   /** A message that claims nothing is only evidence for a read, and a wire trace has no reads. */

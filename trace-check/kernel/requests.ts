@@ -33,6 +33,8 @@ class Route {
   /** By their ends: the first request of each term. */
   readonly byEnd = new Recent<number, readonly Request[]>();
   readonly termsWithHeartbeat = new Set<number | undefined>();
+  /** The terms of the RequestVotes that were built after their election. */
+  readonly termsAskedLate = new Set<number | undefined>();
 }
 
 export const MAX_REQUESTS_OF_ONE_ID = 64;
@@ -90,7 +92,8 @@ export class Requests {
       step,
     };
     this.#last = request;
-    const { byId, byEnd, termsWithHeartbeat } = this.#route(server, from);
+    const { byId, byEnd, termsWithHeartbeat, termsAskedLate } = this.#route(server, from);
+    if (message?.type === "Log") termsAskedLate.add(term);
     if (isFromLeader(request)) {
       byEnd.set(end, include(byEnd.get(end), request));
       if (!request.hasEntries) termsWithHeartbeat.add(term);
@@ -149,7 +152,10 @@ export class Requests {
       return true;
     if (reply.index !== undefined) return reply.index === 0;
     if (reply.isPositive === undefined) return true;
-    if (reply.kind === "Vote") return named?.some(({ kind }) => kind === "PreVote") === true;
+    if (reply.kind === "Vote") {
+      const isLate = this.#route(host.server, reply.to).termsAskedLate.has(reply.term);
+      return isLate || named?.some(({ kind }) => kind === "PreVote") === true;
+    }
     if (named !== undefined) return named.some((it) => isFromLeader(it) && !it.hasEntries);
     const own = this.#ofSameCall(reply, received);
     // Its request is unknown. It may answer a heartbeat, if one of its term has arrived.

@@ -34,7 +34,7 @@ export interface SpecMessage {
 const typeOf = fieldOf<SpecMessage["type"]>("type");
 const fromOf = fieldOf("from");
 const toOf = fieldOf("to");
-const entriesOf = fieldOf<Value>("entries");
+export const entriesOf = fieldOf<Value>("entries");
 const leaderCommitOf = fieldOf("leaderCommit");
 const none = () => 0;
 

@@ -21,7 +21,7 @@ export interface Decision {
   /** The positions of the first and of the last line at which it can be taken. */
   readonly earliest: number;
   readonly latest: number;
-  /** The RequestVote that it sends or grants. */
+  /** The RequestVote that it sends or grants. Undefined for one that comes after its election. */
   readonly claim: Copies | undefined;
   /** For an acknowledgement: what it may stand for, the highest index first. */
   readonly readings: readonly Reading[];
@@ -116,7 +116,10 @@ export class DecisionReader {
   #receive(received: Received): void {
     const { message } = received;
     const { kind, from, term, ids } = message;
-    if (kind === "Ask" && this.#voteRequestOf(from, term) === undefined)
+    if (
+      kind === "Ask" &&
+      this.#voteRequestOf(from, term, { isLate: this.#isLate(message) }) === undefined
+    )
       this.#voteRequests.set(term, [...(this.#voteRequests.get(term) ?? []), received]);
     if (isFromLeader(message)) {
       if (message.entries.length === 0 && !message.isDone)
@@ -146,7 +149,7 @@ export class DecisionReader {
     if (kind === "Ack") return this.#acknowledgement(send, position);
     if (kind !== "Ask" && kind !== "Entries") return undefined;
     const decision = this.#plain(send, term, 0, position);
-    decision.claim = kind === "Ask" ? message : undefined;
+    decision.claim = kind === "Ask" && !this.#isLate(message) ? message : undefined;
     decision.holds = this.#history.find(index, indexTerm);
     return decision;
   }
@@ -165,8 +168,14 @@ export class DecisionReader {
     };
   }
 
-  #voteRequestOf(candidate: number, term: number): Received | undefined {
-    return this.#voteRequests.get(term)?.find(({ message }) => message.from === candidate);
+  #voteRequestOf(candidate: number, term: number, { isLate = false } = {}): Received | undefined {
+    return this.#voteRequests
+      .get(term)
+      ?.find(({ message }) => message.from === candidate && this.#isLate(message) === isLate);
+  }
+
+  #isLate({ term, index = 0, indexTerm }: Copies): boolean {
+    return this.#history.isAfterElection(term, index, indexTerm);
   }
 
   /** The requests that a reply names. Undefined if it has no id. */
@@ -184,6 +193,8 @@ export class DecisionReader {
     const mayBePreVote = named?.some((it) => it.message.kind === "PreVote") === true;
     const voteRequest = term === undefined ? undefined : this.#voteRequestOf(message.to, term);
     if (voteRequest === undefined && mayBePreVote) return undefined;
+    // Its candidate had seen the end of the election before this vote was sent.
+    if (this.#voteRequestOf(message.to, message.term, { isLate: true })) return undefined;
     if (voteRequest === undefined) throw new Stuck(position, NO_REQUEST);
     const decision = this.#plain(send, voteRequest.message.term, voteRequest.position, position);
     decision.claim = voteRequest.message;

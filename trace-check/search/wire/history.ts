@@ -46,9 +46,8 @@ export class History {
     let trunk = this.start;
     for (const [term, mentions] of terms) {
       if (proposed !== undefined && term < proposed.firstTerm) continue;
-      const isOfStart = mentions.highest > 0 && mentions.highest <= this.start.index;
-      const isLed = term > 0 && mentions.leader > 0 && (!isOfStart || mentions.claims.size > 0);
-      if (isLed) trunk = this.#lead(term, mentions).last;
+      const leader = this.#findLeader(mentions);
+      if (term > 0 && leader > 0) trunk = this.#lead(term, leader, mentions).last;
     }
     this.trunk = trunk;
     const committed = trunk.upTo(this.#mentions.committed);
@@ -61,6 +60,11 @@ export class History {
     const log = led ?? this.#tips.get(term) ?? this.start;
     const entry = log?.upTo(index);
     return entry?.index === index && entry.term === term ? entry : undefined;
+  }
+
+  /** Whether a RequestVote claims an entry that the leader of its own term has written. */
+  isAfterElection(term: number, index: number, indexTerm: number): boolean {
+    return indexTerm === term && index > this.start.index;
   }
 
   #extend(log: Entry, index: number, term: number): Entry {
@@ -98,10 +102,18 @@ export class History {
     return this.#extend(log, startIndex ?? 0, log.term);
   }
 
-  #lead(term: number, mentions: TermMentions): Leadership {
-    const { leader, claims, before, highest } = mentions;
-    const point = claims.get(leader) ?? before;
-    const base = (point && this.find(...point)) ?? this.#guessBase(mentions);
+  /** 0 for none. All servers have the entries of the start, so to name one of those shows no leader. */
+  #findLeader({ leader, sender, firstWithHighest, claims, lowest, highest }: TermMentions): number {
+    if (lowest > this.start.index) return leader;
+    if (highest > this.start.index) return sender || firstWithHighest;
+    return claims.size > 0 ? sender : 0;
+  }
+
+  #lead(term: number, leader: number, mentions: TermMentions): Leadership {
+    const { claims, before, highest } = mentions;
+    const claim = claims.get(leader);
+    const point = claim === undefined || this.isAfterElection(term, ...claim) ? before : claim;
+    const base = (point && this.find(...point)) ?? this.#guessBase(leader, mentions);
     const leadership = { term, leader, base, last: this.#extend(base, highest, term) };
     this.leaderships.set(term, leadership);
     this.#inOrder.push(leadership);
@@ -109,7 +121,7 @@ export class History {
   }
 
   /** A single voter asks nobody for a vote. It has the latest entries that it can have. */
-  #guessBase({ leader, lowest }: TermMentions): Entry {
+  #guessBase(leader: number, { lowest }: TermMentions): Entry {
     for (let position = this.#inOrder.length - 1; position >= 0; position--) {
       const earlier = this.#inOrder[position] as Leadership;
       const { term, base, last } = earlier;

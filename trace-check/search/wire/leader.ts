@@ -4,7 +4,7 @@ import { commitMost, tryToCommit } from "./commits.ts";
 import { endOf } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
-import { matchCommits } from "./follower.ts";
+import { absorb, matchCommits } from "./follower.ts";
 import type { Leadership } from "./log-tree.ts";
 import { Entry } from "./log-tree.ts";
 import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
@@ -25,6 +25,16 @@ export function sendEntries(server: Server, { send, holds }: Decision): void {
   const fits = holds === undefined ? indexTerm === 0 : state.log.has(holds);
   if (!fits || end > state.log.index) server.fail("SendEntries", "LogMatching");
   server.match(send, server.take("SendEntries", [to, previous, end, leaderCommit]));
+}
+
+/** A RequestVote after the election only shows that its sender has an entry of this term. */
+export function askLate(server: Server, { send, holds }: Decision): void {
+  const { state, leadership } = server;
+  if (holds === undefined) server.fail("AskForVote", "ClaimsOwnLog");
+  if (leadership === undefined) absorb(server);
+  else if (!state.log.has(holds)) lead(server, leadership, holds.index);
+  if (!state.log.has(holds)) server.fail("AskForVote", "ClaimsOwnLog");
+  server.match(send, server.take("StoreLog"));
 }
 
 /** Does all that a leader may have done without a line, before it leaves its term. */

@@ -13,6 +13,9 @@ export class TermMentions {
   leader = 0;
   /** False while only a receipt shows that leader. Its sender may have heard from another. */
   isLeaderSure = false;
+  /** The server that sends entries in this term, and the first one that names `highest`; or 0. */
+  sender = 0;
+  firstWithHighest = 0;
   /** By server: whether a message has named an entry of this term to it. */
   readonly hasHeard: boolean[] = [];
   /** The lowest and the highest index that is named with this term. */
@@ -26,6 +29,13 @@ export class TermMentions {
   readonly logged = new Map<number, Voters | undefined>();
   /** By server: the highest entry of this term that it has received. */
   readonly received = new Map<number, number>();
+
+  /** Keeps the first claim, unless a slow thread has built that one after the election. */
+  addClaim(candidate: number, claim: Point, term: number): void {
+    const known = this.claims.get(candidate);
+    if (known === undefined || (known[1] === term && claim[0] < known[0]))
+      this.claims.set(candidate, claim);
+  }
 
   confirmLeader(server: number): void {
     if (!this.isLeaderSure) this.leader = server;
@@ -62,6 +72,7 @@ export class Mentions {
     if (!isSent) mentions.hasHeard[to] = true;
     else if (!mentions.hasHeard[from]) mentions.confirmLeader(from);
     mentions.lowest = Math.min(mentions.lowest, index);
+    if (index > mentions.highest) mentions.firstWithHighest = from;
     mentions.highest = Math.max(mentions.highest, index);
     return mentions;
   }
@@ -82,8 +93,10 @@ export class Mentions {
     this.firstTerm = Math.min(this.firstTerm, term);
     if (kind === "Entries") this.lowestPrevious = Math.min(this.lowestPrevious, index);
     const own = this.#of(term);
-    if (kind === "Entries") own.confirmLeader(from);
-    else if (!own.claims.has(from)) own.claims.set(from, [index, indexTerm]);
+    if (kind === "Entries") {
+      own.confirmLeader(from);
+      own.sender ||= from;
+    } else own.addClaim(from, [index, indexTerm], term);
     let termBefore = indexTerm;
     let at = index;
     for (const { term = 0, configuration } of entries) {

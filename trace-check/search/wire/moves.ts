@@ -19,10 +19,12 @@ export class MoveWriter {
     servers: readonly Server[],
     states: readonly State[],
   ): Generator<readonly Move[]> {
-    // A StoreLog is left out if its log never comes back.
-    const recovered = new Set<Source | undefined>(states.map(({ stored }) => stored?.step));
+    // A StoreLog is left out if its log never comes back, and no late RequestVote stands for it.
+    const needed = new Set<Source | undefined>(states.map(({ stored }) => stored?.step));
     for (const { steps } of servers)
-      for (const { action, source } of steps) if (action === "RecoverLog") recovered.add(source);
+      for (const { action, source } of steps) if (action === "RecoverLog") needed.add(source);
+    for (const { matches } of servers)
+      for (const { step } of matches) if (step.action === "StoreLog") needed.add(step);
     // Each of these lists has its next item last.
     const queues = servers.map(({ steps, matches }) => ({
       steps: steps.toReversed(),
@@ -34,7 +36,7 @@ export class MoveWriter {
       const moves: Move[] = [line.lost ?? ["begin", position]];
       while (steps.at(-1)?.position === position) {
         const step = steps.pop() as Step;
-        if (step.action === "StoreLog" && !recovered.has(step)) continue;
+        if (step.action === "StoreLog" && !needed.has(step)) continue;
         step.number = ++this.#steps;
         moves.push(writeStep(server, step));
       }

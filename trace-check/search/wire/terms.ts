@@ -4,7 +4,7 @@ import type { Inbox } from "./agenda.ts";
 import { type Decision, turnOf } from "./decisions.ts";
 import { askForVote, grantVote } from "./election.ts";
 import { absorb, acknowledge } from "./follower.ts";
-import { finishLeading, sendEntries } from "./leader.ts";
+import { askLate, finishLeading, sendEntries } from "./leader.ts";
 import type { Server } from "./server.ts";
 
 /** Takes the decisions in their order, up to but not including the one with this number. */
@@ -73,7 +73,8 @@ function decide(server: Server, decision: Decision): void {
     server.fail(ACTIONS[kind], kind === "Vote" ? "VoteIsRecorded" : "RequestIsOfThisTerm");
   }
   enter(server, term);
-  if (kind === "Ask") askForVote(server, decision);
+  if (kind === "Ask" && decision.claim === undefined) askLate(server, decision);
+  else if (kind === "Ask") askForVote(server, decision);
   else if (kind === "Vote") grantVote(server, decision);
   else if (kind === "Entries") sendEntries(server, decision);
   else acknowledge(server, decision);

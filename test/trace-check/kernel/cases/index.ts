@@ -1,4 +1,5 @@
 /** The table of small cases, and how the kernel is asked about one. */
+
 import type { findExecutions, verify } from "../../../../trace-check/run/verify-files.ts";
 import { type Case, type Run, toSource } from "../run.ts";
 import { CERTIFICATES } from "./certificates.ts";
@@ -7,6 +8,7 @@ import { ETCD } from "./etcd.ts";
 import { FILES } from "./files.ts";
 import { HABITS } from "./habits.ts";
 import { LATE } from "./late.ts";
+import { LATE_REQUESTS } from "./late-requests.ts";
 import { MAPPINGS } from "./mappings.ts";
 import { MESSAGES } from "./messages.ts";
 import { STATES } from "./states.ts";
@@ -21,6 +23,7 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
   habits: HABITS,
   etcd: ETCD,
   late: LATE,
+  lateRequests: LATE_REQUESTS,
 };
 
 /** The real kernel, or a changed copy. */
