@@ -136,12 +136,15 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
   );
 }
 
+const JOIN_PARTS =
+  "If the log was rotated, give all its parts to `cat OLD NEW | lockstep check -` instead";
+
 /** A log that was rotated or truncated begins like this. */
 function messagesWithoutHeader(): FormatError {
   return new FormatError(
     "format",
     "the trace begins without a header",
-    'Begin the file with {"format":"lockstep-raft-wire","version":1,"servers":[...]}, or with "lockstep-raft-handlers" if each line is a whole call. If its first lines were cut off, add "lateStart":true, and the "voters" at the cut',
+    `Begin the file with {"format":"lockstep-raft-wire","version":1,"servers":[...]}, or with "lockstep-raft-handlers" if each line is a whole call. If its first lines were cut off, add "lateStart":true, and the "voters" at the cut. ${JOIN_PARTS}`,
   );
 }
 
@@ -150,7 +153,7 @@ export function callsWithoutHeader(): FormatError {
   return new FormatError(
     "format",
     "the trace begins without a header",
-    'Begin the file with {"format":"lockstep-raft-handlers","version":1,"servers":[...]}, and list all servers',
+    `Begin the file with {"format":"lockstep-raft-handlers","version":1,"servers":[...]}, and list all servers. ${JOIN_PARTS}`,
   );
 }
 
@@ -164,7 +167,7 @@ function checkFormat(header: Readonly<Record<string, unknown>>): void {
     throw new FormatError(
       "format",
       header.action === undefined ? "the field is missing" : "the trace begins without a header",
-      `Begin the file with a line that has "format":"${TRACE_FORMAT}","version":${TRACE_VERSION}; see spec/TRACE.md`,
+      `Begin the file with a line that has "format":"${TRACE_FORMAT}","version":${TRACE_VERSION}; see spec/TRACE.md. ${JOIN_PARTS}`,
     );
   }
   if (header.format === "lockstep-raft-handlers") {

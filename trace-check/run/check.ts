@@ -25,7 +25,7 @@ import { countsOf, runOf } from "../search/calls/summary.ts";
 import { emptyRuleCounts } from "../search/steps/coverage.ts";
 import { EngineError, type Verdict } from "../search/steps/engine.ts";
 import { checkLoadedTrace } from "../search/steps/watch.ts";
-import { completeQuestion } from "../stages/questions.ts";
+import { adviseUnpacking, completeQuestion } from "../stages/questions.ts";
 import { checkExecution } from "../stages/stages.ts";
 import { checkExactSteps } from "../steps/exact-steps.ts";
 import { stepCounter } from "../steps/step-counter.ts";
@@ -436,7 +436,7 @@ class Check {
   #toFault(error: unknown, { name }: Named): MalformedTrace {
     if (this.#isFatal(error)) throw error;
     if (error instanceof EngineError) this.#engineFaults++;
-    const fault = malformedBy(error, name);
+    const fault = { ...malformedBy(error, name), ...adviseUnpacking(error, this.#options) };
     if (!(error instanceof HeapFullError)) return fault;
     return { ...fault, message: `${name}: it has no verdict, because ${error.message}.` };
   }

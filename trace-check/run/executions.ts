@@ -1,6 +1,7 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
 import { fieldsOf } from "../read/files/fields.ts";
+import { requireNoHiddenHeader } from "../read/files/logs.ts";
 import { type Section, sectionsOf } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid } from "../read/files/traces.ts";
@@ -48,7 +49,7 @@ export async function groupSectionsOf(
   { from, mapping = [], read = [], lateStart }: ConformanceOptions,
 ): Promise<readonly Section[]> {
   const sections: (readonly Section[])[] = [];
-  for (const section of await sectionsOf(source)) {
+  for (const section of await (from === undefined ? findOwnSections(source) : sectionsOf(source))) {
     const { value, line } = section.header;
     if (from === undefined && isEtcdTrace(value)) {
       const problem = "this is a trace of etcd's raft";
@@ -64,6 +65,17 @@ export async function groupSectionsOf(
     );
   }
   return lateStart ? markLateStart(sections.flat()) : sections.flat();
+}
+
+/** Without a header, the file may be a log that has the trace inside. @throws TraceFormatError */
+async function findOwnSections(source: Source): Promise<readonly Section[]> {
+  const sections = await sectionsOf(source).catch(async (error: unknown) => {
+    await requireNoHiddenHeader(source);
+    throw error;
+  });
+  const { format } = fieldsOf(sections[0]?.header.value);
+  if (!String(format).startsWith("lockstep-raft-")) await requireNoHiddenHeader(source);
+  return sections;
 }
 
 function isEtcdTrace(firstLine: unknown): boolean {

@@ -1,8 +1,10 @@
 /** Gives a question what a user needs to answer it: its line as it is logged, and one command. */
+
 import { truncate } from "../../src/support/text.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { parseRecord, TRACE_FILTER } from "../read/files/logs.ts";
 import type { Section } from "../read/files/sections.ts";
-import type { MalformedTrace } from "../read/files/traces.ts";
+import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
 import { quoteWord } from "../report/explain/text.ts";
 import type { MappingOptions } from "../survey/names/survey.ts";
 import { Question } from "../verdict/question.ts";
@@ -32,7 +34,42 @@ export async function completeQuestion(
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
     command: writeCommand(sections, options, question),
+    ...(isOtherRecord(error, logged) && askToFilter(error, sections, options)),
   };
+}
+
+/** The command that unpacks a file and checks it, if that answers the error. */
+export function adviseUnpacking(error: unknown, options: CommandOptions): Partial<MalformedTrace> {
+  if (!(error instanceof NeedsUnpacking)) return {};
+  return { command: writePipe(error.filter, [error.file], options) };
+}
+
+function writePipe(filter: string, files: readonly string[], options: CommandOptions): string {
+  return `${filter} ${[...new Set(files)].map(quoteWord).join(" ")} | ${writeCommand([], options, { options: ["-"] })}`;
+}
+
+/** Whether the invalid line has no field of a trace, under any name. A trace would have a term. */
+function isOtherRecord(error: TraceFormatError, logged = ""): boolean {
+  if (error instanceof Question || parseRecord(logged) === null || !/missing/.test(error.problem))
+    return false;
+  return !/"(format|server|seq|sent|received|applied|restarted|state|action)"|\{.*\{.*term/i.test(
+    logged,
+  );
+}
+
+function askToFilter(
+  place: TraceFormatError,
+  sections: readonly Section[],
+  options: CommandOptions,
+) {
+  const problem = "this line has no field of a trace, so it may be another record of the log";
+  const remedy = "Filter such records out, or write the trace to a file of its own";
+  const command = writePipe(
+    TRACE_FILTER,
+    sections.map(({ file }) => file),
+    options,
+  );
+  return { ...malformedBy(new Question(place, { problem, remedy }), place.file), command };
 }
 
 /** A question as the reason of UNCERTIFIED. */

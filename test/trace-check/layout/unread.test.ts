@@ -34,7 +34,7 @@ test("a link to a folder, and a rotated part", async () => {
   symlinkSync(folder, join(traces, "more"), "junction");
   writeFileSync(join(traces, "a.ndjson.1"), textOf(written().lines));
   expect(await passOf(traces)).toContain("it is a link to a folder");
-  expect(await passOf(traces)).toContain("a.ndjson.1");
+  expect((await checkTraces(traces)).traces).toBe(2);
 });
 
 const initial = (server: string, state: object) => ({

@@ -7,7 +7,7 @@ import { encodingOf } from "../../../src/support/typed-text.ts";
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { LineSplitter } from "../../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";
-import type { Source } from "./source.ts";
+import { requireUnpacked, type Source } from "./source.ts";
 
 /** A line that is not blank. */
 export interface TextLine {
@@ -53,6 +53,7 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
   let decode: ReturnType<typeof decoderFor> | undefined;
   try {
     for await (const bytes of bytesOf(source, notices)) {
+      if (decode === undefined) requireUnpacked(source.file, bytes);
       decode ??= decoderFor(bytes, noteLoss);
       if (line > 0) requireHeap();
       const chunk = decode(bytes);

@@ -1,19 +1,18 @@
 /** Lists the trace files at some paths. */
+
 import { readdirSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { counted } from "../../../src/support/counted.ts";
 import { statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
-import { hasTraceExtension, isTrace, isTraceInFolder } from "./recognize.ts";
+import { isWorthNoting, mayHavePart } from "./parts.ts";
+import { isTrace, isTraceInFolder } from "./recognize.ts";
 import type { Source } from "./source.ts";
 import type { MalformedTrace } from "./traces.ts";
 import { WHOLE_FILE } from "./traces.ts";
 
 /** A note names at most this many files. */
 const MAX_NAMES = 3;
-
-/** What a program that rotates logs adds to the name of an older part. */
-const ROTATED = /\.\d+(\.gz)?$/;
 
 /**
  * Whether a file is a trace. In a folder its name counts too, and a compressed copy beside the
@@ -77,13 +76,27 @@ class FileLister {
   async #walk(folder: string, found: FilesFound): Promise<void> {
     const entries =
       this.#tryReading(folder, () => readdirSync(folder, { withFileTypes: true })) ?? [];
+    const traces = new Set<string>();
+    for (const entry of entries) {
+      const file = join(folder, entry.name);
+      if (!entry.isDirectory() && (await isTraceFile(file))) traces.add(file);
+    }
+    // A later part may be known only by a part that has an unusual name itself.
+    const others = entries
+      .map(({ name }) => join(folder, name))
+      .filter((file) => !traces.has(file));
+    const headed = [...traces];
+    for (const file of others)
+      if (isWorthNoting(file) && statsOf(file)?.isFile() && (await isTrace({ file })))
+        headed.push(file);
+
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = join(folder, entry.name);
       if (entry.isDirectory()) await this.#walk(file, found);
       else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
         this.notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
-      else if (await isTraceFile(file)) found.traces.push(file);
-      else if (hasTraceExtension(file.replace(ROTATED, "").toLowerCase())) found.skipped.push(file);
+      else if (traces.has(file) || (await mayHavePart(file, headed))) found.traces.push(file);
+      else if (isWorthNoting(file)) found.skipped.push(file);
     }
   }
 

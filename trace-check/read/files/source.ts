@@ -1,7 +1,7 @@
 /** Where the bytes of a trace come from. */
 
 import { errorText } from "../../../src/support/unknown.ts";
-import { invalid, WHOLE_FILE } from "./traces.ts";
+import { invalid, NeedsUnpacking, WHOLE_FILE } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
 export interface Source {
@@ -16,6 +16,30 @@ const GZIP_MAGIC = [0x1f, 0x8b];
 /** Whether a file that begins with these bytes is compressed. */
 export function isGzip(first: Uint8Array): boolean {
   return GZIP_MAGIC.every((byte, position) => first[position] === byte);
+}
+
+/** By the program that unpacks it: how a file begins that Lockstep cannot unpack. */
+const PACKED = {
+  zstd: [0x28, 0xb5, 0x2f, 0xfd],
+  xz: [0xfd, 0x37, 0x7a, 0x58, 0x5a],
+  bzip2: [0x42, 0x5a, 0x68],
+  lz4: [0x04, 0x22, 0x4d, 0x18],
+  zip: [0x50, 0x4b, 0x03, 0x04],
+};
+
+/** @throws NeedsUnpacking if a file begins with the bytes of another compression than gzip */
+export function requireUnpacked(file: string, first: Uint8Array): void {
+  for (const [program, magic] of Object.entries(PACKED)) {
+    if (!magic.every((byte, position) => first[position] === byte)) continue;
+    throw new NeedsUnpacking(
+      { file, line: WHOLE_FILE },
+      {
+        problem: `the file is compressed with ${program}`,
+        remedy: "Unpack it, or use gzip",
+        filter: program === "zip" ? "unzip -p" : `${program} -dc`,
+      },
+    );
+  }
 }
 
 /** Reports the error of a decompressor. @throws TraceFormatError */

@@ -86,6 +86,20 @@ export class QuietTrace extends TraceFormatError {
   }
 }
 
+/** The error for a file that has a trace in a form which another program must undo. */
+export class NeedsUnpacking extends TraceFormatError {
+  /** A shell command. With the file as its last argument, it prints the trace. */
+  readonly filter: string;
+
+  constructor(
+    { file, line }: FileLocation,
+    parts: Record<"problem" | "remedy" | "filter", string>,
+  ) {
+    super(file, line, new FormatError("", parts.problem, parts.remedy));
+    this.filter = parts.filter;
+  }
+}
+
 /** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (error instanceof TraceFormatError) {

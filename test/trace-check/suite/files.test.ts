@@ -1,0 +1,65 @@
+/** No file of a trace is left out of the verdict on its folder. */
+import { execSync, spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../trace-check/index.ts";
+import { good, saveFiles, toText, voteTwice } from "./traces.ts";
+
+const WHOLE = toText(voteTwice());
+const OLDER = toText(good());
+const NEWER = WHOLE.slice(OLDER.length);
+const RECORD = '{"level":"info","msg":"listening"}\n';
+
+test.for([
+  ["raft.log", NEWER],
+  ["raft.log.1", WHOLE],
+  ["raft.log-20270101.gz", gzipSync(NEWER)],
+  ["other.log", "INFO idle\n".repeat(5000) + NEWER],
+  ["raft-1.log.gz", gzipSync(WHOLE)],
+  ["trace.json", WHOLE],
+  ["A.NDJSON", WHOLE],
+  ["a.ndjson.zst", Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0xff)],
+  ["a.ndjson.gz", Uint8Array.of(0x1f, 0x8b, 0xff, 0xff, 0xff)],
+] as const)("%s gets the verdict that it gets when it is named", async ([name, content]) => {
+  const folder = saveFiles({ "raft-1.log": OLDER, [name]: content });
+  const { malformed, divergences } = await checkTraces(join(folder, name));
+  expect(await checkTraces(folder)).toMatchObject({ passed: false, malformed, divergences });
+});
+
+test("a part in the program's own names is found too", async () => {
+  const rename = (text: string) => text.replaceAll('"server"', '"who"');
+  const folder = saveFiles({ "raft.log.1": rename(OLDER), "raft.log": rename(NEWER) });
+  const { malformed } = await checkTraces(folder, { read: ["line.server=who"] });
+  expect(malformed).toMatchObject([{ remedy: expect.stringContaining("cat OLD NEW") }]);
+});
+
+test("other logs, copies and source code do not change the verdict", async () => {
+  const folder = saveFiles({
+    "raft.log": OLDER,
+    "raft.log.gz": gzipSync(OLDER),
+    "app.log": `${RECORD}{"server":"n1","state":"leader","sent":5}\n`,
+    "binary.log": Uint8Array.of(0xc3, 0x28, 0x0a),
+    "report.json": JSON.stringify(await checkTraces(voteTwice())),
+    "logger.py": WHOLE,
+  });
+  expect(await checkTraces(folder)).toMatchObject({ certified: true, traces: 1 });
+});
+
+const wrap = (write: (line: string) => unknown) =>
+  toText({ lines: WHOLE.trimEnd().split("\n").map(write) });
+
+test.runIf(spawnSync("jq", ["--version"]).status === 0).for([
+  ["the field log", wrap((line) => ({ log: `${line}\n` })) + toText({ lines: [{ log: "bye\n" }] })],
+  ["the field MESSAGE", RECORD + wrap((line) => ({ MESSAGE: line }))],
+  ["the field fields.@raft", RECORD + wrap((line) => ({ fields: { "@raft": JSON.parse(line) } }))],
+  ["the field msg", WHOLE.replace(/.+/g, (line) => `level=info msg=${JSON.stringify(line)} a="b"`)],
+  ["other records", RECORD + WHOLE],
+  ["another record", OLDER + RECORD + NEWER],
+] as const)("the question names %s, and its command gives the trace", async ([words, content]) => {
+  const [{ problem, command = "" } = {}] = (
+    await checkTraces(saveFiles({ "my raft.log": content }))
+  ).malformed;
+  expect(problem).toContain(words);
+  expect(execSync(command.replace("lockstep check -", "cat"), { encoding: "utf8" })).toBe(WHOLE);
+});
