@@ -9,13 +9,14 @@ import { markLateStart } from "../read/late-start.ts";
 import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";
+import { readBackground } from "../report/explain/wire-background.ts";
+import { nameFaults, suspectTest } from "../report/explain/wire-causes.ts";
 import {
   explainFinding,
   type FieldNames,
   type Picture,
   pictureOf,
   snapshotsBefore,
-  withOtherEnds,
 } from "../report/explain/wire-evidence.ts";
 import type { CheckResult } from "../report/formats/result.ts";
 import type { Certification } from "../search/feed.ts";
@@ -156,13 +157,15 @@ function* applyRules(
   const { findings } = checker.facts;
 
   const allow = [...new Set([...reader.allow, ...(options.allow ?? [])])];
-  const broken = findings.firsts.find(({ rule }) => !allow.includes(rule) || HARMS.includes(rule));
+  const isBroken = ({ rule }: WireFinding) => !allow.includes(rule) || HARMS.includes(rule);
+  const broken = findings.firsts.find(isBroken);
+  const allBroken = findings.firstsOfTerms.filter(isBroken);
   const harms = [...findings.firsts.filter(isHarm), findings.wrongCommand, findings.betweenApplied];
   const found = [broken, ...harms];
   const accused = [...new Set(found)].filter((it) => it !== undefined);
 
   const wanted = [...findings.firsts, ...accused].flatMap(({ at, evidence }) => [at, ...evidence]);
-  const eventAt = yield* readEvents(reader, wanted);
+  const eventAt = yield* readEvents(reader, [...wanted, ...allBroken.map(({ at }) => at)]);
   const allowed = allow.map((rule) => allowedRule(rule, findings, eventAt));
   const counts = { events: checker.events, coverage: checker.coverage, notes, allowed, basis };
   const name = executionName(first, reader.header);
@@ -192,7 +195,7 @@ function* applyRules(
       doubt: finding.isBetweenApplied ? null : findDoubt(read, finding, allow, eventAt),
       listEvidence: () => finding.evidence.map(eventAt),
       *show() {
-        return { ready: { name, counts, checked: yield* show(read, finding, eventAt) } };
+        return { ready: { name, counts, checked: yield* show(read, finding, allBroken, eventAt) } };
       },
     }),
   );
@@ -212,15 +215,21 @@ function* readEvents(reader: WireReader, wanted: readonly At[]) {
 }
 
 /** Draws and explains a finding. */
-function* show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent) {
+function* show(
+  read: Read,
+  finding: WireFinding,
+  allBroken: readonly WireFinding[],
+  eventAt: (at: At) => WireEvent,
+) {
   const { first, reader, options, checker, ended, all } = read;
   const { header } = reader;
 
   const failing = eventAt(finding.at);
   const evidence = finding.evidence.map(eventAt);
   const snapshots = snapshotsBefore(checker.facts, failing, evidence);
-  const events = [failing, ...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
-  const drawn = yield* withOtherEnds(reader, events, finding);
+  const events = [...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
+  const background = yield* readBackground(reader, failing, events, finding.text);
+  const { drawn } = background;
   const picture = pictureOf(
     executionName(first, header),
     header,
@@ -230,6 +239,7 @@ function* show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent)
 
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
+    ...(options.omitsNothing ? [] : suspectTest(checker.facts, finding, failing, background)),
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((yield* mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
     ...(header.lateStart && finding.lacksMajority ? [LATE_VOTERS] : []),
@@ -237,8 +247,9 @@ function* show(read: Read, finding: WireFinding, eventAt: (at: At) => WireEvent)
   const mayBeLost = restsOnAbsence(finding) && !reader.isNumbered && !header.isByHandler;
   const lastHints = mayBeLost ? [MAY_BE_LOST] : [];
   const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
-  const whole = { ...finding, evidence: [...finding.evidence, ...snapshots] };
-  return explained(whole, picture, drawn, { first, header, hints, lastHints, fieldNames });
+  const whole = { ...finding, evidence: [...events, ...background.causes].map(({ at }) => at) };
+  const faults = nameFaults(checker.facts, finding, allBroken, eventAt);
+  return explained(whole, picture, drawn, { first, header, hints, lastHints, fieldNames, faults });
 }
 
 /**
@@ -316,7 +327,9 @@ function explained(
     hints,
     lastHints,
     fieldNames,
+    faults,
   }: {
+    faults: Partial<Explanation>;
     first: Section;
     header: WireHeader;
     hints: readonly string[];
@@ -336,6 +349,7 @@ function explained(
     verdict: { trace: loaded.trace.name, eventsChecked: picture.events.length, divergence },
     explanation: {
       ...explanation,
+      ...faults,
       hints: [...hints, ...explanation.hints, ...lastHints],
       ...(group !== undefined && { group }),
       replay: header.replay ?? null,

@@ -9,10 +9,8 @@ import {
 } from "../../../src/trace/format.ts";
 import { messageData } from "../../diagnosis/call-json.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
-import type { Work } from "../../read/files/work.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
-import type { WireReader } from "../../read/wire/read.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
 import { obtain } from "../../violations/wire/collections.ts";
@@ -21,7 +19,6 @@ import type { WireFinding } from "../../violations/wire/findings.ts";
 import { WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
-import { nameKnownFinding } from "./known-findings.ts";
 
 /** Events in an order in which each receipt follows its send. */
 export interface Picture {
@@ -31,10 +28,11 @@ export interface Picture {
 
 const MAX_COMMAND_LENGTH = 60;
 
-const isMessage = (event: WireEvent): event is MessageEvent =>
+export const isMessage = (event: WireEvent): event is MessageEvent =>
   event.kind === "sent" || event.kind === "received";
 
-function keyOf({ message }: MessageEvent): string {
+/** The same for both ends of a message. */
+export function keyOf({ message }: MessageEvent): string {
   return [message.type, message.from, message.to, message.term, ...partsOf(message)].join(" ");
 }
 
@@ -67,25 +65,6 @@ export function snapshotsBefore(
   const sent = commits.findLast((it) => it.isSnapshot && it.index === index && it.at < failing.at);
   const found = (received ?? sent)?.at;
   return found === undefined || evidence.some(({ at }) => at === found) ? [] : [found];
-}
-
-/** Adds the other end of each message, so that a picture can draw its arrow. */
-export function* withOtherEnds(
-  reader: WireReader,
-  events: readonly WireEvent[],
-  { at }: WireFinding,
-): Work<WireEvent[]> {
-  const drawn = events.filter(isMessage).filter((it) => it.at !== at || it.kind === "received");
-  const wanted = new Set(
-    drawn.map((it) => `${it.kind === "sent" ? "received" : "sent"} ${keyOf(it)}`),
-  );
-  const terms = new Set(drawn.map(({ message }) => message.term));
-  const all = new Map(events.map((event) => [event.at, event]));
-  yield* reader.read((event) => {
-    if (!isMessage(event) || !terms.has(event.message.term)) return;
-    if (wanted.delete(`${event.kind} ${keyOf(event)}`)) all.set(event.at, event);
-  });
-  return [...all.values()].sort((a, b) => a.at - b.at);
 }
 
 /**
@@ -263,7 +242,6 @@ export function explainFinding(
   const event = events[position] as WireEvent;
   const explanation: Explanation = {
     ...baseExplanation(withCauses(new Set(finding.evidence)), divergence, null, () => meaning),
-    ...nameKnownFinding(rule, `${text}.`),
     byMessages: true,
     did: `${withOwnNames(text, names)}.`,
     because: [{ name: rule, holds: false, meaning, facts: null }],

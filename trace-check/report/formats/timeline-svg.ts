@@ -6,6 +6,7 @@
 import { truncate } from "../../../src/support/text.ts";
 import { escapeXml } from "../../../src/support/xml.ts";
 import { wrapped } from "../explain/text.ts";
+import { shortenNames, withShortNames } from "./short-names.ts";
 import type { Dot, Timeline } from "./timeline.ts";
 
 /** The sizes are in pixels: the width of a server's column, and the least height of a row. */
@@ -16,13 +17,13 @@ const LEFT = 8;
 const RADIUS = 7;
 /** The line height of a label. */
 const LINE = 15;
+/** The same in the list of the short names, below the picture. */
+const KEY_LINE = 20;
 /** With five servers, longer labels would make the diagram wider than the report. */
 const MAX_LETTERS = 48;
 /** An upper bound for the average width of a letter. */
 const LETTER = 7.9;
 
-/** A longer name of a server loses its beginning, because names usually differ at their ends. */
-const MAX_NAME_LETTERS = 13;
 /** html-style.ts has this many colours for the bands of terms. */
 const TINTS = 4;
 
@@ -49,8 +50,15 @@ const yOf = ({ row }: Dot, { tops }: Layout) => (tops[row] ?? 0) + ROW / 2;
  */
 export function timelineSvg(timeline: Timeline, id: string, title: string): string {
   const { servers, dots, arrows } = timeline;
-  const layout = layoutOf(timeline);
-  const { gutter, width, height } = layout;
+  const short = shortenNames(servers);
+  const layout = layoutOf(timeline, short);
+  const { gutter } = layout;
+  const key = Array.from(short, ([long, name]) => `${name} is ${long}`);
+  const width = Math.max(
+    layout.width,
+    ...key.map(({ length }) => Math.ceil(2 * LEFT + LETTER * length)),
+  );
+  const height = layout.height + KEY_LINE * key.length;
   const head = (name: string) =>
     `<marker id="${id}-${name}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0 L8 4 L0 8 z" class="${name}"/></marker>`;
   const guide = (dot: Dot) =>
@@ -61,20 +69,24 @@ export function timelineSvg(timeline: Timeline, id: string, title: string): stri
     `<defs>${head("head")}${head("wrong-head")}</defs>`,
     ...servers.flatMap((server, column) => [
       ...bandsSvg(timeline, column, layout),
-      ...serverSvg(server, column, layout),
+      ...serverSvg(short.get(server) ?? server, column, layout),
     ]),
     ...dots.map(guide),
     ...arrows.map((arrow) => arrowSvg(arrow, id, layout)),
     ...dots.map((dot) => dotSvg(dot, layout)),
+    ...key.map(
+      (line, row) =>
+        `<text x="${2 * LEFT}" y="${layout.height + KEY_LINE * row + 12}" class="label">${escapeXml(line)}</text>`,
+    ),
     "</svg>",
   ].join("\n");
 }
 
 /** A row has room for two lines, and grows with a longer label. */
-function layoutOf({ servers, dots }: Timeline): Layout {
+function layoutOf({ servers, dots }: Timeline, short: ReadonlyMap<string, string>): Layout {
   const gutter = LEFT + COLUMN * servers.length;
   const labels = dots.map(({ text }) =>
-    wrapped(text, MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
+    wrapped(withShortNames(text, short), MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
   );
   const tops = [TOP];
   for (const { length } of labels)
@@ -110,10 +122,8 @@ function bandsSvg({ dots, arrows }: Timeline, column: number, layout: Layout): r
 }
 
 /** The line of a server, with its name above it. */
-function serverSvg(server: string, column: number, { height }: Layout): readonly string[] {
+function serverSvg(name: string, column: number, { height }: Layout): readonly string[] {
   const middle = xOf({ column });
-  const name =
-    server.length <= MAX_NAME_LETTERS ? server : `…${server.slice(1 - MAX_NAME_LETTERS)}`;
   return [
     lineSvg([middle, TOP - 10], [middle, height - 8], "life"),
     `<text x="${middle}" y="${TOP - 20}" text-anchor="middle" class="server">${escapeXml(name)}</text>`,

@@ -1,5 +1,7 @@
 /** The rules that a wire trace breaks. */
+
 import type { At } from "../../read/wire/format.ts";
+import { obtain } from "./collections.ts";
 import { WIRE_RULES, type WireRuleName } from "./rules.ts";
 
 /** A few events that no correct Raft logs together. */
@@ -39,9 +41,13 @@ function compare(one: Place, other: Place): number {
   );
 }
 
+/** So that memory stays bounded if a rule is broken in each term. */
+const MAX_TERMS_PER_RULE = 1000;
+
 /** Keeps the first finding of each rule, and counts the others. */
 export class Findings {
   readonly #byRule = new Map<string, { first: WireFinding; count: number }>();
+  readonly #byRuleAndTerm = new Map<string, Map<number, WireFinding>>();
 
   /** The first applied command that differs from its entry. An earlier MayApply must not hide it. */
   wrongCommand: WireFinding | undefined;
@@ -56,6 +62,18 @@ export class Findings {
     if (finding.isBetweenApplied) this.betweenApplied ??= finding;
     known.count++;
     this.#byRule.set(finding.rule, known);
+
+    const byTerm = obtain(this.#byRuleAndTerm, finding.rule, () => new Map());
+    const rival = byTerm.get(finding.term);
+    if (rival ? compare(finding, rival) < 0 : byTerm.size < MAX_TERMS_PER_RULE)
+      byTerm.set(finding.term, finding);
+  }
+
+  /** The first finding of each rule in each term. A known fault then hides no bug of another term. */
+  get firstsOfTerms(): readonly WireFinding[] {
+    return [...this.#byRuleAndTerm.values()]
+      .flatMap((byTerm) => [...byTerm.values()])
+      .sort(compare);
   }
 
   /**

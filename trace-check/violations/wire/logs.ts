@@ -4,10 +4,12 @@
  * One leader writes all entries of a term, in one stretch, behind one entry of an earlier term. So
  * the terms form a tree, and a log is a path in it. No log is kept entry by entry.
  */
+
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { agrees, hasMore } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
 import { byKey, firstPosition, obtain } from "./collections.ts";
+import { contrastEntries } from "./contrast.ts";
 import type { Findings } from "./findings.ts";
 
 /** An entry, named by its index and its term. */
@@ -133,7 +135,7 @@ export class Logs {
       return shown;
     }
     if (!agrees(known.entry, entry)) {
-      const text = `two messages have different contents for ${nameOf({ index, term: stretch.term })}`;
+      const text = `two messages have different contents for ${nameOf({ index, term: stretch.term })}: ${contrastEntries(known.entry, entry)}`;
       this.#findings.add({ rule: "LogMatching", term: inTerm, at, evidence: [known.at], text });
     } else if (hasMore(entry, known.entry) || (entry.configuration && !known.entry.configuration)) {
       const configuration = entry.configuration ?? known.entry.configuration;

@@ -12,7 +12,7 @@ import { type ExplainedConjunct, locateConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
 import { baseExplanation, type Explanation } from "../explain.ts";
 import { phrasesOf } from "../facts.ts";
-import { nameKnownFinding } from "../known-findings.ts";
+import { type Ingredients, nameKnownFinding } from "../known-findings.ts";
 import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { explainDesign } from "../safe-designs.ts";
@@ -75,7 +75,8 @@ export function explainCall(
   const design = namesDesigns ? findDesign(checker, failure) : undefined;
   return {
     ...base,
-    ...(design === undefined && nameKnownFinding(rule, `${base.did} ${facts}`)),
+    ...(design === undefined &&
+      nameKnownFinding(rule, `${base.did} ${facts}`, findIngredients(checker))),
     stateText: base.state && describeLoggedState(failure.server, base.state),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
@@ -90,6 +91,13 @@ export function explainCall(
     conjunct,
     looksLike: sentence === undefined || design ? [] : [{ rule, sentence }],
     replay: checker.cluster.header.replay ?? null,
+  };
+}
+
+function findIngredients({ coverage }: CallChecker): Ingredients {
+  return {
+    // The checker keeps only recent calls, so any server's snapshot counts.
+    gotSnapshot: coverage.HandleInstallSnapshotRequest > 0,
   };
 }
 

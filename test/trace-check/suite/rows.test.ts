@@ -1,0 +1,99 @@
+import { join, relative } from "node:path";
+import { expect, test } from "vitest";
+import { assertCertified, checkTraces } from "../../../trace-check/index.ts";
+import { check, valid } from "../reports/run-check.ts";
+import { Script } from "../wire/script.ts";
+import { commitEarly, good, quiet, saveFiles, toText, voteTwice } from "./traces.ts";
+
+test("each trace has one row, whose name has no line number", async () => {
+  const [header, ...lines] = good().lines;
+  const ofServer = (name: string) =>
+    toText({ lines: [{ ...header, execution: "e" }, ...lines.filter((it) => it.server === name)] });
+  const folder = saveFiles({
+    "a.ndjson": toText(good()) + toText(voteTwice()) + toText(quiet()),
+    "b.ndjson": toText({
+      lines: [header, ...[7, 8].flatMap((group) => lines.map((it) => ({ ...it, group })))],
+    }),
+    "c1.ndjson": ofServer("n1"),
+    "c2.ndjson": ofServer("n2"),
+    "d.ndjson": "{",
+  });
+  const { rows } = await checkTraces(folder);
+  expect(rows.map(({ name, verdict }) => `${relative(folder, name)} ${verdict}`)).toEqual([
+    "a.ndjson PASSED",
+    "a.ndjson#2 FAILED",
+    "a.ndjson#3 NOTHING TO CHECK",
+    "b.ndjson@7 PASSED",
+    "b.ndjson@8 PASSED",
+    "c1.ndjson PASSED",
+    "d.ndjson NO VERDICT",
+  ]);
+
+  const junit = (await check("--format=junit", folder)).stdout;
+  expect(junit).toContain('tests="7" failures="2" skipped="1"');
+  const html = (await check("--format=html", folder)).stdout;
+  for (const { name } of rows) {
+    expect(junit).toContain(`name="${name}"`);
+    expect(html).toContain(`<code>${name}</code>`);
+  }
+  const resumed = await check("--json", `--resume=${join(saveFiles({}), "journal")}`, folder);
+  expect(JSON.parse(resumed.stdout).rows).toEqual(rows);
+});
+
+test("the text explains each cause once, and names each red trace", async () => {
+  const folder = saveFiles({
+    "a.ndjson": voteTwice(),
+    "b.ndjson": commitEarly(),
+    "c.ndjson": voteTwice(),
+  });
+  const { stdout } = await check(folder);
+  expect(stdout).toMatch(/2 failed {2}VoteIsFree\n.*a\.ndjson.*\n.*c\.ndjson/);
+  expect(stdout.match(/why not/g)).toHaveLength(2);
+  expect((await check("--verbose", folder)).stdout.match(/why not/g)).toHaveLength(3);
+});
+
+const withLine = (line: object) => ({ lines: [...new Script().lines, { server: "n1", ...line }] });
+
+test.for([
+  ["one server", quiet()],
+  ["only a pre-vote", withLine({ sent: { type: "PreVoteRequest", to: "n2", term: 1 } })],
+  ["no calls", new Script("123", { format: "lockstep-raft-handlers" })],
+  ["no steps", { lines: [valid.header] }],
+] as const)("a trace with %s is no pass, and no failure", async ([, trace]) => {
+  expect(await checkTraces([good(), trace])).toMatchObject({
+    accepted: true,
+    traces: 1,
+    certifiedTraces: 1,
+    rows: [{}, { verdict: "NOTHING TO CHECK" }],
+  });
+  expect((await check(saveFiles({ "a.ndjson": toText(trace) }))).exitCode).toBe(2);
+});
+
+test.for([
+  ["an unknown type", withLine({ sent: { type: "Ballot", to: "n2", era: 1 } })],
+  ["an unknown field", withLine({ blob: "AAEC" })],
+  ["a command that is applied without a quorum", new Script().apply(1, 1, "a")],
+  ["two commands at one index", quiet().restart(1).apply(1, 1, "b")],
+  [
+    "lost lines",
+    {
+      lines: [
+        ...withLine({ seq: 1, restarted: true }).lines,
+        { server: "n1", seq: 9, restarted: true },
+      ],
+    },
+  ],
+] as const)("a trace with %s is not quiet", async ([, trace]) => {
+  expect((await checkTraces([good(), trace])).accepted).toBe(false);
+});
+
+test("assertCertified rejects with the command's text", async () => {
+  await expect(assertCertified(good())).resolves.toMatchObject({ certified: true });
+  for (const trace of [commitEarly(), voteTwice(), quiet(), "{"]) {
+    const folder = saveFiles({ "a.ndjson": trace });
+    const { stdout } = await check("--require-certificate", "--allow=VoteIsFree", folder);
+    await expect(assertCertified(folder, { allow: ["VoteIsFree"] })).rejects.toEqual(
+      new Error(stdout),
+    );
+  }
+});

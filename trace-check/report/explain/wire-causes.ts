@@ -1,0 +1,93 @@
+/** Names the likely cause of a wire failure, and the other rules that the trace breaks. */
+import { joined } from "../../../src/support/text.ts";
+import type { At, WireEvent } from "../../read/wire/format.ts";
+import { eventsOf, type Facts, type Tenure } from "../../violations/wire/facts.ts";
+import type { WireFinding } from "../../violations/wire/findings.ts";
+import type { Explanation, RowCause } from "./explain.ts";
+import { describeKnownFinding, nameKnownFinding, REPLACED_LEADER } from "./known-findings.ts";
+import type { Background } from "./wire-background.ts";
+
+const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/ci.md.`;
+
+/** The rules that a request breaks if it has the old term and the new log. */
+const OF_REPLACED_LEADER = [
+  "IsLeader",
+  "IsCommitted",
+  "EntryIsOfThisTerm",
+  "LogMatching",
+  "LeaderAppendOnly",
+];
+
+/** What a test may have done outside the protocol, if the trace has the signs of it. */
+export function suspectTest(
+  facts: Facts,
+  finding: WireFinding,
+  failing: WireEvent,
+  { clusters }: Background,
+): readonly string[] {
+  if (clusters.length > 1) {
+    const sets = joined(clusters.map((servers) => `[${servers.toSorted().join(", ")}]`));
+    return [
+      `${sets} never send to each other. If they are separate clusters, give each its own trace.`,
+    ];
+  }
+  const sendsSnapshot =
+    failing.kind === "sent" && failing.message.type === "InstallSnapshotRequest";
+  if (finding.rule === "IsCommitted" && sendsSnapshot)
+    return [`A forced restore of a snapshot would look the same. ${MARK_IT}`];
+  const hasRestarted = facts.server(failing.server).restarts.some((at) => at < failing.at);
+  if (finding.lacksMajority && hasRestarted)
+    return [
+      `A forced recovery with other voters, at the restart of ${failing.server}, would look the same. ${MARK_IT}`,
+    ];
+  return [];
+}
+
+/**
+ * The known fault of the first finding, and one further cause for each other rule or fault.
+ *
+ * @param all the findings that are not allowed
+ */
+export function nameFaults(
+  facts: Facts,
+  first: WireFinding,
+  all: readonly WireFinding[],
+  eventAt: (at: At) => WireEvent,
+): Pick<Explanation, "known" | "knownFault" | "further"> {
+  const identify = ({ rule, text, at }: WireFinding) => {
+    const event = eventAt(at);
+    const wasReplaced = isOfReplacedLeader(facts, event);
+    if (wasReplaced && OF_REPLACED_LEADER.includes(rule))
+      return describeKnownFinding(REPLACED_LEADER);
+    const gotSnapshot = facts.server(event.server).snapshots.some((it) => it.at < at);
+    return nameKnownFinding(rule, `${text}.`, { gotSnapshot });
+  };
+
+  const known = identify(first);
+  const listed = new Set([`${first.rule} ${known.knownFault}`]);
+  const further = all.flatMap((finding): RowCause[] => {
+    const { rule, text, at } = finding;
+    const fits = identify(finding).knownFault;
+    if (listed.has(`${rule} ${fits}`)) return [];
+    listed.add(`${rule} ${fits}`);
+    const { file, line } = eventAt(at);
+    return [{ name: rule, ...(fits && { fits }), file, line, text: `${text}.` }];
+  });
+  return { ...known, ...(further.length > 0 && { further }) };
+}
+
+/** Whether it is a request that a server sends after it has led or followed in a later term. */
+function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent") return false;
+  const { type, from, term } = event.message;
+  if (type !== "AppendEntriesRequest" && type !== "InstallSnapshotRequest") return false;
+  // A wrapper may log the receipt of a request that a partition then drops. So it needs its reply.
+  const listSigns = ({ led, acknowledgements: [first] }: Tenure) => [
+    led,
+    ...(first ? eventsOf(first) : []),
+  ];
+  return [...facts.server(from).tenures].some(
+    ([later, tenure]) =>
+      later > term && listSigns(tenure).some((at) => at !== undefined && at < event.at),
+  );
+}

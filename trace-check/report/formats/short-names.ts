@@ -1,0 +1,22 @@
+/** Test suites give their servers random names, which are too long for a picture. */
+
+/** So many letters fit above a column. */
+const MAX_LETTERS = 11;
+
+/** By each long name: a short one, which no other server has. Its number is its place in the header. */
+export function shortenNames(servers: readonly string[]): ReadonlyMap<string, string> {
+  const short = new Map<string, string>();
+  for (const [position, server] of servers.entries()) {
+    if (server.length <= MAX_LETTERS) continue;
+    // No server's own name has that mark.
+    const name = `S${position + 1}`;
+    short.set(server, servers.some((it) => it.toUpperCase() === name) ? `${name}'` : name);
+  }
+  return short;
+}
+
+/** The text with the short names. A name may be the beginning of another, so the longest goes first. */
+export function withShortNames(text: string, short: ReadonlyMap<string, string>): string {
+  const longestFirst = [...short].sort(([a], [b]) => b.length - a.length);
+  return longestFirst.reduce((rest, [long, name]) => rest.replaceAll(long, name), text);
+}
