@@ -80,6 +80,7 @@ public final class RaftTrace implements AutoCloseable {
   private static final boolean IGNORES_TYPES = "ignore".equals(System.getenv("LOCKSTEP_TYPES"));
 
   private final FileOutputStream file;
+  private final Map<String, Object> header;
   private final List<?> servers;
   private final Map<String, LoggedLog> logs = new HashMap<>();
   private final Set<String> restarted = new HashSet<>();
@@ -107,7 +108,7 @@ public final class RaftTrace implements AutoCloseable {
     this.servers = servers;
     String lines = wholeLines(path);
     file = new FileOutputStream(path, true);
-    Map<String, Object> header = new LinkedHashMap<>(more);
+    header = new LinkedHashMap<>(more);
     header.put("format", format);
     header.put("version", 1);
     header.put("servers", servers);
@@ -295,6 +296,7 @@ public final class RaftTrace implements AutoCloseable {
     private final RaftTrace trace;
     private final Map<String, Life> lives = new LinkedHashMap<>();
     private boolean isClosed;
+    private boolean isPaused;
 
     /** Opens a file, as {@link RaftTrace#RaftTrace(String, List, String)} does. */
     public Wire(String path, List<?> servers, String execution) throws IOException {
@@ -352,6 +354,23 @@ public final class RaftTrace implements AutoCloseable {
       Life life = lives.get(String.valueOf(server));
       if (life != null) return life;
       throw new IllegalArgumentException(server + " is not one of the servers " + lives.keySet() + ". Name it when you open the trace.");
+    }
+
+    /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
+    public synchronized void beginForced() {
+      isPaused = true;
+    }
+
+    /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
+    public synchronized void endForced(List<?> voters) throws IOException {
+      List<String> names = new ArrayList<>();
+      for (Object voter : voters) names.add(String.valueOf(voter));
+      trace.header.put("voters", names);
+      trace.header.put("lateStart", true);
+      trace.header.computeIfPresent("execution", (key, name) -> name + "+");
+      trace.write(trace.header);
+      for (Life life : lives.values()) life.seq = 0;
+      isPaused = false;
     }
 
     /** Ends the file. Later calls log nothing. */
@@ -414,6 +433,7 @@ public final class RaftTrace implements AutoCloseable {
 
       /** A write that fails has used up its seq, so the check sees the gap. */
       private void writeLine(String field, String json) {
+        if (isPaused) return;
         String line = "{\"server\":" + text(server) + ",\"seq\":" + ++seq + ",\"" + field + "\":" + json + "}\n";
         try {
           trace.file.write(line.getBytes(StandardCharsets.UTF_8));

@@ -244,6 +244,8 @@ export class RaftTrace {
  * Worker threads share no objects. Let the thread of each server open its own file, with the same execution.
  */
 export class WireTrace {
+  #options;
+  #isPaused = false;
   #file;
   #restarted;
   #isClosed = false;
@@ -255,6 +257,7 @@ export class WireTrace {
   /** Opens a file, as RaftTrace does. */
   constructor(/** @type {string} */ path, /** @type {Options} */ options) {
     const { file, restarted } = openTrace(path, "lockstep-raft-wire", options);
+    this.#options = { ...options };
     this.#file = file;
     this.#restarted = restarted;
   }
@@ -304,6 +307,20 @@ export class WireTrace {
     return this.life(name);
   }
 
+  /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
+  beginForced() {
+    this.#isPaused = true;
+  }
+
+  /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
+  endForced(/** @type {readonly (string | number)[]} */ voters) {
+    if (this.#options.execution !== undefined) this.#options.execution += "+";
+    const header = { format: "lockstep-raft-wire", version: 1, ...this.#options };
+    this.#append(jsonOf({ ...header, voters, lateStart: true }));
+    this.#lines.clear();
+    this.#isPaused = false;
+  }
+
   /** No more calls come. */
   close() {
     if (!this.#isClosed) closeSync(this.#file);
@@ -333,12 +350,17 @@ export class WireTrace {
     /** @type {string} */ event,
     /** @type {unknown} */ value,
   ) {
+    if (this.#isPaused) return;
+    const seq = (this.#lines.get(String(server)) ?? 0) + 1;
+    this.#lines.set(String(server), seq);
+    this.#append(JSON.stringify({ server, seq, [event]: value }));
+  }
+
+  #append(/** @type {string} */ line) {
     // Another file may have the same descriptor by now.
     if (this.#isClosed)
       throw new Error("The trace is closed. Stop the servers before you close it.");
-    const seq = (this.#lines.get(String(server)) ?? 0) + 1;
-    this.#lines.set(String(server), seq);
-    writeSync(this.#file, `${JSON.stringify({ server, seq, [event]: value })}\n`);
+    writeSync(this.#file, `${line}\n`);
   }
 }
 

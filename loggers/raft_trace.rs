@@ -277,6 +277,10 @@ impl RaftTrace {
 pub struct WireTrace(Mutex<WireFile>);
 
 struct WireFile {
+    /// The fields of the header that stay after a forced step.
+    kept: String,
+    execution: Option<String>,
+    is_paused: bool,
     file: File,
     restarted: HashSet<String>,
     lines: HashMap<String, u64>,
@@ -377,7 +381,10 @@ impl WireTrace {
 
     fn open_with_header(path: &str, servers: &[&str], execution: Option<&str>, more: &str) -> io::Result<WireTrace> {
         let (file, restarted) = open_trace(path, "lockstep-raft-wire", servers, execution, more)?;
-        Ok(WireTrace(Mutex::new(WireFile { file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
+        let changes = if more.ends_with("\"votersChange\":true") { ",\"votersChange\":true" } else { "" };
+        let kept = format!("\"format\":\"lockstep-raft-wire\",\"version\":1,\"servers\":{}{changes}", names_json(servers));
+        let execution = execution.map(String::from);
+        Ok(WireTrace(Mutex::new(WireFile { kept, execution, is_paused: false, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
     }
 
     /// Logs a message. Call it before the message leaves.
@@ -417,6 +424,22 @@ impl WireTrace {
         Ok(wire.life(&server))
     }
 
+    /// Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on.
+    pub fn begin_forced(&self) {
+        self.locked().is_paused = true;
+    }
+
+    /// Begins a trace with a late start after that step, in the same file. Name the voters that it has.
+    pub fn end_forced(&self, voters: &[&str]) -> io::Result<()> {
+        let mut wire = self.locked();
+        wire.execution = wire.execution.take().map(|name| name + "+");
+        let run = wire.execution.as_ref().map_or(String::new(), |name| format!(",\"execution\":{}", text(name)));
+        let header = format!("{{{}{run},\"voters\":{},\"lateStart\":true}}\n", wire.kept, names_json(voters));
+        wire.lines.clear();
+        wire.is_paused = false;
+        wire.file.write_all(header.as_bytes())
+    }
+
     fn log(&self, Life { server, restarts }: Life, event: &str, json: &str) -> io::Result<bool> {
         let mut wire = self.locked();
         if restarts.is_some() && restarts != wire.life(&server).restarts {
@@ -439,6 +462,9 @@ impl WireFile {
     }
 
     fn write(&mut self, server: &str, event: &str, json: &str) -> io::Result<()> {
+        if self.is_paused {
+            return Ok(());
+        }
         let seq = self.lines.entry(server.to_string()).or_default();
         *seq += 1;
         self.file.write_all(format!("{{\"server\":{},\"seq\":{seq},\"{event}\":{json}}}\n", text(server)).as_bytes())

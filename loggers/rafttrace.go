@@ -28,6 +28,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/ioutil"
 	"math"
 	"os"
@@ -35,6 +36,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"sort"
 	"strconv"
 	"strings"
 	"sync"
@@ -336,6 +338,8 @@ type WireTrace struct {
 	trace *Trace
 	lines map[string]int
 	lives map[string]int
+	out   io.Writer // it gets one line in each call
+	line  []byte
 }
 
 // Life is an incarnation: a server between two restarts.
@@ -357,7 +361,7 @@ func OpenWire(path string, servers []string, execution string, more ...Header) (
 		return nil, err
 	}
 	trace.encoder.sentEntries = map[interface{}]json.RawMessage{}
-	return &WireTrace{trace: trace, lines: map[string]int{}, lives: map[string]int{}}, nil
+	return &WireTrace{trace: trace, lines: map[string]int{}, lives: map[string]int{}, out: trace.file}, nil
 }
 
 // Sent logs a message that was made with To. Call it before the message leaves.
@@ -429,12 +433,52 @@ func (w *WireTrace) log(server interface{}, event string, encode func() (interfa
 
 func (w *WireTrace) write(server, event string, value interface{}) error {
 	w.lines[server]++
-	name, _ := json.Marshal(server)
-	text, err := json.Marshal(value)
+	line, _ := appendJSON(append(w.line[:0], `{"server":`...), server)
+	line = strconv.AppendInt(append(line, `,"seq":`...), int64(w.lines[server]), 10)
+	line, err := appendJSON(append(line, `,"`+event+`":`...), value)
 	if err == nil {
-		_, err = fmt.Fprintf(w.trace.file, "{\"server\":%s,\"seq\":%d,%q:%s}\n", name, w.lines[server], event, text)
+		w.line = append(line, "}\n"...)
+		_, err = w.out.Write(w.line)
 	}
 	return err
+}
+
+// jsonText is a value that appendJSON has written already.
+type jsonText []byte
+
+// appendJSON writes what json.Marshal would. That is slow for the small maps which messages are.
+func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
+	switch value := value.(type) {
+	case jsonText:
+		return append(text, value...), nil
+	case uint64:
+		return strconv.AppendUint(text, value, 10), nil
+	case string:
+		if strings.IndexFunc(value, needsEscape) < 0 {
+			return append(append(append(text, '"'), value...), '"'), nil
+		}
+	case encoded:
+		names := make([]string, 0, len(value))
+		for name := range value {
+			names = append(names, name)
+		}
+		sort.Strings(names)
+		text = append(text, '{')
+		for i := 0; i < len(names) && err == nil; i++ {
+			if i > 0 {
+				text = append(text, ',')
+			}
+			text, _ = appendJSON(text, names[i])
+			text, err = appendJSON(append(text, ':'), value[names[i]])
+		}
+		return append(text, '}'), err
+	}
+	whole, err := json.Marshal(value)
+	return append(text, whole...), err
+}
+
+func needsEscape(letter rune) bool {
+	return letter < ' ' || letter > '~' || letter == '"' || letter == '\\' || letter == '<' || letter == '>' || letter == '&'
 }
 
 func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{}, error) {
@@ -450,9 +494,6 @@ func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{
 
 // encode gives the fields of a message. Its entries show how commands are declared, for Applied.
 func (w *WireTrace) encode(content interface{}) (map[string]interface{}, error) {
-	if fields, isEncoded := content.(encoded); isEncoded {
-		return fields.copy(), nil
-	}
 	encoder, value := &w.trace.encoder, target(reflect.ValueOf(content))
 	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
 		if field := value.Type().Field(i); plainName(nameOf(field)) == "entries" {
@@ -468,14 +509,6 @@ func (w *WireTrace) encode(content interface{}) (map[string]interface{}, error) 
 
 // encoded is a message whose fields are already as the trace has them.
 type encoded map[string]interface{}
-
-func (e encoded) copy() encoded {
-	fields := encoded{}
-	for name, value := range e {
-		fields[name] = value
-	}
-	return fields
-}
 
 // Test is the part of *testing.T that Check needs.
 type Test interface {
@@ -843,8 +876,9 @@ func fieldOf(fields map[string]interface{}, name string) interface{} {
 
 // setField replaces a field however it is spelled.
 func setField(fields map[string]interface{}, name string, value interface{}) {
+	plain := plainName(name)
 	for key := range fields {
-		if plainName(key) == plainName(name) {
+		if strings.EqualFold(strings.ReplaceAll(key, "_", ""), plain) {
 			delete(fields, key)
 		}
 	}

@@ -3,6 +3,8 @@
 //
 //	node := network.Start(config.LocalID)
 //	server, err := raft.NewRaft(config, node.FSM(fsm), logs, stable, snapshots, node.Transport(transport))
+//
+// In an existing suite, call rafttrace.NewRaft(t, ...) in place of raft.NewRaft(...).
 
 package rafttrace
 
@@ -12,13 +14,50 @@ import (
 	"io/ioutil"
 	"reflect"
 	"sync"
+	"testing"
 	"time"
 
+	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/raft"
 )
 
+// NewRaft is raft.NewRaft on the network of Record(test). It takes the first voters from a bootstrapped log.
+func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, inner raft.Transport) (*raft.Raft, error) {
+	network := Record(test)
+	var first raft.Log
+	if network.started(string(config.LocalID)) == nil && logs.GetLog(1, &first) == nil {
+		voters, _ := splitMembers(membersOf(&first))
+		network.Voters(voters...)
+	}
+	node := network.Start(config.LocalID)
+	return raft.NewRaft(config, node.FSM(fsm), logs, stable, snapshots, node.Transport(inner))
+}
+
+// Forced marks a call of Restore or RecoverCluster in the network of Record(test): see Network.Forced.
+func Forced(test testing.TB, step func() error, members ...raft.Server) error {
+	voters, _ := splitMembers(members)
+	return Record(test).Forced(step, voters...)
+}
+
+// Unwrap gives the transport or the state machine inside a wrapper, for a type assertion. Any other value
+// stays as it is.
+func Unwrap(value interface{}) interface{} {
+	if wrapper, isWrapper := value.(interface{ unwrap() interface{} }); isWrapper {
+		return wrapper.unwrap()
+	}
+	return value
+}
+
+func (t *transport) unwrap() interface{}   { return t.Transport }
+func (m stateMachine) unwrap() interface{} { return m.FSM }
+
+// Underlying lets the library's own helpers find the state machine: see raft.WrappingFSM.
+func (m stateMachine) Underlying() raft.FSM { return m.FSM }
+
 // Transport gives a transport whose calls are logged and disturbed.
 func (node *Node) Transport(inner raft.Transport) raft.Transport {
+	// A test may restart a server with the parts of its last incarnation.
+	inner, _ = Unwrap(inner).(raft.Transport)
 	wrapped := &transport{inner, node}
 	if preVotes, hasThem := inner.(raft.WithPreVote); hasThem {
 		return preVotingTransport{wrapped, preVotes}
@@ -28,6 +67,7 @@ func (node *Node) Transport(inner raft.Transport) raft.Transport {
 
 // FSM gives a state machine that logs each command before it applies it.
 func (node *Node) FSM(inner raft.FSM) raft.FSM {
+	inner, _ = Unwrap(inner).(raft.FSM)
 	wrapped := stateMachine{inner, node}
 	// The library acts on the optional interfaces, so the wrapper has exactly those of `inner`.
 	batches, takesBatches := inner.(raft.BatchingFSM)
@@ -83,10 +123,30 @@ func hashicorpEntry(entry *raft.Log) encoded {
 	switch entry.Type {
 	case raft.LogCommand:
 		fields["command"] = wholeText(string(entry.Data))
-	case raft.LogConfiguration:
-		fields["configuration"] = decodeMembers(entry.Data)
+	default:
+		if members := membersOf(entry); members != nil {
+			fields["configuration"] = encodeMembers(members)
+		}
 	}
 	return fields
+}
+
+// membersOf gives nil for an entry that does not change the members.
+func membersOf(entry *raft.Log) (members []raft.Server) {
+	switch entry.Type {
+	case raft.LogConfiguration:
+		return raft.DecodeConfiguration(entry.Data).Servers
+	case raft.LogAddPeerDeprecated, raft.LogRemovePeerDeprecated:
+		// Before version 3 of the protocol, all servers vote, and their addresses are their names.
+		var peers [][]byte
+		if codec.NewDecoderBytes(entry.Data, &codec.MsgpackHandle{}).Decode(&peers) != nil {
+			return nil
+		}
+		for _, peer := range peers {
+			members = append(members, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(peer)})
+		}
+	}
+	return members
 }
 
 // decodeMembers gives nil for a snapshot of the first protocol, which has no configuration.
@@ -94,15 +154,24 @@ func decodeMembers(data []byte) interface{} {
 	if len(data) == 0 {
 		return nil
 	}
-	voters, learners := []raft.ServerID{}, []raft.ServerID{}
-	for _, server := range raft.DecodeConfiguration(data).Servers {
+	return encodeMembers(raft.DecodeConfiguration(data).Servers)
+}
+
+func encodeMembers(members []raft.Server) encoded {
+	voters, learners := splitMembers(members)
+	return encoded{"voters": voters, "learners": learners}
+}
+
+func splitMembers(members []raft.Server) (voters, learners []string) {
+	voters, learners = []string{}, []string{}
+	for _, server := range members {
 		if server.Suffrage == raft.Voter {
-			voters = append(voters, server.ID)
+			voters = append(voters, string(server.ID))
 		} else {
-			learners = append(learners, server.ID)
+			learners = append(learners, string(server.ID))
 		}
 	}
-	return encoded{"voters": voters, "learners": learners}
+	return voters, learners
 }
 
 type transport struct {
@@ -110,11 +179,10 @@ type transport struct {
 	node *Node
 }
 
-// call gives `send` a copy of the request, because the library reuses it, and a fresh response.
+// call gives `send` the request or a copy of it, and a fresh response.
 func (t *transport) call(id raft.ServerID, request, response interface{}, send func(request, response interface{}) error) error {
-	own := deepCopy(reflect.ValueOf(request))
-	return t.node.exchange(string(id), hashicorpFields(own.Interface()), response, func(fresh interface{}) (encoded, error) {
-		err := send(deepCopy(own).Interface(), fresh)
+	return t.node.exchange(string(id), hashicorpFields(request), request, response, func(request, fresh interface{}) (encoded, error) {
+		err := send(request, fresh)
 		return hashicorpFields(fresh), err
 	})
 }
@@ -169,16 +237,20 @@ func (t preVotingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddre
 // A pipeline must block when it is full: in a leadership transfer, the library sends in a loop without a pause.
 const pipelineLength = 8
 
-// AppendEntriesPipeline makes a call of each request. They may overtake each other, but end in order.
+// AppendEntriesPipeline makes a call of each request. Only under faults may they overtake each other.
+// They always end in order.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
 	p := &pipeline{ended: make(chan raft.AppendFuture), closed: make(chan struct{}), previous: make(chan struct{})}
 	p.send = func(call *pipelined) error { return t.AppendEntries(id, to, call.request, call.response) }
 	p.inFlight = make(chan struct{}, pipelineLength)
+	p.network, p.lastCall = t.node.network, p.previous
 	close(p.previous)
 	return p, nil
 }
 
 type pipeline struct {
+	network  *Network
+	lastCall chan struct{} // closed when the last request has its result
 	send     func(*pipelined) error
 	inFlight chan struct{}
 	ended    chan raft.AppendFuture
@@ -204,8 +276,13 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	call := &pipelined{request: args, response: resp, start: time.Now(), done: make(chan struct{})}
 	previous, taken := p.previous, make(chan struct{})
 	p.previous = taken
+	lastCall := p.lastCall
+	p.lastCall = call.done
 	go func() {
 		defer close(taken)
+		if !p.network.hasFaults() {
+			<-lastCall
+		}
 		call.err = p.send(call)
 		close(call.done)
 		<-p.inFlight

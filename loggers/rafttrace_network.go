@@ -7,14 +7,20 @@
 //	node := network.Start("n1")         // for each start of a server
 //	call := node.Wrap("n2", peer.Call)  // give this to the Raft instead of peer.Call
 //
+// In tests that were not written for it, use rafttrace.Record(t) in place of the first two lines.
+//
 // A call has one result, so the caller never gets a reply twice. The seed chooses the faults, but the
 // Raft's goroutines and timers differ from run to run.
 
 package rafttrace
 
 import (
+	"bufio"
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/ioutil"
 	"math/rand"
 	"os"
@@ -42,9 +48,12 @@ type Network struct {
 
 	trace  *WireTrace
 	closed chan struct{}
+	// Nil unless Record has made it. The mutex of the trace guards its fields.
+	recording *recording
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
+	servers []string // those of the header, or with Record those that are known so far
 	firstID int64
 	calls   int64
 	failure error
@@ -61,6 +70,8 @@ type Network struct {
 type Node struct {
 	network *Network
 	life    Life
+	// False while others only call it. The mutex of the network guards it.
+	hasStarted bool
 	// A line is written under the read lock, so none follows Stop.
 	mutex     sync.RWMutex
 	isStopped bool
@@ -69,6 +80,7 @@ type Node struct {
 // NewNetwork makes a network without faults, which logs to a trace.
 func NewNetwork(trace *WireTrace) *Network {
 	network := &Network{trace: trace, closed: make(chan struct{}), nodes: map[string]*Node{}}
+	network.servers = trace.trace.servers
 	// If the trace continues an execution, the ids must be new. The file is longer than it has ids.
 	if file, err := trace.trace.file.Stat(); err == nil && len(trace.trace.restarted) > 0 {
 		network.firstID = file.Size()
@@ -94,12 +106,8 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 			test.Fatalf("rafttrace: %v", err)
 		}
 	}
-	folder := os.Getenv("LOCKSTEP_TRACES")
-	if folder == "" {
-		folder = "traces"
-	}
+	folder, name := placeOf(test)
 	must(os.MkdirAll(folder, 0o755))
-	name := regexp.MustCompile(`\W`).ReplaceAllString(test.Name(), "_")
 	file, err := ioutil.TempFile(folder, name+"-*.ndjson")
 	must(err)
 	must(file.Close())
@@ -118,6 +126,14 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 		}
 	})
 	return network
+}
+
+func placeOf(test NetworkTest) (folder, name string) {
+	folder = os.Getenv("LOCKSTEP_TRACES")
+	if folder == "" {
+		folder = "traces"
+	}
+	return folder, regexp.MustCompile(`\W`).ReplaceAllString(test.Name(), "_")
 }
 
 // Numbered gives the names of servers that are numbered from 0.
@@ -150,30 +166,50 @@ func (n *Network) EndFaults() {
 // Start begins an incarnation of a server. If the server has run before, it logs a restart. The old
 // server must no longer be reachable through your transport.
 func (n *Network) Start(server interface{}) *Node {
-	node := &Node{network: n, life: n.trace.Life(server)}
-	if n.node(fmt.Sprint(server)) != nil {
-		n.Stop(server)
-		var err error
-		node.life, err = n.trace.Restarted(server)
-		n.note(err)
+	name := fmt.Sprint(server)
+	node := n.register(name)
+	n.mutex.Lock()
+	hasRun := node.hasStarted
+	node.hasStarted = true
+	n.mutex.Unlock()
+	if !hasRun {
+		return node
 	}
+
+	n.Stop(name)
+	life, err := n.trace.Restarted(name)
+	n.note(err)
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	n.nodes[fmt.Sprint(server)] = node
-	return node
+	n.nodes[name] = &Node{network: n, life: life, hasStarted: true}
+	return n.nodes[name]
+}
+
+// register gives the current incarnation of a server. A transport may keep a call until the first one starts.
+func (n *Network) register(server string) *Node {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if n.nodes[server] == nil {
+		n.nodes[server] = &Node{network: n, life: n.trace.Life(server)}
+		if n.recording != nil {
+			n.servers = append(n.servers, server)
+		}
+	}
+	return n.nodes[server]
 }
 
 // Stop cuts a server off until its next Start. Call it before you copy the storage of a server that still
 // runs. Otherwise the trace may have messages that the copy knows nothing of.
 func (n *Network) Stop(server interface{}) {
-	if node := n.node(fmt.Sprint(server)); node != nil {
+	if node := n.started(fmt.Sprint(server)); node != nil {
 		node.mutex.Lock()
 		defer node.mutex.Unlock()
 		node.isStopped = true
 	}
 }
 
-// Close fails all calls from now on, and closes the trace. It returns the first error of logging.
+// Close ends the trace, and returns the first error of logging. Later calls between the servers fail.
+// With Record they go on, and are not logged.
 func (n *Network) Close() error {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
@@ -181,7 +217,7 @@ func (n *Network) Close() error {
 	case <-n.closed:
 	default:
 		close(n.closed)
-		if err := n.trace.Close(); n.failure == nil {
+		if err := n.closeTrace(); n.failure == nil {
 			n.failure = err
 		}
 	}
@@ -194,16 +230,14 @@ type Call = func(method string, args, reply interface{}) bool
 // Wrap gives a call to a peer that is logged and disturbed. The reply must be a pointer to a struct.
 func (node *Node) Wrap(peer interface{}, call Call) Call {
 	return func(method string, args, reply interface{}) bool {
-		// The caller may change its arguments once it has given up.
-		args = deepCopy(reflect.ValueOf(args)).Interface()
-		request := node.network.encode(args)
+		request := node.network.encode(node.life.server, args)
 		subject := subjectOf(method, request)
 		setField(request, "type", subject+"Request")
-		return node.exchange(fmt.Sprint(peer), request, reply, func(fresh interface{}) (encoded, error) {
-			if !call(method, deepCopy(reflect.ValueOf(args)).Interface(), fresh) {
+		return node.exchange(fmt.Sprint(peer), request, args, reply, func(args, fresh interface{}) (encoded, error) {
+			if !call(method, args, fresh) {
 				return nil, errNoReply
 			}
-			response := node.network.encode(fresh)
+			response := node.network.encode(node.life.server, fresh)
 			setField(response, "type", subject+"Response")
 			return response, nil
 		}) == nil
@@ -262,32 +296,39 @@ func subjectOf(method string, request encoded) string {
 }
 
 // deliverer makes the real call. It fills a fresh reply, and gives the reply's fields.
-type deliverer func(fresh interface{}) (encoded, error)
+type deliverer func(args, fresh interface{}) (encoded, error)
 
 // outcome is how one copy of a request has ended.
 type outcome struct {
-	reply  reflect.Value
-	fields encoded
-	err    error
+	reply reflect.Value
+	text  jsonText
+	err   error
 }
 
 // exchange sends a request, and fills the reply with the first one that comes back in time.
-func (node *Node) exchange(peer string, request encoded, reply interface{}, deliver deliverer) error {
-	n := node.network
-	withEnds(request, node.life.server, peer)
-	id, copies, patience := n.plan(node.life.server, request)
-	if !node.sent(To(peer, request).WithID(id)) {
+func (node *Node) exchange(peer string, request encoded, args, reply interface{}, deliver deliverer) error {
+	n, from := node.network, node.life.server
+	id, copies, patience := n.plan(from, request)
+	text := n.textOf(request, from, peer, id)
+	if !node.logMessage("sent", peer, text) {
 		// A stopped server may retry in a loop.
 		time.Sleep(10 * time.Millisecond)
 		return errNoReply
 	}
 	outcomes := make(chan outcome, copies)
-	for i := 0; i < copies; i++ {
-		go func() {
-			fresh := reflect.New(reflect.TypeOf(reply).Elem())
-			fields, err := n.roundTrip(node.life.server, peer, id, request, fresh.Interface(), deliver)
-			outcomes <- outcome{fresh, fields, err}
-		}()
+	send := func(args interface{}) {
+		fresh := reflect.New(reflect.TypeOf(reply).Elem())
+		response, err := n.roundTrip(from, peer, id, text, func() (encoded, error) { return deliver(args, fresh.Interface()) })
+		outcomes <- outcome{fresh, response, err}
+	}
+	if n.recording != nil && copies == 1 && patience == 0 {
+		// The transport gets the very call that it would get without the wrapper.
+		send(args)
+	} else {
+		for i := 0; i < copies; i++ {
+			// The caller may change its arguments once it has given up.
+			go send(deepCopy(reflect.ValueOf(args)).Interface())
+		}
 	}
 	var givesUp <-chan time.Time
 	if patience > 0 {
@@ -301,7 +342,7 @@ func (node *Node) exchange(peer string, request encoded, reply interface{}, deli
 		case first := <-outcomes:
 			if first.err != nil {
 				err = first.err
-			} else if node.received(From(peer, first.fields).WithID(id)) {
+			} else if node.logMessage("received", peer, first.text) {
 				reflect.ValueOf(reply).Elem().Set(first.reply.Elem())
 				return nil
 			}
@@ -312,34 +353,55 @@ func (node *Node) exchange(peer string, request encoded, reply interface{}, deli
 	return err
 }
 
-// withEnds names both ends of a message. Otherwise the check would take a field such as LeaderId for its
-// sender, although that may be unset, or name another server.
-func withEnds(message encoded, from, to string) {
+// textOf writes a message once for both its ends, and names these. Otherwise the check would take a field
+// such as LeaderId for its sender, although that may be unset, or name another server.
+func (n *Network) textOf(message encoded, from, to string, id int64) jsonText {
 	setField(message, "from", from)
 	setField(message, "to", to)
+	setField(message, "id", uint64(id))
+	text, err := appendJSON(make([]byte, 0, 256), message)
+	if err != nil {
+		// The check rejects a text in place of a message.
+		n.note(err)
+		text, _ = appendJSON(nil, err.Error())
+	}
+	return text
 }
 
 // roundTrip takes one copy of a request to the peer, and its reply back.
-func (n *Network) roundTrip(from, to string, id int64, request encoded, fresh interface{}, deliver deliverer) (encoded, error) {
+func (n *Network) roundTrip(from, to string, id int64, request jsonText, deliver func() (encoded, error)) (jsonText, error) {
 	if !n.travel(from, to) {
 		return nil, errNoReply
 	}
-	receiver := n.node(to)
-	if receiver == nil || !receiver.received(From(from, request).WithID(id)) {
+	receiver := n.register(to)
+	isListed := n.recording != nil || contains(n.servers, to) || n.started(to) != nil
+	if isListed && !receiver.logMessage("received", from, request) {
 		n.sleep(10 * time.Millisecond)
 		return nil, errNoReply
 	}
-	response, err := deliver(fresh)
+	fields, err := deliver()
 	if err != nil {
 		return nil, err
 	}
-	withEnds(response, to, from)
+	if !isListed {
+		n.note(fmt.Errorf("%s replies, but is not among the servers %v: list it, or use Record", to, n.servers))
+	}
 	// If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is
 	// lost.
-	if !receiver.sent(To(from, response).WithID(id)) || !n.travel(to, from) {
+	response := n.textOf(fields, to, from, id)
+	if !receiver.logMessage("sent", from, response) || !n.travel(to, from) {
 		return nil, errNoReply
 	}
 	return response, nil
+}
+
+func contains(servers []string, server string) bool {
+	for _, each := range servers {
+		if each == server {
+			return true
+		}
+	}
+	return false
 }
 
 // plan gives a request its id, says how often it is sent, and when the caller gives up: never, if that is 0.
@@ -348,7 +410,7 @@ func (n *Network) plan(from string, request encoded) (id int64, copies int, pati
 	defer n.mutex.Unlock()
 	n.calls++
 	if request["type"] == "AppendEntriesRequest" {
-		if term, _ := strconv.Atoi(fmt.Sprint(fieldOf(request, "term"))); term > n.leaderTerm {
+		if term := termOf(request); term > n.leaderTerm {
 			n.leader, n.leaderTerm = from, term
 		}
 	}
@@ -360,6 +422,20 @@ func (n *Network) plan(from string, request encoded) (id int64, copies int, pati
 		patience = n.timeout / 2
 	}
 	return n.firstID + n.calls, copies, patience
+}
+
+func termOf(request encoded) int {
+	if term, isPlain := request["term"].(uint64); isPlain {
+		return int(term)
+	}
+	term, _ := strconv.Atoi(fmt.Sprint(fieldOf(request, "term")))
+	return term
+}
+
+func (n *Network) hasFaults() bool {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	return n.random != nil
 }
 
 // travel waits as long as a message takes, and says whether it arrives. A loss takes time too.
@@ -394,7 +470,7 @@ func (n *Network) changeSplit() {
 	if n.happens(50) {
 		n.isCutOff[n.leader], percent = true, 15
 	}
-	for _, server := range n.trace.trace.servers {
+	for _, server := range n.servers {
 		n.isCutOff[server] = n.isCutOff[server] || n.happens(percent)
 	}
 }
@@ -408,6 +484,9 @@ func (n *Network) upTo(timeouts float64) time.Duration {
 
 // sleep returns false if the network is closed first.
 func (n *Network) sleep(duration time.Duration) bool {
+	if duration == 0 {
+		return true
+	}
 	timer := time.NewTimer(duration)
 	defer timer.Stop()
 	select {
@@ -418,14 +497,21 @@ func (n *Network) sleep(duration time.Duration) bool {
 	}
 }
 
-func (n *Network) node(server string) *Node {
+// started gives nil for a server that has never started.
+func (n *Network) started(server string) *Node {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	return n.nodes[server]
+	if node := n.nodes[server]; node != nil && node.hasStarted {
+		return node
+	}
+	return nil
 }
 
 // note keeps the first error for Close.
 func (n *Network) note(err error) {
+	if err == nil {
+		return
+	}
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.failure == nil && !errors.Is(err, os.ErrClosed) {
@@ -434,11 +520,11 @@ func (n *Network) note(err error) {
 }
 
 // encode gives the fields of a message. If it cannot, the trace gets a line that the check rejects.
-func (n *Network) encode(message interface{}) encoded {
+func (n *Network) encode(server string, message interface{}) encoded {
 	n.trace.trace.mutex.Lock()
 	fields, err := n.trace.encode(message)
 	if err != nil {
-		_ = n.trace.write(n.trace.trace.servers[0], "sent", err.Error())
+		_ = n.trace.write(server, "sent", err.Error())
 		fields = encoded{}
 	}
 	n.trace.trace.mutex.Unlock()
@@ -446,12 +532,15 @@ func (n *Network) encode(message interface{}) encoded {
 	return fields
 }
 
-func (node *Node) sent(message Message) bool {
-	return node.log(func(trace *WireTrace) error { return trace.Sent(node.life, message) })
-}
-
-func (node *Node) received(message Message) bool {
-	return node.log(func(trace *WireTrace) error { return trace.Received(node.life, message) })
+func (node *Node) logMessage(event, peer string, text jsonText) bool {
+	return node.log(func(trace *WireTrace) error {
+		return trace.log(node.life, event, func() (interface{}, error) {
+			if recording := node.network.recording; recording != nil {
+				recording.last().join(node.life.server, peer)
+			}
+			return text, nil
+		})
+	})
 }
 
 // log says whether the line was written.
@@ -499,4 +588,278 @@ func deepCopy(value reflect.Value) reflect.Value {
 		}
 	}
 	return copied
+}
+
+// The rest of this file is for tests that were not written for the wrapper.
+
+// recorded has the network of each running test.
+var recorded = struct {
+	sync.Mutex
+	byTest map[NetworkTest]*Network
+}{byTest: map[NetworkTest]*Network{}}
+
+// Record gives the network of a test: the same one in each call, until that is closed. It needs no names,
+// because servers register when they start. It checks nothing: run `lockstep check` after all tests.
+//
+// The test gets a new file with its name, in the folder of CheckedNetwork. Servers that never call each other
+// are separate clusters, and each cluster is a trace in that file.
+func Record(test NetworkTest, more ...Header) *Network {
+	test.Helper()
+	recorded.Lock()
+	defer recorded.Unlock()
+	if network := recorded.byTest[test]; network != nil && !network.isClosed() {
+		return network
+	}
+	network, err := startRecording(test, more)
+	if err != nil {
+		test.Fatalf("rafttrace: %v", err)
+	}
+	recorded.byTest[test] = network
+	test.Cleanup(func() {
+		recorded.Lock()
+		delete(recorded.byTest, test)
+		recorded.Unlock()
+		if err := network.Close(); err != nil {
+			test.Fatalf("rafttrace: %v", err)
+		}
+	})
+	return network
+}
+
+func (n *Network) isClosed() bool {
+	select {
+	case <-n.closed:
+		return true
+	default:
+		return false
+	}
+}
+
+func startRecording(test NetworkTest, more []Header) (*Network, error) {
+	path, err := createFile(placeOf(test))
+	if err != nil {
+		return nil, err
+	}
+	trace, err := OpenWire(path, nil, "")
+	if err != nil {
+		return nil, err
+	}
+	file := trace.trace.file
+	network := NewNetwork(trace)
+	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, 1<<16), more: more}
+	network.recording.parts = []*part{{links: map[string]string{}}}
+	trace.out = network.recording
+	// The headers come last. If the process dies first, the check asks about this file.
+	return network, file.Truncate(0)
+}
+
+// createFile replaces no trace, because a test of the same name may have left a fault there.
+func createFile(folder, name string) (string, error) {
+	// A test may change its folder.
+	folder, err := filepath.Abs(folder)
+	if err == nil {
+		err = os.MkdirAll(folder, 0o755)
+	}
+	if err != nil {
+		return "", err
+	}
+	name = name[:smaller(len(name), 200)]
+	path := filepath.Join(folder, name+".ndjson")
+	for number := 2; ; number++ {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+		if err == nil {
+			return path, file.Close()
+		} else if !os.IsExist(err) {
+			return "", err
+		}
+		path = filepath.Join(folder, fmt.Sprintf("%s-%d.ndjson", name, number))
+	}
+}
+
+// Voters names the first voters of one cluster of Record. Without it, all servers of the cluster vote.
+func (n *Network) Voters(voters ...string) {
+	for _, voter := range voters {
+		n.register(voter)
+	}
+	n.changeRecording("Voters", func(r *recording) { r.last().addVoters(voters) })
+}
+
+// Forced marks a step outside the protocol, such as a forced restore or recovery, in a network of Record.
+// It ends the trace, runs the step without logging, and begins a trace with a late start. The step may be
+// nil while the servers are stopped. Name the voters after it, unless they are still the first ones.
+func (n *Network) Forced(step func() error, voters ...string) error {
+	for _, voter := range voters {
+		n.register(voter)
+	}
+	n.changeRecording("Forced", func(r *recording) { r.pauses++ })
+	defer n.changeRecording("Forced", func(r *recording) {
+		next := &part{start: r.last().start + r.last().size, links: map[string]string{}}
+		next.addVoters(voters)
+		for _, earlier := range r.last().voterSets {
+			next.addVoters(earlier)
+		}
+		r.parts = append(r.parts, next)
+		r.pauses--
+		n.trace.lines = map[string]int{}
+	})
+	if step == nil {
+		return nil
+	}
+	return step()
+}
+
+func (n *Network) changeRecording(method string, change func(*recording)) {
+	if n.recording == nil {
+		panic("rafttrace: " + method + " needs a network of Record, because others write their header first")
+	}
+	n.trace.trace.mutex.Lock()
+	defer n.trace.trace.mutex.Unlock()
+	change(n.recording)
+}
+
+// closeTrace needs the mutex of the network.
+func (n *Network) closeTrace() (err error) {
+	if n.recording == nil {
+		return n.trace.Close()
+	}
+	n.random, n.isCutOff = nil, nil
+	n.changeRecording("Close", func(r *recording) {
+		r.pauses++
+		err = r.finish(n.servers)
+	})
+	return err
+}
+
+// recording collects the lines of a test. Only its end shows which servers belong together.
+type recording struct {
+	file   *os.File
+	buffer *bufio.Writer
+	more   []Header
+	parts  []*part
+	pauses int // lines are left out while it is positive
+}
+
+// part is what lies between two forced steps.
+type part struct {
+	start, size int64             // of its lines in the file
+	links       map[string]string // from each server of a cluster, they lead to the same one
+	voterSets   [][]string
+}
+
+func (r *recording) last() *part { return r.parts[len(r.parts)-1] }
+
+func (r *recording) Write(line []byte) (int, error) {
+	if r.pauses > 0 {
+		return len(line), nil
+	}
+	r.last().size += int64(len(line))
+	return r.buffer.Write(line)
+}
+
+// finish replaces the file by one that has a header and the lines for each cluster of each part.
+func (r *recording) finish(servers []string) error {
+	whole, err := os.Create(r.file.Name() + ".tmp")
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriterSize(whole, 1<<16)
+	failures := []error{r.buffer.Flush()}
+	for number, part := range r.parts {
+		for _, cluster := range part.clusters(servers) {
+			lines := io.NewSectionReader(r.file, part.start, part.size)
+			failures = append(failures, json.NewEncoder(out).Encode(r.header(number, cluster)), copyLines(out, lines, cluster))
+		}
+	}
+	for _, err := range append(failures, out.Flush(), whole.Close(), r.file.Close()) {
+		if err != nil {
+			return err
+		}
+	}
+	if err := os.Rename(whole.Name(), r.file.Name()); err != nil || len(servers) > 0 {
+		return err
+	}
+	return os.Remove(r.file.Name())
+}
+
+func (r *recording) header(number int, cluster []string) Header {
+	header := Header{"format": "lockstep-raft-wire", "version": 1, "servers": cluster}
+	for _, fields := range r.more {
+		for name, value := range fields {
+			header[name] = value
+		}
+	}
+	if number > 0 {
+		header["lateStart"] = true
+	}
+	for _, voters := range r.parts[number].voterSets {
+		if contains(cluster, voters[0]) {
+			header["voters"] = voters
+			break
+		}
+	}
+	return header
+}
+
+func copyLines(out io.Writer, lines io.Reader, cluster []string) error {
+	var prefixes [][]byte
+	for _, server := range cluster {
+		prefix, _ := appendJSON([]byte(`{"server":`), server)
+		prefixes = append(prefixes, prefix)
+	}
+	for in := bufio.NewReaderSize(lines, 1<<16); ; {
+		line, err := in.ReadBytes('\n')
+		for _, prefix := range prefixes {
+			if err == nil && bytes.HasPrefix(line, prefix) {
+				_, err = out.Write(line)
+			}
+		}
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// addVoters does nothing if one of them is a voter already.
+func (p *part) addVoters(voters []string) {
+	for _, known := range p.voterSets {
+		for _, voter := range voters {
+			if contains(known, voter) {
+				return
+			}
+		}
+	}
+	if len(voters) > 0 {
+		p.voterSets = append(p.voterSets, append([]string{}, voters...))
+	}
+	for _, voter := range voters {
+		p.join(voters[0], voter)
+	}
+}
+
+func (p *part) join(one, other string) {
+	if one, other = p.root(one), p.root(other); one != other {
+		p.links[other] = one
+	}
+}
+
+func (p *part) root(server string) string {
+	if next, isLinked := p.links[server]; isLinked {
+		return p.root(next)
+	}
+	return server
+}
+
+// clusters keeps the order of the servers, so a cluster has the same place in each run.
+func (p *part) clusters(servers []string) (clusters [][]string) {
+	places := map[string]int{}
+	for _, server := range servers {
+		root := p.root(server)
+		if _, isKnown := places[root]; !isKnown {
+			places[root], clusters = len(clusters), append(clusters, nil)
+		}
+		clusters[places[root]] = append(clusters[places[root]], server)
+	}
+	return clusters
 }

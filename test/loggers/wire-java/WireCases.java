@@ -41,6 +41,7 @@ public final class WireCases {
     commit("applies-another.ndjson", "j");
     wrapped("votes-once.ndjson", "n1", 1);
     wrapped("votes-twice.ndjson", "n3", 1);
+    forced();
     threads();
     incarnations();
     errors();
@@ -77,6 +78,18 @@ public final class WireCases {
       wire.digest("n1", 1, "5f");
       wire.restarted("n2");
       expect(Files.readAllLines(Path.of(file)).size() == 12, "each line is written at once");
+    }
+  }
+
+  /** Only a late start explains the heartbeat. The line in the forced step would be invalid. */
+  static void forced() throws IOException {
+    try (RaftTrace.Wire wire = open("forced.ndjson")) {
+      wire.sent("n1", RaftTrace.to("n2", new RequestVoteRequest(), 1));
+      Runnable restore = () -> wire.sent("n1", Map.of("type", "RequestVoteRequest", "term", "x"));
+      wire.beginForced();
+      restore.run();
+      wire.endForced(List.of("n1", "n2", "n3")); // the voters after it
+      wire.sent("n1", RaftTrace.to("n2", Map.of("type", "AppendEntriesRequest", "term", 1), 2));
     }
   }
 

@@ -68,6 +68,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
   test.each([
     ["passes", "passes"],
     ["applies-another", "MayApply"],
+    ["forced", "passes"],
     ["votes-once", "passes"],
     ["votes-twice", "VoteIsFree"],
     ["not-whole", "malformed"],
@@ -151,7 +152,7 @@ describe("loggers/java.md", () => {
 
   test("shows other code only as WireCases.java runs it", () => {
     const tested = codeLines(readDocument("test/loggers/wire-java/WireCases.java"));
-    expect(others).toHaveLength(2);
+    expect(others).toHaveLength(3);
     expect(others.flat().filter((line) => !tested.includes(line))).toEqual([]);
   });
 });

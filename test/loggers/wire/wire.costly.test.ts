@@ -53,6 +53,14 @@ describe.for(TRIED)("the wire trace of %s", ([name, isHere, ...commands]) => {
     expect(await checkTraces(join(folder, "wrong.ndjson"))).toMatchObject({
       divergences: [{ property: "MayApply" }],
     });
+    // In Go, the wrapper marks a forced step.
+    if (name === "go") return;
+    expect(await checkTraces(join(folder, "forced.ndjson"))).toMatchObject({
+      certified: true,
+      traces: 2,
+      events: 2,
+      assumed: [expect.stringContaining("voters n1 n2)")],
+    });
     if (name !== "rust") return;
     expect(linesOf(join(folder, "changing.ndjson"))).toMatchObject([
       { voters: ["n1", "n2"], votersChange: true },

@@ -40,6 +40,12 @@ async function write(path, applied) {
 if (isMainThread) {
   await write("right.ndjson", "x");
   await write("wrong.ndjson", "y");
+  const forced = new WireTrace("forced.ndjson", OPTIONS);
+  forced.sent("n1", sentTo("n2", VOTE, 1));
+  forced.beginForced();
+  forced.applied("n1", 9, "restored");
+  forced.endForced(["n1", "n2"]);
+  forced.sent("n1", sentTo("n2", { type: "AppendEntriesRequest", term: 1 }, 2));
 } else {
   const trace = new WireTrace(workerData, OPTIONS);
   const life = trace.life("n3");

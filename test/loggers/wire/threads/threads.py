@@ -53,3 +53,10 @@ def write(path, applied):
 
 write("right.ndjson", "x")
 write("wrong.ndjson", "y")
+
+forced = WireTrace("forced.ndjson", SERVERS, "run 1")
+forced.sent("n1", sent_to("n2", RequestVoteArgs(1, 0, 0), 1))
+forced.begin_forced()
+forced.applied("n1", 9, "restored")
+forced.end_forced(["n1", "n2"])
+forced.sent("n1", sent_to("n2", AppendEntriesArgs(1, 0, 0, [], 0), 2))
