@@ -2,6 +2,7 @@
  * Checks that the answers to clients fit one order: AcknowledgedIsCommitted. It gives reads to
  * `Reads`, and commands to `Rejections`.
  */
+
 import type { Answered, Asked, Call, HandlerHeader } from "../../read/handlers/call.ts";
 import { flatNameOf, isEmptyEntry } from "../../read/handlers/entries.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
@@ -49,6 +50,13 @@ interface AskedRequest {
   isAnswered: boolean;
 }
 
+/** A further answer at an index whose entry is not logged as committed. */
+interface AwaitingAnswer {
+  readonly request: AskedRequest;
+  readonly violation: Violation;
+  repeat(): void;
+}
+
 /** Makes the violation for one acknowledgement. */
 type Accuse = (facts: string, expectedIndex?: number) => Violation;
 
@@ -66,7 +74,7 @@ export class Answers {
   /** By id: it is acknowledged at more indexes than it has known attempts. */
   readonly #doubled: PendingViolations;
   /** By index: answers that are right only if a later line logs the entry as a batch. */
-  readonly #awaitingBatch = new Map<number, { violation: Violation; repeat: () => void }[]>();
+  readonly #awaitingBatch = new Map<number, AwaitingAnswer[]>();
   readonly #onPending: (violation: Violation) => void;
   readonly #undecided: Undecided;
   /** Whether the line numbers are the order of time. */
@@ -121,7 +129,16 @@ export class Answers {
 
   /** The violations that no line has cleared so far. */
   get pendingViolations(): Violation[] {
-    const awaiting = [...this.#awaitingBatch.values()].flat().map((it) => it.violation);
+    const awaiting = [...this.#awaitingBatch].flatMap(([index, answers]) => {
+      const further = [...new Set(answers.map(({ request }) => request))];
+      const commands = [
+        this.#committed.at(index).command,
+        ...further.map((it) => it.command?.json),
+      ];
+      return this.#committed.offered.explains(index, commands)
+        ? []
+        : answers.map((it) => it.violation);
+    });
     const others = [this.#ranAfterRejection, this.#behind, this.#doubled].flatMap(
       (it) => it.violations,
     );
@@ -312,7 +329,7 @@ export class Answers {
    */
   #acknowledgeOrAwait(request: AskedRequest, command: Command, answer: Answer, call: Call): void {
     const { index } = answer;
-    const isUnlogged = call.state.log === undefined || call.state.commitIndex === undefined;
+    const isUnlogged = call.state.log === undefined || (call.state.commitIndex ?? 0) < index;
     const mayBeBatch = isUnlogged && this.#committed.isOnlyAnswered(index);
     const known = request.indexes.length;
     try {
@@ -323,7 +340,11 @@ export class Answers {
       // Take the index back. Otherwise `repeat` would treat it as checked already.
       request.indexes.length = known;
       const all = this.#awaitingBatch.get(index) ?? [];
-      all.push({ violation, repeat: () => this.#acknowledge(request, command, answer, call) });
+      all.push({
+        request,
+        violation,
+        repeat: () => this.#acknowledge(request, command, answer, call),
+      });
       this.#awaitingBatch.set(index, all);
       this.#onPending(violation);
     }

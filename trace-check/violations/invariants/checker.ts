@@ -29,6 +29,7 @@ import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 interface ServerRecord {
   readonly log: ObservedLog;
+  readonly view: LogView;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
   /** The term that it leads if it is logged as leader; undefined if no line has logged one. */
@@ -37,6 +38,8 @@ interface ServerRecord {
 
 /** A server's log, as the checker of its state machine reads it. */
 class LogView implements KnownLog {
+  /** The list of the present line. */
+  applied: Call["applied"];
   readonly #log: ObservedLog;
   readonly #committed: Committed;
   readonly #indexing: Indexing;
@@ -49,14 +52,15 @@ class LogView implements KnownLog {
 
   at(index: number): LoggedEntry {
     const entry = this.#log.at(index);
-    return hasNoContent(entry) && this.#committed.isLogged(index)
-      ? this.#committed.at(index)
-      : entry;
+    if (!hasNoContent(entry)) return entry;
+    if (this.#committed.isLogged(index)) return this.#committed.at(index);
+    return (this.applied && this.#committed.offered.findApplied(index, this.applied)) ?? entry;
   }
 
   get lastCommand(): number {
     // A wrong snapshotIndex can put a line's entries at any index, and searches walk up to here.
-    const ownEnd = Math.min(this.#log.end, this.#committed.lastPlausible);
+    const { offered, lastPlausible } = this.#committed;
+    const ownEnd = Math.min(Math.max(this.#log.end, offered.end), lastPlausible);
     return Math.max(this.#committed.lastCommand, ownEnd);
   }
 
@@ -226,6 +230,8 @@ export class InvariantChecker {
       this.#committed.initial.add(call.state.log);
     log.take(call);
     this.#takeMessages(log, call);
+    this.#committed.offered.take(call);
+    server.view.applied = call.applied;
     if (machine !== null) this.#takeApplied(machine, log, call);
     // Another server may only pass the leader's answer on, and still have old entries.
     if (call.answered?.length && this.#isLeader(call.server, server.term))
@@ -276,7 +282,7 @@ export class InvariantChecker {
     const log = new ObservedLog(this.#committed, !this.#witnesses.has(name));
     const view = new LogView(log, this.#known, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
-    const server = { log, machine, term: undefined };
+    const server = { log, view, machine, term: undefined };
     this.#servers.set(name, server);
     this.#kept.add(name, log);
     return server;

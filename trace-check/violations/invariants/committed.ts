@@ -1,4 +1,5 @@
 /** OneEntryPerIndex and AcknowledgedIsCommitted: what the lines show at each committed index. */
+
 import {
   type AppliedValue,
   type Call,
@@ -22,6 +23,7 @@ import {
 import { joinedTypes } from "../../read/handlers/entry-types.ts";
 import { mayWrap } from "../../read/handlers/wrapping.ts";
 import { InitialEntries } from "./initial-entries.ts";
+import { OfferedBatches } from "./offered-batches.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
 /** A command that an answer, or a list of applied commands, claims to be at an index. */
@@ -66,6 +68,7 @@ export class Committed {
    */
   onCommand: ((index: number, call: Call, answered?: string) => void) | null = null;
   readonly initial = new InitialEntries();
+  readonly offered = new OfferedBatches((index) => this.isLogged(index));
   readonly #slots: (Slot | undefined)[] = [undefined];
 
   /** An answer with a higher index is far past every log. This bounds the search below it. */
@@ -183,6 +186,7 @@ export class Committed {
    * @throws Violation
    */
   show(index: number, entry: LoggedEntry, place: EntryPlace, call: Call): void {
+    if (!hasNoContent(entry)) this.offered.forget(index);
     const slot = this.#slots[index];
     if (slot !== undefined) {
       this.#requireSameEntry(slot, index, entry, place, call);
