@@ -36,7 +36,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "verify",
-    summary: "Check the certificate of a trace with the kernel alone.",
+    summary: "Check the certificate of a trace with the kernel and the rules.",
     use: VERDICT,
     load: async () => (await import("./verify.ts")).verifyCommand,
   },

@@ -1,4 +1,4 @@
-/** `lockstep verify`: runs the kernel alone, on traces and their certificates. */
+/** `lockstep verify`: gives traces and their certificates to the kernel, and then to the rules. */
 
 import {
   describeAssumed,
@@ -25,9 +25,10 @@ const OPTIONS = {
   json: "one JSON document: certified, engine, traces[]",
 };
 
-const HELP = `Checks that a certificate explains a trace, with the kernel alone. A certificate is a behavior of
-spec/SafeRaft.tla. It comes from lockstep check --certificate FILE, or from a search of your own.
-Only if a certificate of release 0.8.0 lacks steps of missing lines, a search supplies them.
+const HELP = `Checks that a certificate explains a trace. A certificate is a behavior of spec/SafeRaft.tla. It
+comes from lockstep check --certificate FILE, or from a search of your own. Only the kernel can
+accept it. The rules run too, so a trace that lockstep check fails is never certified. If an older
+certificate assumes too much of missing lines, a search looks for other steps there.
 
 Usage: lockstep verify TRACE... CERTIFICATE [OPTIONS]
 
@@ -41,11 +42,14 @@ Examples:
   lockstep verify --engine tlc traces/ all.certificate
 
 Exit codes: 0 every trace is certified; 1 the certificate does not explain a trace, which accuses
-nobody; 2 a file is missing or damaged; 3 the machine lacks something.
+nobody, or the trace breaks a rule; 2 a file is missing or damaged; 3 the machine lacks something.
 `;
 
 const RENEWED =
   "the certificate lacked steps of the missing lines, and a search has found them. To store those, run check --certificate again";
+
+const BREAKS_RULE =
+  "the kernel accepts the certificate, but the logged lines break this rule. For the whole report, run lockstep check on the same traces";
 
 export const verifyCommand: Command = {
   name: "verify",
@@ -90,6 +94,11 @@ function linesOf(
 ): readonly string[] {
   if (!verdict.isCertified) {
     const { file, line, reason } = verdict;
+    if (verdict.rule !== undefined)
+      return [
+        `${styled(io, "red", "FAILED")}  ${printable(`${file}:${line}  ${reason}`)}`,
+        `  note: ${BREAKS_RULE}`,
+      ];
     return [`${styled(io, "yellow", "UNCERTIFIED")}  ${printable(`${file}:${line}  ${reason}`)}`];
   }
   const { trace, steps, values, unread, readAs, assumed } = verdict;
@@ -98,6 +107,7 @@ function linesOf(
   // The certificate chooses what these names mean, so the reader must always see them.
   const details = [
     ...(verdict.isRenewed ? [`  note: ${RENEWED}`] : []),
+    ...(verdict.question ? [`  note: lockstep check has a question: ${verdict.question}`] : []),
     ...(assumed ? describeAssumed(assumed) : []).map((it) => `  assumed: ${it}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
     ...(isVerbose ? unread : []).map(

@@ -1,6 +1,7 @@
 /**
  * A certificate of release 0.8.0 may assume a leader without its votes, or more in a gap than fits
- * there. The search can supply what it lacks. The kernel then checks the result like any other.
+ * there. One of 0.9.0 may assume too late a term. The search can supply other missing lines.
+ * The kernel then checks the result like any other.
  */
 import { checkRules } from "../checks/checks.ts";
 import { NO_WITNESS } from "../kernel/assumed.ts";

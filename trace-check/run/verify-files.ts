@@ -1,6 +1,6 @@
 /**
- * Runs the kernel alone, on traces and a file of certificates. No rule and no search takes part,
- * except in `renew-past.ts`.
+ * Gives traces and a file of certificates to the kernel. Only the kernel certifies a trace. The rules
+ * of `check` can then take that back, so that the two commands never contradict each other.
  */
 
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";
@@ -30,12 +30,17 @@ import type { Engine } from "../search/steps/engine.ts";
 import { KernelRun } from "../search/tlc/kernel-run.ts";
 import { executionKey } from "./executions.ts";
 import { lacksOnlyWitness, renewPast } from "./renew-past.ts";
+import { applyRules } from "./verify-rules.ts";
 
 /** The kernel's verdict on one execution. */
 export type Verified = Verdict & {
   readonly trace: string;
   /** Whether the stored certificate lacked the steps of its past, and a search has found them. */
   readonly isRenewed?: true;
+  /** The rule or the guarantee by which the trace is FAILED, although the kernel has accepted it. */
+  readonly rule?: string;
+  /** What `check` asks, if it has no verdict for a trace that the kernel has accepted. */
+  readonly question?: string;
 };
 
 /** One run of one cluster. */
@@ -224,7 +229,7 @@ async function bestVerdict(
   candidates: readonly Certificate[],
   tlc: Engine | undefined,
   { mayRenew = true } = {},
-): Promise<Verdict & Pick<Verified, "isRenewed">> {
+): Promise<Verdict & Pick<Verified, "isRenewed" | "rule" | "question">> {
   const { sections } = execution;
   let best = rejectAtHeader(sections, "the file has no certificate for a trace of this length");
   for (const certificate of candidates) {
@@ -244,10 +249,11 @@ async function bestVerdict(
       continue;
     }
     if (!IS_SPEC_PROVED) return rejectAtHeader(sections, SPEC_IS_UNPROVED);
-    if (run === undefined) return verdict;
+    const ruled = await applyRules(sections, certificate, verdict);
+    if (run === undefined || !ruled.isCertified) return ruled;
     const [isConfirmed] = (await tlc?.confirm?.([run.run(nameOf(execution))])) ?? [];
     return isConfirmed === true
-      ? verdict
+      ? ruled
       : rejectAtHeader(sections, "TLC and the compiled spec disagree, which is a bug in Lockstep");
   }
   return best;
