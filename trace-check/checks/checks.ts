@@ -11,6 +11,7 @@ import { isWireHeader } from "../read/wire/format.ts";
 import { showsState } from "../read/wire/stateless.ts";
 import { explainHarm } from "../report/explain/calls/explain-harm.ts";
 import type { LineSurvey } from "../survey/lines.ts";
+import { AS_USUAL, type NumberingSurvey, surveyNumbering } from "../survey/numbering.ts";
 import { type Finding, isAccusation } from "../verdict/findings.ts";
 import { checkCalls } from "./calls.ts";
 import {
@@ -54,6 +55,24 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
   if (first && isAccusation(first))
     return first.doubt === null && !first.reads.includes("start") ? asMessages : asCalls;
   return { ...asMessages, notes: [...asMessages.notes, doubt] };
+}
+
+/** Lets the survey try other numberings, if the search has stopped at a call. */
+export function* tryNumberings(
+  sections: readonly Section[],
+  options: ChecksOptions,
+  usual: Checked,
+): Work<NumberingSurvey> {
+  if (options.from || options.fromZero || options.isSimulated) return AS_USUAL;
+
+  const countCalls = ({ findings, shown }: Checked) => {
+    if (findings.every(({ kind }) => kind === "certificate")) return Number.POSITIVE_INFINITY;
+    return shown !== null && "checker" in shown ? shown.checker.calls : 0;
+  };
+  return yield* surveyNumbering(sections, countCalls(usual), function* (fromZero) {
+    const trial = { ...options, fromZero, skipsCertificates: true, keepsCalls: false };
+    return countCalls(yield* orInvalid(checkAsCalls(sections, trial)));
+  });
 }
 
 /**

@@ -73,7 +73,7 @@ function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, 
   const found: Reached[] = [];
   const isUnknown =
     (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
-  for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing()]) {
+  for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing(survey.fromZero)]) {
     const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;

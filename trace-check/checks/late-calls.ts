@@ -25,7 +25,6 @@ import { breaksLoggedPromise } from "../search/past/logged-promises.ts";
 import { proposePasts } from "../search/past/plan.ts";
 import { type CallOpening, readCallOpening } from "../search/past/read-calls.ts";
 import { shortenCall } from "../search/past/shorten-call.ts";
-import { Stuck } from "../search/wire/stuck.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
@@ -55,7 +54,6 @@ export function* checkLateCalls(
     hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
     omitted = read.omitted;
     for (const proposed of proposePasts(read.opening)) {
-      if (proposed instanceof Stuck) continue;
       const past = new PastOfCalls(read, proposed);
       const learned = yield* surveyEntries(past.adapt(sections));
       const result = yield* tryPast(sections, { ...options, past, learned });

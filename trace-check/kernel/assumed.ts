@@ -3,12 +3,14 @@
  * missing: before a server's first line in a late trace, and at a gap in `seq`. Their steps are
  * checked like all others.
  */
+
 import type { Start } from "./certificate.ts";
 import { countLostLines, isNextSeq } from "./decode.ts";
 import { type Content, type Context, configurationOf, votersOf } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { isSame, list, NONE } from "./json.ts";
+import { LateSends } from "./late-sends.ts";
 import type { Lines, Place } from "./lines.ts";
 import { isReachable } from "./reachable.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
@@ -19,6 +21,7 @@ import { type Assumed, need } from "./verdict.ts";
 export const NO_WITNESS = {
   start: "the certificate assumes a leader or a commit without its quorum",
   gap: "the certificate needs more lines than are lost before this one",
+  term: "the server still works in this term, and the certificate lets it leave that term in missing lines",
 } as const;
 
 export class Assumptions {
@@ -35,6 +38,9 @@ export class Assumptions {
   readonly #inGap = new Map<Host, Line[]>();
   /** The line after the first gap that is too small for its made-up lines. */
   #overfull: Place | undefined;
+  readonly #lateSends = new Map<Host, LateSends>();
+  /** The first line that is too late for the term that the missing lines have reached. */
+  #overdue: Place | undefined;
   /** By receiver: the last entry in a made-up send. That request may stand for a lost snapshot. */
   readonly #brought = new Map<number, number>();
   /** By server: the last entry in the requests of its made-up lines. It may store them later. */
@@ -88,7 +94,8 @@ export class Assumptions {
   }
 
   /** Call it for each logged line, before its server takes it. */
-  takeLogged({ seq, isRestart, received, sent, state }: Line, host: Host): void {
+  takeLogged(line: Line, host: Host): void {
+    const { seq, isRestart, received, sent, state } = line;
     if (this.hasPast) this.#start ??= this.#endPast();
     this.#areVotersLogged ||= showVoters([...received, ...sent, state.log ?? {}], this.#voters);
 
@@ -100,8 +107,15 @@ export class Assumptions {
     const followsMissing = lost > 0 || (isFirst && this.hasPast);
     need(followsMissing || !this.#inGap.has(host), NOTHING_IS_LOST);
     host.seq = seq;
+    host.followsHole = followsMissing;
 
-    if (!followsMissing) return;
+    if (followsMissing) this.#endHole(host, lost);
+    if (this.#lateSends.get(host)?.isOverdue(line)) this.#overdue ??= { ...this.#lines.place };
+  }
+
+  #endHole(host: Host, lost: number): void {
+    const isFirst = host.lastLine < 0;
+    this.#lateSends.set(host, new LateSends(this.#context.spec.of("currentTerm", host.server)));
     if (isFirst) host.machine.loseTrack(this.#offered.get(host) ?? 0);
     else this.#closeGap(host, lost);
     if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
@@ -138,8 +152,9 @@ export class Assumptions {
     need(this.#inGap.size === 0, NOTHING_IS_LOST);
     need(this.#areVotersLogged, "the start has voters that neither the header nor a line has");
     need(this.#isReachable, NO_WITNESS.start);
-    Object.assign(this.#lines.place, this.#overfull);
+    Object.assign(this.#lines.place, this.#overfull ?? this.#overdue);
     need(this.#overfull === undefined, NO_WITNESS.gap);
+    need(this.#overdue === undefined, NO_WITNESS.term);
     if (this.#start === undefined && this.#lostLines === 0) return undefined;
     const lateServers = this.#listNames(this.#late);
     const hasUnloggedChange = this.#oldChanges.some(({ firstLogged }) => firstLogged === undefined);

@@ -142,7 +142,7 @@ export class Entries {
       (whole.index ?? index) === index &&
       isSame(whole.configuration ?? firstLogged.configuration, firstLogged.configuration);
     if (isEntry) return;
-    if (!isBare(firstLogged) || this.#logsCommands || content.isSkipped || content.isNull)
+    if (this.#logsCommands || content.isSkipped || content.isNull)
       reject(`the applied value is not the committed entry ${index}`);
     // The trace logs only the terms of entries. So the state machines are compared with each other.
     this.#omitsCommands = true;

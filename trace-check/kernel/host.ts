@@ -12,6 +12,8 @@ export class Host {
   lastLine = -1;
   file: string | undefined;
   seq: number | undefined = 0;
+  /** Whether lines of its own are missing just before its last logged one. */
+  followsHole = false;
   /** How often it has restarted. */
   incarnation = 0;
   /** Whether it has restarted, and has not logged its term and its vote since. */

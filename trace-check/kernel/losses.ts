@@ -1,8 +1,12 @@
 /**
  * The spec has no step for a pre-vote or a rejection, but each may show where a log ends. In every
  * behavior, a server keeps a committed entry that it has acknowledged. So none explains a message
- * that shows the loss of such an entry. Only logged lines count here, and no made-up ones.
+ * that shows the loss of such an entry. Nor does a log grow beyond that end without a request: see
+ * ceiling.ts. Only logged lines count here, and no made-up ones.
  */
+
+import { Ceiling } from "./ceiling.ts";
+import type { Host } from "./host.ts";
 import { NONE } from "./json.ts";
 import type { Place } from "./lines.ts";
 import type { Line } from "./read-line.ts";
@@ -16,6 +20,10 @@ import { need } from "./verdict.ts";
 
 /** A reply finds its request among at least this many of the last ids. */
 const KEPT_IDS = 4096;
+
+const LACKS_ENTRY =
+  "this message needs an entry that no logged request has brought, " +
+  "and the server's earlier pre-vote or rejection shows a log without it";
 
 /** A request of a leader that a server has received. */
 interface Request {
@@ -32,6 +40,14 @@ class Server {
   readonly promised = new Map<number, number>();
   beforeRestart: ReadonlyMap<number, number> = new Map();
   hasSnapshot = false;
+  ceiling = new Ceiling();
+  /**
+   * Whether it has restarted or received anything since its first line or its last gap. Until then,
+   * what it sends is from the missing lines.
+   */
+  isPastHole = false;
+  /** By term: the lowest end of its requests since its restart. No acknowledgement covers less. */
+  lowestEnds: Map<number, number> | undefined;
   /** By sender, and by sender and id. */
   readonly lastRequests = new Map<number, readonly Request[]>();
   readonly requests = new Recent<string, readonly Request[]>(KEPT_IDS);
@@ -40,10 +56,27 @@ class Server {
     if (index > (this.promised.get(term) ?? 0)) this.promised.set(term, index);
   }
 
-  receive({ kind, from, id, term = 0, index = 0, count }: Message): void {
+  restart(): void {
+    this.beforeRestart = new Map(this.promised);
+    this.lowestEnds = new Map();
+    if (!this.ceiling.outlastsRestart) this.ceiling = new Ceiling();
+  }
+
+  /** Requests that no line has may have brought it any entries. */
+  loseTrack(): void {
+    this.ceiling = new Ceiling();
+    this.isPastHole = false;
+    this.lowestEnds = undefined;
+  }
+
+  receive(message: Message): void {
+    const { kind, from, id, term = 0, index = 0, count } = message;
     const isSnapshot = kind === "Commit";
     const end = count ? index + count : 0;
     const request = { term, isSnapshot, end, promised: this.promised.get(term) ?? 0 };
+    if (isSnapshot) this.ceiling.grant(index, term);
+    else this.ceiling.receive(message);
+    this.lowestEnds?.set(term, Math.min(end, this.lowestEnds.get(term) ?? end));
     this.hasSnapshot ||= isSnapshot;
     this.lastRequests.set(from, [request]);
     if (id === undefined) return;
@@ -69,12 +102,15 @@ class Server {
     if (term === undefined || !areEntriesOf(term, requests)) return;
 
     const ends = requests.map(({ end }) => end);
-    this.promise(term, reply.index ?? (ends.length > 0 ? Math.min(...ends) : 0));
+    const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : undefined);
+    this.promise(term, index ?? 0);
+    need(!this.ceiling.excludes(index ?? this.lowestEnds?.get(term) ?? 0, term), LACKS_ENTRY);
   }
 }
 
 /** What is known of the log of one term's leader. */
 class Term {
+  leader = 0;
   /** The highest index that it has called committed, and the highest for which it counts itself. */
   committed = 0;
   ownCount = 0;
@@ -99,30 +135,55 @@ export class Losses {
     this.#start = start;
   }
 
+  /** A step has made a server the leader of a term. */
+  takeLeader(server: number, term: number): void {
+    this.#getTerm(term).leader = server;
+  }
+
   /** A step has sent an acknowledgement. A leader sends one to itself, and no line logs that. */
   takeAcknowledgement({ from, to, term, index }: SpecMessage): void {
     if (from === to) this.#getTerm(term).ownCount = index;
   }
 
   /** Call it after the steps of a logged line. */
-  takeLine({ server: number, isRestart, received, sent }: Line): void {
+  takeLine({ server: number, isRestart, received, sent }: Line, { followsHole }: Host): void {
     this.#servers[number] ??= new Server();
     const server = this.#servers[number];
-    if (isRestart) server.beforeRestart = new Map(server.promised);
+    if (followsHole) server.loseTrack();
+    if (isRestart) server.restart();
+    server.isPastHole ||= isRestart || received.length > 0;
 
     for (const message of received) {
       if (message.kind === "Entries") this.#readLeaderLog(message);
       if (message.kind === "Entries" || message.kind === "Commit") server.receive(message);
     }
 
-    for (const message of sent) {
-      const { kind, term = 0, leaderCommit = 0, logEnd } = message;
-      if (logEnd !== undefined) this.#compare(server, message, logEnd);
-      if (kind === "Ack" && message.isPositive) server.acknowledge(message);
-      if (kind !== "Entries") continue;
-      this.#readLeaderLog(message);
-      server.promise(term, Math.min(leaderCommit, this.#getTerm(term).ownCount));
-    }
+    for (const message of sent) this.#takeSend(server, message);
+  }
+
+  #takeSend(server: Server, message: Message): void {
+    const {
+      kind,
+      from,
+      term = 0,
+      index = 0,
+      indexTerm = 0,
+      count = 0,
+      leaderCommit = 0,
+      logEnd,
+    } = message;
+    // Its threads still work on requests from missing lines, which may bring any entries.
+    if (server.isPastHole && answersUnlogged(server, message))
+      server.ceiling.grant(Number.POSITIVE_INFINITY, term);
+    if (logEnd !== undefined) this.#compare(server, message, logEnd);
+    if (kind === "Ack" && message.isPositive) server.acknowledge(message);
+    // A leader may write entries, and never send them.
+    if (kind === "Ask" && this.#terms.get(indexTerm)?.leader !== from)
+      need(!server.ceiling.excludes(index, term - 1, { isOwnLog: true }), LACKS_ENTRY);
+    if (kind === "Entries" || kind === "Commit") server.ceiling.grant(index + count, term);
+    if (kind !== "Entries") return;
+    this.#readLeaderLog(message);
+    server.promise(term, Math.min(leaderCommit, this.#getTerm(term).ownCount));
   }
 
   /** A leader may call an entry committed only after its loss has shown. */
@@ -150,6 +211,13 @@ export class Losses {
     if (logEnd.index <= 0 && server.hasSnapshot) return;
     const { omitted, numbering } = this.#reader;
     const end = omitted.roundUp(logEnd.index) + numbering.positions;
+
+    if (server.isPastHole && hasLookedAtLog(server, message, logEnd)) {
+      const { indexTerm } = logEnd;
+      server.ceiling.show(
+        end < this.#start ? { index: this.#start, indexTerm: 0 } : { index: end, indexTerm },
+      );
+    }
 
     for (const [term, promised] of listEarlierPromises(server, message, logEnd)) {
       const own = this.#getTerm(term);
@@ -182,6 +250,18 @@ function listEarlierPromises(
   if (requests.length === 0 || !areEntriesOf(term, requests)) return NONE;
   if (message.id === undefined) return earlier;
   return [...earlier, [term, Math.min(...requests.map(({ promised }) => promised))]];
+}
+
+/** The rejection of a stale request need not. NATS gives a rejection the term of its last entry. */
+function hasLookedAtLog(server: Server, message: Message, { term }: LogEnd): boolean {
+  if (message.kind === "PreVote") return true;
+  const requests = server.findRequests(message);
+  return requests.length > 0 && requests.every((it) => it.term >= term && !it.isSnapshot);
+}
+
+function answersUnlogged(server: Server, reply: Message): boolean {
+  const isToLeader = reply.kind === "Ack" || (reply.kind === "NegativeReply" && reply.logEnd);
+  return Boolean(isToLeader) && reply.id !== undefined && server.findRequests(reply).length === 0;
 }
 
 function areEntriesOf(term: number, requests: readonly Request[]): boolean {

@@ -115,7 +115,9 @@ export class Mapping {
     if (!isObject(fields)) return false;
 
     const isMarked = () => this.#marks.some((rule) => rule.field === mark && marks(rule, fields));
-    return isMarked() || (this.learn(this.speller?.spellMark?.(mark, fields)) && isMarked());
+    if (isMarked()) return true;
+    this.learn(this.speller?.spellMark?.(mark, fields));
+    return isMarked();
   }
 
   /** @param name the type of the line or the message that has the object */

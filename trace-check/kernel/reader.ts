@@ -117,11 +117,11 @@ export class Reader {
 
   /**
    * A shift needs a -1 in the trace. Otherwise a certificate could move every commit by one. A late
-   * trace may have no empty log, and there it moves nothing if all indexes are shifted alike.
+   * or resumed trace may have no empty log. There all indexes may be shifted alike.
    */
-  finish({ lateStart }: { lateStart: boolean }): void {
+  finish({ mayHideNumbering }: { mayHideNumbering: boolean }): void {
     need(!this.mapping.isFull, `the trace has more than ${MAX_NAMES} unknown names`);
-    if (lateStart && this.numbering.positions === this.numbering.progress) return;
+    if (mayHideNumbering && this.numbering.positions === this.numbering.progress) return;
     for (const kind of ["positions", "progress"] as const)
       need(
         this.numbering[kind] === 0 || this.#hasMinusOne[kind],

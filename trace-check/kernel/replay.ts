@@ -17,6 +17,7 @@ import type { Line } from "./read-line.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import type { IsNeeded } from "./recent.ts";
+import { ShownCommits } from "./shown-commits.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { compareInitial, entriesIn, finishStart, readFirstVoters, startOf } from "./start.ts";
 import { compareState, noteSnapshot } from "./state.ts";
@@ -37,6 +38,9 @@ export class Replay {
   readonly #assumptions: Assumptions;
   readonly #etcd: EtcdLines | undefined;
   readonly #losses: Losses | undefined;
+  readonly #shownCommits: ShownCommits | undefined;
+  /** Whether the trace need not have an empty log, which shows how it counts. */
+  #mayHideNumbering: boolean;
   /** The last line that the trace has, and the certificate has not made up. */
   #lastLogged: Line | undefined;
   /** False until a handler trace has its initial states. Earlier steps lead to those states. */
@@ -67,6 +71,8 @@ export class Replay {
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#assumptions = new Assumptions(first, lines, this.#context);
     this.#hasBegun = header.format === "wire" || this.#assumptions.hasPast;
+    this.#mayHideNumbering = header.lateStart;
+    if (this.#assumptions.hasPast) this.#shownCommits = new ShownCommits(lines, spec);
     entries.committedAtStart = entriesIn(first.committed);
     if (header.isLoggedAsWire && reader.logEnds.hasAny)
       this.#losses = new Losses(
@@ -128,12 +134,13 @@ export class Replay {
     if (!this.#servers.some(({ machine }) => machine.listsLate))
       for (const { machine } of this.#servers) machine.requireListed();
     requireWholeSnapshots(this.#servers, this.#lines.place);
-    reader.finish(this.#header);
+    reader.finish({ mayHideNumbering: this.#mayHideNumbering });
     entries.finish();
     this.#network.finish();
     this.#clients.finish();
     this.#etcd?.finish();
     this.#losses?.finish();
+    this.#shownCommits?.finish();
     return {
       isCertified: true,
       steps: this.#network.steps,
@@ -173,6 +180,7 @@ export class Replay {
     if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
+    if (name === "Lead") this.#losses?.takeLeader(server, spec.of("currentTerm", server));
     if (name === "Acknowledge")
       this.#losses?.takeAcknowledgement(this.#network.sentBy(this.#network.steps));
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
@@ -232,6 +240,7 @@ export class Replay {
     let committed = 0;
     for (const position of positions) {
       const line = this.#read(position);
+      this.#mayHideNumbering ||= Boolean(line.state.log?.entries.length);
       committed = Math.max(
         committed,
         compareInitial(line, this.#server(line.server), this.#context),
@@ -315,7 +324,6 @@ export class Replay {
   }: Matches): void {
     const line = this.#open ?? reject("no line has begun");
     const host = this.#server(line.server);
-    const { machine } = host;
     const { state } = line;
     this.#open = undefined;
     if (this.#unmatched !== undefined) this.#assumptions.requireOld(this.#unmatched);
@@ -327,7 +335,7 @@ export class Replay {
     }
     if (this.#header.format === "wire") {
       host.isRecovering = false;
-      if (line === this.#lastLogged) this.#losses?.takeLine(line);
+      if (line === this.#lastLogged) this.#losses?.takeLine(line, host);
       compareApplied(line, applied, host, this.#context);
       return;
     }
@@ -341,6 +349,14 @@ export class Replay {
     this.#clients.append(host, line, commands);
     compareApplied(line, applied, host, this.#context);
     if (this.#header.format === "handlers") showSnapshots(line, host);
+    if (line === this.#lastLogged) this.#shownCommits?.takeLogged(line);
+    else this.#shownCommits?.takeAssumed(line);
+    this.#answerClients(line, host, reads);
+  }
+
+  #answerClients(line: Line, host: Host, reads: NonNullable<Matches["reads"]>): void {
+    const { machine } = host;
+    const { state } = line;
     let served = 0;
     const nextRead = () =>
       reads[served++] ??
@@ -350,6 +366,7 @@ export class Replay {
     for (const answered of line.answered) {
       if (this.#assumptions.hasPast && !this.#clients.knows(answered.id)) {
         this.#context.reader.leaveUnread("answers to requests from before the trace", answered);
+        this.#shownCommits?.claim(line.server, answered.index ?? 0);
         continue;
       }
       const servedBefore = served;

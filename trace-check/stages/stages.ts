@@ -4,7 +4,7 @@
  */
 import { leaveUncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions } from "../checks/checked.ts";
-import { checkHarm, checkInHindsight, checkRules } from "../checks/checks.ts";
+import { checkHarm, checkInHindsight, checkRules, tryNumberings } from "../checks/checks.ts";
 import { locateStop } from "../checks/longest-prefix.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
@@ -83,7 +83,7 @@ export function* decideExecution(
 function* checkLines(sections: readonly Section[], options: ChecksOptions & Effort): Work<Checked> {
   // What the lines leave open. A server may have run before its first line, or the applied commands
   // may have another form than the entries. The format of etcd's raft leaves neither open.
-  const survey = options.from === undefined ? yield* surveyLines(sections) : null;
+  const survey = options.from === undefined ? yield* surveyLines(sections, options.fromZero) : null;
   const unknowns = survey?.unknowns ?? [];
   // A line without `log` may append an entry that only a later line shows.
   const learned = survey === null ? undefined : yield* surveyEntries(sections);
@@ -96,6 +96,13 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
     learned,
     lateQuestion: survey?.wireStart.question,
   });
+
+  // A trace that begins with stored entries may count from 0, although it has no -1.
+  const numbering = yield* tryNumberings(sections, { ...options, learned }, checked);
+  if (numbering.fromZero) {
+    const again = yield* checkLines(sections, { ...options, fromZero: numbering.fromZero });
+    return { ...again, notes: [...numbering.notes, ...again.notes] };
+  }
 
   // Applied commands that the kernel has not compared are read again: another line may show that
   // one was wrong, or was rejected.
@@ -122,6 +129,8 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
   const mayBeJoined = survey?.omissions && !options.isSimulated && all.some(isAccusation);
   const joined = mayBeJoined ? yield* surveyJoinedRuns(sections, isFaultless) : [];
 
-  const findings = all.map((finding) => weigh(finding, [...joined, ...unknowns]));
+  const findings = all.map((finding) =>
+    weigh(finding, [...numbering.unknowns, ...joined, ...unknowns]),
+  );
   return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
 }

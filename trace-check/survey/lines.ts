@@ -5,7 +5,7 @@ import type { DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
-import { Indexing } from "../read/handlers/indexing.ts";
+import { type FromZero, Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
@@ -25,6 +25,8 @@ export class LineSurvey {
   readonly wireStart: WireStart;
   /** Whether a line has the first election of a new cluster. Its empty logs show how they are counted. */
   showsNumbering = false;
+  /** The numbering, if only the stored entries show it. */
+  fromZero: FromZero | undefined;
   /** Null unless all lines were surveyed. */
   omissions: Omissions | null = null;
 
@@ -49,11 +51,12 @@ export class LineSurvey {
 }
 
 /** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
-export function* surveyLines(sections: readonly Section[]): Work<LineSurvey> {
+export function* surveyLines(sections: readonly Section[], fromZero?: FromZero): Work<LineSurvey> {
   const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
   const survey = new LineSurvey(header);
-  const indexing = new Indexing();
+  const indexing = new Indexing(fromZero);
+  survey.fromZero = fromZero;
 
   const { commands, start } = survey;
   const awaited = isWire || sections.length > 1 ? [] : header.servers;

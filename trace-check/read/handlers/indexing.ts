@@ -18,6 +18,9 @@ const POSITION_FIELDS = [
  */
 const PROGRESS_FIELDS = ["commitIndex", "lastApplied", "leaderCommit", "commit", "index"];
 
+/** What a program counts from 0. "from" is the number in `"log":[5,…]`. */
+export type FromZero = readonly ("positions" | "progress" | "from" | "placeholder")[];
+
 /** Infers the numbering from the first lines of an execution, while the logs are still empty. */
 export class Indexing {
   /** Whether a line has had a -1, or a log from 0. Each -1 must go, also if nothing is shifted. */
@@ -37,18 +40,13 @@ export class Indexing {
   /** A call is converted once, by the numbering that is known then. */
   readonly #converted = new WeakMap<Call, Call>();
 
+  constructor(fromZero?: FromZero) {
+    if (fromZero) this.fix(fromZero);
+  }
+
   /** The numberings that a trace may have if it does not show its empty logs. Each is fixed. */
   static listPossible(): readonly Indexing[] {
-    const fix = (...fromZero: ("positions" | "progress" | "from" | "placeholder")[]) => {
-      const indexing = new Indexing();
-      indexing.#isFixed = true;
-      indexing.#needsConverting = true;
-      indexing.#hasMinusOne = fromZero.includes("positions");
-      indexing.#hasMinusOneProgress = fromZero.includes("progress");
-      indexing.#hasLogFromZero = fromZero.includes("from");
-      indexing.#hasPlaceholder = fromZero.includes("placeholder");
-      return indexing;
-    };
+    const fix = (...fromZero: FromZero) => new Indexing(fromZero);
     return [
       fix(),
       fix("positions", "progress", "from"),
@@ -57,6 +55,16 @@ export class Indexing {
       fix("placeholder", "from"),
       fix("placeholder"),
     ];
+  }
+
+  /** Sets the numbering, whatever the lines show. */
+  fix(fromZero: FromZero): void {
+    this.#isFixed = true;
+    this.#needsConverting = true;
+    this.#hasMinusOne = fromZero.includes("positions");
+    this.#hasMinusOneProgress = fromZero.includes("progress");
+    this.#hasLogFromZero = fromZero.includes("from");
+    this.#hasPlaceholder = fromZero.includes("placeholder");
   }
 
   /** The survey has found a commit index of -1 in a later line. */

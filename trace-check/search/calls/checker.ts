@@ -10,7 +10,7 @@ import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { CausalOrder, type Wait } from "../../read/files/causal-order.ts";
 import { atLine, HEADER_LINE, invalid } from "../../read/files/traces.ts";
 import type { Call, HandlerHeader, LoggedMessage } from "../../read/handlers/call.ts";
-import type { Indexing } from "../../read/handlers/indexing.ts";
+import type { FromZero, Indexing } from "../../read/handlers/indexing.ts";
 import type { LearnedEntries } from "../../read/handlers/learned-entries.ts";
 import { isSameMessage } from "../../read/handlers/same-message.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
@@ -51,6 +51,8 @@ export interface AnswerCheckOptions extends ClientOptions {
   readonly listDesigns?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** What the survey has learned from later lines. */
   readonly learned?: LearnedEntries | undefined;
+  /** The numbering, if no empty log shows it. */
+  readonly fromZero?: FromZero | undefined;
   /** What is assumed before the first line of a trace that begins late. */
   readonly past?: AssumedPast | undefined;
   /** Whether to keep the steps, for TLC. */
@@ -123,6 +125,7 @@ export class CallChecker {
     this.cluster.allowed.listOtherNames = this.#listOtherNames.bind(this);
     this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
+    if (options.fromZero) this.indexing.fix(options.fromZero);
     if (options.learned?.countsCommitsFromZero) this.indexing.countCommitsFromZero();
     this.invariants = new InvariantChecker(header, this.indexing, this.undecided);
     this.order = new CausalOrder({

@@ -8,8 +8,7 @@ import { findFirstLog } from "./first-log.ts";
 import { findFirstTerm } from "./first-term.ts";
 import type { LateServer } from "./late-servers.ts";
 import { findLastIndex, findNamed, findToldCommit, isOfLeader, showsLeader } from "./made-up.ts";
-import type { Opening, PlacedLine, ServerOpening } from "./opening.ts";
-import { ShownEnd } from "./shown-end.ts";
+import type { Opening, ServerOpening } from "./opening.ts";
 import { chooseLonger, EMPTY, type Log, type LogTree } from "./tree.ts";
 
 /** A server must have got this log before the trace, and by the end of this term. */
@@ -49,8 +48,6 @@ export class Demands {
   readonly knownCommits = new Map<number, number>();
   /** What was committed before the trace. */
   committed = EMPTY;
-  /** A line that needs an old entry which its server has shown to lack. No past may give it. */
-  contradiction: PlacedLine | undefined;
   readonly #tree: LogTree;
   readonly #needs = new Map<number, Need[]>();
 
@@ -194,14 +191,12 @@ export class Demands {
     const requests: Message[] = [];
     const lateTerm = this.hasLateSends ? Math.min(highestTerm, this.lastLed) : 0;
     let lowestTerm = Math.max(this.firstTerm, lateTerm);
-    const end = new ShownEnd(this.opening, this.lastLed);
     const show = ({ log, term, isWhole }: Need) => {
       const usable = requests.filter(({ term: its = 0 }) => its <= term);
       const old = this.#traceBack(id, log, usable);
       this.#need(id, old, Math.min(term, highestTerm), {
         isWhole: isWhole && old.index === log.index,
       });
-      return this.keepOld(old);
     };
 
     for (const line of lines) {
@@ -212,12 +207,7 @@ export class Demands {
       );
       if (requests.length > MAX_REQUESTS) break;
 
-      end.add(line);
-      for (const shown of this.#listShown(server, line)) {
-        const old = show(shown);
-        // A server may learn of a commit before it has the entries.
-        if (Number.isFinite(shown.term) && end.lacks(old)) this.contradiction ??= line;
-      }
+      for (const shown of this.#listShown(server, line)) show(shown);
       const binding = line.sent.filter(({ kind }) => ["Ask", "Vote", "Ack"].includes(kind));
       lowestTerm = Math.max(lowestTerm, ...binding.map(({ term = 0 }) => term));
     }

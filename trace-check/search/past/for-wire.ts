@@ -31,9 +31,8 @@ export function findOmitted({ packed, header }: Lines, limit: number): OmittedRu
   return named.listOmitted(limit);
 }
 
-export function listPasts({ packed, header, reader }: Lines): Iterable<Past | Stuck> {
-  const { omitted, numbering } = reader;
-  const opening = new Opening((index) => omitted.roundUp(index) + numbering.positions);
+export function listPasts({ packed, header }: Lines): Iterable<Past> {
+  const opening = new Opening();
   for (let position = 0; position < packed.length; position++)
     opening.add(packed.read(position), packed.locate(position)[0], position);
   opening.close(header);

@@ -141,13 +141,6 @@ export class Opening {
   /** By their hashes: where each message is first sent, and how many more are sent than received. */
   readonly #sends = new Map<number, { file: number; position: number; surplus: number }>();
 
-  /** Turns the logged index of a `logEnd` into the numbering of all others. */
-  readonly readEnd: (index: number) => number;
-
-  constructor(readEnd = (index: number) => index) {
-    this.readEnd = readEnd;
-  }
-
   get(server: number): ServerOpening {
     return obtain(this.#servers, server, () => new ServerOpening(server));
   }

@@ -2,7 +2,6 @@
 import type { Start } from "../../kernel/certificate.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import { isReply } from "../../kernel/read-message.ts";
-import { Stuck } from "../wire/stuck.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { Demands, type PastKind } from "./demands.ts";
 import { type FirstState, listFirstStates, listFirstTerms } from "./first-state.ts";
@@ -28,26 +27,14 @@ export interface Past {
  */
 export const MAX_ASSUMED_ENTRIES = 100_000;
 
-const LACKS_ENTRY =
-  "this message needs an entry that no logged request has brought, " +
-  "and the server's earlier pre-vote or rejection shows a log without it";
-
-/**
- * The pasts to try, the smallest first. A cluster that looks new gets none.
- * If the lines contradict each past, it yields the reason instead.
- */
-export function* proposePasts(opening: Opening): Generator<Past | Stuck> {
+/** The pasts to try, the smallest first. A cluster that looks new gets none. */
+export function* proposePasts(opening: Opening): Generator<Past> {
   if (looksNew(opening)) return;
 
   const tried = new Set<string>();
-  const contradictions: number[] = [];
   for (const kind of listKinds(opening)) {
     const demands = new Demands(opening, kind);
     if (demands.committed.index > MAX_ASSUMED_ENTRIES) return;
-    if (demands.contradiction !== undefined) {
-      contradictions.push(demands.contradiction.position);
-      continue;
-    }
 
     for (const state of listFirstStates(demands)) {
       const start = describe(state, demands);
@@ -63,8 +50,6 @@ export function* proposePasts(opening: Opening): Generator<Past | Stuck> {
       tried.add(text);
     }
   }
-  if (tried.size === 0 && contradictions.length > 0)
-    yield new Stuck(Math.max(...contradictions), LACKS_ENTRY);
 }
 
 function* listKinds(opening: Opening): Generator<PastKind> {

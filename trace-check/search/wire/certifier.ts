@@ -108,10 +108,7 @@ export class WireCertifier {
 
       for (const past of this.#listPasts()) {
         if (this.#isUsed) yield* this.#readAgain();
-        const result =
-          past instanceof Stuck
-            ? this.#report(past)
-            : this.#search(window, { past, hasGaps, hasExcusedReceipt });
+        const result = this.#search(window, { past, hasGaps, hasExcusedReceipt });
         yield [{ ...result, hasPast: past !== undefined }];
       }
     }
@@ -124,7 +121,7 @@ export class WireCertifier {
   }
 
   /** Undefined stands for new servers. */
-  *#listPasts(): Generator<Missing["past"] | Stuck> {
+  *#listPasts(): Generator<Missing["past"]> {
     const { lines, rejection } = this.#kernel;
     if (rejection === undefined && lines.header.lateStart) yield* listPasts(lines);
     yield undefined;

@@ -1,0 +1,97 @@
+/** Small traces with a verdict that is easy to get wrong. The first word of a name says what is right. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { verifyFiles } from "../../../trace-check/run/verify-files.ts";
+import type { Line } from "../damage/correct-runs.ts";
+import { filesOf, linesOf } from "../handlers/lines.ts";
+import { findVerdict } from "../rates/verdict.ts";
+
+const SAMPLES = join(import.meta.dirname, "samples");
+const VERDICTS: Readonly<Record<string, string>> = {
+  pass: "PASSED",
+  nofail: "PASSED",
+  nopass: "UNCERTIFIED",
+  noverify: "UNCERTIFIED",
+  agree: "FAILED",
+};
+
+const list = (suffix: string) =>
+  readdirSync(SAMPLES).flatMap((it) => (it.endsWith(suffix) ? it.replace(suffix, "") : []));
+const read = (name: string): Line[] => linesOf(join(SAMPLES, `${name}.ndjson`));
+const decide = async (lines: readonly Line[]) => (await findVerdict([{ lines }])).verdict;
+
+test.each(list(".ndjson"))("%s", async (name) => {
+  const expected = VERDICTS[name.split("-")[0] as string];
+  expect(await decide(read(name))).toBe(expected);
+  if (expected !== "FAILED")
+    expect((await findVerdict(filesOf(read(name)))).verdict).toBe(expected);
+});
+
+test.each(list(".certificate"))("verify agrees with check on %s", async (name) => {
+  const file = join(SAMPLES, `${name}.ndjson`);
+  const { divergences, uncertified } = await checkTraces(file);
+  const [verified] = await verifyFiles([{ file }], { file: join(SAMPLES, `${name}.certificate`) });
+  expect(verified).toMatchObject({
+    isCertified: false,
+    line: (divergences[0] ?? uncertified[0])?.line,
+  });
+  expect(verified?.rule).toBe(divergences[0]?.property);
+});
+
+test("a late answer needs a copy of its command in the batch", async () => {
+  const answer = (...commands: string[]) => {
+    const lines = read("nofail-batch-answered-after-a-vote");
+    for (const line of lines) {
+      line.asked &&= commands.map((command, id) => ({ id, command }));
+      line.answered &&= commands.map((_, id) => ({ id, index: 1 }));
+    }
+    return decide(lines);
+  };
+  expect(await answer("b", "a")).toBe("PASSED");
+  expect(await answer("a", "c")).toBe("FAILED");
+  expect(await answer("a", "b", "b")).toBe("FAILED");
+});
+
+test("a former leader may also apply that batch late", async () => {
+  const apply = (applied: string[]) =>
+    decide(
+      read("nofail-batch-answered-after-a-vote").map((it) =>
+        it.answered ? { ...it, applied } : it,
+      ),
+    );
+  expect(await apply(["a", "b"])).toBe("PASSED");
+  expect(await apply(["a", "c"])).toBe("FAILED");
+});
+
+/** The resumed run that counts from 0, with other values in the states of some servers. */
+const resume = (state: Line, servers = ["n1", "n2", "n3"]) =>
+  read("nofail-resumed-counts-from-zero").map((it) =>
+    servers.includes(it.server) ? { ...it, state: { ...it.state, ...state } } : it,
+  );
+
+test("counting from 0 excuses no vote for a shorter log", async () => {
+  const log = [1, 2, 3, 4].map((it) => ({ term: 1, command: `set x ${it}` }));
+  expect(await decide(resume({ log }, ["n2"]))).toBe("FAILED");
+});
+
+test("a commit index that counts the entries gets a question, whose answer passes", async () => {
+  expect(await findVerdict([{ lines: resume({ commitIndex: 3 }) }])).toEqual({
+    verdict: "NO VERDICT",
+    why: expect.stringContaining('"snapshotIndex":-1'),
+  });
+  expect(await decide(resume({ commitIndex: 3, snapshotIndex: -1 }))).toBe("PASSED");
+});
+
+test("only positions show that a trace counts from 0, and an early apply does not", async () => {
+  const lines = resume({ lastApplied: 1 }).slice(0, 4);
+  const apply = (applied: string[]) =>
+    decide([
+      ...lines,
+      { server: "n1", state: { commitIndex: 2, lastApplied: 1 } },
+      { server: "n1", applied, state: { lastApplied: 2 } },
+    ]);
+  expect(await apply(["set x 2"])).toBe("PASSED");
+  expect(await apply(["set x 3"])).toBe("FAILED");
+});

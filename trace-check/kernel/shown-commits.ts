@@ -1,0 +1,93 @@
+/**
+ * A logged commitIndex may be less than the spec's. So a made-up past could commit entry 3 while its
+ * leader shows 2, and excuse a follower that shows 3. In a late handler trace, no line of a term may
+ * therefore be ahead of that term's leader. That includes an answer whose request no line has.
+ */
+import type { Lines, Place } from "./lines.ts";
+import type { Line } from "./read-line.ts";
+import type { Spec } from "./spec.ts";
+import { need } from "./verdict.ts";
+
+interface Term {
+  /** The most that is committed, by the lines of its leader. Undefined before the first of them. */
+  limit?: number;
+  /** The lines that take more for committed, by rising index. */
+  ahead: (Place & { readonly index: number })[];
+}
+
+export class ShownCommits {
+  readonly #terms = new Map<number, Term>();
+  /** By server: the last term that it has led. A leader may commit and step down in one call. */
+  readonly #led = new Map<number, number>();
+  readonly #lines: Lines;
+  readonly #spec: Spec;
+  /** The last entry that a made-up line has had. Later commits rest on logged acknowledgements. */
+  #lastOld = 0;
+
+  constructor(lines: Lines, spec: Spec) {
+    this.#lines = lines;
+    this.#spec = spec;
+  }
+
+  /** Call it after the steps of a made-up line. */
+  takeAssumed({ server }: Line): void {
+    this.#lastOld = Math.max(this.#lastOld, this.#spec.lastIndex(server));
+  }
+
+  /** Call it after the steps of a logged line. */
+  takeLogged(line: Line): void {
+    const { server, state, sent } = line;
+    if (this.#spec.of<string>("role", server) === "Leader")
+      this.#led.set(server, this.#spec.of("currentTerm", server));
+    const led = this.#led.get(server);
+    if (led !== undefined) this.#raiseLimit(this.#getTerm(led), this.#findLimit(line, led));
+
+    const told = sent.map(({ leaderCommit }) => leaderCommit);
+    for (const index of [state.commitIndex, state.lastApplied, state.snapshotIndex, ...told])
+      if (index !== undefined && index <= this.#lastOld) this.claim(server, index);
+  }
+
+  /** The present line takes an index for committed. */
+  claim(server: number, index: number): void {
+    const { limit = 0, ahead } = this.#getTerm(this.#spec.of("currentTerm", server));
+    if (index > Math.max(limit, ahead.at(-1)?.index ?? 0))
+      ahead.push({ ...this.#lines.place, index });
+  }
+
+  finish(): void {
+    for (const {
+      limit,
+      ahead: [first],
+    } of this.#terms.values()) {
+      if (limit === undefined) continue;
+      if (first) Object.assign(this.#lines.place, { file: first.file, line: first.line });
+      need(first === undefined, "this line takes more for committed than its leader shows");
+    }
+  }
+
+  /**
+   * Until a leader commits in its own term, all of its log may be committed already. The same holds
+   * if it knows only its snapshot: openraft restarts from there, and goes on leading.
+   */
+  #findLimit({ server, state }: Line, term: number): number {
+    const { commitIndex = 0, lastApplied = 0, snapshotIndex, log, lastLogIndex } = state;
+    if (this.#spec.termAt(server, commitIndex) === term && commitIndex !== snapshotIndex)
+      return Math.max(commitIndex, lastApplied);
+    return (log ?? lastLogIndex) === undefined
+      ? Number.POSITIVE_INFINITY
+      : this.#spec.lastIndex(server);
+  }
+
+  /** In the order of time, a later commit excuses nothing. But a leader's first line shows its past. */
+  #raiseLimit(term: Term, limit: number): void {
+    const hasTime = this.#lines.isOneFile && this.#lines.isInOrder;
+    if (term.limit === undefined || !hasTime)
+      term.ahead = term.ahead.filter(({ index }) => index > limit);
+    term.limit = Math.max(term.limit ?? 0, limit);
+  }
+
+  #getTerm(term: number): Term {
+    if (!this.#terms.has(term)) this.#terms.set(term, { ahead: [] });
+    return this.#terms.get(term) as Term;
+  }
+}
