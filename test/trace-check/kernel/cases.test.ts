@@ -1,4 +1,4 @@
-/** Each case has one thing wrong. checks.long.test.ts shows that each check of the kernel has a case. */
+/** Each case has one thing wrong. parts.costly.test.ts and checks.long.test.ts show that none is missing. */
 import { describe, expect, test } from "vitest";
 import { findExecutions, verify } from "../../../trace-check/run/verify-files.ts";
 import { answerOf, CASES, CERTIFIED } from "./cases/index.ts";

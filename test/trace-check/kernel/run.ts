@@ -226,6 +226,10 @@ const SERVERS = { version: 1, servers: ["n1", "n2", "n3"] };
 export const handlers = (header: Fields = {}) =>
   new Run({ format: "lockstep-raft-handlers", ...SERVERS, ...header }).begins();
 
+/** A handler trace that begins late. Its past is empty, unless steps are added. */
+export const lateHandlers = (header: Fields = {}) =>
+  new Run({ ...handlers(header).header, lateStart: true }).from({ voters: [1, 2, 3] });
+
 export const wire = (header: Fields = {}) =>
   new Run({ format: "lockstep-raft-wire", ...SERVERS, ...header });
 

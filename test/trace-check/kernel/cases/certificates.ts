@@ -3,7 +3,18 @@ import type { Move, Start } from "../../../../trace-check/kernel/certificate.ts"
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
 import { MAX_CERTIFIED_START } from "../../../../trace-check/kernel/start.ts";
 import { MAX_EXTRA_MOVES } from "../../../../trace-check/kernel/verify.ts";
-import { A, ASK, CAMPAIGN, type Case, handlers, LAST, type Run, VOTE, wire } from "../run.ts";
+import {
+  A,
+  ASK,
+  CAMPAIGN,
+  type Case,
+  FROM_ONE,
+  handlers,
+  LAST,
+  type Run,
+  VOTE,
+  wire,
+} from "../run.ts";
 
 const asked = () => handlers().asks();
 
@@ -43,6 +54,27 @@ const COMMITTED: Partial<Start> = { committed: [[1, 1]], commitIndex: [1, 0, 0] 
 
 /** n3 of a wire trace begins with one committed entry. */
 const ONE_ENTRY: Partial<Start> = { committed: [[1, 1]], log: [[], [], [[1, 1]]] };
+
+/** n1 and n2 begin with the applied entry A. n1 has the digest "x". */
+function bothBegin(second: Fields, entry: Fields = A): Run {
+  const state = { currentTerm: 1, log: [entry], lastApplied: 1, stateDigest: "x" };
+  return handlers()
+    .begins(
+      { server: "n1", initial: true, state },
+      { server: "n2", initial: true, state: { ...state, ...second } },
+    )
+    .from({
+      ...COMMITTED,
+      currentTerm: [1, 1, 0],
+      log: [[[1, 1]], [[1, 1]], []],
+      commitIndex: [1, 1, 0],
+      firstTerm: 2,
+    })
+    .shows(1, { role: "Follower" });
+}
+
+const withVoter = (name: string) => ({ ...A, configuration: { voters: [name] } });
+const FROM_ZERO = { ...FROM_ONE, positions: 1, progress: 1 };
 
 // biome-ignore format: one case a line
 export const CERTIFICATES: readonly Case[] = [
@@ -92,4 +124,14 @@ export const CERTIFICATES: readonly Case[] = [
   ["a wire trace that begins in a term", "must begin with new servers", (ok) => wire().asks().from({ currentTerm: [0, 0, ok ? 0 : 1] })],
   ["a wire trace that begins with an uncommitted entry", "must begin with new servers", (ok) => wire().asks().from({ ...ONE_ENTRY, firstTerm: 2, committed: ok ? [[1, 1]] : [] })],
   ["a start of another length than startIndex", "not as long as startIndex says", (ok) => wire({ startIndex: ok ? 1 : 2 }).asks().from(ONE_ENTRY)],
+
+  ["an initial state without its term", "not an initial state", (ok) => begun(ok ? {} : { currentTerm: undefined })],
+  ["two initial digests at one index", "different digests", (ok) => bothBegin({ stateDigest: ok ? "x" : "y" })],
+  ["two initial configurations at one index", "entry 1 differs", (ok) => bothBegin({ log: [withVoter(ok ? "n1" : "n2")] }, withVoter("n1"))],
+  ["new servers that count from 0 without a -1", "no line counts from 0", (ok) => (ok ? begun({}) : handlers().shows(1, { log: [] })).with({ numbering: FROM_ZERO })],
+  ["a resumed trace of which only the positions are shifted", "no line counts from 0", (ok) => begun({ lastLogIndex: 0 }).with({ numbering: { ...FROM_ZERO, progress: ok ? 1 : 0 } })],
+  ["an argument behind the sets", "too many arguments", (ok) => wire({ votersChange: true }).committed().take(["ChangeConfiguration", 1, [1, 2], [], [], ...(ok ? [] : [1])])],
+  ["a missing last argument", "arguments", (ok) => wire().committed().take(["SendSnapshot", 1, 2, 1, ...(ok ? [true] : [])])],
+  ["a line of a wire trace that is taken in place of the next", "changes the order", (ok) => wire().asks().call(2, {}).write({ server: "n2" }).take(["begin", ok ? 2 : 1], ["end"])],
+  ["a position in a wire trace that is not a number", "that the trace lacks", (ok) => wire().asks().write({ server: "n2" }).take(["begin", ok ? 1 : ("1" as never)], ["end"])],
 ];

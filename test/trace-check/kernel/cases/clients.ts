@@ -2,7 +2,7 @@
 import type { Move, ReadAnswer } from "../../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../../trace-check/kernel/json.ts";
 import { Mapping } from "../../../../trace-check/kernel/mapping.ts";
-import { A, APPEND, type Case, fileOf, handlers, LAST, type Run } from "../run.ts";
+import { A, APPEND, type Case, fileOf, handlers, LAST, lateHandlers, type Run } from "../run.ts";
 
 const WRITE = { id: "w", command: "a" };
 const READ = { id: "r", read: true };
@@ -121,6 +121,23 @@ const appendsFor = (command: string, sent: Fields) =>
     .stores()
     .commits();
 
+/** n1 removes n3 by an entry with the word "shrink", and rejects this request from before. */
+const rejectsBesideChange = (command: unknown) =>
+  answers(
+    asks(handlers().committed(), { id: "w", command }).shows(
+      1,
+      { log: [A, { term: 1, command: "shrink to two", configuration: { voters: ["n1", "n2"] } }] },
+      ["ChangeConfiguration", 1, [1, 2], []],
+    ),
+    REJECTED,
+  );
+
+/** After a late start, n1 takes a request and answers it. */
+function answersLate({ isCommitted }: { isCommitted: boolean }): Run {
+  const run = asks(lateHandlers().elected(), WRITE).sends();
+  return answers(isCommitted ? run.stores().commits() : run, { id: "w", index: 1 });
+}
+
 // biome-ignore format: one case a line
 export const CLIENTS: readonly Case[] = [
   ["a request without a command", "neither a command nor a read", (ok) => asks(handlers().elected(), ok ? WRITE : { id: "w" })],
@@ -164,4 +181,12 @@ export const CLIENTS: readonly Case[] = [
   ["a read before a list has its entry", "a read does not see entry 1", (ok) => serves(confirms(reading()).call(1, { applied: ok ? ["a"] : [] }).matching({ applied: [1] }), 1)],
   ["a read whose entry is not committed", "does not enable AnswerReadByEntry", readsByEntry],
   ["a status beyond the log", "an entry that its log lacks", (ok) => reading(A, ["BeginRead", 1, ok ? 1 : 2])],
+
+  ["an answer before the commit, after a late start", "does not enable AnswerCommand", (ok) => answersLate({ isCommitted: ok })],
+  ["an answer behind the log", "has no entry 2", (ok) => answers(written(WRITE), { id: "w", index: ok ? 1 : 2 })],
+  ["an id that is used again, in separate files", "one id names two", (ok) => asks(answers(asks(handlers({ execution: "e" }).elected(), WRITE), REJECTED), OTHER).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
+  ["a rejected request that names a server, before a change", "an entry that no request explains", (ok) => rejectsBesideChange(ok ? "remove x" : "remove n3")],
+  ["a rejected request with the word of a change", "an entry that no request explains", (ok) => rejectsBesideChange(ok ? "grow" : "shrink")],
+  ["a rejection beside an entry whose fields a later line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(false).shows(1, { log: [A, ok ? { term: 1 } : { term: 1, key: "b" }] }), REJECTED)],
+  ["a read that a later list shows to be too early", "a read was served before", (ok) => serves(confirms(reading()), 1).call(1, { restarted: ok, applied: ["a"] }).matching({ applied: [1] })],
 ];

@@ -117,6 +117,18 @@ function learns(commit: number, role = "StateFollower"): Run {
   return skips(skips(run, event(2, "Ready", { ...COMMITTED, role })), event(2, "InitState"));
 }
 
+/** Server 1 shows these fields after this run, in a line that a crash undoes. */
+const crashesAfter = (run: Run, fields: Fields) => restarted(skips(run, event(1, "Ready", fields)));
+
+/** Server 1 is the only voter, and commits with these voters in its line. */
+const commitsWith = (voters: readonly string[]) =>
+  stored().line(
+    event(1, "Commit", { ...LEADER, conf: [voters, []] }),
+    ["Acknowledge", 1, 1, 1],
+    ["CountAck", 1, LAST],
+    ["Commit", 1, 1],
+  );
+
 // biome-ignore format: one case a line
 export const ETCD: readonly Case[] = [
   ["a line of another logger as an event", "not an event of etcd's raft", (ok) => (ok ? skips(idle(), { level: "info" }) : idle().line({ level: "info" }))],
@@ -144,4 +156,11 @@ export const ETCD: readonly Case[] = [
   ["a follower's commit in a skipped line that no message covers", "shows a new commit", (ok) => learns(ok ? 1 : 0)],
   ["a leader's commit in a skipped line", "shows a new commit", (ok) => learns(1, ok ? "StateFollower" : "StateLeader")],
   ["a leader in a skipped line", "shows a new leader", (ok) => crashes({ ...IN_TERM_1, role: ok ? "StateCandidate" : "StateLeader" })],
+
+  ["a candidate that leads in a skipped line", "shows a new leader", (ok) => crashesAfter(asks(), ok ? CANDIDATE : { ...CANDIDATE, role: "StateLeader" })],
+  ["a leader that leads the next term in a skipped line", "shows a new leader", (ok) => crashesAfter(stored(), { ...LEADER, state: { ...IN_TERM_1.state, term: ok ? 1 : 2 } })],
+  ["a leader with other voters than its committed ones", "other voters than in the spec", (ok) => commitsWith(ok ? ["1"] : ["1", "2"])],
+  ["a restart as a plain line", "no crash follows them", (ok) => idle().line(event(1, ok ? "Ready" : "InitState"))],
+  ["a leader before the start", "acts before its start", (ok) => beginsAfter("ApplyConfChange", ok ? {} : { role: "StateLeader" })],
+  ["a line that is skipped inside another", "skips a line", (ok) => { const run = idle(); const end = ok ? [] : run.moves.splice(-1); return restarted(run).take(...end); }],
 ];

@@ -85,4 +85,10 @@ export const FILES: readonly Case[] = [
   ["an unknown numbering", "an unknown numbering", (ok) => handlers().committed().shows(1, { log: [ok ? 0 : 3, APPEND.entries] }).with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : -2 } })],
   ["uncounted entries in falling order", "not in rising order", (ok) => wire().asks().with({ numbering: { ...FROM_ONE, uncounted: ok ? [1, 2] : [2, 1] } })],
   ["a state in a wire trace", "a wire trace has no states", (ok) => wire().asks().call(2, ok ? {} : { state: FOLLOWER })],
+
+  ["an empty object, and then a number", "entry 1 differs", (ok) => showsTwice("{}", ok ? "{}" : "1")],
+  ["a number, and then an empty object", "entry 1 differs", (ok) => showsTwice(ok ? "{}" : "1", "{}")],
+  ["null under two keys", "entry 1 differs", (ok) => showsTwice('{"a":null}', `{"${ok ? "a" : "b"}":null}`)],
+  ["a string for a shift", "an unknown numbering", (ok) => idle().with({ numbering: { ...FROM_ONE, logFrom: ok ? 1 : ("1" as never) } })],
+  ["an entry that is uncounted twice", "not in rising order", (ok) => wire().asks().with({ numbering: { ...FROM_ONE, uncounted: [1, ok ? 2 : 1] } })],
 ];

@@ -5,6 +5,7 @@ import {
   A,
   ACK,
   APPEND,
+  ASK,
   CAMPAIGN,
   type Case,
   handlers,
@@ -64,6 +65,12 @@ const withVoters = (ok: boolean) => ({
 const sendsSnapshot = (sent: Fields) =>
   wire().committed().call(1, { sent }, ["SendSnapshot", 1, 2, 1, true]);
 
+/** n2 receives a RequestVote of n1, which this server sends in a lost line. */
+function losesRequest(run: Run, server: number): Run {
+  run.take(["lost", server, [], [run.lines.length, 0]], ...CAMPAIGN, ["AskForVote", 1, 2]);
+  return run.take(["end", { sent: [run.lastSent] }]).call(2, { received: ASK });
+}
+
 // biome-ignore format: one case a line
 export const HABITS: readonly Case[] = [
   ["an unlogged acknowledgement of a rejected request", NOT_SENT, (ok) => hears(sent().receives(2, ok ? {} : { sent: REJECTION }, TAKE, ACKNOWLEDGE))],
@@ -97,4 +104,7 @@ export const HABITS: readonly Case[] = [
   ["two digests before the first entry", "before their first entry", (ok) => commit("a").shows(1, { lastApplied: 0, stateDigest: 0 }).shows(1, { lastApplied: 0, stateDigest: ok ? 0 : 5 }).shows(1, { lastApplied: 1, stateDigest: 5 })],
   ["two digests at one index", "different digests", (ok) => commit("a").shows(1, { lastApplied: 1, stateDigest: 5 }).shows(1, { lastApplied: 1, stateDigest: ok ? 5 : 6 })],
   ["a digest after an entry that is not committed", "ClaimCommit", (ok) => wire().committed().call(ok ? 1 : 2, { applied: { index: 1, stateDigest: 5 } })],
+
+  ["a lost line of a server without lines", NOT_SENT, (ok) => losesRequest(wire().call(ok ? 1 : 3, {}), 1)],
+  ["a lost line with the message of another server", NOT_SENT, (ok) => losesRequest(wire().call(1, {}).call(3, {}), ok ? 1 : 3)],
 ];

@@ -2,6 +2,7 @@
 
 import type { findExecutions, verify } from "../../../../trace-check/run/verify-files.ts";
 import { type Case, type Run, toSource } from "../run.ts";
+import { BOUNDS } from "./bounds.ts";
 import { CERTIFICATES } from "./certificates.ts";
 import { CLIENTS } from "./clients.ts";
 import { ETCD } from "./etcd.ts";
@@ -24,6 +25,7 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
   etcd: ETCD,
   late: LATE,
   lateRequests: LATE_REQUESTS,
+  bounds: BOUNDS,
 };
 
 /** The real kernel, or a changed copy. */

@@ -33,4 +33,10 @@ export const MAPPINGS: readonly Case[] = [
   ["an entry that gives a word for a number", "the entry commitTerm=x gives", (ok) => stating(wire().elected().sends().stores({ x: ok ? 0 : "no" }), "commitTerm=x")],
   ["an entry of the header that the certificate leaves out", "the index in a message is 2", (ok) => wire({ read: ["matchIndex=acked"] }).elected().sends().stores({ matchIndex: undefined, acked: ok ? 1 : 2 })],
   ["too many unknown names", "more than 1000 unknown names", (ok) => state(manyNames(ok ? 1000 : 1001))],
+
+  ["a type that is no kind", "Poll=Chat is not an entry", (ok) => spelling(wire().asks().call(2, { sent: { type: "Poll" } }), `Poll=${ok ? "PreVote" : "Chat"}`)],
+  ["a false request whose type has the name of a field", "leaderCommit is 1", (ok) => stating(wire().elected().sends({ type: "entries", leaderCommit: ok ? 0 : 1 }), "entries=AppendEntriesRequest")],
+  ["a type that depends on the type", "is not an entry", (ok) => spelling(wire().asks({ x: 1 }), `RequestVoteRequest:${ok ? "ignore" : "type"}=x`)],
+  ["an entry that gives digits for a flag", "the entry success=x gives", (ok) => stating(wire().elected().sends().stores({ success: undefined, x: ok || "1" }), "success=x")],
+  ["an entry that gives a list for a number", "the entry commitTerm=x gives", (ok) => stating(wire().elected().sends().stores({ x: ok ? "0" : [0] }), "commitTerm=x")],
 ];

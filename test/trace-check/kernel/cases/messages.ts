@@ -67,6 +67,117 @@ function oneIdFor(terms: number): Run {
 const unpromised = (run: Run, sent: Fields) => run.receives(2, { sent }).matching({ sent: [0] });
 const rejection = (term: number) => ({ sent: { ...VOTE, voteGranted: false, term } });
 
+const NO_STEP = "no step sends this message";
+const NOT_SENT = "no earlier line sends";
+const HEARTBEAT = { ...APPEND, entries: [] };
+const SEND_HEARTBEAT: Move = ["SendEntries", 1, 2, 0, 0, 0];
+const SEND_COMMIT: Move = ["SendSnapshot", 1, 2, 1, false];
+const PING = { type: "Ping", from: "n1", to: "n2", commit: 1, commitTerm: 1 };
+
+/** n1 has committed A, and sends B behind it. */
+const sendsSecond = (run: Run, changes: Fields) =>
+  run.committed().call(
+    1,
+    {
+      sent: {
+        ...APPEND,
+        prevLogIndex: 1,
+        prevLogTerm: 1,
+        entries: [B],
+        leaderCommit: 1,
+        ...changes,
+      },
+    },
+    ["Propose", 1],
+    ["SendEntries", 1, 2, 1, 2, 1],
+  );
+
+/** A server names the entry A in a message, and the certificate gives this step for that. */
+function namesBy(step: Move, server = 1): Run {
+  const run = wire().committed().take(step);
+  return run
+    .call(server, { sent: { ...PING, from: `n${server}` } })
+    .matching({ commits: [run.lastSent] });
+}
+
+/** The request with the id 5 is a RequestVote, and that with 6 a heartbeat. n2 has received both. */
+const hasBothKinds = () =>
+  wire()
+    .asks({ id: 5 })
+    .votes({ id: 5 })
+    .receives(1, {}, ["CountVote", 1, LAST], ["Lead", 1])
+    .call(1, { sent: { ...HEARTBEAT, id: 6 } }, SEND_HEARTBEAT)
+    .receives(2, {});
+
+/** n2 decides on a vote, and sends it after a restart. */
+function votesAfterRestart({ wasLogged }: { wasLogged: boolean }): Run {
+  const run = wire()
+    .asks()
+    .receives(
+      2,
+      wasLogged ? { sent: VOTE } : {},
+      ["RaiseTerm", 2, 1],
+      ["RecordVote", 2, 1],
+      ["GrantVote", 2, LAST],
+    );
+  return run.call(2, { restarted: true, sent: VOTE }).matching({ sent: [run.lastSent] });
+}
+
+/** n2 decides on an acknowledgement just before the request with the id 8 arrives. */
+function acknowledgesEarly(id: number): Run {
+  const run = hasTwo(wire(), 7).call(1, { sent: { ...HEARTBEAT, id: 8 } }, SEND_HEARTBEAT);
+  return sendsLate(run, ["Acknowledge", 2, 1, 1], {
+    received: { ...HEARTBEAT, id: 8 },
+    sent: { ...ACK, id },
+  });
+}
+
+/** n2 has a RequestVote of term 1 with the id 7, and grants that of term 2 with the id 8. */
+const votesInTermTwo = (id: number) =>
+  wire()
+    .asks({ id: 7 })
+    .receives(2, {})
+    .call(
+      1,
+      { sent: { ...ASK, term: 2, id: 8 } },
+      ["RaiseTerm", 1, 2],
+      ["Campaign", 1],
+      ["AskForVote", 1, 2],
+    )
+    .receives(
+      2,
+      { sent: { ...VOTE, term: 2, id } },
+      ["RaiseTerm", 2, 2],
+      ["RecordVote", 2, 1],
+      ["GrantVote", 2, LAST],
+    );
+
+/** The leader n1 owes n2 a reply. n2 receives a heartbeat, and the certificate names its step. */
+const hearsLeader = ({ isLogged }: { isLogged: boolean }) =>
+  handlers()
+    .elected()
+    .call(
+      2,
+      { sent: { ...ASK, from: "n2", to: "n1", term: 2 } },
+      ["RaiseTerm", 2, 2],
+      ["Campaign", 2],
+      ["AskForVote", 2, 1],
+    )
+    .receives(1, isLogged ? { sent: HEARTBEAT } : {}, SEND_HEARTBEAT)
+    .call(2, { received: HEARTBEAT }, ["receive", LAST as never]);
+
+const getsVote = (changes: Fields) =>
+  handlers()
+    .asks()
+    .votes()
+    .call(
+      1,
+      { received: { ...VOTE, ...changes } },
+      ["receive", LAST as never],
+      ["CountVote", 1, LAST],
+      ["Lead", 1],
+    );
+
 // biome-ignore format: one case a line
 export const MESSAGES: readonly Case[] = [
   ["a message of another type", "the type of a message", (ok) => wire().elected().sends().stores(ok ? {} : { type: VOTE.type, voteGranted: true })],
@@ -106,4 +217,32 @@ export const MESSAGES: readonly Case[] = [
   ["an acknowledgement that promises less than the request of its line", "the request of its line", (ok) => answersAtOnce(ok ? 2 : 1)],
   ["a late acknowledgement that fits no request", "no request that its server has received", (ok) => acknowledges(hasTwo(handlers()), ok ? 2 : 1)],
   ["too many requests with one id", "too many requests have one id", (ok) => oneIdFor(ok ? 64 : 65)],
+
+  ["a request with an earlier term", "the term of a message", (ok) => wire().asks({ term: ok ? 1 : 0 })],
+  ["a vote of another term, without an id", "the term of a message", (ok) => wire().asks().votes({ term: ok ? 1 : 2 })],
+  ["a vote from before a restart that no line had", "before a restart", (ok) => votesAfterRestart({ wasLogged: ok })],
+  ["an acknowledgement that is repeated after a restart", "before a restart", (ok) => { const run = wire().elected().sends().stores(); return run.call(2, { restarted: !ok, sent: ACK }).matching({ sent: [run.lastSent] }); }],
+  ["a false commit beside the prevLogTerm 0", "leaderCommit is 2", (ok) => sendsSecond(wire(), { prevLogTerm: 0, leaderCommit: ok ? 1 : 2 })],
+  ["the prevLogTerm 0 in a handler trace", "the term at that index", (ok) => sendsSecond(ok ? wire() : handlers(), { prevLogTerm: 0 })],
+  ["a snapshot whose last entry has the term 0", "the term at that index", (ok) => sendsSnapshot({ lastIncludedTerm: ok ? 1 : 0 })],
+  ["a named entry that stands for a whole snapshot", "no step announces", (ok) => namesBy(["SendSnapshot", 1, 2, 1, !ok])],
+  ["a named entry that stands for a heartbeat", "no step announces", (ok) => namesBy(ok ? SEND_COMMIT : ["SendEntries", 1, 2, 1, 1, 0])],
+  ["a named entry that another server knows", "no step announces", (ok) => namesBy(SEND_COMMIT, ok ? 1 : 3)],
+  ["a named entry for another receiver", "no step announces", (ok) => namesBy(["SendSnapshot", 1, ok ? 2 : 3, 1, false])],
+  ["a named entry whose term changes on its way", NOT_SENT, (ok) => namesBy(SEND_COMMIT).call(2, { received: { ...PING, commitTerm: ok ? 1 : 2 } })],
+  ["a lastLogTerm that changes on its way", NOT_SENT, (ok) => wire().asks().call(2, { received: { ...ASK, lastLogTerm: ok ? 0 : 1 } })],
+  ["a part of a snapshot that arrives as the whole", NOT_SENT, (ok) => sendsSnapshot({ done: false }, false).call(2, { received: { ...SNAPSHOT, done: !ok } })],
+  ["a vote that arrives as an acknowledgement", NOT_SENT, (ok) => wire().asks().votes().call(1, { received: ok ? VOTE : { ...ACK, ...BARE } })],
+  ["a reply without a decision that arrives as a vote", NOT_SENT, (ok) => unpromised(handlers().asks(), { ...VOTE, voteGranted: undefined }).receives(1, ok ? {} : { received: VOTE })],
+  ["a vote of a server that never voted", "the sender of a message", (ok) => getsVote({ from: ok ? "n2" : "n3" })],
+  ["a named entry that only the receiver logs", NOT_SENT, (ok) => getsVote(ok ? {} : { commit: 1, commitTerm: 1 })],
+  ["a heartbeat that its leader has not logged", NOT_SENT, (ok) => hearsLeader({ isLogged: ok })],
+  ["an acknowledgement of a RequestVote as no promise", NO_STEP, (ok) => unpromised(hasBothKinds(), { ...ACK, ...BARE, id: ok ? 6 : 5 })],
+  ["an acknowledgement of entries as that of a heartbeat", NO_STEP, (ok) => unpromised(hasBothKinds().sends({ id: 7 }), { ...ACK, ...BARE, id: ok ? 6 : 7 })],
+  ["an acknowledgement of a term that the server has left", NO_STEP, (ok) => unpromised(wire().elected().sends({ id: 7 }).take(["RaiseTerm", 2, 2]), { ...ACK, id: 7, success: !ok })],
+  ["a vote with the id of an old snapshot", NO_STEP, (ok) => unpromised(sendsSnapshot({ id: 7 }).take(["RaiseTerm", 2, 2]), { ...(ok ? ACK : VOTE), id: 7 })],
+  ["the acknowledgement of a snapshot as no promise, by its line", NO_STEP, (ok) => unpromised(handlers().committed().call(1, { sent: SNAPSHOT }, ["SendSnapshot", 1, 2, 1, true]), { ...ACK, ...BARE, term: ok ? 2 : 1 })],
+  ["an acknowledgement with the id of a RequestVote", "the request with its id", (ok) => hasBothKinds().sends({ id: 7 }).stores({ id: ok ? 7 : 5 })],
+  ["an acknowledgement that is older than its request", "the request with its id", (ok) => acknowledgesEarly(ok ? 7 : 8)],
+  ["a vote with the id of an earlier term", "the request with its id", (ok) => votesInTermTwo(ok ? 8 : 7)],
 ];

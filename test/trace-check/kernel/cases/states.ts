@@ -9,6 +9,7 @@ import {
   FROM_ONE,
   handlers,
   LAST,
+  lateHandlers,
   type Run,
   SNAPSHOT,
   wire,
@@ -77,6 +78,39 @@ function catchesUp(isSnapshot: boolean, lastApplied = 1): Run {
 
 const HAS_PLACEHOLDER = { numbering: { ...FROM_ONE, hasPlaceholder: true } };
 
+const BARE = { term: 1 };
+const WITH_KEY = { term: 1, key: 1 };
+const ALL_VOTE = { ...A, configuration: { voters: ["n1", "n2", "n3"] } };
+const AT_ZERO = { restarted: true, state: { lastApplied: 0 } };
+
+const withTermsOnly = () => unlogged().shows(1, { log: [BARE, BARE] });
+const skipsFirst = (first: Fields, ...marks: string[]) =>
+  applies(withLog(first), { 2: "b" }).with({ mapping: new Mapping(marks) });
+
+/** Both entries have this command, and n1 drops the second as a retry. */
+const dropsSecond = (command: Fields) =>
+  applies(
+    unlogged().shows(1, { log: [1, 2].map(() => ({ term: 1, command })) }),
+    { 1: command },
+    { state: { lastApplied: 2 } },
+  ).with({ mapping: new Mapping(["entry.serial=client,seq"]) });
+
+/** n2 of a wire trace installs a snapshot of two entries, and logs these as applied. */
+const installs = (...applied: Fields[]) =>
+  alone(wire({ voters: ["n1"] }))
+    .call(
+      1,
+      {
+        sent: { ...SNAPSHOT, lastIncludedIndex: 2 },
+        applied: [
+          { index: 1, command: "a" },
+          { index: 2, command: "b" },
+        ],
+      },
+      ["SendSnapshot", 1, 2, 2, true],
+    )
+    .receives(2, { applied }, ["RaiseTerm", 2, 1], ["InstallSnapshot", 2, LAST]);
+
 // biome-ignore format: one case a line
 export const STATES: readonly Case[] = [
   ["another term", "currentTerm is 2", (ok) => asked().shows(1, { currentTerm: ok ? 1 : 2 })],
@@ -124,4 +158,26 @@ export const STATES: readonly Case[] = [
   ["a wire trace that applies in another order", "did not get entry", (ok) => alone(wire({ voters: ["n1"] })).call(1, { applied: (ok ? [1, 2] : [2]).map((index) => ({ index })) }).call(1, { restarted: true, applied: { index: 1 } })],
   ["an applied command without an index", "index: the field is missing", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : undefined, command: "a" } }).matching({ applied: [1] })],
   ["an applied command at the index 0", "has no entry 0", (ok) => wire().committed().call(1, { applied: { index: ok ? 1 : 0, command: "a" } })],
+
+  ["a snapshot that erases the entry behind it", "lastLogIndex is 0", (ok) => unlogged().shows(1, { snapshotIndex: ok ? 2 : 1, lastLogIndex: 0 })],
+  ["a wrong end of a log that a snapshot has emptied", "lastLogIndex is 1", (ok) => unlogged().shows(1, { snapshotIndex: 2, lastLogIndex: ok ? 2 : 1 })],
+  ["a term at the end of an empty log", "lastLogTerm is 1", (ok) => asked().shows(2, { lastLogIndex: 0, lastLogTerm: ok ? 0 : 1 })],
+  ["a first entry with other voters", "other voters than in the spec", (ok) => committed(ok ? ALL_VOTE : { ...A, configuration: { voters: ["n1"] } })],
+  ["an applied entry with another index", "is not the committed entry 1", (ok) => applies(committed(), { 1: { ...A, index: ok ? 1 : 2 } })],
+  ["an applied entry with another command", "is not the committed entry 1", (ok) => applies(committed(), { 1: ok ? A : B })],
+  ["an applied entry with other voters", "is not the committed entry 1", (ok) => applies(committed(), { 1: ok ? A : ALL_VOTE })],
+  ["null for an entry that has fields", "is not the committed entry 1", (ok) => applies(committed(WITH_KEY), { 1: ok ? WITH_KEY : null })],
+  ["a command for an entry that was skipped", "is not the committed entry 1", (ok) => applies(applies(withTermsOnly(), { ...(ok && { 1: "a" }), 2: "b" }), { 1: "a" }, { restarted: true })],
+  ["a skipped entry that was applied as a command", "did not get entry 1", (ok) => applies(applies(withTermsOnly(), { 1: "a" }).call(1, AT_ZERO), { ...(ok && { 1: "a" }), 2: "b" })],
+  ["a skipped entry that has fields", "did not get entry 1", (ok) => skipsFirst(ok ? BARE : WITH_KEY)],
+  ["a skipped empty command beside an operation", "did not get entry 1", (ok) => skipsFirst({ term: 1, command: "", op: ok ? "normal" : "clear" }, "entry.usual=op=normal")],
+  ["a skipped command of the usual type", "did not get entry 1", (ok) => skipsFirst({ ...A, op: "normal" }, `entry.${ok ? "noOp" : "usual"}=op=normal`)],
+  ["a skipped list that has the word for a no-op", "did not get entry 1", (ok) => skipsFirst({ term: 1, command: ok ? "noop" : ["noop"] }, "entry.noOp=command=noop")],
+  ["a dropped command without its serial number", "did not get entry 2", (ok) => dropsSecond(ok ? { client: 1, seq: 1 } : { client: 1 })],
+  ["a dropped command whose client and number were never set", "did not get entry 2", (ok) => dropsSecond({ client: ok ? 1 : 0, seq: 0 })],
+  ["a skipped command before a restart", "did not get entry 1", (ok) => applies(committed(), ok ? { 1: "a" } : {}, { state: { lastApplied: 1 } }).call(1, { restarted: true })],
+  ["a skipped command before lastApplied goes back", "did not get entry 1", (ok) => applies(committed(), {}, { state: { lastApplied: ok ? 0 : 1 } }).shows(1, { lastApplied: 0 })],
+  ["a wrong command at the end of a snapshot", "did not get entry 1", (ok) => installs(ok ? { index: 2 } : { index: 2, command: "c" })],
+  ["a snapshot that is restored twice", "did not get entry 1", (ok) => installs(...[1, 2, 2, ...(ok ? [] : [2])].map((index) => ({ index })))],
+  ["an applied entry that stands for omitted ones", "omits a logged entry", (ok) => applies(alone(lateHandlers({ voters: ["n1"] }).from({ voters: [1] })), { 1: "a", 2: "b" }).with({ numbering: { ...FROM_ONE, omitted: [[ok ? 9 : 3, 5]] } })],
 ];
