@@ -5,8 +5,8 @@ import { findVerdict, type Outcome } from "../rates/verdict.ts";
 import { drawEdit } from "./draw.ts";
 import { CONTRADICTIONS } from "./oracle.ts";
 
-/** Only a bound of the kernel keeps a view of these from passing. */
-const HARD_SEEDS = [314, 510, 659, 1211, 1387, 1527];
+/** Contradictions are rare. These seeds have each kind. */
+const HARD_SEEDS = [314, 510, 659, 1211, 1387, 1527, 2497];
 /** The bounds were designed with the seeds below this one. */
 const FIRST_SEED = 2400;
 
