@@ -68,8 +68,10 @@ export * from "./report/formats/shiviz.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
 export {
   type CheckReport,
+  explanationText,
   hasFailures,
   jsonReport,
+  labelled,
   summary,
   textReport,
 } from "./report/formats/text.ts";

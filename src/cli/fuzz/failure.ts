@@ -21,6 +21,7 @@ import { runExecution } from "../../fuzz/targets/core/run.ts";
 import { type ReplayResult, replaySchedule } from "../../fuzz/targets/core/schedule.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
+import { type CoreFunction, locateInCore } from "./core-functions.ts";
 import type { Evidence, FailureFiles, Unshrunk } from "./failure-files.ts";
 import { endsWithin, yieldToEventLoop } from "./time-limit.ts";
 
@@ -40,6 +41,8 @@ export interface ReplayedFailure extends FailureFiles {
   readonly events: number;
   /** The result of checking the trace; null if there is no trace file. */
   readonly check: CheckResult | null;
+  /** Where to look in src/core. */
+  readonly functions: readonly CoreFunction[];
 }
 
 /** A failure for the report, with the run that it was shrunk from. */
@@ -126,11 +129,14 @@ function traceTextOf(
 
 /** Checks the saved trace of a run, which explains its first wrong step. */
 export async function described(
-  { servers, run: { violation, undecided, applied, events } }: CoreCounterexample,
+  { servers, run }: CoreCounterexample,
   files: FailureFiles,
   engine: Engine,
 ): Promise<ReplayedFailure> {
+  const { violation, undecided, applied, events } = run;
   const traceFile = events.length === 0 ? null : files.traceFile;
+  const check =
+    traceFile === null ? null : await checkPaths([traceFile], { engine, words: readWords() });
   return {
     property: violation?.property ?? null,
     explanation: violation?.explanation ?? null,
@@ -138,8 +144,8 @@ export async function described(
     servers,
     moves: applied.map(formatMove),
     events: events.length,
-    check:
-      traceFile === null ? null : await checkPaths([traceFile], { engine, words: readWords() }),
+    check,
+    functions: locateInCore(run, check?.divergences[0]),
     ...files,
   };
 }

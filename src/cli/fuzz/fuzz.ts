@@ -238,7 +238,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
   // The reported speed is the simulator's, so the engine's time is left out.
   const searching = Math.max(1, milliseconds - checkingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
-  const notes = campaignLines(total, eventsPerSecond);
+  const notes = campaignLines(total, eventsPerSecond, { hasFailed: saved.length > 0 });
 
   const explained = [];
   for (const { counterexample, files, count } of saved) {

@@ -1,8 +1,9 @@
 /** The frame of every report of `lockstep fuzz`, and the reports on our own core. */
-import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.ts";
+import { explanationText, labelled, PLAIN } from "../../../trace-check/index.ts";
 import { FAULT_KINDS } from "../../fuzz/moves/faults.ts";
 import { failureText, moveLine } from "../../fuzz/moves/report.ts";
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/targets/core/campaign.ts";
+import { findMeaning } from "../../fuzz/targets/core/oracles/meanings.ts";
 import type { CommandIo } from "../command.ts";
 import { RESERVATION, styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
@@ -31,13 +32,20 @@ export function reportText(
   return [`${verdictWord(io, "violated")}  ${failure}`, ...notes, ""].join("\n");
 }
 
-/** What was run, in a few lines. */
-export function campaignLines(result: Totals, eventsPerSecond: number): readonly string[] {
+/** What was run, in a few lines. The faults and actions show what a pass is worth, so a failure lacks them. */
+export function campaignLines(
+  result: Totals,
+  eventsPerSecond: number,
+  { hasFailed = false } = {},
+): readonly string[] {
   const faults = FAULT_KINDS.map((kind) => `${kind} ${result.faults[kind]}`);
   const missing = Object.entries(result.actions).filter(([, count]) => count === 0);
-  return [
+  const size =
     `${counted(result.runs, "run")}, ${counted(result.events, "event")} ` +
-      `(${withCommas(eventsPerSecond)} a second), ${counted(result.commands, "command")}`,
+    `(${withCommas(eventsPerSecond)} a second), ${counted(result.commands, "command")}`;
+  if (hasFailed) return [size];
+  return [
+    size,
     ...wrap("faults", faults),
     missing.length === 0
       ? `actions  all ${Object.keys(result.actions).length} of the spec`
@@ -71,18 +79,14 @@ export function wrap(title: string, items: readonly string[]): readonly string[]
 
 /** A failure: the violated property, the moves that it takes, and why the spec forbids the first wrong step. */
 export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string {
-  const { servers, moves, check } = failure;
-  const againstSpec =
-    check === null
-      ? "The trace was not checked against the spec."
-      : `Against the spec:\n${textReport(withoutReplay(check), PLAIN).trimEnd()}`;
+  const { servers, moves } = failure;
   const text = failureText({
     verdict: [writeHeadline(failure, io), ...adviseOnCopies(failure)],
     start: [],
     servers,
     moveCount: moves.length,
     moves: moves.map((move, index) => moveLine(index + 1, move)),
-    paragraphs: [[againstSpec]],
+    paragraphs: [explainOwnProperty(failure), compareWithSpec(failure), listFunctions(failure)],
   });
   return `${text}\n${filesText({ ...failure, replay: styled(io, "bold", failure.replay) })}`;
 }
@@ -95,10 +99,38 @@ function writeHeadline(failure: ReplayedFailure, io: CommandIo): string {
     : `the simulator and the edited spec disagree about ${property}`;
 }
 
-/** Removes the replay command, because the report prints it once, at the end. */
-function withoutReplay(check: CheckResult): CheckResult {
-  const divergences = check.divergences.map((divergence) => ({ ...divergence, replay: null }));
-  return { ...check, divergences };
+/** The reasons for a property that only the simulator checks, in the form of the checker's. */
+function explainOwnProperty({ property, explanation }: ReplayedFailure): string[] {
+  const meaning = property && explanation && findMeaning({ property, explanation });
+  if (!meaning) return [];
+  return [
+    "By the simulator's own check:",
+    ...labelled("what", [`${explanation}.`]),
+    ...labelled("why not", [`${property} is false: ${meaning.why}`]),
+    ...labelled("instead", [meaning.instead]),
+  ];
+}
+
+/** What the check of the trace adds. It has no verdict of its own: the run has failed. */
+function compareWithSpec({ check }: ReplayedFailure): string[] {
+  if (check === null) return ["The trace was not checked against the spec."];
+  const [wrong] = check.divergences;
+  if (wrong !== undefined) {
+    // The report has the replay command at its end. Advice on loggers is for other people's Rafts.
+    const text = explanationText(
+      { ...wrong, replay: null, hints: [] },
+      { ...PLAIN, bad: () => "" },
+    );
+    return ["Against the spec:", text.trim()];
+  }
+  const [unread] = check.malformed;
+  if (unread !== undefined) return [`The spec cannot check this trace: ${unread.message}`];
+  return ["The spec allows each step of this run. It does not see disks, clients or time."];
+}
+
+function listFunctions({ functions }: ReplayedFailure): string[] {
+  if (functions.length === 0) return [];
+  return ["Look in the core at:", ...functions.map(({ name, place }) => `  ${name}, ${place}`)];
 }
 
 /** A failure for `--json`. */

@@ -41,17 +41,17 @@ describe("replicas", () => {
 
 describe("the core's output", () => {
   it.each([
-    ["its term or its vote", false, { voteChanged: false }],
-    ["the log from index 1 on", false, { logChangedFrom: 0 }],
-    ["the log from index 1 on", false, { logChangedFrom: 2 }],
-    ["its snapshot", true, { snapshot: null }],
-    ["whether the snapshot is the leader's", true, { snapshotInstalled: true }],
+    ["voteChanged", false, { voteChanged: false }],
+    ["logChangedFrom", false, { logChangedFrom: 0 }],
+    ["logChangedFrom", false, { logChangedFrom: 2 }],
+    ["snapshot", true, { snapshot: null }],
+    ["snapshotInstalled", true, { snapshotInstalled: true }],
   ])("is reported if it lacks %s", (missing, isCompacted, wrong) => {
     const world = new World({ parameters: { ...faultFreeParameters, servers: 1 } });
     world.timeout(0, !isCompacted);
     if (isCompacted) world.compact(0, true);
     Object.assign(world.hosts[0]?.server?.output ?? {}, wrong);
     world.persist(0);
-    expect(world.violation?.explanation).toBe(`s1 changed, and does not say: ${missing}`);
+    expect(world.violation?.explanation).toContain(`, but output.${missing} is `);
   });
 });

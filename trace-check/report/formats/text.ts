@@ -214,7 +214,11 @@ export function factsOf({ received, stateText, decisions, minimal, replay, ...ow
 }
 
 /** Formats paragraphs after a label. Each paragraph begins a new line. */
-function labelled(label: string, paragraphs: readonly string[], width = WIDTH): readonly string[] {
+export function labelled(
+  label: string,
+  paragraphs: readonly string[],
+  width = WIDTH,
+): readonly string[] {
   return paragraphs
     .flatMap((paragraph) => wrapped(printable(paragraph), width - INDENT))
     .map((line, position) => (position === 0 ? `  ${label}` : "").padEnd(INDENT) + line);

@@ -1,7 +1,7 @@
 /** Our own core under the scheduler of the search. */
 
 import type { Message, Server } from "../../../core/index.ts";
-import { Random } from "../../../support/random.ts";
+import { Random, scatter } from "../../../support/random.ts";
 import type { Reached } from "../../engine/corpus.ts";
 import type { FaultCounts } from "../../moves/faults.ts";
 import { isOfCore } from "../../moves/kinds.ts";
@@ -11,7 +11,11 @@ import type { Plan } from "../../moves/planner.ts";
 import type { ScheduledCluster, ServerView } from "../../moves/scheduler/cluster.ts";
 import { Scheduler } from "../../moves/scheduler/scheduler.ts";
 import type { Host } from "./host.ts";
+import { stallWrite } from "./stalled-write.ts";
 import type { World } from "./world.ts";
+
+/** In thousandths. The scenario elects a leader, so most runs must recover without its help. */
+const STALLED_WRITE_RATE = 250;
 
 /**
  * Makes the moves of a plan, up to the end of the faults.
@@ -32,6 +36,16 @@ export function makePlannedMoves(
   world.takeAnswered();
   scheduler.addMoves(plan.newMoves);
   while (isRunning() && scheduler.round()) cluster.answerClients();
+
+  // The scheduler does not see these last moves, so no later run begins with them.
+  const random = new Random(scatter(plan.choices, 1));
+  if (plan.newMoves > 0 && random.happens(STALLED_WRITE_RATE)) {
+    stallWrite(world, random, plan.start.parameters.clients, (move) => {
+      if (!isRunning()) return;
+      record(move);
+      world.apply(move);
+    });
+  }
   return scheduler;
 }
 

@@ -24,6 +24,8 @@ export interface ReplayResult {
   /** Those moves, with their messages. */
   readonly records: readonly Made[];
   readonly steps: number;
+  /** Present if the core has thrown. */
+  readonly stack?: string;
 }
 
 /** What shrinking adds to a replay. */
@@ -88,7 +90,15 @@ export function replaySchedule(
   if (ending !== null && ending.violation !== null) world.fail(ending.violation);
   const undecided = ending?.undecided ?? [];
   const applied = records.flatMap(({ move }) => move ?? []);
-  return { violation: world.violation, undecided, applied, events, records, steps: world.steps };
+  return {
+    violation: world.violation,
+    undecided,
+    applied,
+    events,
+    records,
+    steps: world.steps,
+    ...(world.stack !== "" && { stack: world.stack }),
+  };
 }
 
 /** Runs a seed again, and records its moves. That includes a last move that never ends. */

@@ -58,6 +58,8 @@ export class World {
   /** The messages sent and the clients answered since the caller last took them. */
   sent: Message[] = [];
   answered: number[] = [];
+  /** Where the core has thrown. Empty unless that is the violation. */
+  stack = "";
   /** The number of persisted steps. A crash cannot undo these. */
   steps = 0;
   /** Of those, how many of each action. */
@@ -370,6 +372,7 @@ export class World {
       step();
     } catch (error) {
       this.persist(serverIndex);
+      if (this.violation === null && error instanceof Error) this.stack = error.stack ?? "";
       // Only the first violation is kept. So a wrong step before the throw is reported in its
       // place.
       this.#verdict.fail("CoreNeverThrows", error instanceof Error ? error.message : String(error));
