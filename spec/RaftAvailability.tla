@@ -43,10 +43,13 @@ TrackedSpec == TrackedInit /\ [][TrackedNext]_allVars
 (* but none with a term above Bound.                                       *)
 (***************************************************************************)
 
+\* Hypothesis 1: when the cluster becomes stable, no working server has a term above Bound.
 TermsAreBounded == \A s \in Working : currentTerm[s] <= Bound
 
+\* Hypothesis 1: from then on, no working server restarts.
 MayRestart(s) == s \notin Working
 
+\* Hypothesis 1: no term above Bound reaches them from the other servers.
 IsHeard(m) == m.from \in Working \/ m.term <= Bound
 
 -----------------------------------------------------------------------------
@@ -67,6 +70,7 @@ Follows(p, c) ==
   /\ role[c] = Leader /\ role[p] = Follower /\ currentTerm[p] = currentTerm[c]
   /\ HasAnsweredLeader(p, c)
 
+\* Hypothesis 2: a working server does not time out while this holds.
 HearsHeartbeats(p) == \E c \in Working : Follows(p, c)
 
 -----------------------------------------------------------------------------
@@ -84,8 +88,10 @@ RefusesPending(c, m) ==
   /\ matchIndex[c][m.from] < m.prevLogIndex /\ m.prevLogIndex < nextIndex[c][m.from]
   /\ matchIndex[c][m.from] <= m.lastLogIndex
 
+\* Hypothesis 4: a working leader lowers nextIndex after a rejection.
 GoesBack(c, m) == RefusesPending(c, m) => nextIndex'[c][m.from] < nextIndex[c][m.from]
 
+\* Hypothesis 4: it does not raise it again until matchIndex rises.
 StaysBack(c, p) ==
   wentBack[c][p] /\ matchIndex'[c][p] = matchIndex[c][p] => nextIndex'[c][p] <= nextIndex[c][p]
 
@@ -200,6 +206,7 @@ Applies(s)     == \E index \in (lastApplied[s] + 1) .. LastIndex(s) : Apply(s, i
 IsDue(A) == ~ENABLED (A /\ vars' = vars)
 Fair(A)  == WF_vars(IsDue(A) /\ A)
 
+\* Hypothesis 5: working servers do what they can do, and what they keep sending arrives.
 Fairness ==
   /\ Fair(ElectionBegins)
   /\ \A s \in Working :
@@ -251,6 +258,7 @@ WasUndisturbed(c) == HasBestLog(c) /\ HasNoRival(c) /\ HasHadTime(c)
 \* A timeout that comes only after such an election.
 LateTimeout == SomeoneTimesOut /\ \E c \in Working : WasUndisturbed(c)
 
+\* Hypothesis 3: if timeouts go on for ever, a server with the best log is undisturbed again and again.
 TimeoutsAreRandom == []<><<SomeoneTimesOut>>_allVars => []<><<LateTimeout>>_allVars
 
 Hypotheses == TrackedSpec /\ BecomesStable /\ TimeoutsAreRandom /\ Fairness

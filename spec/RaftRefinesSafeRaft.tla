@@ -154,11 +154,13 @@ Follows(s) ==
 SafeRaftFollows == \E s \in Server : Follows(s)
 
 BothInit == Init /\ Safe!Init
+
+\* Hypothesis: Raft takes a step only when SafeRaft has caught up.
 BothNext == (Next /\ InStep /\ UNCHANGED safeVars) \/ SafeRaftFollows
 BothSpec == BothInit /\ [][BothNext]_bothVars
 
 IsStepOfSafeRaft == UNCHANGED safeVars \/ Safe!Next
 
-\* Raft waits, and SafeRaft takes the steps that it can take.
+\* Hypothesis: Raft waits, and SafeRaft takes the steps that it can take.
 RaftWaits == BothSpec /\ <>[][SafeRaftFollows]_bothVars /\ \A s \in Server : WF_bothVars(Follows(s))
 =============================================================================

@@ -1,12 +1,15 @@
 ---------------------------- MODULE RaftRoundTrip ---------------------------
 (***************************************************************************)
 (* Two claims of the paper's section 2, as one invariant: a leader applies *)
-(* a command within two message delays, whatever a slow minority does.     *)
+(* a command within two message delays, and a slow minority does not delay *)
+(* it.  That holds from an idle moment on, as long as no slow server       *)
+(* deposes the leader.                                                     *)
 (*                                                                         *)
 (* This module adds a clock to the unchanged actions of Raft.tla.  At      *)
-(* first anything may happen.  The clock may start whenever assumptions 1  *)
+(* first anything may happen.  The clock may start whenever hypotheses 1   *)
 (* and 2 hold, and 3 to 6 hold from then on.  The servers outside Fast may *)
 (* still take any step, and their messages arrive late, twice or never.    *)
+(* But none may bring a later term to a fast server.                       *)
 (*                                                                         *)
 (* To read the bound in real time, let D be the longest delay within Fast. *)
 (* For a command at the time t, put ticks just after t, t + D and t + 2D.  *)
@@ -49,28 +52,28 @@ IsOffered(p, index, requests) ==
   \/ \E m \in requests : IsRequestTo(p, m) /\ index <= LastIndexOf(m)
 
 -----------------------------------------------------------------------------
-(* The assumptions *)
+(* The hypotheses *)
 
-\* 1. The fast servers are a majority.
+\* Hypothesis 1: the fast servers are a majority.
 FastIsMajority == IsTrueMajority(Fast)
 
-\* 2. When the clock starts, they have acknowledged the leader's whole log, and it is committed.
+\* Hypothesis 2: when the clock starts, they have acknowledged the leader's whole log, and it is committed.
 HasCaughtUp ==
   /\ role[Chief] = Leader
   /\ commitIndex[Chief] = LastIndex(Chief)
   /\ \A p \in FastFollowers :
        currentTerm[p] = currentTerm[Chief] /\ matchIndex[Chief][p] = LastIndex(Chief)
 
-\* 3. The leader is settled: it does not restart, and no fast server times out or hears a later term.
+\* Hypothesis 3: the leader is settled.  It does not restart, and no fast server times out or hears a later term.
 StaysSettled == role'[Chief] = Leader /\ \A p \in Fast : currentTerm'[p] = currentTerm[p]
 
-\* 4. A fast message is not lost, and takes at most one delay.
+\* Hypothesis 4: a fast message is not lost, and takes at most one delay.
 IsOnTime == due \subseteq arrived
 
-\* 5. Entries arrive in their order, as when the leader sends them in order over one connection.
+\* Hypothesis 5: entries arrive in their order, as when the leader sends them in order over one connection.
 IsInOrder(m) == m.type = AppendEntriesRequest => IsOffered(m.to, m.prevLogIndex, arrived)
 
-\* 6. Steps take no time.  The leader sends each entry at once, and commits and applies what it can.
+\* Hypothesis 6: steps take no time.  The leader sends each entry at once, and commits and applies what it can.
 LeaderIsPrompt ==
   /\ \A p \in FastFollowers : IsOffered(p, LastIndex(Chief), messages)
   /\ \A index \in 1 .. LastIndex(Chief) : ~ENABLED AdvanceCommitIndex(Chief, index)

@@ -24,6 +24,7 @@ ServerSpec        == TrackedInit /\ [][TrackedServerNext]_allVars
 (* and does not step down.  Any other leader still may.                    *)
 (***************************************************************************)
 
+\* Hypothesis 2: a working leader does not step down.
 StableServerNext ==
   /\ \E s \in Server : StableStep(s) \/ (s \notin Working /\ StepDown(s))
   /\ TrackWentBack
@@ -45,6 +46,7 @@ WinsPreVote(c) == \A p \in Working : WouldVote(p, c)
 
 ElectionBeginsAfterPreVote == ElectionBegins /\ \E c \in Working : WinsPreVote(c)
 
+\* Hypothesis 5: working servers do what they can do, and what they keep sending arrives.
 ServerFairness ==
   /\ Fair(ElectionBeginsAfterPreVote)
   /\ \A s \in Working :
@@ -68,6 +70,7 @@ ServerFairness ==
 
 OutsiderStepsDown(p) == \E l \in Server \ Working : currentTerm[l] = currentTerm[p] /\ StepDown(l)
 
+\* Hypothesis 6: a leader that is not a working server does not lead a working one for ever.
 OutsidersStepDown == \A p \in Working : Fair(OutsiderStepsDown(p))
 
 ServerHypotheses ==

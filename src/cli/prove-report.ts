@@ -67,7 +67,10 @@ export function proofReport(
 
 /** The verdict is green only if it has no reservation. */
 function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
-  const proved = "PROVED for all values of the constants that satisfy these assumptions";
+  const hasHypotheses = proofs.some(({ statement }) =>
+    statement.hypotheses.some(({ isLabelled }) => isLabelled),
+  );
+  const proved = `PROVED for all values of the constants that satisfy these assumptions${hasHypotheses ? ", under the hypotheses above" : ""}`;
   const unchecked = [...new Set(proofs.flatMap(({ uncheckedAxioms }) => uncheckedAxioms))];
   const live = proofs.filter(({ statement }) => statement.theorems.some((each) => each.isLiveness));
   const lines = [
@@ -145,10 +148,29 @@ function statementLines(proof: NamedProof, flags: Flags): string[] {
     ...(statement.theorems.length > 0
       ? statement.theorems.flatMap(theorem)
       : [`  no THEOREM, but these claims about ProofInit and ProofNext: ${theorems.join(", ")}`]),
-    statement.assumptions.length > 0 ? "It assumes:" : "It assumes nothing",
+    statement.assumptions.length > 0 ? "It assumes:" : "It assumes nothing about its constants",
     ...statement.assumptions.map(assumption),
     ...axiomLines(proof),
+    ...hypothesisLines(statement),
     "",
+  ];
+}
+
+/** Hypotheses that the same theorems rest on stand under one heading. */
+function hypothesisLines({ hypotheses, protocol, theorems }: Statement): string[] {
+  const groups = new Map<string, string[]>();
+  for (const { text, module, line, theorems: resting } of hypotheses) {
+    const names = resting.map((at) => theorems[at]?.name ?? `theorem ${at + 1}`).join(", ");
+    const quotation = `${visible(text).replace(/^/gm, "  ")}   \\* ${module}.tla, line ${line}`;
+    groups.set(names, [...(groups.get(names) ?? []), quotation]);
+  }
+  const files = protocol.map((module) => `${module}.tla`).join(", ");
+  return [
+    ...(files === "" ? [] : [`It is about the behaviors that are defined in ${files}.`]),
+    ...[...groups].flatMap(([names, lines]) => [
+      `The hypotheses of ${names} are in these definitions:`,
+      ...lines,
+    ]),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** What a proof states and assumes, in the words of its modules. */
 import type { Argument } from "../../tla/compiler/tree.ts";
+import { findHypotheses, type Hypothesis } from "./hypotheses.ts";
 import { isOurs, type Source, sourcesOf } from "./modules.ts";
 import { outlineOf, usedAxioms } from "./outline.ts";
 import { quote } from "./quote.ts";
@@ -21,6 +22,10 @@ export interface Statement {
   readonly theorems: readonly (Quotation & { readonly isLiveness: boolean })[];
   /** Every ASSUME of every module that the proof extends. Each obligation may use all of them. */
   readonly assumptions: readonly Quotation[];
+  /** What the theorems assume inside the definitions that they name. */
+  readonly hypotheses: readonly Hypothesis[];
+  /** The modules that define the behaviors which the theorems are about. */
+  readonly protocol: readonly string[];
   /** The axioms that a hint names. Ours are those of an unchanged Counting.tla. */
   readonly axioms: readonly (Quotation & { readonly isOurs: boolean })[];
 }
@@ -44,6 +49,10 @@ export function statementOf(tree: ProofTree): Statement {
       isLiveness: isAboutLiveness(readTheorem(syntax, theorem)),
     })),
     assumptions: [...assumptions.values()].map((each) => quotation(null, each)),
+    ...findHypotheses(
+      syntax,
+      tree.theorems.map((each) => readTheorem(syntax, each)),
+    ),
     axioms: axioms.map((axiom) => ({
       ...axiom,
       isOurs: isOurs(axiom.module, tree.modules.get(axiom.module)),

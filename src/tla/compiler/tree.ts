@@ -108,6 +108,25 @@ export function* subexpressions(argument: Argument): Iterable<Argument> {
   for (const part of parts(argument)) yield* subexpressions(part);
 }
 
+/** The definitions that some formulas use, also through others. `replace` applies a `.cfg`. */
+export function reachDefinitions(
+  { definitions }: SpecTree,
+  formulas: readonly Argument[],
+  replace = (definition: Definition) => definition,
+): Set<Definition> {
+  const reached = new Set<Definition>();
+  const visit = (formula: Argument): void => {
+    for (const node of subexpressions(formula)) {
+      if (!("operator" in node) || node.operator.kind !== "definition") continue;
+      const used = definitions.get(node.operator.id);
+      if (used !== undefined) reached.add(used);
+    }
+  };
+  formulas.forEach(visit);
+  for (const each of reached) visit(replace(each).body);
+  return reached;
+}
+
 export function isExpression(argument: Argument): argument is Expression {
   return argument.kind !== "operator";
 }

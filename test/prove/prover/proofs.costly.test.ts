@@ -67,7 +67,12 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
 sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
   "%s states theorems, and assumes only what is listed here",
   async (name) => {
-    const { theorems, assumptions } = statementOf(await treeOf(name));
+    const { theorems, assumptions, hypotheses } = statementOf(await treeOf(name));
+    const numbers = new Set(
+      hypotheses.flatMap(({ text }) => /Hypothesis (\d)/.exec(text)?.[1] ?? []),
+    );
+    expect(numbers.size).toBe({ Availability: 5, ServerAvailability: 6, RoundTrip: 6 }[name] ?? 0);
+    expect(hypotheses.some((each) => each.name === "MarginCoversDrift")).toBe(name === "Leases");
     expect(theorems).not.toEqual([]);
     expect(assumptions.map(({ text }) => text).sort()).toEqual(
       [...(ASSUMPTIONS[name] ?? [])].sort(),

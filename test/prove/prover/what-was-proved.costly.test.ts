@@ -15,6 +15,19 @@ import {
 
 const PROVED = "PROVED for all values of the constants that satisfy these assumptions";
 
+test("a hypothesis deep inside a definition is printed with its comment", async () => {
+  const next = String.raw`\* Nothing arrives.
+Calm == y < 0
+Guard == Calm
+Unused == y = 7
+Next == x' = (IF Guard THEN 1 ELSE 0) /\ y' = y`;
+
+  const { stdout } = await prove(writeProof({ next, rest: SAFE }));
+
+  expect(stdout).toContain("  \\* Nothing arrives.\n  Calm == y < 0   \\* S.tla, line");
+  expect(stdout).not.toContain("Unused");
+});
+
 describe("the modules of a proof", () => {
   test("a name means the package's, whatever the current folder has", async () => {
     await expectOurRaftAfter([]);
