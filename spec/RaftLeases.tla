@@ -23,7 +23,10 @@ CONSTANTS
 
 ASSUME TimesAreNatural == Lease \in Nat /\ Silence \in Nat /\ Drift \in Nat
 
-LongestLease    == Lease + Drift
+\* Hypothesis: each lease ends after at most so many real ticks.
+LongestLease == Lease + Drift
+
+\* Hypothesis: each promise lasts for at least so many real ticks.
 ShortestSilence == Max(Silence, Drift) - Drift
 
 VARIABLES
@@ -57,6 +60,9 @@ MayHearCandidate(s, m) == silentFor[s] = 0 \/ IsInvited(m.from, m.term)
 \* A silent server does not vote for itself either.
 MayCampaign(s) == silentFor[s] = 0
 
+\* A promise outlives a change of term.  A late reply can bring a later term to a silent server.
+SilenceInLaterTerm(s) == silentFor[s]
+
 \* A server that starts may have made a promise just before.
 SilenceAfterRestart(s) == ShortestSilence
 
@@ -76,6 +82,10 @@ IsRunning(s, r)  == role[s] = Leader /\ r \in 1 .. round[s] /\ LeaseHasTimeLeft(
 HasLeaseBy(s, r) == IsRunning(s, r) /\ HasNotHandedOver(s) /\ IsMajority(GrantorsOf(s, r))
 HasLease(s)      == \E r \in 1 .. round[s] : HasLeaseBy(s, r)
 
+\* The promise of s, after a step that may have raised its term.
+CarriesPromise(s) ==
+  silentFor' = [silentFor EXCEPT ![s] = IF currentTerm'[s] > currentTerm[s] THEN SilenceInLaterTerm(s) ELSE @]
+
 \* The leader s begins a round, and starts its timer.  It drops the timers of earlier terms.
 AskForLease(s) ==
   /\ ConfirmLeadership(s)
@@ -91,7 +101,8 @@ GrantLease(s, m) ==
 CountGrant(s, m) ==
   /\ HandleConfirmLeadershipResponse(s, m)
   /\ leaseLeft' = [leaseLeft EXCEPT ![s] = LeaseAfterAnswer(s, m)]
-  /\ UNCHANGED <<silentFor, handedOver, invited>>
+  /\ CarriesPromise(s)
+  /\ UNCHANGED <<handedOver, invited>>
 
 \* The leader s answers a read from its state machine, without a message.
 ReadUnderLease(s) ==
@@ -109,7 +120,7 @@ Tick ==
 -----------------------------------------------------------------------------
 (* Steps of Raft *)
 
-KeepsTimers(s) == ReadsEndWithRole(s) /\ UNCHANGED leaseVars
+KeepsTimers(s) == ReadsEndWithRole(s) /\ CarriesPromise(s) /\ UNCHANGED <<leaseLeft, handedOver, invited>>
 
 Campaign(s)         == MayCampaign(s) /\ Timeout(s) /\ KeepsTimers(s)
 HearCandidate(s, m) == MayHearCandidate(s, m) /\ HandleRequestVoteRequest(s, m) /\ KeepsTimers(s)

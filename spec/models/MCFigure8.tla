@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCFigure8 ------------------------------
 (***************************************************************************)
-(* Figure 8 as it is in the paper, with nothing forgotten: what is on a    *)
+(* Figure 8 with three servers, and with nothing forgotten: what is on a   *)
 (* majority is not for good, unless it is committed (section 5.4.2). s1    *)
 (* leads term 3 and brings an entry of term 1 onto a majority, (c) in the  *)
 (* figure; it may not commit it by counting; s2, which has an entry of     *)

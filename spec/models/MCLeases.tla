@@ -73,12 +73,19 @@ ClockJumps(s) ==
 WrongClockNext == ModelNext \/ \E s \in Server : ClockJumps(s)
 WrongClockSpec == LeasesInit /\ [][WrongClockNext]_modelVars
 
+\* For MayBeLate: a request for a vote may take any time too.  Its rejection then has a later term.
+VoteRequestsToo(m) == m.type \in {ConfirmLeadershipRequest, ConfirmLeadershipResponse, RequestVoteRequest}
+
+LateRequestsNext == ModelNext \/ (~IsBusy /\ \E m \in messages : HearCandidate(m.to, m))
+LateRequestsSpec == LeasesInit /\ [][LateRequestsNext]_modelVars
+
 -----------------------------------------------------------------------------
 (* What the configurations choose from *)
 
 Anybody    == <<Server, Server>>
 TwoTerms   == <<{s1}, {s3}>>
 ThreeTerms == <<{s1}, {s2}, {s3}>>
+WithRival  == <<{s1, s2}, {s3}>>
 Renamings  == Permutations(Server)
 
 \* The rules, forgotten.

@@ -6,6 +6,7 @@
 (* What happens once timing is kind has no bound.  That the search ends    *)
 (* shows that it needs none: elections do not go on without an end.        *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCFirst.
 EXTENDS RaftLiveness, ForgottenRules
 
 CONSTANTS

@@ -6,6 +6,7 @@
 (* of it. Only then does a leader need an empty entry. That a later leader *)
 (* also ends the change is in MCMembershipReplicatedLog.                   *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCMembershipApplied.
 EXTENDS MCMembership
 
 CONSTANTS s1, s2, s3, s4

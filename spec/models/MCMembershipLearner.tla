@@ -3,6 +3,7 @@
 (* A server joins: s4 is a learner at first, then a voter beside the three *)
 (* others. Anybody may begin a term.                                       *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCMembershipApplied.
 EXTENDS MCMembership
 
 CONSTANTS s1, s2, s3, s4

@@ -6,6 +6,7 @@
 (* is as if it had never begun.  There is no CONSTRAINT and no SYMMETRY,   *)
 (* which would hide behaviors from a liveness check.                       *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCMembershipApplied.
 EXTENDS RaftMembershipLiveness, MCRaft
 
 CONSTANTS s1, s2, s3

@@ -6,6 +6,7 @@
 (* error loses a committed entry (MCMembershipForgetOwnTermIsCommitted),   *)
 (* with the correction in place.                                           *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCMembershipApplied.
 EXTENDS MCMembership
 
 CONSTANTS s1, s2, s3, s4

@@ -5,6 +5,7 @@
 (* is generated.  Restarts, loss, duplication, delay and reordering have   *)
 (* no bound.                                                               *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCFirst.
 EXTENDS RaftReduced, MCRaft
 
 BoundedTimeout(s) == currentTerm[s] < MaxTerm /\ ReducedTimeout(s)

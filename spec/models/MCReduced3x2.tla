@@ -5,5 +5,6 @@
 (* bound; a leader's empty entry is left out, since it is to everything    *)
 (* but the state machine one more command.                                 *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCFirst.
 EXTENDS MCReduced
 ===============================================================================

@@ -5,6 +5,7 @@
 (* entries. That logs agree in what they hold, and not only in its terms,  *)
 (* can be seen only with several values.                                   *)
 (***************************************************************************)
+\* This checks a reduction that assumes Raft's rules.  To test a changed rule, use MCFirst.
 EXTENDS MCReduced
 
 SymmetryOfCommands == Permutations(Server) \cup Permutations(Command)

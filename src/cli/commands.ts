@@ -61,7 +61,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "model",
-    summary: "Check the models of the spec.",
+    summary: "Check the models of the spec. After an edit: model First.",
     use: RULES,
     common: ["new", "engine", "list"],
     load: async () => (await import("./model/model.ts")).modelCommand,

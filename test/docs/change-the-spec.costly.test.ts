@@ -5,7 +5,9 @@ import { ELLIPSIS, readDocument } from "./documents.ts";
 
 const { edit, lockstep } = useCopiedClone();
 
-const SECTIONS = readDocument("docs/change-the-spec.md").split(/^## /m);
+const SECTIONS = ["change-the-spec", "first-model"].flatMap((page) =>
+  readDocument(`docs/${page}.md`).split(/^## /m),
+);
 
 /** Follows the sections with these titles. Gives the result of each command. */
 async function follow(...titles: readonly string[]) {
@@ -44,6 +46,12 @@ test.each([
   "fuzz --replay docs/examples/deposed-read.schedule.json",
 ])("%s passes without the edits", async (command) => {
   expect(await lockstep(command)).toMatchObject({ exitCode: 0 });
+});
+
+test("the first model gives an early sign, and its advice finds the harm", async () => {
+  const results = await follow("Break a rule");
+
+  expect(results.map(({ exitCode }) => exitCode)).toEqual([1, 1]);
 });
 
 test("if half of the servers commit, the model and the core fail when a voter is added", {

@@ -60,8 +60,12 @@ describe("the spec as it is", () => {
   });
 
   test("has no check that leaves something out without naming it", () => {
-    for (const name of [...models.map((each) => each.name), ...OTHERS])
-      expect(findUnchecked(describeCheck(name)), name).toEqual(NOTHING);
+    for (const name of [...models.map((each) => each.name), ...OTHERS]) {
+      // These forget a rule under a reduction. They cannot pass, but their violation stands.
+      if (/^(LivenessForget|ReplicatedLogForgetLogIsUpToDate)/.test(name))
+        expect(report(name), name).toMatch(/^The .cfg replaces .*\nTo test a changed rule.*$/);
+      else expect(findUnchecked(describeCheck(name)), name).toEqual(NOTHING);
+    }
   });
 
   test("has each name of copies.json", () => {
@@ -88,7 +92,17 @@ describe("a new action is reported, also after the edit is accepted", () => {
   test.each([
     [
       "Raft",
-      ["Plain", "SideBySide", "RefinesSafe", "RaftProof", "RefinementProof", "RoundTripProof"],
+      [
+        "First",
+        "FirstFour",
+        "FirstFive",
+        "Plain",
+        "SideBySide",
+        "RefinesSafe",
+        "RaftProof",
+        "RefinementProof",
+        "RoundTripProof",
+      ],
     ],
     // A refinement shows that Raft takes only steps of SafeRaft. One more such step does no harm.
     [
@@ -331,6 +345,7 @@ describe("the outline of a module", () => {
       const defined = [...definitionsByName(tree).values()].filter(({ place }) =>
         modules.has(place.module),
       );
+      const restart = defined.find(({ name }) => name === "Restart");
       expect(defined.length).toBeGreaterThan(100);
       for (const { id, name } of defined) {
         const ids = new Set([id]);
@@ -339,6 +354,8 @@ describe("the outline of a module", () => {
           for (const node of body ? subexpressions(body) : [])
             if ("operator" in node && node.operator.kind === "definition")
               ids.add(node.operator.id);
+          // The one difference, on purpose: see `outlineUses`.
+          if (/^(CommitIndex|LastApplied)Grows/.test(name)) ids.delete(restart?.id ?? -1);
         }
         const found = [...uses.reach(uses.find(root, [name]))].filter(
           ({ kind }) => kind === "definition",

@@ -6,11 +6,12 @@ import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { lockstepAgain, ROOT, runProgram } from "../cli/program.ts";
-import { thinned } from "../sample.ts";
+import { sampled, thinned } from "../sample.ts";
 import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
-const [OF_SPEC = "", ...OTHERS] = README.match(/^java .*/gm) ?? [];
+const OF_FIRST = README.match(/^java .*/gm) ?? [];
+const OF_SPEC = "java -cp tla2tools.jar tlc2.TLC MCSpec";
 
 function makeFolder(): string {
   const { folder, remove } = makeScratchFolder("lockstep-test-");
@@ -33,11 +34,24 @@ function copySpec(): string {
 }
 
 test("TLC checks Spec from the folder spec, so its assumptions can be met", async () => {
-  expect(OTHERS).toEqual([]);
   expect(await runJava(OF_SPEC, copySpec())).toMatch(
     /No error has been found[\s\S]* 5579 distinct/,
   );
 });
+
+sampled<string>(OF_FIRST, (command) => command.endsWith("Four"))(
+  "%s passes, with the counts of the manifest",
+  { timeout: 900_000 },
+  async (command) => {
+    const model = readManifest().find(({ module }) => command.endsWith(` ${module}`));
+    const output = await runJava(command, copySpec());
+
+    expect(output).toContain("No error has been found");
+    expect(output).toContain(
+      `${model?.generatedStates} states generated, ${model?.distinctStates} distinct`,
+    );
+  },
+);
 
 test.each([
   ["currentTerm  = [s \\in Server ", "currentTerm  = [s \\in Server \\cup {Nil} "],

@@ -38,6 +38,8 @@ export const COMMON_OPTIONS = {
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
     JavaScript, which does not support all of TLA+, and needs Java only to
     read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
+  "only-harm": `look for harm by the paper's Figure 3 alone: leave out the early signs, such as
+    MatchIndexIsTrue, which a safe design may break`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose figures hold only at one worker)`,
@@ -82,6 +84,10 @@ export function parseModelArguments(args: readonly string[]) {
   } else {
     requireNone(["memory"], "needs --engine compiled: TLC keeps its states on disk");
   }
+  if (values["only-harm"]) {
+    requireNone([...LONG_RUN_OPTIONS, "list", "new"], "does not go with --only-harm");
+    if (positionals.length === 0) throw badInput("--only-harm needs a model, such as First.");
+  }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
     requireNone(["size", "list", ...LONG_RUN_OPTIONS, "new"], "does not go with a model's file");
@@ -122,6 +128,7 @@ export function parseModelArguments(args: readonly string[]) {
     join: values.join ?? null,
     checkpoints: checkpointsOf(values),
     engine,
+    looksOnlyForHarm: values["only-harm"] === true,
     ...expectationOf(values.expect ?? []),
     /** Folders and jars with modules. */
     libraries: values.library ?? [],

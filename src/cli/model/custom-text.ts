@@ -1,5 +1,5 @@
 /** What `lockstep model FILE.cfg` prints about a custom model. */
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import { RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
 import type { Reason } from "../../tla/model-check/custom/reason.ts";
@@ -10,6 +10,7 @@ import { mark, styled } from "../io.ts";
 import { counted, duration } from "../progress.ts";
 import { quoted, quotedAll } from "../quoted.ts";
 import type { Confirmation } from "./confirm.ts";
+import { adviseOnViolation } from "./early-signs.ts";
 import { actionsText, checkedLines, countsText, resultText } from "./text.ts";
 import { type WithoutOverrides, withoutOverridesText } from "./without-overrides.ts";
 
@@ -67,7 +68,7 @@ export function customVerdictText(
     );
   }
   if (overrides.length > 0) {
-    lines.push(`  ${custom.model.config} replaces operators: ${overrides.join(", ")}`);
+    lines.push(`  ${basename(custom.model.config)} replaces operators: ${overrides.join(", ")}`);
   }
   lines.push(...adviceLines(custom, verdict));
   return `${lines.join("\n")}\n`;
@@ -137,7 +138,9 @@ function adviceLines(
       `  TLC does not say which one. Name one at a time in ${model.config}: ${configuration.properties.join(", ")}.`,
     ];
   }
+  const engine = verdict.engine === "compiled" ? ["--engine", "compiled"] : [];
   return [
+    ...adviseOnViolation(verdict, quotedAll([...named, ...flags, ...engine])),
     ...(verdict.without === null ? [] : withoutOverridesText(verdict.without)),
     ...(verdict.trace === null
       ? []

@@ -3,13 +3,18 @@
  */
 
 import { availableParallelism } from "node:os";
+import { withScratchFolder } from "../../support/scratch.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
 import { itfOf } from "../../tla/model-check/custom/itf.ts";
 import { reasonOf } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
-import { listNeverTaken, verdictOnModel } from "../../tla/model-check/verdict.ts";
+import {
+  listNeverTaken,
+  readConfiguration,
+  verdictOnModel,
+} from "../../tla/model-check/verdict.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
@@ -21,6 +26,7 @@ import {
   warnOfEarlierText,
   warnOfSlowSearch,
 } from "./earlier-release.ts";
+import { dropEarlySigns, NO_HARM_FOUND } from "./early-signs.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
 import {
   type SearchResult,
@@ -34,6 +40,23 @@ import { searchWithoutOverrides } from "./without-overrides.ts";
 /** @throws CommandError if the files are not a model, or the engine does not support it */
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const given = withSimulation(modelFromFiles(options.names, options.libraries), options);
+  if (!options.looksOnlyForHarm) return await checkAndReport(given, options, io);
+
+  return await withScratchFolder("lockstep-harm-", async (scratch) => {
+    const model = dropEarlySigns(given.model, given.folder, scratch);
+    const configuration = readConfiguration(model, given.folder);
+    const flags = [...given.flags, "--only-harm"];
+    const code = await checkAndReport({ ...given, model, configuration, flags }, options, io);
+    if (code === EXIT.holds && options.expected === null) io.stderr(NO_HARM_FOUND);
+    return code;
+  });
+}
+
+async function checkAndReport(
+  given: CustomModel,
+  options: ModelArguments,
+  io: CommandIo,
+): Promise<ExitCode> {
   if (options.out !== null) outFolder(options.out);
   if (options.expected === null || options.expected === "pass")
     announceIgnored(given.model, io, given);

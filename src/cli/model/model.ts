@@ -1,6 +1,7 @@
 /** `lockstep model`: checks models of the spec, and compares the results with the manifest. */
 
 import { availableParallelism } from "node:os";
+import { withScratchFolder } from "../../support/scratch.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import {
@@ -12,7 +13,7 @@ import {
   workersOfCheckpoint,
 } from "../../tla/model-check/checkpoints.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
-import { type Model, readManifest } from "../../tla/model-check/manifest.ts";
+import { folderOf, type Model, readManifest } from "../../tla/model-check/manifest.ts";
 import { limitWorkers, ONE_WORKER, suitsPool } from "../../tla/model-check/run-tlc.ts";
 import { shareCores, type Task } from "../../tla/model-check/share-cores.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
@@ -34,6 +35,7 @@ import {
 import { compiledVerdicts, type LeftOut } from "./compiled.ts";
 import { checkCustomModel } from "./custom.ts";
 import { distributedVerdicts, join } from "./distributed.ts";
+import { dropEarlySigns, NO_HARM_FOUND } from "./early-signs.ts";
 import { exportModel } from "./export.ts";
 import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
@@ -42,7 +44,7 @@ import { announceIgnored, listing, modelProgressReporter, verdictText } from "./
 const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
 spec/models/manifest.json. A model also fails if one of its actions never happened, or if it
-would ignore an edit of the spec.
+would ignore an edit of the spec. To test an edit, run First: its number of states may change.
 
 Usage: lockstep model [NAME...] [OPTIONS]
        lockstep model FILE.cfg [OPTIONS]
@@ -58,6 +60,7 @@ Options:
 ${optionsHelp(COMMON_OPTIONS)}
 
 Examples:
+  lockstep model First                 after an edit of spec/Raft.tla: 3, 4 and 5 servers
   lockstep model                       all models that take seconds
   lockstep model Smoke                 one model, and the actions that it took
   lockstep model ForgetVoteIsFree      a forgotten rule, and its counterexample step by step
@@ -102,28 +105,73 @@ export const modelCommand: Command = {
     if (options.checkpoints !== null && models.length !== 1) {
       throw badInput("--checkpoints and --resume take the name of one model.");
     }
-    if (options.join === null) for (const model of models) announceIgnored(model, io);
-    if (options.engine === "compiled") {
-      return await report(models, compiledVerdicts(models, options, io), options, io);
-    }
-    if (options.checkpoints !== null) {
-      const { folder, resume } = options.checkpoints;
-      outFolder(folder, resume === null ? "--checkpoints" : "--resume");
-      if (resume !== null) requireSameRun(resume, models, options.workers);
-      for (const model of models) bindToModel(options.checkpoints, model, io);
-    }
-    const checker = await locateChecker(io);
-    if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
-    const { listen } = options;
-    const pool = new TlcPool(checker);
-    const checkers = models.length === 1 ? checker : { ...checker, pool };
-    const verdicts =
-      listen === null
-        ? shareCores(planTasks(models, options, checkers, io), CORES)
-        : distributedVerdicts(models, { ...options, listen }, checker, io);
-    return await report(models, verdicts, options, io).finally(() => pool.close());
+    const isPlainRun = options.checkpoints === null && options.listen === null;
+    const companions = isPlainRun && models.length === 1 ? (models[0]?.companions ?? []) : [];
+    const all = [...models, ...readManifest().filter(({ name }) => companions.includes(name))];
+    const check = companions.length > 0 ? checkInTurn : checkModels;
+    if (!options.looksOnlyForHarm) return await check(all, options, io);
+
+    return await withScratchFolder("lockstep-harm-", async (scratch) => {
+      const code = await check(
+        all.map((model) => dropEarlySigns(model, folderOf(model), scratch)),
+        options,
+        io,
+      );
+      if (code === EXIT.holds) io.stderr(NO_HARM_FOUND);
+      return code;
+    });
   },
 };
+
+async function checkModels(
+  models: readonly Model[],
+  options: ModelArguments,
+  io: CommandIo,
+): Promise<ExitCode> {
+  if (options.join === null) for (const model of models) announceIgnored(model, io);
+  if (options.engine === "compiled") {
+    return await report(models, compiledVerdicts(models, options, io), options, io);
+  }
+  if (options.checkpoints !== null) {
+    const { folder, resume } = options.checkpoints;
+    outFolder(folder, resume === null ? "--checkpoints" : "--resume");
+    if (resume !== null) requireSameRun(resume, models, options.workers);
+    for (const model of models) bindToModel(options.checkpoints, model, io);
+  }
+  const checker = await locateChecker(io);
+  if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
+  const { listen } = options;
+  const pool = new TlcPool(checker);
+  const checkers = models.length === 1 ? checker : { ...checker, pool };
+  const verdicts =
+    listen === null
+      ? shareCores(planTasks(models, options, checkers, io), CORES)
+      : distributedVerdicts(models, { ...options, listen }, checker, io);
+  return await report(models, verdicts, options, io).finally(() => pool.close());
+}
+
+/** A model and its companions. The first failure ends the run, since the others would repeat it. */
+async function checkInTurn(
+  models: readonly Model[],
+  options: ModelArguments,
+  io: CommandIo,
+): Promise<ExitCode> {
+  const checker = options.engine === "compiled" ? null : await locateChecker(io);
+  async function* untilFailure() {
+    for (const model of models) {
+      announceIgnored(model, io);
+      const outcomes =
+        checker === null
+          ? compiledVerdicts([model], options, io)
+          : shareCores(planTasks([model], options, checker, io), CORES);
+      for await (const outcome of outcomes) {
+        yield outcome;
+        if ("ok" in outcome && !outcome.ok) return;
+      }
+    }
+  }
+  return await report(models, untilFailure(), options, io);
+}
 
 /**
  * A checkpoint belongs to one model and one number of workers. With others, TLC gives wrong
@@ -203,7 +251,7 @@ function workersOf(model: Model, checkpoints: Checkpoints | null): number {
 async function report(
   models: readonly Model[],
   outcomes: AsyncIterable<ModelVerdict | LeftOut>,
-  { json, engine }: ModelArguments,
+  { json, engine, looksOnlyForHarm }: ModelArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
   const begin = performance.now();
@@ -223,6 +271,11 @@ async function report(
   const failed = verdicts.filter(({ ok }) => !ok).map(({ name }) => name);
   if (json) {
     io.stdout(jsonText({ models: verdicts, ...(engine === "compiled" ? { leftOut } : {}) }));
+  } else if (models.every(({ isForEdits }) => isForEdits)) {
+    if (failed.length === 0 && !looksOnlyForHarm)
+      io.stdout(
+        "A pass is no proof: spec/MCFirst.tla says what it cannot see. For a proof, run: npx lockstep prove Raft\n",
+      );
   } else if (verdicts.length !== 1) {
     // A single verdict needs no summary.
     const states = verdicts.reduce((sum, { distinctStates }) => sum + (distinctStates ?? 0), 0);

@@ -31,7 +31,8 @@ export function createModel(path: string, io: CommandIo): ExitCode {
   }
   io.stdout(
     `${path}.tla and ${path}.cfg: Raft with one term and no entries. Check it:\n` +
-      `  lockstep model ${path}.cfg\n`,
+      `  lockstep model ${path}.cfg\n` +
+      "It tests only elections. To test any changed rule, see lockstep model First (docs/first-model.md).\n",
   );
   return EXIT.holds;
 }

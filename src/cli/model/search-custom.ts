@@ -21,14 +21,9 @@ import {
 } from "../../tla/model-check/compiled/with-untaken.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
-import {
-  hasRaftVariables,
-  nameSteps,
-  recordsStep,
-} from "../../tla/model-check/custom/name-steps.ts";
+import { nameSteps, recordsStep } from "../../tla/model-check/custom/name-steps.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { parserErrorText } from "../../tla/model-check/error-text.ts";
-import { nameActions } from "../../tla/model-check/name-actions.ts";
 import { limitWorkers, ONE_WORKER, runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { mistakeReport, readTree, textsIn } from "../../tla/parser/in-node.ts";
@@ -223,7 +218,7 @@ async function withMistake(report: TlcReport, custom: CustomModel): Promise<TlcR
 }
 
 /**
- * Adds the name of each step to the counterexample. If all are actions of Raft, it also adds their
+ * Adds the name of each step to the counterexample. For an action of Raft, it also adds the
  * parameters, as models on MCRestricted.tla do.
  */
 export async function withNamedSteps(
@@ -234,16 +229,12 @@ export async function withNamedSteps(
   const [initial] = counterexample;
   const variables = parseState(initial?.text ?? "");
   if (counterexample.length < 2 || recordsStep(variables)) return counterexample;
-  let named = counterexample;
   try {
     const tree = await compilerOf(custom, io).treeOf(custom.model.module);
-    named = nameActions(counterexample, tree, custom.configuration);
-    if (!hasRaftVariables(variables)) return named;
-    return nameSteps(named, tree, custom.configuration) ?? named;
+    return nameSteps(counterexample, tree, custom.configuration);
   } catch {
-    // Our compiler does not support all specs that TLC does. Their counterexample is still valid
-    // without names.
-    return named;
+    // The counterexample is still valid without names.
+    return counterexample;
   }
 }
 

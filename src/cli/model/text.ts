@@ -8,6 +8,7 @@ import { findIgnored, type Measured, type ModelVerdict } from "../../tla/model-c
 import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
+import { adviseOnViolation } from "./early-signs.ts";
 
 /** The table of `--list`. */
 export function listing(models: readonly Model[]): string {
@@ -91,6 +92,15 @@ export function verdictText(
     const shows = verdict.violated === model.expected ? `${model.shows} ` : "";
     lines.push(`  ${shows}The steps:`, showSteps(verdict.counterexample));
   }
+  // Only a verdict of the compiled engine has that field.
+  const engine = "notCompared" in verdict ? " --engine compiled" : "";
+  lines.push(...adviseOnViolation(verdict, model.name + engine));
+  if (model.isForEdits && verdict.neverTaken.length > 0)
+    lines.push(
+      "  So the model says nothing about it. Read its guards, or raise Budgets in MCFirst.tla.",
+    );
+  if (model.isForEdits && verdict.mayHideActions)
+    lines.push("  The compiled engine could not check that each action of Next was taken.");
   // A search that has stopped at a violation has counted only a part of the steps.
   if (isOnly && verdict.result === "pass" && Object.keys(verdict.actions).length > 0)
     lines.push(actionsText(verdict));

@@ -23,6 +23,7 @@ export interface Summary {
 const NEXT_STEPS = [
   ["  npx lockstep explore", "watch Raft in your browser"],
   ["  npx lockstep fuzz --forget VoteIsFree", "remove a rule, and see what breaks"],
+  ["  npx lockstep model First", "test your edit of spec/Raft.tla"],
   ["  docs/change-the-spec.md", "try an idea of your own"],
   ["  docs/your-own-raft.md", "check your own Raft"],
 ];

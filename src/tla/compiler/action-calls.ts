@@ -92,11 +92,16 @@ export class ActionCalls {
 
   /**
    * For `namesInnerActions`: notes the parts of a formula that name its steps. In a relation such as
-   * `Next`, those are the arms of an IF, and the only conjunct that changes variables.
+   * `Next`, those are the arms of an IF, and the only conjunct that changes variables. In any
+   * other action, it is a conjunct `Next`, as in `Surprise` of MCFirst.tla.
    */
   noteInnerActions(formula: Application, context: Context, extent: Extent): void {
-    if (!this.namesInnerActions || !this.#currentDefinition.endsWith("Next")) return;
+    if (!this.namesInnerActions) return;
     if (extent !== "actions" && !this.#innerActions.has(formula)) return;
+    if (!this.#currentDefinition.endsWith("Next")) {
+      this.#noteConjunctNext(formula);
+      return;
+    }
     const changing = formula.operands.filter(
       (each) =>
         mayAssign(this.#writer.analysis, each, context) &&
@@ -104,6 +109,15 @@ export class ActionCalls {
     );
     if (formOf(formula) === "and" && changing.length > 1) return;
     for (const each of changing) this.#innerActions.add(each);
+  }
+
+  #noteConjunctNext(formula: Argument): void {
+    if (formula.kind !== "apply") return;
+    const { operator, operands } = formula;
+    if (formOf(formula) === "and") for (const each of operands) this.#noteConjunctNext(each);
+    if (operator.kind !== "definition") return;
+    if (this.#writer.analysis.definition(operator.id).name === "Next")
+      this.#innerActions.add(formula);
   }
 
   /** The statement that records which action starts. The enclosing definition gives the name. */

@@ -9,7 +9,7 @@ import { dirname, join, relative } from "node:path";
 import { RefusedError } from "../engine/errors.ts";
 import { ACCEPTED_FILE, COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
 import { digestWithout, type Unit } from "./outline.ts";
-import { type Modules, Uses } from "./uses.ts";
+import { hasParameters, type Modules, Uses } from "./uses.ts";
 
 /** A model, a proof or a trace spec. */
 export interface Check {
@@ -124,23 +124,28 @@ class Comparison {
     for (const unit of this.#uses.units) {
       const kind = kinds.get(unit.module);
       const text = kind === "other" || missing.has(unit) ? undefined : this.#describeEdit(unit);
-      if (text !== undefined) (kind === "spec" ? edits : warnings).push(text);
+      if (text !== undefined)
+        (kind === "spec" && !this.#isLeftOutClaim(unit) ? edits : warnings).push(text);
+    }
+    const hidden = this.#findReducedOverrides(kinds);
+    problems.push(...hidden.values(), ...edits);
+
+    const changed = [...hidden.keys(), ...this.#uses.units.filter((each) => this.#isEdited(each))];
+    const isFirst = this.#check.modules.has("MCFirst");
+    if (problems.length > 0 && !isFirst && changed.some(({ module }) => module === "Raft")) {
+      problems.push(
+        hidden.size > 0
+          ? "To test a changed rule, extend MCFirst, and add your line to a copy of spec/MCFirst.cfg."
+          : "To test your edit, run lockstep model First, and then lockstep prove Raft. They take spec/Raft.tla as it is written.",
+      );
     }
     if (edits.length > 0) {
       problems.push(
-        ...edits,
         "Name a new property in the .cfg or in the proof. Repeat any other edit in the definitions that copy it.",
         `Then prove and accept the edit: lockstep model --accept ${showPath(home)}`,
         `If you have undone an accepted edit, restore ${ACCEPTED_FILE} too.`,
       );
     }
-    if (
-      problems.length > 0 &&
-      this.#uses.units.some((each) => each.module === "Raft" && this.#isEdited(each))
-    )
-      problems.push(
-        "lockstep model Plain and lockstep prove Raft take Next of spec/Raft.tla as it is written.",
-      );
     return { problems, warnings };
   }
 
@@ -165,6 +170,35 @@ class Comparison {
       edited: changed,
       ignored: [...[...missing.values()].map(({ text }) => text), ...ignored],
     };
+  }
+
+  /** A reduction was made for the rules as they are written, so an override counts as an edit. */
+  #findReducedOverrides(kinds: ReadonlyMap<string, string>): Map<Unit, string> {
+    const uses = this.#uses;
+    const { root, behavior, subject } = this.#check;
+    const steps = [...this.#reach(uses.find(root, behavior))];
+    const called = new Set(steps.flatMap(({ module, words }) => uses.find(module, words)));
+    const found = new Map<Unit, string>();
+    for (const copy of this.#copies) {
+      if (kinds.get(copy.module) === "other") continue;
+      for (const unit of uses.reach(this.#readField(copy, "reduces"))) {
+        if (!this.#replaced.has(unit) || !hasParameters(unit, this.#check.modules)) continue;
+        // Models bound an action by replacing it, and the reduction then takes the replacement.
+        if (uses.isAction(unit) && called.has(unit)) continue;
+        found.set(
+          unit,
+          `The .cfg replaces ${showUnit(unit)}, but ${subject} rests on ${showUnit(copy)}, a reduction that assumes Raft's rules.`,
+        );
+      }
+    }
+    return found;
+  }
+
+  /** Whether it is a part of a property that the model lacks on purpose, as MCFirst lacks TypeOK. */
+  #isLeftOutClaim(unit: Unit): boolean {
+    if (!this.#isEdited(unit) || this.evaluated.has(unit) || this.#replaced.has(unit)) return false;
+    const leftOut = [...this.#copies].flatMap((copy) => this.#readField(copy, "leavesOut"));
+    return this.#uses.reach(leftOut.filter((each) => !this.#uses.isAction(each))).has(unit);
   }
 
   /** Whether a list differs only by new actions. Each of those is compared by itself. */

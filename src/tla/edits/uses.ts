@@ -7,6 +7,25 @@ export type Modules = ReadonlyMap<string, Pick<ModuleText, "file" | "text">>;
 /** The latest outline of each module. Most models share most of their modules. */
 const outlines = new Map<string, Outline & { readonly text: string }>();
 
+/**
+ * RaftProperties.tla names `Restart` only to excuse its steps. That must not count as a use, or a
+ * check that never restarts a server would seem to test an edit of that action.
+ */
+function outlineUses(name: string, text: string): Outline {
+  const outline = outlineModule(name, text);
+  if (name !== "RaftProperties") return outline;
+  const units = outline.units.map((unit) => ({
+    ...unit,
+    words: unit.words.filter((word) => word !== "Restart"),
+  }));
+  return { ...outline, units };
+}
+
+/** Each rule has parameters. A set such as `Terms` has none, and a model may bound it. */
+export function hasParameters({ module, name, line }: Unit, modules: Modules): boolean {
+  return modules.get(module)?.text.split("\n")[line - 1]?.includes(`${name}(`) === true;
+}
+
 export class Uses {
   /** Of all modules. */
   readonly units: readonly Unit[];
@@ -16,7 +35,7 @@ export class Uses {
   constructor(modules: Modules) {
     for (const [name, { text }] of modules) {
       const known = outlines.get(name);
-      const outline = known?.text === text ? known : { ...outlineModule(name, text), text };
+      const outline = known?.text === text ? known : { ...outlineUses(name, text), text };
       outlines.set(name, outline);
       this.#outlines.set(name, outline);
     }

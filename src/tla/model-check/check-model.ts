@@ -8,6 +8,7 @@ import { locateJava, locateTlc } from "../setup/tlc.ts";
 import { readTlcBuild } from "../setup/tlc-build.ts";
 import type { TlcPool } from "../setup/tlc-pool.ts";
 import { hasCountedActions, withUntakenActions } from "./compiled/with-untaken.ts";
+import { completeForEdits } from "./for-edits.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { isNamedNext, nameActions } from "./name-actions.ts";
 import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
@@ -64,10 +65,13 @@ export async function withActionNames(
   model: Model,
   folder: string,
 ): Promise<TlcReport> {
-  if (!hasCountedActions(report) && !report.counterexample.some(isNamedNext)) return report;
+  const lacksNames = hasCountedActions(report) || report.counterexample.some(isNamedNext);
+  if (!lacksNames && !model.isForEdits) return report;
   // TLC reads more of TLA+ than our parser.
   const tree = await readTree(model.module, [folder, ...specFolders()]).catch(() => null);
   const configuration = readConfiguration(model, folder);
+  if (model.isForEdits)
+    return await endingAtSignal(() => completeForEdits(report, model, tree, configuration));
   if (report.result === "pass")
     return await endingAtSignal(() => withUntakenActions(report, tree, configuration));
   if (tree === null) return report;
@@ -90,5 +94,7 @@ function dropCountsOfOrder({ generatedStates, ...model }: Model): Model {
  */
 function countsActions(model: Model): boolean {
   if (model.actionsCountedBy !== undefined) return false;
+  // TLC would count all surprises as one action, and take twice as long.
+  if (model.isForEdits) return false;
   return model.expected === "pass" && model.simulate === undefined && model.size !== "deep";
 }

@@ -18,6 +18,8 @@ export interface CounterexampleStep {
   /** The number of the state that the step leads to; 1 is the initial state. */
   readonly number: number;
   readonly action: string;
+  /** The model's own action, if it has taken `action` as a part of it. */
+  readonly within?: string;
   /** Their names and TLA+ values. Empty if the model does not record them. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly changes: readonly Change[];
@@ -28,6 +30,15 @@ export interface CounterexampleStep {
  * `sent` its messages. They describe the step, so they are not shown as changes.
  */
 const STEP_VARIABLES = ["step", "sent"];
+
+/** With these, MCFirst.tla schedules the steps. The steps themselves show the same. */
+export const FIRST_VARIABLES = ["left", "inFlight", "isIdeal"];
+
+function listHidden(variables: ReadonlyMap<string, PrintedValue>): readonly string[] {
+  if (!describesSteps(variables)) return [];
+  const isFirst = FIRST_VARIABLES.every((name) => variables.has(name));
+  return isFirst ? [...STEP_VARIABLES, ...FIRST_VARIABLES] : STEP_VARIABLES;
+}
 
 function describesSteps(variables: ReadonlyMap<string, PrintedValue>): boolean {
   const step = variables.get("step");
@@ -41,7 +52,7 @@ export function explain(states: readonly PrintedState[]): readonly Counterexampl
     // Stuttering and a loop have no text, and change nothing.
     const after = state.text === "" ? before : parseState(state.text);
     const changes = changesBetween(before, after).filter(
-      ({ place }) => !describesSteps(after) || !STEP_VARIABLES.includes(place),
+      ({ place }) => !listHidden(after).includes(place),
     );
     before = after;
     return { number: state.number, ...actionOf(state, after), changes };
@@ -51,7 +62,7 @@ export function explain(states: readonly PrintedState[]): readonly Counterexampl
 function actionOf(
   state: PrintedState,
   variables: ReadonlyMap<string, PrintedValue>,
-): Pick<CounterexampleStep, "action" | "parameters"> {
+): Pick<CounterexampleStep, "action" | "within" | "parameters"> {
   if (state.ending === "stuttering") return { action: "(nothing more happens)", parameters: {} };
   if (state.ending === "loop") {
     const by = state.action === null ? "" : ` by ${state.action}`;
@@ -63,9 +74,11 @@ function actionOf(
   if (step?.kind !== "record" || action === undefined) {
     return { action: state.action, parameters: {} };
   }
-  const parameters = [...step.parts].filter(([name]) => name !== "action");
+  const parameters = state.shownAs ? [] : [...step.parts].filter(([name]) => name !== "action");
+  const taken = state.shownAs ?? showValue(action).replaceAll('"', "");
   return {
-    action: showValue(action).replaceAll('"', ""),
+    action: taken,
+    ...(state.isOwnAction && state.action !== taken && { within: state.action }),
     parameters: Object.fromEntries(parameters.map(([name, value]) => [name, showValue(value)])),
   };
 }
@@ -78,13 +91,13 @@ export function showSteps(steps: readonly CounterexampleStep[]): string {
 }
 
 function showStep(
-  { number, action, parameters, changes }: CounterexampleStep,
+  { number, action, within, parameters, changes }: CounterexampleStep,
   hasNetwork: boolean,
 ): string {
   const call = Object.entries(parameters).map(([name, value]) => `${name} = ${plain(value)}`);
   const first = call.length === 0 ? action : `${action}(${call.join(", ")})`;
   return [
-    `${String(number).padStart(4)}  ${first}`,
+    `${String(number).padStart(4)}  ${first}${within === undefined ? "" : `, in ${within}`}`,
     ...changes.flatMap((change) => showChange(change, hasNetwork)),
   ].join("\n");
 }

@@ -42,6 +42,10 @@ export interface Model {
    * time. It differs only in its bounds, so this model can take every action that it takes.
    */
   readonly actionsCountedBy?: string;
+  /** People run it on an edited spec. Its counts are those of the unedited one, and may differ. */
+  readonly isForEdits?: true;
+  /** The models that run after this one, if it is the only one named and has passed. */
+  readonly companions?: readonly string[];
   /** For a model that forgets a rule: the result that it must have with the rule restored. */
   readonly remembered?: Remembered;
 }

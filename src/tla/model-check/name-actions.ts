@@ -25,6 +25,16 @@ export function nameActions(
   const definitions = definitionsByName(tree);
   const isUnnamed = (step: PrintedState) =>
     isNamedNext(step) || isChoice(definitions.get(step.action ?? "")?.body);
+  return nameInnerActions(printed, tree, configuration, isUnnamed);
+}
+
+/** The same for the steps that the caller chooses. */
+export function nameInnerActions(
+  printed: readonly PrintedState[],
+  tree: SpecTree,
+  configuration: Configuration,
+  isUnnamed: (step: PrintedState) => boolean,
+): readonly PrintedState[] {
   if (!printed.some(isUnnamed)) return printed;
 
   try {

@@ -4,6 +4,10 @@ import { TLC_CODE, type TlcMessage, TlcMessageReader } from "./tlc-messages.ts";
 
 /** A state of a counterexample, as TLC prints it. */
 export interface PrintedState {
+  /** Whether `action` is the model's own, and is shown beside the action of Raft that it takes. */
+  readonly isOwnAction?: boolean;
+  /** The name of a step that takes no action of Raft, whatever its variable `step` has. */
+  readonly shownAs?: string;
   /** From 1. */
   readonly number: number;
   /** The action that led here, as the spec or the model names it; null for the initial state. */

@@ -2,7 +2,7 @@
 import { findHome, readHome } from "../edits/accepted.ts";
 import type { Unit } from "../edits/outline.ts";
 import type { Check, Unchecked } from "../edits/unchecked.ts";
-import { Uses } from "../edits/uses.ts";
+import { hasParameters, Uses } from "../edits/uses.ts";
 import { hasBothChanges, listCutOffChanges } from "./middle-sets.ts";
 import { FAIRNESS, skipOperands } from "./operands.ts";
 
@@ -88,11 +88,9 @@ export function listUsed(
   return used;
 }
 
-/** Each rule has parameters. A set such as `Terms` has none, and a model may bound it in advance. */
 function isOurActionOrRule(unit: Unit, { modules }: Check, uses: Uses): boolean {
-  const { file = "", text = "" } = modules.get(unit.module) ?? {};
-  const hasParameters = text.split("\n")[unit.line - 1]?.includes(`${unit.name}(`);
-  if (!hasParameters && !uses.isAction(unit)) return false;
+  const { file = "" } = modules.get(unit.module) ?? {};
+  if (!hasParameters(unit, modules) && !uses.isAction(unit)) return false;
 
   const digests = readHome(modules).accepted[unit.module];
   if (digests === undefined) return false;

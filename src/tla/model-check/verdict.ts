@@ -74,7 +74,8 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     report.result === "pass" ? findIgnored(model, measured) : { problems: [], warnings: [] };
   const ofResult = resultProblems(model, report, violated, engine);
   // With another result the search ends elsewhere, so its counts say nothing.
-  const ofCounts = ofResult.length > 0 ? [] : countProblems(model, measured, engine);
+  const ofCounts =
+    ofResult.length > 0 || model.isForEdits ? [] : countProblems(model, measured, engine);
   const problems = [
     ...ofResult,
     ...ofCounts,

@@ -7,6 +7,7 @@ import { show } from "../../engine/show.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
+import { completeForEdits } from "../for-edits.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import { nameActions } from "../name-actions.ts";
 import { listWarnings } from "../texts/warnings.ts";
@@ -41,10 +42,12 @@ export function exploreModel(
   const folder = folderOf(model);
   const { tree, megabytes } = options;
   const configuration = readConfiguration(model, folder);
-  const named = tree && {
-    ...withUntakenActions(report, tree, configuration, megabytes),
-    counterexample: nameActions(report.counterexample, tree, configuration),
-  };
+  const named = model.isForEdits
+    ? completeForEdits(report, model, tree ?? null, configuration, megabytes)
+    : tree && {
+        ...withUntakenActions(report, tree, configuration, megabytes),
+        counterexample: nameActions(report.counterexample, tree, configuration),
+      };
   // With any number of workers, the states are visited in the order of one.
   const measured = { report: named ?? report, seconds, workers: 1, folder, engine };
   // `verdictOnModel` compares only the counts that the model has.
@@ -61,7 +64,7 @@ export function exploreModel(
  */
 function whyNotCompared(model: Model, found: TlcReport, countsAsTlc = true): string | null {
   const { distinctStates, generatedStates } = model;
-  if (distinctStates === undefined || model.simulate !== undefined) return null;
+  if (distinctStates === undefined || model.simulate !== undefined || model.isForEdits) return null;
   if (found.result !== "pass") {
     return "its counts are not compared with the manifest: each engine visits the last level in its own order";
   }

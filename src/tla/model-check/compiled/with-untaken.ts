@@ -21,7 +21,18 @@ export function withUntakenActions(
   configuration: Configuration,
   megabytes?: number,
 ): TlcReport {
-  if (!hasCountedActions(report)) return report;
+  return hasCountedActions(report)
+    ? searchForUntaken(report, tree, configuration, megabytes)
+    : report;
+}
+
+/** The same for any pass of an exhaustive search, also if it has counted no actions. */
+export function searchForUntaken(
+  report: TlcReport,
+  tree: SpecTree | null,
+  configuration: Configuration,
+  megabytes?: number,
+): TlcReport {
   if (tree === null) return { ...report, mayHideActions: true };
 
   const memory = new MemoryWatch(megabytes, { hasLiveness: false });

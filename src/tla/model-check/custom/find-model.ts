@@ -6,7 +6,7 @@ import { EnvironmentError } from "../../../support/environment-error.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { RefusedError } from "../../engine/errors.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
-import { ignoredText } from "./ignored-text.ts";
+import { describeMissingModule, ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
 import { chooseRelease } from "./releases.ts";
 import type { CustomModel } from "./types.ts";
@@ -80,7 +80,9 @@ export function findCustomModel(
     },
   };
   const ignored = ignoredText(custom);
-  if (ignored !== null) throw new NoModelError(`${config}: ${ignored}`);
+  // A correct .cfg looks wrong while a module is missing. If it does not, the engine names the module.
+  if (ignored !== null)
+    throw new NoModelError(describeMissingModule(custom) ?? `${config}: ${ignored}`);
   try {
     return chooseRelease(custom);
   } catch (error) {

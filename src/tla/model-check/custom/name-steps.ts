@@ -12,7 +12,12 @@ import {
 } from "../../../trace/protocol/index.ts";
 import type { Configuration } from "../../compiler/configuration.ts";
 import { generate } from "../../compiler/generate.ts";
-import type { SpecTree } from "../../compiler/tree.ts";
+import {
+  type Definition,
+  definitionsByName,
+  reachDefinitions,
+  type SpecTree,
+} from "../../compiler/tree.ts";
 import { EvaluationError } from "../../engine/errors.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import { type PrintedValue, parseState, showValue } from "../../engine/printed-value.ts";
@@ -20,6 +25,8 @@ import { engineValueOf } from "../../engine/read-value.ts";
 import * as R from "../../engine/runtime.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { SetValue, Value } from "../../engine/values.ts";
+import { FIRST_VARIABLES } from "../counterexample.ts";
+import { isNamedNext, nameActions, nameInnerActions } from "../name-actions.ts";
 import { isRealState } from "../real-state.ts";
 import type { PrintedState } from "../tlc-report.ts";
 
@@ -36,41 +43,86 @@ export function recordsStep(variables: Printed): boolean {
 }
 
 /**
- * Adds the variables `step` and `sent` of MCRestricted.tla to the states. Returns null if a step is
- * not an action of Raft, or the model replaces the network.
+ * Gives each step its name. On Raft.tla, it also adds the variables `step` and `sent` of
+ * MCRestricted.tla, unless the model replaces the network.
  */
 export function nameSteps(
   printed: readonly PrintedState[],
   tree: SpecTree,
   configuration: Configuration,
-): readonly PrintedState[] | null {
+): readonly PrintedState[] {
+  const named = nameActions(printed, tree, configuration);
   const replacesNetwork = configuration.overrides.some(({ name }) =>
     /^(Send|CanReceive)$/.test(name),
   );
-  if (replacesNetwork) return null;
-  const steps = new StepFinder(tree, configuration);
-  let before: State | null = null;
-  const named: PrintedState[] = [];
-  for (const state of printed) {
-    if (!isRealState(state)) {
-      named.push(state);
-      continue;
-    }
-    const after = steps.stateOf(state.text);
-    const step = before === null ? INITIAL : steps.between(before, after);
-    if (step === null) return null;
-    named.push({
-      ...state,
-      text: `${state.text}\n/\\ step = ${step.step}\n/\\ sent = ${step.sent}`,
-    });
-    before = after;
+  try {
+    if (replacesNetwork || !hasRaftVariables(parseState(printed[0]?.text ?? ""))) return named;
+    return addRaftSteps(named, tree, configuration);
+  } catch {
+    // Our compiler does not support all specs that TLC does. Their counterexample is still valid.
+    return named;
   }
-  return named;
+}
+
+/**
+ * A step is shown as an action of Raft only if its definition calls that action. An equal effect is not
+ * enough: a step that changes only the user's own variable looks like the restart of a follower.
+ */
+function addRaftSteps(
+  printed: readonly PrintedState[],
+  tree: SpecTree,
+  configuration: Configuration,
+): readonly PrintedState[] {
+  const listCalled = (name: string | null) => listCalledBy(name ?? "", tree, configuration);
+  const callsNext = ({ action }: PrintedState) => listCalled(action)?.includes("Next") === true;
+  const inner = nameInnerActions(printed, tree, configuration, callsNext);
+  const steps = new StepFinder(tree, configuration);
+  const states = printed.filter(isRealState).map(({ text }) => steps.stateOf(text));
+
+  const describe = (index: number): StepText => {
+    const [before, after] = [states[index - 1], states[index] as State];
+    if (before === undefined) return INITIAL;
+    const name = inner[index]?.action ?? null;
+    const called = listCalled(name);
+    const actions = MODULE.Raft.actions.filter((action) => called?.includes(action) ?? true);
+    const taken = steps.between(before, after, actions);
+    if (taken !== null) return taken;
+
+    const alike = steps.between(before, after, MODULE.Raft.actions);
+    return { ...(alike ?? { step: '[action |-> "Other"]', sent: "{}" }), shownAs: name ?? "Next" };
+  };
+  return printed.map((state, index) => {
+    if (!isRealState(state)) return state;
+    const { step, sent, shownAs } = describe(index);
+    const text = `${state.text}\n/\\ step = ${step}\n/\\ sent = ${sent}`;
+    const module = definitionsByName(tree).get(state.action ?? "")?.place.module ?? "Raft";
+    return {
+      ...state,
+      text,
+      ...(shownAs && { shownAs }),
+      isOwnAction: module !== "Raft" && !isNamedNext(state),
+    };
+  });
+}
+
+/** A definition, those that it calls, and those that it replaces. Null for an unknown name. */
+function listCalledBy(name: string, tree: SpecTree, { overrides }: Configuration): string[] | null {
+  const byName = definitionsByName(tree);
+  const definition =
+    byName.get(name) ?? [...tree.definitions.values()].find((each) => each.name === name);
+  if (definition === undefined) return null;
+  const replace = (each: Definition) =>
+    byName.get(overrides.find((it) => it.name === each.name)?.target ?? "") ?? each;
+  const called = reachDefinitions(tree, [replace(definition).body], replace);
+  const replaced = overrides.filter(({ target }) => target === name);
+  return [definition, ...called, ...replaced].map((each) => each.name);
 }
 
 interface StepText {
   readonly step: string;
   readonly sent: string;
+  /** The name of a step of the user's. `step` then only says how the core can replay it. */
+  readonly shownAs?: string;
 }
 
 const INITIAL: StepText = { step: '[action |-> "Init"]', sent: "{}" };
@@ -117,9 +169,9 @@ class StepFinder {
     return Object.fromEntries(values);
   }
 
-  /** The first action that leads from one state to the other. */
-  between(before: State, after: State): StepText | null {
-    for (const action of MODULE.Raft.actions) {
+  /** The first of the actions that leads from one state to the other. */
+  between(before: State, after: State, actions: readonly ActionName[]): StepText | null {
+    for (const action of actions) {
       for (const server of elements(R.domain(before.role as Value))) {
         for (const operands of this.#operandsOf(action, server, before, after)) {
           const sent = this.#take(action, server, operands, before, after);
@@ -177,7 +229,7 @@ class StepFinder {
     // These are only guesses, and `#take` tests each. An action with a new kind of parameter needs
     // a case here.
     if (receives !== null) {
-      for (const each of elements(before.messages as Value)) yield { fields: {}, message: each };
+      for (const each of listReceivable(before, after)) yield { fields: {}, message: each };
     } else if (parameters.includes("command")) {
       // If the action took a command, it has appended it. So the last entry has the only candidate.
       const last = length === 0 ? null : R.apply(R.apply(after.log as Value, server), length);
@@ -213,6 +265,14 @@ class StepFinder {
     });
     return `[${written.join(", ")}]`;
   }
+}
+
+/** All ignored messages have the same effect. MCFirst.tla shows which one has arrived. */
+function listReceivable(before: State, after: State): readonly Value[] {
+  const isFirst = FIRST_VARIABLES.every((name) => name in before);
+  const isDelivery = isFirst && R.equal(before.left as Value, after.left as Value);
+  if (!isDelivery) return elements(before.messages as Value);
+  return elements(R.difference(before.inFlight as Value, after.inFlight as Value));
 }
 
 const COMMAND = R.fieldName("command");

@@ -1,0 +1,82 @@
+/** `lockstep model First` in a clone with an edited Raft.tla. Small budgets keep it quick. */
+import { beforeEach, expect, test } from "vitest";
+import { useCopiedClone } from "../../tools/copied-clone.ts";
+
+const { edit, lockstep } = useCopiedClone();
+const runModel = (name: string) => lockstep(`model ${name} --engine compiled --workers 1`);
+
+beforeEach(() => {
+  edit("spec/MCFirst.tla", /^Budgets ==\n(?: .*\n)+/m, "Budgets == {Budget(1, 1, 1, 1)}\n");
+  edit(
+    "spec/MCFirstFour.tla",
+    /^FourBudgets ==\n(?: .*\n)+/m,
+    "FourBudgets == {Budget(1, 1, 1, 1)}\n",
+  );
+  edit("spec/MCFirstFive.tla", /^Plan == <<[^>]*/m, 'Plan == <<"timeouts", "surprises"');
+});
+
+function addAction(formula: string): void {
+  edit("spec/Raft.tla", /^Next ==\n.*\n/m, `Mine(s) == ${formula}\n\n$&    \\/ Mine(s)\n`);
+}
+
+test("a safe edit of a restart passes all three models, with other counts", async () => {
+  edit("spec/Raft.tla", "[commitIndex EXCEPT ![s] = 0]", "commitIndex");
+
+  const { exitCode, stdout } = await runModel("First");
+
+  expect(stdout.match(/\w+(?=: every property holds)/g)).toEqual([
+    "First",
+    "FirstFour",
+    "FirstFive",
+  ]);
+  expect(exitCode).toBe(0);
+  expect((await runModel("Plain")).stdout).toContain("no property is violated");
+});
+
+test("a state machine may survive a restart, and the edit of TypeOK gets a warning", async () => {
+  edit("spec/Raft.tla", "[lastApplied EXCEPT ![s] = 0]", "lastApplied");
+  edit("spec/Raft.tla", "\\in 0 .. commitIndex[s]", "\\in Nat");
+
+  const { exitCode, stdout } = await runModel("FirstFour");
+
+  expect(stdout).toContain("Warning: ServerTypeOKButEntries");
+  expect(exitCode).toBe(0);
+});
+
+test.each(["compiled", "tlc"])(
+  "a new action that goes back is no restart, and %s names it",
+  async (engine) => {
+    addAction(`lastApplied' = [lastApplied EXCEPT ![s] = 0] /\\ Send({}) /\\
+    UNCHANGED <<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>`);
+
+    const { exitCode, stdout } = await lockstep(`model First --engine ${engine} --workers 1`);
+
+    expect(stdout).toContain("LastAppliedGrows is violated");
+    expect(stdout).toContain("BecomeLeader(server = s1), in React\n");
+    expect(stdout).toContain("  Mine, in Surprise\n");
+    expect(stdout).not.toMatch(/inFlight|FirstFour/);
+    expect(exitCode).toBe(1);
+
+    const [, advice] = /npx lockstep model First(.*--only-harm)/.exec(stdout) ?? [];
+    const harm = await lockstep(`model FirstFive${advice}`);
+    expect(harm.stdout).toMatch(
+      /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly\n/,
+    );
+    expect(harm.stderr).toContain("That does not make an edit safe");
+  },
+);
+
+test("a new action that is never taken does not pass", async () => {
+  addAction("currentTerm[s] = 9 /\\ Lead(s)");
+
+  const { exitCode, stdout } = await runModel("First");
+
+  expect(stdout.match(/the action \w+ was never taken/g)).toEqual([
+    "the action Mine was never taken",
+  ]);
+  expect(exitCode).toBe(1);
+});
+
+test.each(["ForgetVoteIsFree", "Leases"])("--only-harm rejects the model %s", async (name) => {
+  expect(await runModel(`${name} --only-harm`)).toMatchObject({ exitCode: 2 });
+});
