@@ -410,10 +410,14 @@ func (w *WireTrace) Restarted(server interface{}) (Life, error) {
 func (w *WireTrace) Close() error { return w.trace.Close() }
 
 func (w *WireTrace) log(server interface{}, event string, encode func() (interface{}, error)) error {
+	life, isLife := server.(Life)
+	name := life.server
+	if !isLife {
+		name = fmt.Sprint(server)
+	}
 	w.trace.mutex.Lock()
 	defer w.trace.mutex.Unlock()
-	name := fmt.Sprint(server)
-	if life, isLife := server.(Life); isLife && life.number != w.lives[name] {
+	if isLife && life.number != w.lives[name] {
 		return ErrOldLife
 	}
 	if w.trace.restarted[name] {
@@ -433,7 +437,7 @@ func (w *WireTrace) log(server interface{}, event string, encode func() (interfa
 
 func (w *WireTrace) write(server, event string, value interface{}) error {
 	w.lines[server]++
-	line, _ := appendJSON(append(w.line[:0], `{"server":`...), server)
+	line := appendString(append(w.line[:0], `{"server":`...), server)
 	line = strconv.AppendInt(append(line, `,"seq":`...), int64(w.lines[server]), 10)
 	line, err := appendJSON(append(line, `,"`+event+`":`...), value)
 	if err == nil {
@@ -454,11 +458,9 @@ func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
 	case uint64:
 		return strconv.AppendUint(text, value, 10), nil
 	case string:
-		if strings.IndexFunc(value, needsEscape) < 0 {
-			return append(append(append(text, '"'), value...), '"'), nil
-		}
+		return appendString(text, value), nil
 	case encoded:
-		names := make([]string, 0, len(value))
+		names := make([]string, 0, 16)
 		for name := range value {
 			names = append(names, name)
 		}
@@ -468,7 +470,7 @@ func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
 			if i > 0 {
 				text = append(text, ',')
 			}
-			text, _ = appendJSON(text, names[i])
+			text = appendString(text, names[i])
 			text, err = appendJSON(append(text, ':'), value[names[i]])
 		}
 		return append(text, '}'), err
@@ -477,8 +479,14 @@ func appendJSON(text []byte, value interface{}) (_ []byte, err error) {
 	return append(text, whole...), err
 }
 
-func needsEscape(letter rune) bool {
-	return letter < ' ' || letter > '~' || letter == '"' || letter == '\\' || letter == '<' || letter == '>' || letter == '&'
+func appendString(text []byte, value string) []byte {
+	for i := 0; i < len(value); i++ {
+		if c := value[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
+			quoted, _ := json.Marshal(value)
+			return append(text, quoted...)
+		}
+	}
+	return append(append(append(text, '"'), value...), '"')
 }
 
 func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{}, error) {

@@ -13,6 +13,7 @@ import (
 	"io"
 	"io/ioutil"
 	"reflect"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -100,12 +101,15 @@ func hashicorpFields(message interface{}) encoded {
 	case *raft.RequestPreVoteResponse:
 		return encoded{"type": "PreVoteResponse", "term": m.Term, "voteGranted": m.Granted}
 	case *raft.AppendEntriesRequest:
-		entries := []encoded{}
-		for _, entry := range m.Entries {
-			entries = append(entries, hashicorpEntry(entry))
+		entries := append(make([]byte, 0, 2+48*len(m.Entries)), '[')
+		for position, entry := range m.Entries {
+			if position > 0 {
+				entries = append(entries, ',')
+			}
+			entries = appendEntry(entries, entry)
 		}
 		return encoded{
-			"type": "AppendEntriesRequest", "term": m.Term, "entries": entries,
+			"type": "AppendEntriesRequest", "term": m.Term, "entries": jsonText(append(entries, ']')),
 			"prevLogIndex": m.PrevLogEntry, "prevLogTerm": m.PrevLogTerm, "leaderCommit": m.LeaderCommitIndex,
 		}
 	case *raft.AppendEntriesResponse:
@@ -118,17 +122,23 @@ func hashicorpFields(message interface{}) encoded {
 	return encoded{"type": reflect.TypeOf(message).Elem().Name()}
 }
 
-func hashicorpEntry(entry *raft.Log) encoded {
-	fields := encoded{"term": entry.Term, "command": nil}
-	switch entry.Type {
-	case raft.LogCommand:
-		fields["command"] = wholeText(string(entry.Data))
-	default:
-		if members := membersOf(entry); members != nil {
-			fields["configuration"] = encodeMembers(members)
-		}
+func appendEntry(text []byte, entry *raft.Log) []byte {
+	if entry.Type == raft.LogCommand {
+		return appendCommand(text, entry, "term", entry.Term)
 	}
-	return fields
+	fields := encoded{"term": entry.Term, "command": nil}
+	if members := membersOf(entry); members != nil {
+		fields["configuration"] = encodeMembers(members)
+	}
+	text, _ = appendJSON(text, fields)
+	return text
+}
+
+// appendCommand writes a command with one number. Most of a trace is these, so it builds no map.
+func appendCommand(text []byte, entry *raft.Log, field string, number uint64) []byte {
+	text, _ = appendJSON(append(text, `{"command":`...), wholeText(string(entry.Data)))
+	text = append(appendString(append(text, ','), field), ':')
+	return append(strconv.AppendUint(text, number, 10), '}')
 }
 
 // membersOf gives nil for an entry that does not change the members.
@@ -238,8 +248,11 @@ func (t preVotingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddre
 const pipelineLength = 8
 
 // AppendEntriesPipeline makes a call of each request. Only under faults may they overtake each other.
-// They always end in order.
+// They always end in order. With Record and no faults, the transport's own pipeline is used.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	if network := t.node.network; network.recording != nil && !network.hasFaults() {
+		return t.openLoggedPipeline(id, to)
+	}
 	p := &pipeline{ended: make(chan raft.AppendFuture), closed: make(chan struct{}), previous: make(chan struct{})}
 	p.send = func(call *pipelined) error { return t.AppendEntries(id, to, call.request, call.response) }
 	p.inFlight = make(chan struct{}, pipelineLength)
@@ -280,10 +293,10 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	p.lastCall = call.done
 	go func() {
 		defer close(taken)
-		if !p.network.hasFaults() {
-			<-lastCall
+		call.err = raft.ErrPipelineShutdown
+		if p.network.hasFaults() || p.isOpenAfter(lastCall) {
+			call.err = p.send(call)
 		}
-		call.err = p.send(call)
 		close(call.done)
 		<-p.inFlight
 		<-previous
@@ -293,6 +306,17 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 		}
 	}()
 	return call, nil
+}
+
+// isOpenAfter waits for a call. The requests of a closed pipeline would arrive behind those of the next one.
+func (p *pipeline) isOpenAfter(call chan struct{}) bool {
+	<-call
+	select {
+	case <-p.closed:
+		return false
+	default:
+		return true
+	}
 }
 
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.ended }
@@ -311,6 +335,83 @@ func (p *pipelined) Error() error {
 	return p.err
 }
 
+// loggedPipeline keeps the timing of the transport's own pipeline, on which tests with short limits depend.
+type loggedPipeline struct {
+	inner    raft.AppendPipeline
+	node     *Node
+	peer     string
+	underWay sync.Map // by each request, its receipt
+	ended    chan raft.AppendFuture
+	closed   chan struct{}
+	closing  sync.Once
+}
+
+type receipt struct {
+	id       int64
+	receiver *Node
+}
+
+func (t *transport) openLoggedPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	inner, err := t.Transport.AppendEntriesPipeline(id, to)
+	if err != nil {
+		return nil, err
+	}
+	p := &loggedPipeline{inner: inner, node: t.node, peer: string(id), ended: make(chan raft.AppendFuture, pipelineLength), closed: make(chan struct{})}
+	go p.passReplies()
+	return p, nil
+}
+
+// AppendEntries fails once faults have begun. The library then opens a new pipeline, which has them.
+func (p *loggedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	n, from, request := p.node.network, p.node.life.server, hashicorpFields(args)
+	id, _, _ := n.plan(from, request)
+	text, receiver := n.textOf(request, from, p.peer, id), n.register(p.peer)
+	if n.hasFaults() || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
+		return nil, raft.ErrPipelineShutdown
+	}
+	p.underWay.Store(args, receipt{id, receiver})
+	return p.inner.AppendEntries(args, resp)
+}
+
+func (p *loggedPipeline) passReplies() {
+	for results := p.inner.Consumer(); ; {
+		select {
+		case result, isOpen := <-results:
+			if !isOpen {
+				return
+			}
+			if !p.logReply(result) {
+				// The library looks only at the response, and must not count one that the trace lacks.
+				*result.Response() = raft.AppendEntriesResponse{}
+			}
+			select {
+			case p.ended <- result:
+			case <-p.closed:
+			}
+		case <-p.closed:
+			return
+		}
+	}
+}
+
+func (p *loggedPipeline) logReply(result raft.AppendFuture) bool {
+	stored, _ := p.underWay.LoadAndDelete(result.Request())
+	request, isKnown := stored.(receipt)
+	if !isKnown || result.Error() != nil {
+		return false
+	}
+	from := p.node.life.server
+	text := p.node.network.textOf(hashicorpFields(result.Response()), p.peer, from, request.id)
+	return request.receiver.logText("sent", from, text) && p.node.logText("received", p.peer, text)
+}
+
+func (p *loggedPipeline) Consumer() <-chan raft.AppendFuture { return p.ended }
+
+func (p *loggedPipeline) Close() error {
+	p.closing.Do(func() { close(p.closed) })
+	return p.inner.Close()
+}
+
 type stateMachine struct {
 	raft.FSM
 	node *Node
@@ -319,7 +420,7 @@ type stateMachine struct {
 func (m stateMachine) log(entries ...*raft.Log) {
 	for _, entry := range entries {
 		if entry.Type == raft.LogCommand {
-			m.node.Applied(entry.Index, string(entry.Data))
+			m.node.logText("applied", m.node.life.server, appendCommand(make([]byte, 0, 64), entry, "index", entry.Index))
 		}
 	}
 }

@@ -310,7 +310,7 @@ func (node *Node) exchange(peer string, request encoded, args, reply interface{}
 	n, from := node.network, node.life.server
 	id, copies, patience := n.plan(from, request)
 	text := n.textOf(request, from, peer, id)
-	if !node.logMessage("sent", peer, text) {
+	if !node.logText("sent", peer, text) {
 		// A stopped server may retry in a loop.
 		time.Sleep(10 * time.Millisecond)
 		return errNoReply
@@ -342,7 +342,7 @@ func (node *Node) exchange(peer string, request encoded, args, reply interface{}
 		case first := <-outcomes:
 			if first.err != nil {
 				err = first.err
-			} else if node.logMessage("received", peer, first.text) {
+			} else if node.logText("received", peer, first.text) {
 				reflect.ValueOf(reply).Elem().Set(first.reply.Elem())
 				return nil
 			}
@@ -375,7 +375,7 @@ func (n *Network) roundTrip(from, to string, id int64, request jsonText, deliver
 	}
 	receiver := n.register(to)
 	isListed := n.recording != nil || contains(n.servers, to) || n.started(to) != nil
-	if isListed && !receiver.logMessage("received", from, request) {
+	if isListed && !receiver.logText("received", from, request) {
 		n.sleep(10 * time.Millisecond)
 		return nil, errNoReply
 	}
@@ -389,7 +389,7 @@ func (n *Network) roundTrip(from, to string, id int64, request jsonText, deliver
 	// If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is
 	// lost.
 	response := n.textOf(fields, to, from, id)
-	if !receiver.logMessage("sent", from, response) || !n.travel(to, from) {
+	if !receiver.logText("sent", from, response) || !n.travel(to, from) {
 		return nil, errNoReply
 	}
 	return response, nil
@@ -532,13 +532,16 @@ func (n *Network) encode(server string, message interface{}) encoded {
 	return fields
 }
 
-func (node *Node) logMessage(event, peer string, text jsonText) bool {
+// logText writes a line whose value is encoded already. The peer is the server itself if it is no message.
+func (node *Node) logText(event, peer string, text jsonText) bool {
+	// To allocate under the lock of the trace would hold up all servers.
+	var life, value interface{} = node.life, text
 	return node.log(func(trace *WireTrace) error {
-		return trace.log(node.life, event, func() (interface{}, error) {
-			if recording := node.network.recording; recording != nil {
+		return trace.log(life, event, func() (interface{}, error) {
+			if recording := node.network.recording; recording != nil && peer != node.life.server {
 				recording.last().join(node.life.server, peer)
 			}
-			return text, nil
+			return value, nil
 		})
 	})
 }
@@ -591,6 +594,9 @@ func deepCopy(value reflect.Value) reflect.Value {
 }
 
 // The rest of this file is for tests that were not written for the wrapper.
+
+// All servers wait while the buffer is written, so it has room for all lines of most tests.
+const recordingBuffer = 8 << 20
 
 // recorded has the network of each running test.
 var recorded = struct {
@@ -646,7 +652,7 @@ func startRecording(test NetworkTest, more []Header) (*Network, error) {
 	}
 	file := trace.trace.file
 	network := NewNetwork(trace)
-	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, 1<<16), more: more}
+	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, recordingBuffer), more: more}
 	network.recording.parts = []*part{{links: map[string]string{}}}
 	trace.out = network.recording
 	// The headers come last. If the process dies first, the check asks about this file.
@@ -803,7 +809,7 @@ func (r *recording) header(number int, cluster []string) Header {
 func copyLines(out io.Writer, lines io.Reader, cluster []string) error {
 	var prefixes [][]byte
 	for _, server := range cluster {
-		prefix, _ := appendJSON([]byte(`{"server":`), server)
+		prefix := appendString([]byte(`{"server":`), server)
 		prefixes = append(prefixes, prefix)
 	}
 	for in := bufio.NewReaderSize(lines, 1<<16); ; {

@@ -74,7 +74,7 @@ describe("the page's test", { timeout: 900_000 }, () => {
   });
 });
 
-test("the wrapper for hashicorp/raft adds no interface to a state machine", () => {
+test("the wrapper for hashicorp/raft adds no interface, and keeps the order of a pipeline", () => {
   const folder = join(hashicorpWithLoggers(newFolder()).source, "rafttrace");
   const file = "hashicorp-interfaces_test.go";
   cpSync(join(import.meta.dirname, file), join(folder, file));
