@@ -6,8 +6,8 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "n
 import { runInNewContext } from "node:vm";
 
 const MIB = 1024 * 1024;
-/** Above this share of the heap, garbage is collected. */
-const COLLECT_ABOVE = 0.85;
+/** Above this share of the heap, garbage is collected. V8 gives up if 0.8 stays in use for a while. */
+const COLLECT_ABOVE = 0.79;
 /** If more than this share is still used after that, the heap counts as full. */
 const FULL_ABOVE = 0.75;
 

@@ -1,6 +1,5 @@
 /** Checks a handler trace, or a trace of etcd's raft, while its lines are read. */
 
-import { withCommas } from "../../src/support/counted.ts";
 import { requireHeap } from "../../src/support/heap.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
@@ -18,7 +17,6 @@ import { CallReader } from "../read/handlers/read-call.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { Certifier, type Pass } from "../search/certifier.ts";
-import { LONG_TRACE, type OnStage } from "../search/feed.ts";
 import { Receipts } from "../search/safe-raft/forgetting.ts";
 import { MAX_INITIAL_INDEX } from "../search/safe-raft/start.ts";
 
@@ -61,7 +59,6 @@ export function* checkCalls(
   sections: readonly Section[],
   options: Omit<AnswerCheckOptions, "name"> & {
     readonly from?: "etcd-raft" | undefined;
-    readonly onStage?: OnStage | undefined;
   },
   pass?: Pass,
 ): Work<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
@@ -99,8 +96,6 @@ export function* checkCalls(
         const calls = yield* receive(batch);
         memory.beforeAdmitting(calls);
         certifier?.admit(calls);
-        if (!certifier && checker.calls >= LONG_TRACE)
-          options.onStage?.(() => `checked ${withCommas(checker.calls)} lines by the rules alone`);
         // `admit` registers every line, and returns false for an initial state.
         yield calls.filter((call) => checker.admit(call));
       }

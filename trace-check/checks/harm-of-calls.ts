@@ -110,6 +110,7 @@ function* findHarm(
     if (reached?.violation.property === "AppliedInOrder") return reached;
   }
 
+  if (!first.hasClients) return null;
   const hasTime = sections.length === 1 && (yield* isInterleaved(sections[0] as Section));
   const { reached } = yield* run({ keepsRequests: true, hasTime });
   return reached && keepHarmToClient(reached);
@@ -143,7 +144,7 @@ function* runPass(
   view: View,
   indexing: Indexing,
   { known, keepsRequests = false, hasTime = false }: Pass,
-): Work<{ reached: Reached | null; invariants: InvariantChecker }> {
+): Work<{ reached: Reached | null; invariants: InvariantChecker; hasClients: boolean }> {
   const header = readHandlerHeader(sections[0]?.header.value);
   const invariants = new InvariantChecker(header, indexing, undefined, known);
   const order = new SendsFirst(sections.length === 1);
@@ -163,7 +164,9 @@ function* runPass(
     ...(omissions?.applied.areLow && { applied: undefined }),
     ...((omissions?.answered.areLow || omissions?.lastApplied.isLow) && { answered: undefined }),
   };
+  const isAllKnown = !hasOtherRequests && Object.keys(withoutLowIndexes).length === 0;
   const allowForOmissions = (logged: Call): Call => {
+    if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {
       ...logged,
@@ -175,9 +178,11 @@ function* runPass(
   };
 
   let violation: Violation | null = null;
+  let hasClients = false;
   const counts = new CallCounts();
   const files = sections.map((section) => readCalls(section, indexing));
   yield* mergeStreams(files, new CausalOrder<ReadCall>(hasTime ? AS_LOGGED : order), (read) => {
+    hasClients ||= Boolean(read.asked?.length);
     if (followsGap(read) || omissions?.handlers.mayPrecede(read)) {
       past.add(read.server);
       invariants.forget(read.server);
@@ -193,7 +198,7 @@ function* runPass(
   // What fails only at the end rests on the lack of a line. No rule was checked, so each is waived.
   const isWhole = !past.isAny && order.hasAllSends;
   violation ??= isWhole || keepsRequests ? invariants.end({ isWaived: true }) : null;
-  return { reached: violation && { violation, counts }, invariants };
+  return { reached: violation && { violation, counts }, invariants, hasClients };
 }
 
 /** The calls of a file that can be read. */
@@ -209,7 +214,7 @@ function* readCalls({ file, read }: Section, indexing: Indexing): Batches<ReadCa
     for (const { value, line } of lines) {
       for (; (invalidLines.at(-1) ?? line) < line; invalidLines.pop()) skipped++;
       try {
-        calls.push({ ...reader.read(value, line), skipped });
+        calls.push(Object.assign(reader.read(value, line), { skipped }));
       } catch (error) {
         if (!(error instanceof FormatError)) throw error;
         skipped++;

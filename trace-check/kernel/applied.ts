@@ -5,7 +5,7 @@ import type { Host } from "./host.ts";
 import { natural } from "./json.ts";
 import type { Line } from "./read-line.ts";
 import { leaveUnreadIfLower } from "./state.ts";
-import { reject } from "./verdict.ts";
+import { LASTING, reject } from "./verdict.ts";
 
 /** @param indexes the certificate's indexes for the applied values, if the line has none */
 export function compareApplied(
@@ -85,5 +85,6 @@ export function requireWholeSnapshots(
   Object.assign(place, { file: early.file, line: early.earlySnapshotLine });
   reject(
     `a snapshot covers entry ${early.machine.notInSnapshot}, which its state machine had not applied`,
+    LASTING,
   );
 }

@@ -8,7 +8,7 @@ import type { Mapping } from "./mapping.ts";
 import { type Entry, makeVoters, readEntry, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { fieldOf, itemsOf, type Spec, termOf, type Value } from "./spec.ts";
-import { need, needSame, reject } from "./verdict.ts";
+import { LASTING, need, needSame, reject } from "./verdict.ts";
 
 /** What all comparisons need. */
 export interface Context {
@@ -216,7 +216,7 @@ export class Entries {
     const content = this.contentOf(entry);
     content.isSkipped = true;
     if (content.firstLogged === undefined ? content.isApplied : !this.isEmpty(entry))
-      reject(`the state machine did not get entry ${index} in its turn`);
+      reject(`the state machine did not get entry ${index} in its turn`, LASTING);
   }
 
   /** A server has applied this index. Each uncounted entry before it must be empty. */

@@ -16,7 +16,7 @@ import type { Reader } from "./reader.ts";
 import { Recent } from "./recent.ts";
 import { toKey } from "./same-message.ts";
 import type { SpecMessage } from "./spec-message.ts";
-import { need } from "./verdict.ts";
+import { LASTING, need } from "./verdict.ts";
 
 /** A reply finds its request among at least this many of the last ids. */
 const KEPT_IDS = 4096;
@@ -104,7 +104,11 @@ class Server {
     const ends = requests.map(({ end }) => end);
     const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : undefined);
     this.promise(term, index ?? 0);
-    need(!this.ceiling.excludes(index ?? this.lowestEnds?.get(term) ?? 0, term), LACKS_ENTRY);
+    need(
+      !this.ceiling.excludes(index ?? this.lowestEnds?.get(term) ?? 0, term),
+      LACKS_ENTRY,
+      LASTING,
+    );
   }
 }
 
@@ -179,7 +183,7 @@ export class Losses {
     if (kind === "Ack" && message.isPositive) server.acknowledge(message);
     // A leader may write entries, and never send them.
     if (kind === "Ask" && this.#terms.get(indexTerm)?.leader !== from)
-      need(!server.ceiling.excludes(index, term - 1, { isOwnLog: true }), LACKS_ENTRY);
+      need(!server.ceiling.excludes(index, term - 1, { isOwnLog: true }), LACKS_ENTRY, LASTING);
     if (kind === "Entries" || kind === "Commit") server.ceiling.grant(index + count, term);
     if (kind !== "Entries") return;
     this.#readLeaderLog(message);

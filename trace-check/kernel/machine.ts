@@ -4,7 +4,7 @@ import type { Context, Entries } from "./entries.ts";
 import { isSame } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
 import type { Spec, Value } from "./spec.ts";
-import { reject } from "./verdict.ts";
+import { LASTING, reject } from "./verdict.ts";
 
 /** A retry comes at most this many entries after the attempt before it. */
 const MAX_RETRY_DISTANCE = 1000;
@@ -249,7 +249,10 @@ export class StateMachine {
   #skipTo(end: number): void {
     for (let index = end; !this.#mayHold(index); index--) {
       if (index === 0)
-        reject(`the state machine goes back to entry ${end} without a restart or a snapshot`);
+        reject(
+          `the state machine goes back to entry ${end} without a restart or a snapshot`,
+          LASTING,
+        );
       const entry = this.#spec.entry(this.#server, index);
       const isEmpty = this.#entries.isEmpty(entry);
       if (this.#mayBeLost(entry, index)) continue;

@@ -6,7 +6,7 @@
 import type { Lines, Place } from "./lines.ts";
 import type { Line } from "./read-line.ts";
 import type { Spec } from "./spec.ts";
-import { need } from "./verdict.ts";
+import { LASTING, need } from "./verdict.ts";
 
 interface Term {
   /** The most that is committed, by the lines of its leader. Undefined before the first of them. */
@@ -61,7 +61,11 @@ export class ShownCommits {
     } of this.#terms.values()) {
       if (limit === undefined) continue;
       if (first) Object.assign(this.#lines.place, { file: first.file, line: first.line });
-      need(first === undefined, "this line takes more for committed than its leader shows");
+      need(
+        first === undefined,
+        "this line takes more for committed than its leader shows",
+        LASTING,
+      );
     }
   }
 

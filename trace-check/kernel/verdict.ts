@@ -62,16 +62,23 @@ export type Verdict = Certified | NotCertified;
 /** The kernel rejects the certificate. The message is the reason. */
 export class Rejection extends Error {
   override name = "Rejection";
+  isLasting = false;
 }
 
+/**
+ * Marks a rejection that no forgotten message can have caused. It only saves the search another pass
+ * over a long trace.
+ */
+export const LASTING = { isLasting: true } as const;
+
 /** Rejects the certificate. */
-export function reject(reason: string): never {
-  throw new Rejection(reason);
+export function reject(reason: string, mark?: typeof LASTING): never {
+  throw Object.assign(new Rejection(reason), mark);
 }
 
 /** Rejects the certificate unless the condition holds. */
-export function need(condition: boolean, reason: string): asserts condition {
-  if (!condition) reject(reason);
+export function need(condition: boolean, reason: string, mark?: typeof LASTING): asserts condition {
+  if (!condition) reject(reason, mark);
 }
 
 /** Rejects the certificate unless a logged value equals the spec's value. */

@@ -21,6 +21,8 @@ const MOVES_PER_VALUE = 30;
  */
 export class Kernel {
   rejection: NotCertified | undefined;
+  /** Whether that rejection is marked as LASTING. */
+  isLasting = false;
   lines!: Lines;
   #replay!: Replay;
   #moves = 0;
@@ -77,6 +79,7 @@ export class Kernel {
           ? error.message
           : `the certificate is damaged (${error})`;
       this.rejection = { isCertified: false, ...this.#place, reason };
+      this.isLasting = error instanceof Rejection && error.isLasting;
     }
     return undefined;
   }

@@ -6,6 +6,7 @@ import type { minimiseCalls } from "../report/explain/calls/minimise.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
+import type { OnStage } from "../search/feed.ts";
 import type { Engine, Verdict } from "../search/steps/engine.ts";
 import type { ConformanceOptions } from "./executions.ts";
 
@@ -31,7 +32,7 @@ export interface CheckOptions extends ConformanceOptions {
   /** Gets the lines of each certificate that the kernel has accepted. A step trace needs none. */
   readonly onCertificate?: (lines: Iterable<string>) => void;
   /** Is called often inside a trace. `text` says how far the check is. */
-  readonly onStage?: (text: () => string) => void;
+  readonly onStage?: OnStage;
   /** Is called after each trace, with the totals so far. */
   readonly onProgress?: (traces: number, events: number) => void;
 }

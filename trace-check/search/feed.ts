@@ -1,5 +1,3 @@
-/** Gives the kernel the same parsed lines that the rules read. A pass trusts it to leave none out. */
-import { withCommas } from "../../src/support/counted.ts";
 import type { Certificate, MessageName, Move, Reading } from "../kernel/certificate.ts";
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
@@ -15,10 +13,10 @@ export interface Certification {
   readonly certificate: Certificate | null;
 }
 
-/** Gets what the check of a long trace is doing. */
-export type OnStage = (text: () => string) => void;
+/** Gets what the check of a trace is doing. It is called very often. */
+export type OnStage = (text: () => string, trace?: { readonly isLong: boolean }) => void;
 
-/** A trace with fewer lines shows no progress of its own. */
+/** From this many lines on, memory matters more than the time for collecting garbage. */
 export const LONG_TRACE = 50_000;
 
 /** Lines of one section. Their positions count from `first`. */
@@ -69,13 +67,11 @@ export class Feed {
   readonly #batches: Batch[] = [];
   #endedSections = 0;
 
-  constructor(sections: readonly Section[], add: Kernel["add"], onStage?: OnStage) {
+  constructor(sections: readonly Section[], add: Kernel["add"]) {
     const take = (section: number, lines: readonly ParsedLine[]) => {
       add(section, lines, this.count);
       if (lines.length > 0) this.#batches.push({ section, first: this.count, count: lines.length });
       this.count += lines.length;
-      if (this.count >= LONG_TRACE)
-        onStage?.(() => `${sections[section]?.file}: read ${withCommas(this.count)} lines`);
     };
     const end = () => this.#endedSections++;
     this.sections = sections.map((section, number) => {

@@ -2,6 +2,7 @@
  * The one way from the files of an execution to its verdict: read, survey, check, decide, report.
  * `verdict/decide.ts` has the table.
  */
+
 import { leaveUncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions } from "../checks/checked.ts";
 import { checkHarm, checkInHindsight, checkRules, tryNumberings } from "../checks/checks.ts";
@@ -17,6 +18,7 @@ import { surveyOmissions } from "../survey/omissions.ts";
 import { decide } from "../verdict/decide.ts";
 import { isAccusation, weigh } from "../verdict/findings.ts";
 import { type Outcome, report } from "./outcome.ts";
+import { Progress } from "./progress.ts";
 import { type CommandOptions, writeInOneLine } from "./questions.ts";
 
 /**
@@ -28,13 +30,14 @@ export function* checkExecution(
   logged: readonly Section[],
   options: ChecksOptions & CommandOptions,
 ): Work<Outcome> {
-  const { decision, names, checked } = yield* decideExecution(logged, options);
+  const { decision, names, checked, progress } = yield* decideExecution(logged, options);
   const { sections, unconfirmed } = names;
 
   // Report. Without a certificate, it names the line after the longest beginning that has one.
   const certify = function* (some: readonly Section[]) {
     return (yield* checkLines(some, { ...options, skipsHarm: true, omitsNothing: true })).part;
   };
+  progress.begin("finding the lines for the report");
   let { part } = checked;
   if (unconfirmed) part = leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options));
   else if (decision.verdict === "UNCERTIFIED" && options.from === undefined)
@@ -47,10 +50,12 @@ export function* decideExecution(
   logged: readonly Section[],
   options: ChecksOptions & CommandOptions,
 ) {
+  const progress = new Progress(logged, options.onStage);
+
   // The survey tries mappings. The check of the one that it chooses is not made again.
   const tried = new WeakMap<readonly Section[], Checked>();
   const probe: Probe = function* (sections, effort) {
-    const checked = yield* checkLines(sections, { ...options, ...effort });
+    const checked = yield* checkLines(sections, { ...options, ...effort }, progress);
     if (!effort.skipsHarm) tried.set(sections, checked);
     return { findings: checked.findings, stuck: checked.part.counts.uncertified?.[0] };
   };
@@ -62,25 +67,30 @@ export function* decideExecution(
   // - it needs a field that no message of its kind has, beside an unread name;
   // - it needs a misspelled entry.
   // Harm needs few names: two leaders of one term need no vote and no log.
-  const names = yield* surveyNames(logged, options, probe);
+  const names = yield* surveyNames(progress.sections, options, probe);
   const { sections, unconfirmed } = names;
 
   // Check. No certificate is sought if it would need a guess, or if an unread value may show a
   // fault. That is the usual case for a wire trace in its own names: without the guesses its fields
   // would count as 0, so it is read with those by name. If it then breaks no rule, nothing is found.
   const checked = unconfirmed
-    ? yield* checkLines(sections, { ...options, skipsCertificates: true })
-    : (tried.get(sections) ?? (yield* checkLines(sections, options)));
+    ? yield* checkLines(sections, { ...options, skipsCertificates: true }, progress)
+    : (tried.get(sections) ?? (yield* checkLines(sections, options, progress)));
 
   // Decide. An accusation that rests on an unknown is only a question.
   const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
   const decision = decide([...names.findings, ...findings]);
 
-  return { decision, names, checked };
+  return { decision, names, checked, progress };
 }
 
 /** Surveys and checks canonical lines. */
-function* checkLines(sections: readonly Section[], options: ChecksOptions & Effort): Work<Checked> {
+function* checkLines(
+  sections: readonly Section[],
+  options: ChecksOptions & Effort,
+  progress?: Progress,
+): Work<Checked> {
+  progress?.begin("surveying the lines");
   // What the lines leave open. A server may have run before its first line, or the applied commands
   // may have another form than the entries. The format of etcd's raft leaves neither open.
   const survey = options.from === undefined ? yield* surveyLines(sections, options.fromZero) : null;
@@ -91,6 +101,7 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
   // The rules end at the first line that breaks one, and need a trace without invalid lines. If
   // none is broken, the search looks for a certificate, and the kernel checks it. A rule that
   // `--allow` waives is no finding, but leaves the trace without a certificate.
+  progress?.begin("checking the lines");
   const checked = yield* checkRules(sections, {
     ...options,
     learned,
@@ -100,12 +111,17 @@ function* checkLines(sections: readonly Section[], options: ChecksOptions & Effo
   // A trace that begins with stored entries may count from 0, although it has no -1.
   const numbering = yield* tryNumberings(sections, { ...options, learned }, checked);
   if (numbering.fromZero) {
-    const again = yield* checkLines(sections, { ...options, fromZero: numbering.fromZero });
+    const again = yield* checkLines(
+      sections,
+      { ...options, fromZero: numbering.fromZero },
+      progress,
+    );
     return { ...again, notes: [...numbering.notes, ...again.notes] };
   }
 
   // Applied commands that the kernel has not compared are read again: another line may show that
   // one was wrong, or was rejected.
+  progress?.begin("looking for harm and for slips of the logger");
   const seeksHarm = survey !== null && !options.skipsHarm;
   const inHindsight = seeksHarm ? yield* checkInHindsight(sections, checked) : [];
   const found = [...checked.findings, ...inHindsight];

@@ -176,12 +176,15 @@ function stderrLines(
   return lines;
 }
 
-/** Only a long trace has stages. Their progress is printed less often, because it lasts longer. */
-function createStageReporter(io: CommandIo): (text: () => string) => void {
+/** The progress inside a trace is printed less often than the count of traces. */
+function createStageReporter(io: CommandIo): NonNullable<CheckOptions["onStage"]> {
   const report = progressReporter(io, { everySeconds: 5 * SECONDS_BETWEEN_PROGRESS });
-  let stages = 0;
-  return (text) => {
-    if (stages++ === 0) tuneForLongTrace();
+  let isTuned = false;
+  return (text, trace) => {
+    if (trace?.isLong && !isTuned) {
+      isTuned = true;
+      tuneForLongTrace();
+    }
     report(text);
   };
 }

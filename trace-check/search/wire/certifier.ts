@@ -1,8 +1,10 @@
 /** Certifies a wire trace, or a handler trace that has only messages. */
+
 import { withCommas } from "../../../src/support/counted.ts";
 import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
 import type { Numbering, Reading, Start } from "../../kernel/certificate.ts";
+import { isSame } from "../../kernel/json.ts";
 import { shorten } from "../../kernel/omitted.ts";
 import { MAX_CERTIFIED_START } from "../../kernel/start.ts";
 import type { NotCertified } from "../../kernel/verdict.ts";
@@ -36,7 +38,11 @@ export interface WireCertifierOptions {
   readonly period?: number | undefined;
 }
 
-type Attempt = Certification & { readonly hasPast: boolean };
+type Attempt = Certification & {
+  readonly hasPast: boolean;
+  /** Whether a search that forgets less would stop there too. */
+  readonly isLasting: boolean;
+};
 
 const WINDOW = 256;
 const SEARCH_BYTES_PER_LINE = 700;
@@ -59,6 +65,7 @@ export class WireCertifier {
   #feed!: Feed;
   /** Whether the kernel has taken moves. Another search then needs a new one. */
   #isUsed = false;
+  #attempts = 0;
 
   constructor(sections: readonly Section[], options: WireCertifierOptions = {}) {
     this.#source = sections;
@@ -73,11 +80,18 @@ export class WireCertifier {
       const numberings = this.#listNumberings(rules);
 
       // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
-      for (let window = this.#options.period ?? WINDOW; window < this.#feed.count; window *= 32) {
-        const result = yield* chooseBest(this.#searchEach(numberings, window, rules));
-        if (result.verdict.isCertified) return result;
+      let window = this.#options.period ?? WINDOW;
+      for (let before: Attempt | undefined; ; ) {
+        if (window >= this.#feed.count) window = Number.POSITIVE_INFINITY;
+        const best = yield* chooseBest(this.#searchEach(numberings, window, rules));
+        const { verdict, certificate, isLasting } = best;
+        if (verdict.isCertified || isLasting || !Number.isFinite(window))
+          return { verdict, certificate };
+
+        // If a far larger window has changed nothing, the next would hardly do better.
+        window *= isSame(verdict, before?.verdict) ? Number.POSITIVE_INFINITY : 32;
+        before = best;
       }
-      return yield* chooseBest(this.#searchEach(numberings, Number.POSITIVE_INFINITY, rules));
     } catch (error) {
       // No rule is broken. So whatever stops the search costs only the certificate.
       return { verdict: rejectAtHeader(this.#source, errorText(error)), certificate: null };
@@ -109,7 +123,7 @@ export class WireCertifier {
       for (const past of this.#listPasts()) {
         if (this.#isUsed) yield* this.#readAgain();
         const result = this.#search(window, { past, hasGaps, hasExcusedReceipt });
-        yield [{ ...result, hasPast: past !== undefined }];
+        yield [{ ...result, hasPast: past !== undefined, isLasting: this.#kernel.isLasting }];
       }
     }
   }
@@ -130,11 +144,7 @@ export class WireCertifier {
   #prepare(): readonly Section[] {
     this.#isUsed = false;
     this.#kernel = createKernel(this.#source, this.#reading);
-    this.#feed = new Feed(
-      this.#source,
-      (...batch) => this.#kernel.add(...batch),
-      this.#options.onStage,
-    );
+    this.#feed = new Feed(this.#source, (...batch) => this.#kernel.add(...batch));
     return this.#feed.sections;
   }
 
@@ -149,11 +159,12 @@ export class WireCertifier {
     const { lines, rejection } = kernel;
     if (rejection !== undefined) return { verdict: rejection, certificate: null };
     const { count } = feed;
-    const onStage = count >= LONG_TRACE ? this.#options.onStage : undefined;
+    const { onStage } = this.#options;
+    const activity = `${this.#source[0]?.name}: looking for a certificate, attempt ${++this.#attempts}`;
     // The facts of the rules are garbage now, and so is an earlier search.
     if (count >= 4 * LONG_TRACE) collectGarbage();
     requireHeap(SEARCH_BYTES_PER_LINE * Math.min(count, window));
-    onStage?.(() => `looking for the steps behind ${withCommas(count)} lines`);
+    onStage?.(() => activity);
     let start!: Start;
     let done = 0;
     try {
@@ -167,7 +178,9 @@ export class WireCertifier {
           if (kernel.rejection) return { verdict: kernel.rejection, certificate: null };
           if (++done % 512 !== 0) continue;
           requireHeap();
-          onStage?.(() => `certified ${withCommas(done)} of ${withCommas(count)} lines`);
+          onStage?.(
+            () => `${activity}: explained ${withCommas(done)} of ${withCommas(count)} lines`,
+          );
         }
       }
     } catch (stuck) {
@@ -197,15 +210,15 @@ export class WireCertifier {
 }
 
 /** The first attempt that is certified, or else the one that gets furthest. */
-function* chooseBest(attempts: Batches<Attempt>): Work<Certification> {
-  const stops: { verdict: NotCertified; hasPast: boolean }[] = [];
+function* chooseBest(attempts: Batches<Attempt>): Work<Attempt> {
+  const stops: (Attempt & { verdict: NotCertified })[] = [];
   for (const batch of attempts)
-    for (const { verdict, certificate, hasPast } of yield* receive(batch)) {
-      if (verdict.isCertified) return { verdict, certificate };
-      stops.push({ verdict, hasPast });
+    for (const attempt of yield* receive(batch)) {
+      if (attempt.verdict.isCertified) return attempt;
+      stops.push({ ...attempt, verdict: attempt.verdict });
     }
 
   // That a late trace is not one of new servers explains nothing.
   stops.sort((a, b) => Number(b.hasPast) - Number(a.hasPast) || b.verdict.line - a.verdict.line);
-  return { verdict: stops[0]?.verdict as NotCertified, certificate: null };
+  return stops[0] as Attempt;
 }
