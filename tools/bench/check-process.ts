@@ -44,12 +44,18 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
   ];
 }
 
-/** @throws Error unless the command ends with exit code 0 */
+/** @throws Error unless the command ends with this exit code */
 export async function measureCommand(
   args: readonly string[],
+  { exitCode = 0 } = {},
 ): Promise<{ seconds: number; megabytes: number }> {
   const program = builtProgram(import.meta.url, "../../src/cli/main");
-  const { stderr } = await runChild(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
+  const running = runChild(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
+  const { stderr, code = 0 }: { stderr: string; code?: unknown } = await running.catch(
+    (error) => error,
+  );
+  if (code !== exitCode)
+    throw new Error(`lockstep ${args.join(" ")} has ended with ${code}:\n${stderr}`);
   const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
   return {
     seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6,
