@@ -3,8 +3,9 @@
 (* MCFirst with five servers.  Only here can an entry reach a follower,    *)
 (* and the others still elect a leader that lacks it.                      *)
 (*                                                                         *)
-(* To keep the model small, it follows one Plan, and s1 and s2 campaign in *)
-(* turn.  It sees no other order.  To see more, make the Plan longer.      *)
+(* To keep the model small, a behavior with commands follows one Plan, in  *)
+(* which s1 and s2 campaign in turn.  The model sees no other order of     *)
+(* those steps.  To see more, make the Plan longer.                        *)
 (***************************************************************************)
 EXTENDS MCFirst
 
@@ -17,14 +18,19 @@ Plan == <<"timeouts", "commands", "replications",
           "timeouts", "surprises">>
 
 Planned(kind) == Cardinality({i \in DOMAIN Plan : Plan[i] = kind})
-FiveBudgets   == {[kind \in DOMAIN IdealBudget |-> Planned(kind)]}
+
+FiveBudgets ==
+  {[kind \in DOMAIN IdealBudget |-> Planned(kind)],
+   Budget(2, 0, 0, 1)}  \* troubled elections, in any order
+
+FollowsPlan == ~isIdeal /\ (left.commands > 0 \/ \E s \in Server : log[s] # <<>>)
 
 Spent == Len(Plan) - (left.timeouts + left.commands + left.replications + left.surprises)
 
 IsNextInPlan(kind) ==
   /\ left[kind] > 0
-  /\ ~isIdeal => kind = Plan[Spent + 1]
-  /\ kind = "surprises" => inFlight = {}
+  /\ FollowsPlan => kind = Plan[Spent + 1] /\ (kind = "surprises" => inFlight = {})
 
-TakesTurns(s) == s = IF isIdeal \/ (Planned("timeouts") - left.timeouts) % 2 = 0 THEN s1 ELSE s2
+TakesTurns(s) ==
+  IF FollowsPlan THEN s = Order[1 + ((Planned("timeouts") - left.timeouts) % 2)] ELSE InTurn(s)
 =============================================================================

@@ -12,7 +12,11 @@ beforeEach(() => {
     /^FourBudgets ==\n(?: .*\n)+/m,
     "FourBudgets == {Budget(1, 1, 1, 1)}\n",
   );
-  edit("spec/MCFirstFive.tla", /^Plan == <<[^>]*/m, 'Plan == <<"timeouts", "surprises"');
+  edit(
+    "spec/MCFirstFive.tla",
+    /^FiveBudgets ==\n(?: .*\n)+/m,
+    "FiveBudgets == {Budget(1, 0, 0, 0)}\n",
+  );
 });
 
 function addAction(formula: string): void {

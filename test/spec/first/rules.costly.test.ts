@@ -33,6 +33,12 @@ test.each([
   );
 });
 
+test("five servers notice votes that outlive a timeout", async () => {
+  const raft = RAFT.replace("[votesGranted EXCEPT ![s] = {s}]", "votesGranted");
+
+  expect(await searchEdited(raft, ["FirstFive"])).toBe("FirstFive: ElectionSafety");
+});
+
 test("a reaction that changes nothing hides no mistake", async () => {
   const raft = removeRule("HoldersOf").replace("(lastApplied[s] + 1) ..", "lastApplied[s] ..");
 
