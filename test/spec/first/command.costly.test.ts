@@ -15,7 +15,7 @@ beforeEach(() => {
   edit(
     "spec/MCFirstFive.tla",
     /^FiveBudgets ==\n(?: .*\n)+/m,
-    "FiveBudgets == {Budget(1, 0, 0, 0)}\n",
+    "FiveBudgets == {Budget(1, 0, 0, 1)}\n",
   );
 });
 
