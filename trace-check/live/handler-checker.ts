@@ -19,6 +19,7 @@ import type { AllowedRule } from "../search/safe-raft/allowed.ts";
 import type { Difference } from "../search/safe-raft/notes.ts";
 import type { Outcome } from "../stages/outcome.ts";
 import { Question } from "../verdict/question.ts";
+import { LogEnds } from "./log-ends.ts";
 import { RecordedLines } from "./recorded-lines.ts";
 import { RunningSearch } from "./running-search.ts";
 
@@ -37,6 +38,7 @@ export class HandlerChecker {
   failure: LineFailure | null = null;
   readonly #search: RunningSearch;
   readonly #lines: RecordedLines;
+  readonly #logEnds: LogEnds;
   readonly #options: { strict: boolean; allow: readonly string[]; isSimulated: boolean };
   /** How far the stages have checked, and their answer: an outcome or a question. */
   #checkedUpTo = 0;
@@ -70,12 +72,14 @@ export class HandlerChecker {
     this.#options = { strict, allow, isSimulated: simulated };
     this.#search = new RunningSearch(header, { name, strict, allow });
     this.#lines = new RecordedLines(name, { mayChange: !simulated });
-    this.#lines.add(header);
+    this.#lines.add(header, this.#search.ignored);
+    this.#logEnds = new LogEnds(this.#search);
   }
 
   /**
    * Checks the next line, parsed. A failure is the verdict on the lines up to it. Later lines do
-   * not throw, and count only in `finish`, up to the first invalid one. It guesses no names.
+   * not throw, and count only in `finish`, up to the first invalid one. It guesses no names. A
+   * field that the format does not have may hold anything, such as a timer.
    *
    * @throws TraceFormatError
    */
@@ -96,13 +100,18 @@ export class HandlerChecker {
       try {
         this.call = this.#search.read(value, line);
       } finally {
-        this.#lines.add(value);
+        this.#record(value);
       }
       return;
     }
 
     this.#hasEnded ||= this.#options.isSimulated || !this.#search.canRead(value, line);
-    if (!this.#hasEnded) this.#lines.add(value);
+    if (!this.#hasEnded) this.#record(value);
+  }
+
+  #record(value: unknown): void {
+    const isCopied = !this.#options.isSimulated && this.#lines.isWhole;
+    this.#lines.add(isCopied ? this.#logEnds.shorten(value) : value, this.#search.ignored);
   }
 
   /** Checks the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
@@ -153,12 +162,15 @@ export class HandlerChecker {
     if (last === this.#checkedUpTo) return;
     const skipsCertificates = this.#options.isSimulated && last === this.#search.stop;
     const answer = this.#lines.check(last, { ...this.#options, skipsCertificates });
+    // Beyond the recorded lines, the running search counts, unless the stages have overruled it.
+    const isOverruled = (this.#search.stop ?? Infinity) <= this.#checkedUpTo;
+    const finding = answer ?? this.#search.findBrokenRule(last, { isOverruled });
 
     this.#checkedUpTo = last;
     this.#awaitsCommand = this.#search.awaitsCommand || last < this.#lines.last;
-    this.#question = answer instanceof TraceFormatError ? answer : null;
+    this.#question = finding instanceof TraceFormatError ? finding : null;
     this.#outcome = answer instanceof TraceFormatError ? null : answer;
-    const broken = this.#outcome?.broken;
+    const broken = "rule" in finding ? finding : this.#outcome?.broken;
     this.failure = broken ? { line: broken.line, rule: broken.rule, message: broken.text } : null;
   }
 

@@ -1,7 +1,7 @@
 /** Keeps the lines of a running program, and gives them to the stages as a file. */
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { ChecksOptions } from "../checks/checked.ts";
-import { lineJson } from "../read/files/json.ts";
+import type { Ignored } from "../kernel/interpreter.ts";
 import { findSections } from "../read/files/sections.ts";
 import { HEADER_LINE } from "../read/files/traces.ts";
 import { runSync, type Work } from "../read/files/work.ts";
@@ -9,15 +9,15 @@ import { splitByGroup } from "../read/handlers/groups.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
 import type { Outcome } from "../stages/outcome.ts";
 import { checkExecution } from "../stages/stages.ts";
-import { Question } from "../verdict/question.ts";
+import { writeLine } from "./recordable.ts";
+import { StoredTexts } from "./stored-texts.ts";
 
 /**
- * `HandlerChecker` keeps at most this much JSON. A fault behind that gives a question.
+ * `HandlerChecker` keeps at most this much JSON, and of a whole log only the changed end. Behind
+ * that it certifies nothing, and no later line can explain a broken rule.
  * @limit traces
  */
 export const MAX_RECORDED_BYTES = 256 * 1024 * 1024;
-
-const LINES_PER_BATCH = 128;
 
 /** An outcome, or the question of NO VERDICT. */
 export type Answer = Outcome | TraceFormatError;
@@ -30,9 +30,10 @@ export class RecordedLines {
   last = 0;
   readonly #file: string;
   readonly #mayChange: boolean;
-  /** Each is JSON if the caller may change it. Most runs of a simulator never need that text. */
-  readonly #lines: unknown[] = [];
-  #bytes = 0;
+  readonly #lines = new StoredTexts();
+  /** Lines that the caller never changes. Most runs of a simulator never need their text. */
+  readonly #unwritten: (readonly [unknown, readonly Ignored[]])[] = [];
+  #isWhole = true;
 
   constructor(file: string, { mayChange }: { readonly mayChange: boolean }) {
     this.#file = file;
@@ -41,47 +42,44 @@ export class RecordedLines {
 
   /** Whether each line is kept. */
   get isWhole(): boolean {
-    return this.#lines.length === this.last;
+    return this.#isWhole;
   }
 
-  add(value: unknown): void {
-    if (!this.#mayChange) this.#lines.push(value);
-    else if (this.#bytes < MAX_RECORDED_BYTES) {
-      const text = lineJson(value);
-      this.#bytes += text.length;
-      this.#lines.push(text);
-    }
+  add(value: unknown, ignored: readonly Ignored[] = []): void {
     this.last++;
+    if (!this.#mayChange) this.#unwritten.push([value, ignored]);
+    else if (this.#lines.characters < MAX_RECORDED_BYTES) this.#write(value, ignored);
+    else this.#isWhole = false;
   }
 
-  /** What `lockstep check` says of a file that ends with this line. */
-  check(last: number, options: ChecksOptions): Answer {
-    if (last > this.#lines.length)
-      return new Question(
-        { file: this.#file, line: last },
-        {
-          problem: "the lines up to here may break a rule, and they are too many to keep in memory",
-          remedy: "Write them to a file, and give it to checkTraces",
-        },
-      );
+  #write(value: unknown, ignored: readonly Ignored[]): void {
+    const text = this.#isWhole ? writeLine(value, ignored) : null;
+    if (text === null) this.#isWhole = false;
+    else this.#lines.add(text);
+  }
 
-    const texts = this.#lines.slice(0, last).map(this.#mayChange ? String : lineJson);
-    const check = () => runSync(orQuestion(this.#checkGroups(texts, options)));
+  /** What `lockstep check` says of a file that ends with this line; null if that line is not kept. */
+  check(last: number, options: ChecksOptions): Answer | null {
+    for (const line of this.#unwritten.splice(0, last - this.#lines.count)) this.#write(...line);
+    if (last > this.#lines.count) return null;
+
+    const check = () => runSync(orQuestion(this.#checkGroups(last, options)));
     if (!options.isSimulated || last > RECENT.maxLines) return check();
-    return recall([this.#file, JSON.stringify(options), ...texts].join("\n"), check);
+    return recall(
+      [this.#file, JSON.stringify(options), ...this.#lines.read(last)].join("\n"),
+      check,
+    );
+  }
+
+  *#readBatches(last: number) {
+    let line = HEADER_LINE;
+    for (const texts of this.#lines.read(last))
+      yield texts.map((text) => ({ text, line: line++, hasEnd: true }));
   }
 
   /** Of several Raft groups, the one with the worst verdict counts. */
-  *#checkGroups(texts: readonly string[], options: ChecksOptions): Work<Answer> {
-    const lines = texts.map((text, position) => ({
-      text,
-      line: HEADER_LINE + position,
-      hasEnd: true,
-    }));
-    const sections = yield* findSections({ file: this.#file }, function* () {
-      for (let at = 0; at < lines.length; at += LINES_PER_BATCH)
-        yield lines.slice(at, at + LINES_PER_BATCH);
-    });
+  *#checkGroups(last: number, options: ChecksOptions): Work<Answer> {
+    const sections = yield* findSections({ file: this.#file }, () => this.#readBatches(last));
 
     const all: Answer[] = [];
     for (const section of sections)

@@ -1,7 +1,10 @@
-/** The search on lines that are still being written. It says when a run stops, and gives no verdict. */
+/** The search on lines that are still being written. It says when a run stops, and the stages say why. */
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { accuseCall } from "../diagnosis/accusation.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import { listDesigns } from "../diagnosis/find-design.ts";
+import type { DecodedCall } from "../kernel/decode.ts";
+import type { Ignored } from "../kernel/interpreter.ts";
 import { atLine, HEADER_LINE } from "../read/files/traces.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
@@ -9,12 +12,18 @@ import { CanonicalLines } from "../read/mapping/canonical.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { CommandForms } from "../survey/commands.ts";
+import { decide } from "../verdict/decide.ts";
+import type { Accusation } from "../verdict/findings.ts";
+import { Question } from "../verdict/question.ts";
 import { AppliedRejections } from "../violations/invariants/applied-rejections.ts";
 
 export class RunningSearch {
   readonly checker: CallChecker;
   /** The first line that the search could not take. */
   stop: number | null = null;
+  /** The last line with the format's own names, and what that lacks. Null if it is invalid. */
+  canonical: DecodedCall | null = null;
+  ignored: readonly Ignored[];
   readonly #lines: CanonicalLines;
   readonly #reader: CallReader;
   /** The lines that were read and not searched. */
@@ -26,6 +35,7 @@ export class RunningSearch {
   constructor(header: unknown, options: AnswerCheckOptions) {
     const file = options.name;
     this.#lines = new CanonicalLines({ file, header: { value: header, line: HEADER_LINE } });
+    this.ignored = this.#lines.header.ignored ?? [];
     this.checker = atLine(file, HEADER_LINE, () => {
       const read = readHandlerHeader(this.#lines.header.value);
       return new CallChecker(read, { ...options, diagnose: diagnosisOf, listDesigns });
@@ -36,8 +46,11 @@ export class RunningSearch {
   /** The line with the format's own names, and with indexes from 1. @throws TraceFormatError */
   read(value: unknown, line: number): Call {
     const { name, indexing } = this.checker;
-    const canonical = this.#lines.read({ value, line }).value;
+    this.canonical = null;
+    const { value: canonical, ignored = [] } = this.#lines.read({ value, line });
     const call = atLine(name, line, () => this.#reader.read(canonical, line));
+    this.canonical = canonical as DecodedCall;
+    this.ignored = ignored;
 
     this.#commands.takeCall(call);
     this.#rejections.take(call);
@@ -48,6 +61,11 @@ export class RunningSearch {
   /** The same, but it only says whether the line is valid. */
   canRead(value: unknown, line: number): boolean {
     return unlessInvalid(() => this.read(value, line)) !== null;
+  }
+
+  /** Another form of the last line, with the format's own names; null if it is invalid. */
+  decode(value: unknown): DecodedCall | null {
+    return unlessInvalid(() => this.#lines.read({ value, line: HEADER_LINE }).value as DecodedCall);
   }
 
   /** Searches the lines that were read, up to a stop. */
@@ -77,6 +95,24 @@ export class RunningSearch {
       clients.deferred.length > 0 ||
       invariants.hasAppliedBeforeLogged ||
       (invariants.mayHideRejected && this.#rejections.end() !== null)
+    );
+  }
+
+  /** Its own finding, for lines that the stages cannot get. In doubt, it is a question. */
+  findBrokenRule(
+    last: number,
+    { isOverruled }: { isOverruled: boolean },
+  ): Accusation | TraceFormatError {
+    const { checker } = this;
+    const accusation = isOverruled ? null : checker.failure && accuseCall(checker, checker.failure);
+    if (accusation && !this.awaitsCommand && decide([accusation]).verdict === "FAILED")
+      return accusation;
+    return new Question(
+      { file: checker.name, line: accusation?.line ?? last },
+      {
+        problem: `the lines up to here may break ${accusation?.rule ?? "a rule"}, and they could not all be kept in memory`,
+        remedy: "Write them to a file, and give it to checkTraces",
+      },
     );
   }
 

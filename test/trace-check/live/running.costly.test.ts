@@ -40,7 +40,7 @@ test("both entry points agree on generated traces", async () => {
   expect(failures).toBeGreaterThan(0);
 });
 
-test("a fault behind the lines that are kept is a question", () => {
+test("a fault behind the lines that are kept names its rule", () => {
   const checker = new HandlerChecker(HEADER);
   const padding = "x".repeat(MAX_RECORDED_BYTES / 64);
   for (let count = 0; count < 70; count++)
@@ -48,5 +48,7 @@ test("a fault behind the lines that are kept is a question", () => {
   expect(checker.finish()).toBeNull();
 
   checker.read({ server: "n1", state: { currentTerm: 1, role: "Leader" } });
-  expect(() => checker.finish()).toThrow("too many to keep in memory");
+  expect(checker.finish()).toMatchObject({ line: 72, rule: expect.stringMatching(/^[A-Z]\w+$/) });
+  expect(checker.explain()).not.toBeNull();
+  expect(checker.certified).toBe(false);
 });

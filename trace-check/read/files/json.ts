@@ -69,10 +69,10 @@ function tooDeep(): FormatError {
  * A line as JSON. JSON.stringify would write a Map or a Set as {}, and different commands would
  * look the same.
  */
-export function lineJson(line: unknown): string {
+export function lineJson(line: unknown, convert = (value: unknown) => value): string {
   return JSON.stringify(line ?? null, (_, value: unknown) => {
     if (value instanceof Map) return Object.fromEntries(value);
     if (typeof value === "bigint") return parseJson(String(value));
-    return value instanceof Set ? [...value] : value;
+    return value instanceof Set ? [...value] : convert(value);
   }).replace(/(?<!\\)"\\u0000#(-?\d+)"/g, "$1");
 }
