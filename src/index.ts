@@ -88,5 +88,11 @@ export {
 } from "./server/storage/storage.ts";
 export { Unfinished } from "./server/storage/unfinished.ts";
 export { TraceNotResumable } from "./server/trace/trace-file.ts";
-export type { LogEnd, Members, PeerState, Transport } from "./server/transport/transport.ts";
+export type {
+  LogEnd,
+  Members,
+  PeerState,
+  PreVoteMessage,
+  Transport,
+} from "./server/transport/transport.ts";
 export { NoLeader, type WaitOptions } from "./server/wait-for-leader.ts";

@@ -45,10 +45,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejects a server with other data: see its log."
       - alert: LockstepSlowDisk
-        expr: histogram_quantile(0.99, rate(lockstep_persist_seconds_bucket[5m])) > 0.1
+        expr: histogram_quantile(0.99, rate(lockstep_persist_seconds_bucket[5m])) > 0.025
         for: 5m
         annotations:
           summary: "A flush takes {{ $value }} s on {{ $labels.instance }}."
+      - alert: LockstepSlowDiskHandover
+        expr: increase(lockstep_slow_disk_handovers_total[1h]) > 0
+        annotations:
+          summary: "{{ $labels.instance }} has handed over, because its disk is slow: check it."
       - alert: LockstepDiskFull
         expr: lockstep_disk_free_bytes < 1e9
         annotations:

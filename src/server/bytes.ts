@@ -1,11 +1,6 @@
 import type { Index } from "../core/index.ts";
-import {
-  BYTES,
-  checkedAnswer,
-  checkedPieces,
-  checkMachine,
-  wrappedAnswer,
-} from "./machine/checks.ts";
+import { BYTES, checkedAnswer, checkMachine, wrappedAnswer } from "./machine/checks.ts";
+import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { noteWrapped } from "./machine/used-machines.ts";
 import type { Outcome } from "./running-server.ts";
@@ -72,7 +67,7 @@ export class BytesMachine implements AsyncStateMachine {
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    return mapResult(this.#machine.snapshot(), (result) => textsOf(checkedPieces(result, BYTES)));
+    return mapResult(readSnapshot(this.#machine, BYTES), textsOf);
   }
 
   restore(snapshot: string): unknown {

@@ -1,6 +1,7 @@
 import type { Command, Index } from "../core/index.ts";
-import { checkedPieces, checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
+import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
 import { FirstAnswers } from "./machine/first-answers.ts";
+import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { findInnermost, noteWrapped } from "./machine/used-machines.ts";
 import {
@@ -139,8 +140,7 @@ export class SessionMachine implements AnyStateMachine {
       answered: this.#answered.list(),
     };
     const head = `${PREFIX}${JSON.stringify(state)}\n`;
-    const pieces = this.#machine.snapshot();
-    return mapResult(pieces, (result) => withHead(head, checkedPieces(result, TEXTS)));
+    return mapResult(readSnapshot(this.#machine, TEXTS), (pieces) => withHead(head, pieces));
   }
 
   restore(snapshot: string): unknown {

@@ -43,9 +43,10 @@ import type { Stamp } from "./storage/stamp.ts";
 import type { OpenedStorage, StorageOptions } from "./storage/storage.ts";
 import { timedFiles } from "./storage/timed-files.ts";
 import { openTrace, type TraceLog } from "./trace/trace-log.ts";
+import { isPreVote } from "./transport/pre-vote-frames.ts";
 import { RenewableTls } from "./transport/renewable-tls.ts";
 import { TcpTransport } from "./transport/tcp.ts";
-import { requestBytes, type Transport } from "./transport/transport.ts";
+import { type PreVoteMessage, requestBytes, type Transport } from "./transport/transport.ts";
 
 /** The limits of one AppendEntries message. A follower that lags behind gets many such messages. */
 const MAX_ENTRIES_PER_REQUEST = 512;
@@ -184,7 +185,16 @@ async function startFromFolder(
     const host = createHost(
       options,
       core,
-      { storage, snapshots, trace: traceLog, traceable, diskWaits, knownLimits, ...overTcp },
+      {
+        storage,
+        snapshots,
+        trace: traceLog,
+        traceable,
+        diskWaits,
+        diskClock: options.files.clock,
+        knownLimits,
+        ...overTcp,
+      },
       async (error) => {
         const limits = findDemandedLimits(error);
         // If this write fails too, the first error is still the one to report.
@@ -251,6 +261,7 @@ function createHost(
     | "history"
     | "askServer"
     | "diskWaits"
+    | "diskClock"
     | "knownLimits"
   >,
   onFailure: (error: Error) => void,
@@ -261,8 +272,17 @@ function createHost(
   const limits = limitsOf(options, stored.trace !== null);
   const addressOptions = { addresses, listen: listen ?? null };
   const { onEvent = () => {}, slowDiskHandover = true } = options;
+  const snapshotsEarly = onlyGiven(options.limits).snapshotBytes === undefined;
   const parts = { core, ...stored, machine, log, onFailure, onEvent };
-  return new Host({ clusterId, timing, limits, slowDiskHandover, ...addressOptions, ...parts });
+  return new Host({
+    clusterId,
+    timing,
+    limits,
+    snapshotsEarly,
+    slowDiskHandover,
+    ...addressOptions,
+    ...parts,
+  });
 }
 
 function limitsOf(options: NodeServerOptions, isTraced: boolean): HostLimits {
@@ -333,7 +353,8 @@ async function openTransport(
     snapshots: Snapshots;
   },
 ): Promise<Transport> {
-  const onMessage = (message: Message): void => host.receive(message);
+  const onMessage = (message: Message | PreVoteMessage): void =>
+    isPreVote(message) ? host.receivePreVote(message) : host.receive(message);
   if (options.openTransport !== undefined) return await options.openTransport(onMessage);
   const { id, clusterId, tls = null, log = silentLog, through } = options;
   // A server that joined later waits to be dialled, or uses the addresses in its log.
@@ -352,7 +373,7 @@ async function openTransport(
     isBacklogFull: () => host.isBacklogFull,
     wrappers: options.machine.snapshotWrappers ?? [],
     report: () => host.report,
-    onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),
+    onPreVote: onMessage,
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),
   });

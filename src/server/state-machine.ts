@@ -30,6 +30,17 @@ export interface SessionLimits {
  * snapshot. The command stays in the log, so a corrected state machine continues from there. A
  * query that throws or returns something other than text is rejected. The server keeps running,
  * because a query changes nothing.
+ *
+ * The server makes only these calls, one at a time, and none after `stopped` has resolved to null:
+ *
+ * - `restore`: at a start from a snapshot, and when the leader sends one.
+ * - `apply`: once for each command after that, in the order of the log.
+ * - `query`: for a read.
+ * - `snapshot`: when the log has grown by `limits.snapshotBytes`, and for `takeSnapshot`, a backup,
+ *   the repair of a file, or a server that joins a log of a release before 0.8.0.
+ * - `snapshot`, to notice a used object: before the log's first command, and for a used one also
+ *   at the start and after the replay. It may throw there. `isReusable` turns these calls off.
+ * - `query` and `snapshot`, to find a hidden wrapper: see `snapshotWrappers`.
  */
 export interface ReplicatedStateMachine {
   /**
@@ -46,22 +57,26 @@ export interface ReplicatedStateMachine {
   query(query: string): string;
   /**
    * The state at the call, as pieces of a text for `restore` (§7). The server takes all pieces
-   * before it applies the next command, so a generator may read the state itself. Write bytes as
-   * base64 or hex.
+   * before any other call, so a generator may read the state itself, also in a transaction. Write
+   * bytes as base64 or hex.
    */
   snapshot(): Iterable<string>;
   /**
    * True if `snapshot` returns the pieces of a copy. The server then takes them one by one while it applies
    * further commands, so a large state delays no heartbeat. `snapshot` itself must not be a generator then:
    * it would copy nothing before the first piece is taken.
+   *
+   * Several copies may be open at a time. The server reads each to its end, even if it no longer needs
+   * it. Only the pieces of `server.backup()` are left to its caller.
    */
   readonly snapshotIsCopy?: boolean;
   /**
    * For an object of your own around a wrapper, also in another thread or process: the wrappers in it.
    * A server that lacks one of them then rejects this state machine's snapshots.
    *
-   * Without this field, the server may call `snapshot` around `restore` or before a command, to
-   * find them. It may also send the query `§session ?`.
+   * If the log, a snapshot, a client or the leader has a wrapper that is not named here, the server
+   * looks for it. It calls `snapshot`, also before `restore`, and may send the query `§session ?`.
+   * A leader also looks if the log's first command could be base64.
    */
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   /**

@@ -30,7 +30,7 @@ function besideServer(code: string): string {
     const server = await startServer({
       id: "s1", clusterId: "c", servers: { s1: "127.0.0.1:0" }, folder,
       timing: { heartbeatMs: 20, electionTimeoutMs: 50 }, limits: { snapshotBytes: 1000 },
-      machine: { apply: () => "", query: () => "", snapshot: () => ["state"], restore() {} },
+      machine: { apply: () => "", query: () => "", snapshot: () => [String(performance.now())], restore() {} },
     });
     await server.waitForLeader();
     while (server.status().snapshotIndex === 0) await server.execute("x");

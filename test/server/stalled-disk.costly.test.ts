@@ -79,3 +79,36 @@ test("a stalled write of a snapshot shows too, although no request waits for it"
     endStall();
   }
 });
+
+test("a leader whose flush does not end redirects its queued commands and reads", async () => {
+  await cluster.remove();
+  cluster = new LocalCluster(3);
+  const stalled: (() => void)[] = [];
+  let stalledFolder: string | null = null;
+  const files: Files = {
+    ...nodeFiles,
+    async open(path, mode) {
+      const file = await nodeFiles.open(path, mode);
+      const sync = file.sync.bind(file);
+      const stalls = () =>
+        stalledFolder && path.startsWith(stalledFolder) && file.path.includes("wal");
+      const stall = () => new Promise<void>((end) => stalled.push(end));
+      return Object.assign(file, { sync: () => (stalls() ? stall() : sync()) });
+    },
+  };
+  for (const id of cluster.names) await cluster.start(id, { files });
+  await cluster.execute("before");
+  const leader = await cluster.leader();
+  const { id, lastIndex } = leader.status();
+
+  stalledFolder = cluster.folderOf(id);
+  void leader.execute("in the log");
+  try {
+    await until(() => leader.status().lastIndex > lastIndex || null);
+    const outcomes = await Promise.all([leader.execute("queued"), leader.query("0")]);
+    expect(outcomes).toMatchObject([{ status: "notLeader" }, { status: "notLeader" }]);
+  } finally {
+    stalledFolder = null;
+    for (const end of stalled) end();
+  }
+});

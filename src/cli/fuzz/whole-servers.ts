@@ -166,7 +166,7 @@ function passText(summary: Totals): string {
     ...listCounts("The operator's tasks", tasks),
     ...listCounts("The operations that were drawn", summary.operations),
     ...listCounts("The faults that occurred", summary.faults),
-    ...listCounts("What the servers did about bad disks", summary.outcomes),
+    ...listCounts("What the servers did about them", summary.outcomes),
     ...listCounts(
       "The servers kept the contract of a host, also in these cases",
       summary.hardCases,

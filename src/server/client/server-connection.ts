@@ -22,6 +22,7 @@ import type { TlsOptions } from "../settings/options.ts";
 import { parseAddress } from "../transport/address.ts";
 import { watchCertificate } from "../transport/certificate-watch.ts";
 import { FrameSender } from "../transport/frame-sender.ts";
+import { limitHandshake } from "../transport/handshake-limit.ts";
 import { connectionFault, dial } from "../transport/tls.ts";
 
 export interface ServerConnectionOptions {
@@ -36,7 +37,7 @@ export interface ServerConnectionOptions {
   /** Sent to the server, for its log. */
   readonly name: string;
   readonly tls: TlsOptions | null;
-  /** The time limit for connecting. */
+  /** The time limit for connecting, after the look-up of the name. */
   readonly connectMilliseconds: number;
   /** The time limit of the probe that follows a timeout. By default that for connecting. */
   readonly probeMilliseconds?: number;
@@ -84,7 +85,8 @@ export class ServerConnection {
 
   /** Connects. Fails with a HandshakeError or another Error, whose message gives the reason. */
   static async open(options: ServerConnectionOptions): Promise<ServerConnection> {
-    const socket = dial(parseAddress(options.address), options.id, options.tls);
+    const address = parseAddress(options.address);
+    const socket = dial(address, options.id, options.tls);
     const { probeMilliseconds = options.connectMilliseconds } = options;
     const connection = new ServerConnection(socket, probeMilliseconds);
     const { tls } = options;
@@ -93,10 +95,10 @@ export class ServerConnection {
       socket.on("secureConnect", () => watchCertificate(socket as TLSSocket, tls, end));
     }
     await new Promise<void>((resolve, reject) => {
-      const timer = setTimeout(
-        () => connection.end("it does not answer"),
-        options.connectMilliseconds,
-      );
+      connection.#stopConnectTimer = limitHandshake(socket, address, {
+        milliseconds: options.connectMilliseconds,
+        onLate: () => connection.end("it does not answer"),
+      });
       socket.on(options.tls === null ? "connect" : "secureConnect", () =>
         connection.#sayHello(options),
       );
@@ -105,12 +107,11 @@ export class ServerConnection {
       // Every failure ends here, because `end` destroys the socket. After a welcome, `reject` does
       // nothing.
       socket.on("close", () => {
-        clearTimeout(timer);
+        connection.#stopConnectTimer();
         connection.end(`the server ended the connection${connection.#advice(options)}`);
         const reason = connection.#endReason ?? "it ended";
         reject(connection.#hasFailedForGood ? new HandshakeError(reason) : new Error(reason));
       });
-      connection.#stopConnectTimer = () => clearTimeout(timer);
     });
     return connection;
   }

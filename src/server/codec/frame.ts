@@ -19,10 +19,12 @@ export const FRAME = {
   /** A client's request, and the response to it. */
   request: 8,
   response: 9,
-  /** Asks whether the receiver would vote for the sender: the last index and term of its log. */
+  /** The pre-vote of releases before 0.10.0: the last index and term of the sender's log. */
   voteQuestion: 10,
-  /** Followed by 1 for yes, and 0 for no. */
+  /** Its answer, on the same connection: 1 for yes, and 0 for no. */
   voteAnswer: 11,
+  /** A question or an answer of a pre-vote, with its round. It goes the way of a message. */
+  preVote: 12,
 } as const;
 
 /** Announces that a server understands configuration entries and TimeoutNow. */

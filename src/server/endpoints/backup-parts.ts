@@ -1,6 +1,7 @@
 import { errorText } from "../../support/unknown.ts";
 import { BEGIN_BACKUP } from "../codec/client.ts";
 import { evenParts, LATEST, NO_BACKUP_BEGUN } from "../codec/index.ts";
+import { dropRest } from "../machine/read-snapshot.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 
 /** The size of a part. It fits into a frame even at three bytes a character, with room to spare. */
@@ -32,6 +33,8 @@ export class BackupParts {
   readonly #server: RunningServer;
   readonly #inProgress: BackupsInProgress;
   #parts: AsyncIterator<string> | null = null;
+  /** The state machine's pieces behind `#parts`. */
+  #pieces: Iterable<string> = [];
   /** Whether `#parts` is counted in `#inProgress`: it has not been read to its end. */
   #isCounted = false;
   #askedAt = 0;
@@ -94,18 +97,25 @@ export class BackupParts {
     const { index, term, texts } = await this.#server.backup().finally(() => {
       this.#inProgress.count--;
     });
-    if (this.#isClosed) return { status: "refused", reason: "the client has gone" };
+    if (this.#isClosed) {
+      dropRest(texts);
+      return { status: "refused", reason: "the client has gone" };
+    }
     // Another request of this client may have begun a backup during the `await`.
     this.#abandon();
     this.#inProgress.count++;
     this.#isCounted = true;
     this.#askedAt = performance.now();
     const { clusterId } = this.#server.status();
-    this.#parts = evenParts(texts, PART_CHARACTERS);
+    const reading = texts[Symbol.iterator]();
+    this.#pieces = { [Symbol.iterator]: () => reading };
+    this.#parts = evenParts(this.#pieces, PART_CHARACTERS);
     return { status: "executed", index, answer: JSON.stringify({ clusterId, index, term }) };
   }
 
   #abandon(): void {
+    dropRest(this.#pieces);
+    this.#pieces = [];
     this.#parts = null;
     this.#uncount();
   }

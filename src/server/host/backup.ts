@@ -1,6 +1,7 @@
 import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
 import type { Abort } from "../client/abort.ts";
+import { dropRest } from "../machine/read-snapshot.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -55,12 +56,13 @@ export class Backups {
     for (const request of this.#waiting) {
       if (turns.isBusy) return;
       const term = core.log.termAt(index);
-      const snapshot = () => snapshotOf(machine, index);
+      const snapshot = () => snapshotOf(machine, index, turns.skipping);
       turns.run("snapshot", index, snapshot, (pieces) => {
+        // During an async call, the server may have stopped, or the caller may have given up.
+        if (!this.#waiting.delete(request) || request.signal?.aborted) return dropRest(pieces);
         const texts = Array.isArray(pieces)
           ? pieces
           : { [Symbol.iterator]: readOnce(() => pieces[Symbol.iterator]()) };
-        this.#waiting.delete(request);
         request.resolve({ index, term, texts, copyOf: core.id });
       });
     }

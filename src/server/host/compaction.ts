@@ -6,6 +6,8 @@ import {
   type ServerId,
 } from "../../core/index.ts";
 import type { Abort } from "../client/abort.ts";
+import { dropRest } from "../machine/read-snapshot.ts";
+import { StubWatch } from "../machine/stub-watch.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
@@ -22,6 +24,7 @@ import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
+import { SnapshotBound } from "./snapshot-bound.ts";
 import { SnapshotRequests } from "./snapshot-requests.ts";
 
 export interface CompactionOptions {
@@ -37,6 +40,8 @@ export interface CompactionOptions {
    * The log size that triggers a snapshot. The size of the last snapshot counts if it is larger.
    */
   readonly snapshotBytes: number;
+  /** Whether the first snapshots may come before that size. */
+  readonly snapshotsEarly?: boolean;
   /** The delay before a retry when the disk had no room for a snapshot; by default ten seconds. */
   readonly retryMilliseconds?: number;
   /** Whether a follower has asked for no more entries. */
@@ -47,17 +52,6 @@ export interface CompactionOptions {
   onRepairFailed?(): void;
   onFailure(error: unknown): void;
 }
-
-/**
- * The first limit of the log's size. Each compaction multiplies it by BOUND_GROWTH, up to
- * `snapshotBytes`.
- *
- * A new server compacts early because V8 treats a field that has had only one value as constant. A
- * late first compaction would deoptimize all hot paths at once, under full load. An early snapshot
- * also reveals a disk that cannot store snapshots.
- */
-const FIRST_BOUND_BYTES = 128 * 1024;
-const BOUND_GROWTH = 16;
 
 const RETRY_MILLISECONDS = 10_000;
 
@@ -97,8 +91,8 @@ export class Compaction {
   #bytesBefore = 0;
   /** `#size`, as it was when the log got its present snapshot. */
   #lastSize = 0;
-  /** See FIRST_BOUND_BYTES. */
-  #growingBound: number;
+  readonly #bound: SnapshotBound;
+  readonly #stubs: StubWatch;
   /** Only one snapshot is under way at a time. `compact` ends the phase `saved`. */
   #phase: "idle" | "saving" | "saved" = "idle";
   /** The last index of a saved snapshot that has not replaced its entries yet; 0 for none. */
@@ -121,7 +115,8 @@ export class Compaction {
     this.#options = options;
     this.requests = new SnapshotRequests(options.core.snapshotIndex);
     this.#lastSize = this.#size;
-    this.#growingBound = Math.min(FIRST_BOUND_BYTES, options.snapshotBytes);
+    this.#bound = new SnapshotBound(options);
+    this.#stubs = new StubWatch(options.machine, options.log);
     options.snapshots.onDamage?.((base, damage) => this.#noteDamage(base, damage));
   }
 
@@ -135,6 +130,7 @@ export class Compaction {
     const bytes = this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
     // A trace has only the hash of a long command, but the log has all of it.
     this.#bytesSince += Math.max(bytes, entry.command?.length ?? 0);
+    this.#stubs.noteExecuted(entry.command);
   }
 
   /** Asks for a snapshot of the entries up to `executed`, which then replaces them. */
@@ -161,16 +157,18 @@ export class Compaction {
     const lastIncludedTerm = log.termAt(executed);
     const configuration = log.configurations.findLast(({ index }) => index <= executed);
     this.#phase = "saving";
-    const snapshot = () => snapshotOf(machine, executed);
+    const snapshot = () => snapshotOf(machine, executed, turns.skipping);
     turns.run("snapshot", executed, snapshot, (pieces) => {
-      if (this.#isClosed) return;
+      if (this.#isClosed) return dropRest(pieces);
       // The entries stay in the log until `compact`, but no longer count towards the next snapshot.
       this.#bytesBefore += this.#bytesSince;
       this.#bytesSince = 0;
       const configurationField =
         configuration === undefined ? {} : { configuration: configuration.configuration };
       const info = { lastIncludedIndex: executed, lastIncludedTerm, ...configurationField };
-      this.#saving = this.#save(info, pieces).catch((error) => this.#options.onFailure(error));
+      this.#saving = this.#save(info, pieces)
+        .finally(() => dropRest(pieces))
+        .catch((error) => this.#options.onFailure(error));
     });
   }
 
@@ -188,7 +186,7 @@ export class Compaction {
     this.#damaged = 0;
     this.#saved = 0;
     this.#phase = "idle";
-    this.#growingBound = Math.min(BOUND_GROWTH * this.#growingBound, this.#options.snapshotBytes);
+    this.#bound.grow();
     this.#bytesBefore = 0;
     // A leader's snapshot may have overtaken this one, and a repair may have the same index. The
     // core's `data` stays empty: see `Snapshots`.
@@ -304,7 +302,7 @@ export class Compaction {
   /** How much the log grows between two snapshots. */
   get bound(): number {
     const { snapshotBytes, trace } = this.#options;
-    const bound = Math.max(this.#growingBound, this.#lastSize);
+    const bound = Math.max(this.#bound.bytes, this.#lastSize);
     // With a trace the log has to fit into a line.
     return trace === null ? bound : Math.min(bound, snapshotBytes);
   }
@@ -326,7 +324,7 @@ export class Compaction {
       else if (error instanceof SnapshotDamage)
         this.#postpone("a new snapshot was not read back as written: check the disk", error);
       else throw error;
-      // An abandoned snapshot is not a failure: the server has stopped, or has a newer snapshot.
+      // An abandoned snapshot is not a failure: nothing waits for it.
       if (!(error instanceof Abandoned)) {
         this.#failure = (error as Error).message;
         this.requests.abandon(this.#failure);
@@ -351,15 +349,23 @@ export class Compaction {
       if (this.#isClosed || !this.#isUseful(index)) throw new Abandoned();
       yield piece;
     }
+    if (this.#stubs.accepts({ isNeeded: this.#isWanted || !this.#bound.isEarly })) return;
+    this.#bound.grow();
+    this.#countAgain();
+    throw new Abandoned();
+  }
+
+  /** The entries of a snapshot that was not saved count towards the next one. */
+  #countAgain(): void {
+    this.#bytesSince += this.#bytesBefore;
+    this.#bytesBefore = 0;
   }
 
   /** The log still has all the entries, so a full or faulty disk only delays the snapshot. */
   #postpone(warning: string, error: Error): void {
     const { log, retryMilliseconds = RETRY_MILLISECONDS } = this.#options;
     this.#notBefore = performance.now() + retryMilliseconds;
-    // The entries count as new again, so the retry does not wait for the log to grow.
-    this.#bytesSince += this.#bytesBefore;
-    this.#bytesBefore = 0;
+    this.#countAgain();
     this.#phase = "idle";
     log("warn", warning, { reason: error.message });
   }

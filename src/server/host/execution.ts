@@ -8,7 +8,7 @@ import {
   type Snapshot,
 } from "../../core/index.ts";
 import { textOf } from "../codec/index.ts";
-import { beginUse, noteRestored } from "../machine/used-machines.ts";
+import { FirstUse } from "../machine/first-use.ts";
 import type { MeaningCheck } from "../meaning/meaning-check.ts";
 import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import { findOpened } from "../meaning/session-limit.ts";
@@ -49,16 +49,15 @@ export class Execution {
   #installed: Snapshot | null = null;
   /** Whether an async `apply` has returned, and nothing was executed since. */
   #hasAwaited = false;
-  /** Whether this server has given the state machine neither a command nor a snapshot. */
-  #isAtBeginning: boolean;
+  readonly #firstUse: FirstUse;
   #hasWarnedOfLimit = false;
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
     this.#executed = options.core.snapshotIndex;
     this.#recovered = options.core.log.lastIndex;
-    this.#isAtBeginning = this.#executed === 0;
-    if (!this.#isAtBeginning) noteRestored(options.machine, options.isRunning);
+    this.#firstUse = new FirstUse(options);
+    if (this.#executed > 0) this.#firstUse.noteRestored();
   }
 
   /** The last index that the state machine has. */
@@ -85,7 +84,9 @@ export class Execution {
   executeUpTo(index: Index, budget: TurnBudget): boolean {
     this.#hasAwaited = false;
     this.#restore();
+    this.#checkReplay();
     while (this.#mayExecute && this.#executed < index && !budget.isSpent) this.#executeNext(budget);
+    this.#checkReplay();
     return this.#mayExecute && this.#executed < index;
   }
 
@@ -103,6 +104,12 @@ export class Execution {
     this.#options.backlog.noteReplaced();
     this.#restore();
     return true;
+  }
+
+  #checkReplay(): void {
+    // A leader may have cut the end of the stored log.
+    const end = Math.min(this.#recovered, this.#options.core.log.lastIndex);
+    if (this.#mayExecute && this.#executed >= end) this.#firstUse.noteReplayed(this.#executed);
   }
 
   /** An installed snapshot comes first: the entries before it are no longer in the log. */
@@ -129,9 +136,8 @@ export class Execution {
       this.#executed = index;
       proposals.abandonUpTo(index, "a snapshot of the leader took its place");
       compaction.replaced();
-      this.#isAtBeginning = false;
       this.#options.meaning.noteRestored();
-      noteRestored(machine, this.#options.isRunning);
+      this.#firstUse.noteRestored();
     });
   }
 
@@ -139,7 +145,7 @@ export class Execution {
    * Executes the next entry. An empty entry or a configuration does not reach the state machine.
    */
   #executeNext(budget: TurnBudget): void {
-    const { core, machine, turns, proposals, wrappers, meaning, isRunning, log } = this.#options;
+    const { core, machine, turns, proposals, wrappers, meaning } = this.#options;
     const index = this.#executed + 1;
     const entry = core.log.entryAt(index);
     const { command } = entry;
@@ -148,12 +154,8 @@ export class Execution {
       return;
     }
 
-    const inspection = this.#isAtBeginning ? beginUse(machine, isRunning, log) : null;
-    this.#isAtBeginning = false;
-    if (inspection !== null) {
-      turns.waitFor("snapshot", index, performance.now(), inspection, () => {});
-      return;
-    }
+    this.#firstUse.prepare(index);
+    if (turns.isBusy) return;
     const unknown = meaning.verify(command, index);
     if (unknown !== null) {
       turns.waitFor("snapshot", index, performance.now(), wrappers.search(unknown), () => {});
@@ -180,7 +182,10 @@ export class Execution {
   /** The opening of a session shows what an object of the user's hides. */
   #learnFrom(sent: Command, index: Index, answer: string): void {
     const owner = findOpened(sent, index, answer);
-    if (owner === null) return;
+    if (owner === null) {
+      this.#firstUse.noteCommand();
+      return;
+    }
 
     const { machine, wrappers, log } = this.#options;
     if (owner === "SessionMachine") wrappers.noteOpenedSession();

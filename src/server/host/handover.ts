@@ -6,11 +6,14 @@ import type { Transport } from "../transport/transport.ts";
 import { calls } from "./core-calls.ts";
 import type { Members } from "./members.ts";
 import { readStall, type Stall } from "./stall.ts";
+import { rankSuccessors } from "./successors.ts";
 
 interface HandoverOptions {
   readonly core: Server;
   readonly members: Members;
   readonly electionTimeoutMs: number;
+  /** The commands that have waited for a transfer can go on. */
+  onTimeout(): void;
 }
 
 interface Caller {
@@ -90,7 +93,7 @@ export class Handover {
     if (this.#isAsked) return { refusal: `the leader hands over to ${this.#successor}` };
     if (step.voters.includes(core.id)) return members.change(step);
     // Of the voters that have the whole log, the core asks the first to take over.
-    const voters = this.#rank(step.voters);
+    const voters = this.rank(step.voters);
     const [best = ""] = voters;
     const whyUnfit = isFit ? this.#whyUnfit(best) : null;
     if (whyUnfit !== null)
@@ -152,6 +155,7 @@ export class Handover {
     // A successor that was asked late would keep the core from taking commands.
     this.#options.core.successor = null;
     this.abandon(reason);
+    this.#options.onTimeout();
   }
 
   /** Whether a caller waits for one particular successor. */
@@ -257,26 +261,12 @@ export class Handover {
   /** The voter to try next. */
   #bestSuccessor(): ServerId | null {
     const { voters } = this.#options.core.configuration;
-    return this.#rank(voters.filter((voter) => this.#rejectionOf(voter) === null))[0] ?? null;
+    return this.rank(voters.filter((voter) => this.#rejectionOf(voter) === null))[0] ?? null;
   }
 
-  /** Those that answer, are fit and have not failed come first, and then those with most entries. */
-  #rank(voters: readonly ServerId[]): readonly ServerId[] {
-    const { core, members } = this.#options;
-    // The connection to a frozen server stays open for seconds.
-    const progressOf = (voter: ServerId): number =>
-      members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
-    // A voter whose state machine hangs has all entries, and still does not take over.
-    // The rank is -1 without a failure, and then the oldest failure comes first.
-    const failureOf = (voter: ServerId): number => this.#failed.indexOf(voter);
-    const unfitnessOf = (voter: ServerId): number =>
-      members.gate.answers(voter) ? Number(this.#whyUnfit(voter) !== null) : 2;
-    return voters.toSorted(
-      (one, other) =>
-        unfitnessOf(one) - unfitnessOf(other) ||
-        failureOf(one) - failureOf(other) ||
-        progressOf(other) - progressOf(one),
-    );
+  /** The best successor first. */
+  rank(voters: readonly ServerId[]): readonly ServerId[] {
+    return rankSuccessors(voters, { ...this.#options, failed: this.#failed });
   }
 
   /** Why `successor` cannot take over; null if it can. */

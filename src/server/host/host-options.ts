@@ -6,6 +6,7 @@ import type { Log } from "../monitoring/log.ts";
 import type { ServerEvent } from "../running-server.ts";
 import type { HostLimits, Timing } from "../settings/options.ts";
 import type { AnyStateMachine, SessionLimits } from "../state-machine.ts";
+import type { DiskClock } from "../storage/disk-clock.ts";
 import type { Snapshots } from "../storage/snapshots.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
@@ -20,6 +21,9 @@ export interface HostOptions {
   readonly trace: TraceLog | null;
   readonly timing: Timing;
   readonly limits: HostLimits;
+  /** True unless the user has set `snapshotBytes`. */
+  readonly snapshotsEarly?: boolean;
+  readonly diskClock?: DiskClock;
   readonly slowDiskHandover?: boolean;
   /** The cluster's `maxSessions` for openings without a record, as far as this server knows it. */
   readonly knownLimits?: SessionLimits;

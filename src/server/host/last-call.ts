@@ -12,7 +12,7 @@ export const CALL_MILLISECONDS = 10_000;
  * @returns an error if the call takes too long; the folder is freed whenever that call ends
  */
 export async function freeAfterLastCall(
-  turns: Pick<MachineTurns, "overdue" | "close">,
+  turns: Pick<MachineTurns, "overdue" | "close" | "skipping">,
   free: () => Promise<void>,
   log: Log,
 ): Promise<Error | null> {
@@ -24,7 +24,7 @@ export async function freeAfterLastCall(
     timer = setTimeout(() => resolve(true), CALL_MILLISECONDS);
   });
   const idle = turns.close();
-  const freed = idle.then(free);
+  const freed = idle.then(() => Promise.all(turns.skipping)).then(free);
   const hangs = await Promise.race([isLate, idle.then(() => false)]);
   clearTimeout(timer);
   if (hangs) {

@@ -33,19 +33,24 @@ export class LogIntake {
     this.#options = options;
   }
 
+  /** For a server that does not lead. After a handover, the commands wait until a leader is known. */
+  redirectQueued(): void {
+    const { core, proposals, handover } = this.#options;
+    if (proposals.queued > 0 && !handover.holdsLog) proposals.redirect(core.knownLeader);
+  }
+
+  /** For a leader. */
   appendQueued(): void {
     const { core, recorder, proposals, batchPace, handover, counters } = this.#options;
     // During a handover the commands stay queued, so that the successor can catch up with the log.
     if (proposals.queued === 0 || handover.holdsLog) return;
     if (!batchPace.allows(proposals.batchesAfter(core.commitIndex))) return;
 
-    const isLeader = core.role === "Leader";
-    if (isLeader && !this.#prepareRecords()) return;
-    const queued = proposals.queuedCommands();
-    const commands = isLeader ? recorder.record(queued, Date.now()) : queued;
+    if (!this.#prepareRecords()) return;
+    const commands = recorder.record(proposals.queuedCommands(), Date.now());
 
     const first = calls.propose(core, commands);
-    // This server does not lead any more. Nothing was appended, so the clients can safely retry.
+    // The core takes no commands now. Nothing was appended, so the clients can safely retry.
     if (first === null) {
       proposals.redirect(core.knownLeader);
       return;

@@ -52,12 +52,14 @@ export class Loop {
   /** Handles the core's output, unless a write is in progress. Returns whether it began a write. */
   #beginBatch(): boolean {
     const { history, persistence, intake, reads } = this.#parts;
+    // A redirection needs no disk, and that may have stalled.
+    if (this.#core.role !== "Leader") {
+      intake.redirectQueued();
+      reads.request();
+    }
     if (persistence.isWriting || history?.isSaving === true) return false;
     this.#compact();
-    // Only a leader holds its queue back. On any other server, `appendQueued` redirects the
-    // clients.
-    const waitsForHistory = this.#core.role === "Leader" && history?.takesCommands === false;
-    if (!waitsForHistory) intake.appendQueued();
+    if (this.#core.role === "Leader" && history?.takesCommands !== false) intake.appendQueued();
     reads.request();
     persistence.flush(this.#isAnswerUntraced);
     return persistence.isWriting;

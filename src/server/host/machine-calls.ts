@@ -4,7 +4,8 @@ import type { Command, Index } from "../../core/index.ts";
 import { isError } from "../../support/unknown.ts";
 import { type SnapshotText, stringsOf, wholeText } from "../codec/index.ts";
 import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked-restore.ts";
-import { checkedAnswer, checkedPieces, TEXTS, WrongResult } from "../machine/checks.ts";
+import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
+import { readSnapshot, type Skipping, SnapshotPieces } from "../machine/read-snapshot.ts";
 import { SealInState, withSeal } from "../machine/snapshot-marks.ts";
 import { quoteValue } from "../settings/settings.ts";
 import type { AnyStateMachine, CommandContext } from "../state-machine.ts";
@@ -77,11 +78,16 @@ export function answerOf(
 
 /**
  * The current state, in pieces. All pieces are read at once, because a generator would read the
- * state only later. If the state machine sets `snapshotIsCopy`, they are read one by one instead.
+ * state only later. If the state machine sets `snapshotIsCopy`, they are read one by one instead:
+ * give them to `dropRest` in the end.
  *
  * @throws StateMachineFault, also while the pieces are read
  */
-export function snapshotOf(machine: AnyStateMachine, index: Index): MaybePromise<Iterable<string>> {
+export function snapshotOf(
+  machine: AnyStateMachine,
+  index: Index,
+  skipping: Skipping = new Set(),
+): MaybePromise<string[] | SnapshotPieces> {
   const where = () => `at index ${index}`;
   function* read(pieces: Iterable<string>): Generator<string> {
     try {
@@ -91,10 +97,11 @@ export function snapshotOf(machine: AnyStateMachine, index: Index): MaybePromise
     }
   }
   return mapResult(
-    withFaults("snapshot", where, () =>
-      mapResult(machine.snapshot(), (result) => checkedPieces(result, TEXTS)),
-    ),
-    (pieces) => (machine.snapshotIsCopy === true ? read(pieces) : [...read(pieces)]),
+    withFaults("snapshot", where, () => readSnapshot(machine, TEXTS)),
+    (pieces) =>
+      machine.snapshotIsCopy === true
+        ? new SnapshotPieces(read(pieces), skipping)
+        : [...read(pieces)],
   );
 }
 

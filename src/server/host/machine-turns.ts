@@ -1,5 +1,6 @@
 import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
+import type { Skipping } from "../machine/read-snapshot.ts";
 import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
 import type { MaybePromise } from "../thenable.ts";
 
@@ -19,6 +20,7 @@ type Method = "apply" | "snapshot" | "restore";
  * snapshots, but not messages or heartbeats.
  */
 export class MachineTurns {
+  readonly skipping: Skipping = new Set();
   readonly #options: MachineTurnsOptions;
   readonly #log: QuietLog;
   #call: { readonly method: Method; readonly index: Index; readonly begin: number } | null = null;

@@ -6,6 +6,7 @@ import { Recorder } from "../meaning/recorder.ts";
 import { SessionSupport } from "../meaning/session-support.ts";
 import { UpgradeSnapshot } from "../meaning/upgrade-snapshot.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
+import { DiskClock } from "../storage/disk-clock.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
 import { Backlog, RESTORE_BACKLOG_BYTES } from "./backlog.ts";
@@ -13,6 +14,7 @@ import { Backups } from "./backup.ts";
 import { BatchPace } from "./batch-pace.ts";
 import { Compaction } from "./compaction.ts";
 import { calls } from "./core-calls.ts";
+import { DiskCost } from "./disk-cost.ts";
 import { stallMilliseconds } from "./disk-stall.ts";
 import { ElectionTimer } from "./election-timer.ts";
 import { Execution } from "./execution.ts";
@@ -84,7 +86,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
       onEmptied: (peer) => members.noteLost(peer),
       onProgress: () => host.schedule(),
     });
-  const handover = new Handover({ core, members, electionTimeoutMs });
+  const handover = new Handover({ core, members, electionTimeoutMs, onTimeout: host.schedule });
   const leadership = new LeadershipWatch(core, options.onEvent);
   const turns = new MachineTurns({
     slowMilliseconds: timing.heartbeatMs,
@@ -121,11 +123,14 @@ export function createParts(options: HostOptions, host: HostCalls) {
     trace,
     onFailure,
     snapshotBytes: limits.snapshotBytes,
+    snapshotsEarly: options.snapshotsEarly === true,
     isPaused: (peer): boolean => members.isPaused(peer) || upgrade.holdsBack(peer),
     onRepairFailed: () => host.step(() => handover.begin(null)),
     onProgress: () => host.schedule(),
   });
+  const diskCost = new DiskCost(options.diskClock ?? new DiskClock());
   const persistence = new Persistence({
+    diskCost,
     core,
     storage,
     snapshots,
@@ -147,6 +152,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     heard,
     counters,
     electionTimeoutMs,
+    firstRound: Math.floor(Math.random() * 2 ** 30),
     onWinnable: () => host.step(() => calls.electionTimeout(core)),
   });
   const electionTimer = new ElectionTimer(timing, () => {
@@ -215,12 +221,12 @@ export function createParts(options: HostOptions, host: HostCalls) {
       return compaction.request(execution.executed);
     },
   });
-  const { flushTimes } = persistence;
   return {
     meaning,
     upgrade,
     sessionSupport,
-    slowDisk: new SlowDisk({ core, flushTimes, members, handover, counters, log, step: host.step }),
+    diskCost,
+    slowDisk: new SlowDisk({ core, diskCost, members, handover, counters, log, step: host.step }),
     counters,
     proposals,
     reads,

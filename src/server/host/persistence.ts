@@ -19,7 +19,7 @@ import type { Batch, Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
 import type { Compaction } from "./compaction.ts";
 import { calls } from "./core-calls.ts";
-import { FlushTimes } from "./flush-times.ts";
+import type { DiskCost } from "./disk-cost.ts";
 import type { Outbox } from "./outbox.ts";
 
 type Tracing = Pick<
@@ -34,6 +34,7 @@ interface PersistenceOptions {
   readonly snapshots: Snapshots;
   readonly trace: Tracing | null;
   readonly counters: HostCounters;
+  readonly diskCost?: DiskCost;
   readonly compaction: Pick<Compaction, "cleanUp">;
   /** A batch is durable, and its messages have been passed to the outbox. */
   onDurable(): void;
@@ -47,7 +48,6 @@ interface PersistenceOptions {
  * `durable.ts` decides what must wait for a batch.
  */
 export class Persistence {
-  readonly flushTimes = new FlushTimes();
   readonly #options: PersistenceOptions;
   /** Null until the server starts. */
   #outbox: Sending | null = null;
@@ -131,7 +131,7 @@ export class Persistence {
    * offers of entries may leave earlier, by `sendEarly`.
    */
   async #persist(): Promise<void> {
-    const { core, storage, trace, counters, compaction, onDurable } = this.#options;
+    const { core, storage, trace, counters, compaction, diskCost, onDurable } = this.#options;
     const onlyOffersEntries = this.#onlyOffersEntries;
     this.#durable = beginWrite(core, this.#durable);
     const output = calls.takeOutput(core);
@@ -151,7 +151,7 @@ export class Persistence {
     };
     this.#beganAt = performance.now();
     if (snapshot !== null && output.snapshotInstalled) await this.#saveInstalled(snapshot);
-    const endSample = this.flushTimes.begin(entries);
+    diskCost?.begin(entries);
     let { messages } = output;
     const sendEarly = () => {
       this.#outbox?.send(messages, null);
@@ -163,7 +163,7 @@ export class Persistence {
     const writable = events === null ? null : (trace?.writable(events) ?? null);
     await persisted;
     const milliseconds = performance.now() - this.#beganAt;
-    endSample?.();
+    diskCost?.end();
     counters.persistSeconds.observe(milliseconds / 1000);
     this.#options.onFlushed?.(milliseconds);
     this.#persisting = null;

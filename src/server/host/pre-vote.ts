@@ -1,7 +1,7 @@
-import type { Server, ServerId } from "../../core/index.ts";
+import type { Message, Server, ServerId } from "../../core/index.ts";
 import { hasMajority } from "../majority.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
-import type { LogEnd, Transport } from "../transport/transport.ts";
+import type { LogEnd, PreVoteMessage, Transport } from "../transport/transport.ts";
 import type { Clock, HeardPeers } from "./heard-peers.ts";
 
 interface PreVoteOptions {
@@ -9,6 +9,8 @@ interface PreVoteOptions {
   readonly heard: HeardPeers;
   readonly counters: Pick<HostCounters, "preVotes">;
   readonly electionTimeoutMs: number;
+  /** Rounds count from here. It must differ after a restart, because an old answer may still come. */
+  readonly firstRound: number;
   /** Begins the election. */
   onWinnable(): void;
 }
@@ -17,11 +19,17 @@ interface PreVoteOptions {
  * Asks the peers before an election whether this server could win it (PreVote, section 9.6 of
  * Ongaro's dissertation). So a server that cannot win does not increase the term or depose a
  * leader. To Raft, the election timeout just elapses later, or never.
+ *
+ * An answer takes the same way as a vote. So a server that no vote can reach wins no pre-vote.
  */
 export class PreVote {
   readonly #options: PreVoteOptions;
   readonly #clock: Clock;
-  #transport: Partial<Transport> | null = null;
+  #transport: Partial<Transport> = {};
+  /** Whether the transport is known to deliver pre-votes. Until then, no election waits for them. */
+  #isCarried = false;
+  /** The number of the latest question. */
+  #round: number;
   /** The servers that would vote for this one; null while it is not asking. */
   #votes: Set<ServerId> | null = null;
   /** Until then a candidate may expect the votes that it was promised. */
@@ -30,40 +38,61 @@ export class PreVote {
   constructor(options: PreVoteOptions, clock: Clock = performance) {
     this.#options = options;
     this.#clock = clock;
+    this.#round = options.firstRound;
   }
 
   start(transport: Partial<Transport>): void {
     this.#transport = transport;
+    this.#isCarried = transport.sendPreVote !== undefined;
   }
 
   /** The election timeout has elapsed. */
   begin(): void {
     const { core, counters, onWinnable } = this.#options;
-    const transport = this.#transport;
-    if (transport?.askForVote === undefined) {
+    this.#round++;
+    if (!this.#isCarried) {
+      for (const peer of core.peers) this.#ask(peer);
       onWinnable();
       return;
     }
+
     // The leader was silent for a whole timeout. The core would forget it only in an election,
     // which may never come.
     core.knownLeader = null;
     counters.preVotes++;
-    const { lastIndex, lastTerm } = core.log;
     this.#votes = new Set([core.id]);
     for (const peer of core.peers) {
-      const state = transport.peer?.(peer) ?? null;
-      // An earlier release cannot be asked. Assume that it would vote.
-      if (state?.followsChanges === false) this.#votes.add(peer);
-      else transport.askForVote(peer, { lastIndex, lastTerm });
+      // Release 0.1.0 cannot be asked. Assume that it would vote.
+      if (this.#transport.peer?.(peer)?.followsChanges === false) this.#votes?.add(peer);
+      else this.#ask(peer);
     }
     this.#count();
   }
 
-  /** A peer has answered. */
-  note(peer: ServerId, wouldVote: boolean): void {
-    if (!wouldVote || this.#votes === null) return;
-    this.#votes.add(peer);
-    this.#count();
+  /** Answers a question, or counts an answer. */
+  receive(message: PreVoteMessage): void {
+    const { from, to, round } = message;
+    if (message.type === "PreVoteRequest") {
+      const wouldVote = this.wouldVote(from, message.logEnd);
+      this.#send({ type: "PreVoteResponse", from: to, to: from, round, wouldVote });
+    } else if (message.wouldVote && round === this.#round) {
+      // The giver of an older yes may have found a leader since.
+      this.#votes?.add(from);
+      this.#count();
+    }
+    this.#isCarried ||= this.#transport.askForVote !== undefined;
+  }
+
+  #ask(to: ServerId): void {
+    const { id: from, log } = this.#options.core;
+    const logEnd = { lastIndex: log.lastIndex, lastTerm: log.lastTerm };
+    this.#send({ type: "PreVoteRequest", from, to, round: this.#round, logEnd });
+  }
+
+  #send(message: PreVoteMessage): void {
+    const transport = this.#transport;
+    if (transport.sendPreVote !== undefined) transport.sendPreVote(message);
+    else if (transport.askForVote !== undefined) offerTo(transport, message);
   }
 
   /**
@@ -105,4 +134,10 @@ export class PreVote {
     this.#waitsUntil = this.#clock.now() + electionTimeoutMs / 2;
     onWinnable();
   }
+}
+
+/** Most transports carry any object. One that knows only Raft's messages must still elect. */
+function offerTo(transport: Partial<Transport>, message: PreVoteMessage): void {
+  const send = async () => transport.send?.(message as unknown as Message);
+  send().catch(() => {});
 }

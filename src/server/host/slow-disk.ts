@@ -1,23 +1,17 @@
 import type { Server, ServerId, Term } from "../../core/index.ts";
 import { hasMajority } from "../majority.ts";
-import type { Log } from "../monitoring/log.ts";
+import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
-import type { FlushTimes } from "./flush-times.ts";
+import { type DiskCost, isFarSlower, SPANS, type Span } from "./disk-cost.ts";
 import type { Handover } from "./handover.ts";
 import type { Members } from "./members.ts";
-
-/** A disk is far slower than another one if both hold. */
-const SLOWER = { times: 4, byMilliseconds: 5 } as const;
-
-/** The flushes must stay far slower for so long. */
-const PATIENCE_MILLISECONDS = 4000;
 
 /** A leader stays for so long after a transfer has chosen it, and after an attempt of its own. */
 const STAY_MILLISECONDS = 60_000;
 
 interface SlowDiskOptions {
   readonly core: Server;
-  readonly flushTimes: FlushTimes;
+  readonly diskCost: DiskCost;
   readonly members: Members;
   readonly handover: Handover;
   readonly counters: HostCounters;
@@ -31,12 +25,12 @@ interface SlowDiskOptions {
  */
 export class SlowDisk {
   readonly #options: SlowDiskOptions;
-  /** Since when this leader's disk has been far slower; null if it is not. */
-  #slowSince: number | null = null;
+  readonly #log: QuietLog;
   #stay = { term: 0, until: 0 };
 
   constructor(options: SlowDiskOptions) {
     this.#options = options;
+    this.#log = quietLog(options.log);
   }
 
   /** Keeps the leadership of that term here for a while. */
@@ -47,24 +41,31 @@ export class SlowDisk {
 
   /** Called once in each heartbeat interval. */
   check(): void {
-    const { core, flushTimes } = this.#options;
-    const own = core.role === "Leader" ? flushTimes.usualMinimum : null;
-    const { latest } = flushTimes;
-    if (own === null || latest === undefined || !this.#isMajorityFaster(own)) {
-      this.#slowSince = null;
-      return;
-    }
+    if (this.#options.core.role !== "Leader") return;
+    for (const span of SPANS) this.#checkDisk(span);
+    this.#checkPool();
+  }
 
-    // Only a new flush shows that the disk is still slow. An idle time shows nothing.
-    this.#slowSince ??= performance.now();
-    const hasLasted = latest.beganAt - this.#slowSince >= PATIENCE_MILLISECONDS;
-    if (!hasLasted || !this.#isMajorityFaster(latest.atLeast) || this.#mustStay) return;
+  #checkDisk(span: Span): void {
+    const { core, diskCost, handover, step } = this.#options;
+    const own = diskCost.findUsual(span, "disk");
+    const faster = this.#findFasterMajority(span, own);
+    if (faster === null || this.#mustStay) return;
 
-    const [successor] = core.configuration.voters
-      .filter((voter) => this.#isFaster(voter, own))
-      .filter((voter) => (core.matchIndex.get(voter) ?? 0) >= core.commitIndex)
-      .sort((one, other) => this.#readTime(one) - this.#readTime(other));
-    if (successor !== undefined) this.#options.step(() => this.#handOver(successor, own));
+    // Commands would wait while a successor catches up.
+    const hasCommitted = (voter: ServerId) => (core.matchIndex.get(voter) ?? 0) >= core.commitIndex;
+    const [successor] = handover.rank(faster.filter(hasCommitted));
+    if (successor !== undefined) step(() => this.#handOver(successor, span, own));
+  }
+
+  /** The program's own work would follow the leadership, so a handover would not help. */
+  #checkPool(): void {
+    const own = this.#options.diskCost.findUsual("recent", "pool");
+    if (this.#findFasterMajority("recent", own) === null) return;
+    this.#log("warn", "commands wait for a thread of Node's pool", "", {
+      milliseconds: Number(own.toFixed(1)),
+      remedy: "raise UV_THREADPOOL_SIZE above the number of calls that the program runs at a time",
+    });
   }
 
   get #mustStay(): boolean {
@@ -73,29 +74,27 @@ export class SlowDisk {
     return core.currentTerm === this.#stay.term && performance.now() < this.#stay.until;
   }
 
-  #isMajorityFaster(own: number): boolean {
-    return hasMajority(this.#options.core, (voter) => this.#isFaster(voter, own));
+  /** The voters whose disks are far faster; null unless they are a majority. */
+  #findFasterMajority(span: Span, own: number): readonly ServerId[] | null {
+    const { core } = this.#options;
+    const isFaster = (voter: ServerId) => isFarSlower(own, this.#readCost(voter, span));
+    return hasMajority(core, isFaster) ? core.configuration.voters.filter(isFaster) : null;
   }
 
-  #isFaster(voter: ServerId, own: number): boolean {
-    const other = this.#readTime(voter);
-    return own >= SLOWER.times * other && own >= other + SLOWER.byMilliseconds;
-  }
-
-  /** The time of a peer's flushes. It is infinite if the peer reports none, or could not lead. */
-  #readTime(voter: ServerId): number {
+  /** The cost of a peer's disk. It is infinite if the peer reports none, or could not lead. */
+  #readCost(voter: ServerId, span: Span): number {
     const { core, members } = this.#options;
     if (voter === core.id || !members.gate.answers(voter)) return Infinity;
     const peer = members.findPeer(voter);
-    return peer?.whyUnfitToLead === null ? (peer.report?.flushMilliseconds ?? Infinity) : Infinity;
+    return peer?.whyUnfitToLead === null ? (peer.report?.diskCosts[span] ?? Infinity) : Infinity;
   }
 
-  #handOver(successor: ServerId, own: number): void {
+  #handOver(successor: ServerId, span: Span, own: number): void {
     const { core, handover, counters, log } = this.#options;
     const fields = {
       flushMilliseconds: Number(own.toFixed(1)),
       successor,
-      successorFlushMilliseconds: Number(this.#readTime(successor).toFixed(1)),
+      successorFlushMilliseconds: Number(this.#readCost(successor, span).toFixed(1)),
     };
     // Commands wait during an attempt, so a failed one is not repeated soon.
     this.stayIn(core.currentTerm);

@@ -4,7 +4,8 @@
  */
 import type { Index } from "../../core/index.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
-import { checkedPieces, TEXTS } from "./checks.ts";
+import { TEXTS } from "./checks.ts";
+import { inspectSnapshot } from "./read-snapshot.ts";
 import {
   type Beginning,
   isTooShort,
@@ -104,16 +105,14 @@ async function findMark(
   let length = 0;
   // The end of the previous pieces, in which the mark may have begun.
   let carried = "";
-  try {
-    for (const piece of checkedPieces(await machine.snapshot(), TEXTS)) {
-      const text = carried + piece;
-      const at = text.indexOf(mark);
-      if (at >= 0) return length - carried.length + at;
-      length += piece.length;
-      carried = text.slice(-mark.length);
-    }
-  } catch {
-    return "unknown";
-  }
-  return length === 0 ? "unknown" : "absent";
+  let found: number | null = null;
+  const isWhole = await inspectSnapshot(machine, TEXTS, (piece) => {
+    if (found !== null) return;
+    const text = carried + piece;
+    const at = text.indexOf(mark);
+    if (at >= 0) found = length - carried.length + at;
+    length += piece.length;
+    carried = text.slice(-mark.length);
+  });
+  return found ?? (isWhole && length > 0 ? "absent" : "unknown");
 }

@@ -72,6 +72,12 @@ export const BYTES: Form<Uint8Array> = {
   many: "Uint8Array",
 };
 
+export const TEXTS_OR_BYTES: Form<string | Uint8Array> = {
+  has: (value) => TEXTS.has(value) || BYTES.has(value),
+  one: "a text or bytes",
+  many: "texts or bytes",
+};
+
 /** A method's result has the wrong type. The server adds the method and the index to the message. */
 export class WrongResult extends TypeError {
   /** Such as `returned 5`. */
@@ -127,9 +133,12 @@ export function checkedPieces<Value>(result: unknown, form: Form<Value>): Iterab
 }
 
 function* eachChecked<Value>(pieces: Iterable<unknown>, form: Form<Value>): Generator<Value> {
+  let wrong: WrongResult | null = null;
   for (const piece of pieces) {
     // Joining any other value with the pieces would give a corrupt state.
-    if (!form.has(piece)) throw new WrongResult("gave", piece, form.one);
-    yield piece;
+    if (!form.has(piece)) wrong ??= new WrongResult("gave", piece, form.one);
+    else if (wrong === null) yield piece;
   }
+  // Only now, so that the generator has reached its end.
+  if (wrong !== null) throw wrong;
 }

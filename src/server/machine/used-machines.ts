@@ -2,9 +2,14 @@
  * A server without a snapshot applies its log from the first entry. An object that has these
  * commands already would get them twice. So this process remembers the objects that have had any.
  */
+import { createHash } from "node:crypto";
 import { StateMachineFault } from "../host/machine-calls.ts";
-import type { Log } from "../monitoring/log.ts";
-import { type Fingerprint, type HasSnapshot, takeFingerprint } from "./fingerprint.ts";
+import { TEXTS_OR_BYTES } from "./checks.ts";
+import { type HasSnapshot, inspectSnapshot } from "./read-snapshot.ts";
+import { hasShownChange, mayGiveStub } from "./shown-states.ts";
+
+/** What a snapshot shows of an object that is about to get the first command of a log. */
+type Finding = "unused" | "cleared or stub" | "no snapshot";
 
 type Machine = HasSnapshot & { readonly isReusable?: boolean };
 
@@ -17,8 +22,8 @@ const remembers = new WeakMap<Machine, () => boolean>();
 /** For each used object: whether the server that has used it still runs. */
 const used = new WeakMap<Machine, () => boolean>();
 
-/** The state of each object before its first command. */
-const initial = new WeakMap<Machine, Fingerprint | null>();
+/** The digest of each object's snapshot before its first command. */
+const initial = new WeakMap<Machine, string | null>();
 
 /** For each object: whether its last server still runs. */
 const running = new WeakMap<Machine, () => boolean>();
@@ -49,11 +54,17 @@ function hasSessions(machine: Machine): boolean {
   return listLayers(machine).some((layer) => remembers.get(layer)?.());
 }
 
+/** Null if `snapshot` fails. */
+async function takeDigest(machine: Machine): Promise<string | null> {
+  const hash = createHash("sha256");
+  const isWhole = await inspectSnapshot(machine, TEXTS_OR_BYTES, (piece) => hash.update(piece));
+  return isWhole ? hash.digest("hex") : null;
+}
+
 /** False if `snapshot` may be a stub: it fails, is empty, or shows nothing of the commands so far. */
 export async function showsState(machine: Machine): Promise<boolean> {
   const innermost = findInnermost(machine);
-  const now = await takeFingerprint(innermost);
-  return now !== null && !now.isEmpty && now.digest !== initial.get(innermost)?.digest;
+  return (await inspectSnapshot(innermost, TEXTS_OR_BYTES, () => {})) && !mayGiveStub(innermost);
 }
 
 /** The object has got the state of a snapshot. */
@@ -73,29 +84,20 @@ export function assertNotRunning(machine: Machine): void {
     throw describeUsed(SHARED);
 }
 
-/**
- * Rejects with a StateMachineFault if the object still has the state of earlier commands. With
- * `log`, it warns if it cannot tell.
- */
-export async function assertUnused(machine: Machine, log?: Log): Promise<void> {
+/** Rejects with a StateMachineFault if the object still has the state of earlier commands. */
+export async function assertUnused(machine: Machine): Promise<Finding> {
   const innermost = findInnermost(machine);
   const isInUse = used.get(innermost);
-  if (isInUse === undefined || isTrusted(machine)) return;
+  if (isInUse === undefined || isTrusted(machine)) return "unused";
   if (isInUse() && innermost.isReusable !== true) throw describeUsed(SHARED);
   if (hasSessions(machine)) throw describeUsed(OLD_SESSIONS);
 
   const before = initial.get(innermost);
   if (before === undefined) throw describeUsed(RESTORED);
-  const now = before && (await takeFingerprint(innermost));
-  if (now && now.digest !== before?.digest) throw describeUsed(NOT_CLEARED);
-  if (now?.isConclusive === true || log === undefined) return;
-
-  const remedy = "clear it before each start, or give startServer a new one";
-  const warning =
-    "this state machine object was used before, and its snapshot cannot show that it is cleared";
-  log("warn", warning, { remedy });
-  // By default, a server logs nothing.
-  process.emitWarning(`${warning}: ${remedy}.`, { code: "LOCKSTEP_USED_MACHINE" });
+  const now = before && (await takeDigest(innermost));
+  if (now === null) return "no snapshot";
+  if (now !== before) throw describeUsed(NOT_CLEARED);
+  return hasShownChange(innermost) ? "unused" : "cleared or stub";
 }
 
 /**
@@ -103,15 +105,12 @@ export async function assertUnused(machine: Machine, log?: Log): Promise<void> {
  *
  * @returns a call of `snapshot` to wait for, which rejects as `assertUnused` does; null for none
  */
-export function beginUse(
-  machine: Machine,
-  isRunning: () => boolean,
-  log: Log,
-): Promise<void> | null {
+export function beginUse(machine: Machine, isRunning: () => boolean): Promise<Finding> | null {
   const innermost = findInnermost(machine);
-  const inspect = async (): Promise<void> => {
-    if (used.has(innermost)) await assertUnused(machine, log);
-    else initial.set(innermost, await takeFingerprint(innermost));
+  const inspect = async (): Promise<Finding> => {
+    if (used.has(innermost)) return await assertUnused(machine);
+    initial.set(innermost, await takeDigest(innermost));
+    return "unused";
   };
   const inspection = isTrusted(machine) ? null : inspect();
   // This does not wait for the inspection, because two servers may begin at the same time.

@@ -4,7 +4,11 @@ import type { ServerEvent } from "../running-server.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { Files } from "../storage/files.ts";
 import type { OpenedStorage, StorageOptions } from "../storage/storage.ts";
-import { MAX_COMMAND_CHARACTERS, type Transport } from "../transport/transport.ts";
+import {
+  MAX_COMMAND_CHARACTERS,
+  type PreVoteMessage,
+  type Transport,
+} from "../transport/transport.ts";
 
 /** The options of a server. */
 export interface NodeServerOptions {
@@ -79,9 +83,11 @@ export interface NodeServerOptions {
    * How messages reach the other servers. The default is TCP, which also serves clients.
    *
    * With your own, servers do not compare their histories. A leader also cannot know which voters
-   * are ready, so a transfer may need a second attempt.
+   * are ready, so a transfer may need a second attempt. Pre-votes need its method `sendPreVote`.
    */
-  readonly openTransport?: (onMessage: (message: Message) => void) => Promise<Transport>;
+  readonly openTransport?: (
+    onMessage: (message: Message | PreVoteMessage) => void,
+  ) => Promise<Transport>;
   /** Maps the address of another server to the one to dial, such as that of a proxy. */
   readonly through?: (address: string) => string;
   /** The rules of Raft. A test can replace one. */
@@ -107,7 +113,8 @@ export interface HostLimits {
   /**
    * How much the log grows before a snapshot replaces it. If the last snapshot is larger, the log
    * grows by that size instead, unless the server traces. The value has no upper bound. If it is
-   * larger than the memory, no snapshot is taken in time.
+   * larger than the memory, no snapshot is taken in time. Only if it is not set do the first two
+   * snapshots come earlier.
    * @limit storage
    */
   readonly snapshotBytes: number;

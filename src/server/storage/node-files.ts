@@ -1,3 +1,4 @@
+import { randomFill } from "node:crypto";
 import * as fs from "node:fs";
 import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
@@ -85,6 +86,8 @@ export const system = {
   fdatasyncSync: fs.fdatasyncSync,
   ftruncate: promisify(fs.ftruncate),
   close: promisify(fs.close),
+  /** Waits for a thread of Node's pool, as a flush does, and needs no disk. */
+  visitPool: (done: () => void): void => randomFill(Buffer.alloc(1), done),
 };
 
 /** Identifies a file, as long as it is open. */

@@ -1,7 +1,9 @@
+import { DiskClock } from "./disk-clock.ts";
 import type { Files, OpenFile } from "./files.ts";
 
 /** Files that know since when they have been waiting for the disk. */
 export interface TimedFiles extends Files {
+  readonly clock: DiskClock;
   /** When the oldest write or flush began that has not ended; null if there is none. */
   waitingSince(): number | null;
   /** The same for an operation of any kind, such as a read or a removal. */
@@ -13,8 +15,9 @@ export interface TimedFiles extends Files {
  * snapshot or a spare log file, so nothing else would show that their writes have stalled.
  */
 export function timedFiles(files: Files): TimedFiles {
-  const writes = new Waits();
-  const others = new Waits();
+  const clock = new DiskClock();
+  const writes = new Waits(clock);
+  const others = new Waits(clock);
   const timedFile = (file: OpenFile): OpenFile => ({
     path: file.path,
     size: () => others.time(() => file.size()),
@@ -32,6 +35,7 @@ export function timedFiles(files: Files): TimedFiles {
     rename: (from, to) => others.time(() => files.rename(from, to)),
     remove: (path) => others.time(() => files.remove(path)),
     syncFolder: (path) => writes.time(() => files.syncFolder(path)),
+    clock,
     waitingSince: () => writes.since,
     busySince: () => earliest([writes.since, others.since]),
   };
@@ -47,6 +51,11 @@ export function earliest(times: readonly (number | null | undefined)[]): number 
 class Waits {
   /** The oldest first. */
   readonly #waiting = new Set<{ readonly since: number }>();
+  readonly #clock: DiskClock;
+
+  constructor(clock: DiskClock) {
+    this.#clock = clock;
+  }
 
   get since(): number | null {
     return this.#waiting.values().next().value?.since ?? null;
@@ -56,7 +65,7 @@ class Waits {
     const wait = { since: performance.now() };
     this.#waiting.add(wait);
     try {
-      return await call();
+      return await this.#clock.run(call, wait.since);
     } finally {
       this.#waiting.delete(wait);
     }

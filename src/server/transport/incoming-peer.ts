@@ -18,8 +18,9 @@ import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import type { Accepted } from "./listener.ts";
 import { writeReport } from "./peer-report.ts";
+import { readLogEnd, readPreVote } from "./pre-vote-frames.ts";
 import { type ReceiveSnapshot, receiveInMemory, SnapshotArrival } from "./snapshot-arrival.ts";
-import type { LogEnd, PeerReport, TransportLimits } from "./transport.ts";
+import type { LogEnd, PeerReport, PreVoteMessage, TransportLimits } from "./transport.ts";
 
 export interface IncomingPeerOptions {
   readonly accepted: Accepted;
@@ -31,7 +32,8 @@ export interface IncomingPeerOptions {
   /** The peer has the same history. Called once, before its first message. */
   onAdmitted(): void;
   onMessage(message: Message): void;
-  /** Whether this server would vote for the peer. */
+  onPreVote(message: PreVoteMessage): void;
+  /** Whether this server would vote for a peer of an earlier release. */
   wouldVote(logEnd: LogEnd): boolean;
   whyUnfitToLead(): string | null;
   isBacklogFull(): boolean;
@@ -198,8 +200,13 @@ export class IncomingPeer {
         return this.#decode(reader);
       case FRAME.fragment:
         return this.#handleFragment(this.#fragments.take(reader));
+      case FRAME.preVote:
+        this.#options.onPreVote(
+          readPreVote(reader, this.#options.accepted.hello.from, this.#options.id),
+        );
+        return null;
       case FRAME.voteQuestion: {
-        const logEnd = { lastIndex: reader.integer(), lastTerm: reader.integer() };
+        const logEnd = readLogEnd(reader);
         reader.end();
         this.#answer(FRAME.voteAnswer, this.#options.wouldVote(logEnd) ? 1 : 0);
         return null;

@@ -27,10 +27,12 @@ import { type Admission, readIntroduction } from "./admission.ts";
 import { watchCertificate } from "./certificate-watch.ts";
 import { OutgoingFragments, SnapshotPacing } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
+import { limitHandshake } from "./handshake-limit.ts";
 import { readReport } from "./peer-report.ts";
+import { EarlierQuestions, writePreVote } from "./pre-vote-frames.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import { connectionFault, dial } from "./tls.ts";
-import type { LogEnd, PeerReport, PeerState, TransportLimits } from "./transport.ts";
+import type { PeerReport, PeerState, PreVoteMessage, TransportLimits } from "./transport.ts";
 
 export interface PeerLinkOptions {
   readonly id: ServerId;
@@ -44,8 +46,8 @@ export interface PeerLinkOptions {
   readonly limits: TransportLimits;
   readonly log: QuietLog;
   readonly admission: Admission | undefined;
-  /** The peer has said whether it would vote for this server. */
-  onVoteAnswer(wouldVote: boolean): void;
+  /** A peer of an earlier release has said whether it would vote for this server. */
+  onVoteAnswer(answer: PreVoteMessage): void;
 }
 
 /** A server that is not a member waits this many times longer before it dials again. */
@@ -57,7 +59,8 @@ interface Connection {
   readonly fragments: OutgoingFragments;
   readonly pacing: SnapshotPacing;
   readonly reader: FrameReader;
-  readonly timer: NodeJS.Timeout;
+  readonly questions: EarlierQuestions;
+  stopTimer(): void;
   /** `Hello.servers`, as it was sent. */
   servers: string;
   /** The peer has answered the hello. */
@@ -209,15 +212,12 @@ export class PeerLink implements PeerState {
     this.#end(connection, "this server connects again, to announce its address");
   }
 
-  /** Asks whether the peer would vote for this server, if it supports the question. */
-  askForVote({ lastIndex, lastTerm }: LogEnd): void {
+  /** Sends it in the frame that the peer's release reads, if there is one. */
+  sendPreVote(message: PreVoteMessage): void {
     const connection = this.#connection;
-    if (connection?.isOpen !== true || connection.sender.isFull || !this.followsChanges) return;
-    const writer = connection.sender.begin();
-    writer.byte(FRAME.voteQuestion);
-    writer.integer(lastIndex);
-    writer.integer(lastTerm);
-    connection.sender.end();
+    if (connection?.isOpen !== true || connection.sender.isFull) return;
+    if (this.report?.readsPreVotes === true) writePreVote(connection.sender, message);
+    else if (this.followsChanges) connection.questions.ask(connection.sender, message);
   }
 
   /** Sends a ping with this server's history. It is never dropped: later messages rely on it. */
@@ -239,8 +239,9 @@ export class PeerLink implements PeerState {
   }
 
   #dial(): void {
-    const { addresses, tls, peer, limits } = this.#options;
-    const socket = dial(addresses[this.#failures % addresses.length] as Address, peer, tls);
+    const { addresses, tls, peer, limits, log } = this.#options;
+    const address = addresses[this.#failures % addresses.length] as Address;
+    const socket = dial(address, peer, tls);
     const fragments = new OutgoingFragments(limits.maxMessageBytes);
     const connection: Connection = {
       socket,
@@ -248,10 +249,13 @@ export class PeerLink implements PeerState {
       pacing: new SnapshotPacing(),
       sender: new FrameSender(socket, limits.maxQueueBytes, fragments),
       reader: new FrameReader(MAX_HANDSHAKE_BYTES),
-      timer: setTimeout(
-        () => this.#end(connection, "the handshake took too long"),
-        limits.handshakeMilliseconds,
-      ),
+      questions: new EarlierQuestions(),
+      stopTimer: limitHandshake(socket, address, {
+        milliseconds: limits.handshakeMilliseconds,
+        onLate: () => this.#end(connection, "the handshake took too long"),
+        onSlowLookUp: () =>
+          log("warn", `the look-up of ${address.host} is slow: check the name servers`, peer),
+      }),
       servers: "",
       isWelcome: false,
       isOpen: false,
@@ -331,7 +335,7 @@ export class PeerLink implements PeerState {
 
   #open(connection: Connection): void {
     const { peer, log } = this.#options;
-    clearTimeout(connection.timer);
+    connection.stopTimer();
     connection.isOpen = true;
     connection.heardAt = performance.now();
     this.#failures = 0;
@@ -367,7 +371,8 @@ export class PeerLink implements PeerState {
   #handleFrame(connection: Connection, body: Buffer): void {
     connection.heardAt = performance.now();
     if (body[0] === FRAME.pong) this.#handlePong(connection, body);
-    if (body[0] === FRAME.voteAnswer) this.#options.onVoteAnswer(body[1] === 1);
+    if (body[0] === FRAME.voteAnswer)
+      this.#options.onVoteAnswer(connection.questions.readAnswer(body));
     if (body[0] !== FRAME.fragmentTaken) return;
     connection.fragments.acknowledge();
     if (!connection.fragments.isBusy) connection.pacing.arrived(connection.heardAt);
@@ -378,7 +383,7 @@ export class PeerLink implements PeerState {
   #end(connection: Connection, reason: string, kind = reason): void {
     if (this.#connection !== connection) return;
     this.#connection = null;
-    clearTimeout(connection.timer);
+    connection.stopTimer();
     connection.fragments.close();
     connection.socket.destroy();
     if (this.#isClosed) return;

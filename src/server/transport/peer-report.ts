@@ -7,19 +7,32 @@ const HAS_SESSIONS = [null, false, true];
 const NO_LIMIT = 0;
 
 export function writeReport(writer: ByteWriter, report: PeerReport): void {
-  const { flushMilliseconds, hasSessions, unrecordedLimits } = report;
-  writer.boolean(flushMilliseconds !== null);
-  if (flushMilliseconds !== null) writer.integer(Math.ceil(1000 * flushMilliseconds));
+  const { diskCosts, hasSessions, unrecordedLimits, readsPreVotes } = report;
+  writeTime(writer, diskCosts.recent);
   writer.byte(HAS_SESSIONS.indexOf(hasSessions));
   for (const owner of OWNERS) writer.integer(unrecordedLimits[owner] ?? NO_LIMIT);
+  // The report of release 0.9.0 ends here.
+  writeTime(writer, diskCosts.lasting);
+  writer.boolean(readsPreVotes);
 }
 
 /** Null if the pong has no report. Throws a DecodeError. */
 export function readReport(reader: ByteReader): PeerReport | null {
   if (reader.remaining === 0) return null;
-  const flushMilliseconds = reader.boolean() ? reader.integer() / 1000 : null;
+  const recent = readTime(reader);
   const hasSessions = HAS_SESSIONS[reader.byte()] ?? null;
   const limits = OWNERS.map((owner) => [owner, reader.integer()] as const);
   const unrecordedLimits = Object.fromEntries(limits.filter(([, limit]) => limit !== NO_LIMIT));
-  return { flushMilliseconds, hasSessions, unrecordedLimits };
+  const lasting = reader.remaining > 0 ? readTime(reader) : null;
+  const readsPreVotes = reader.remaining > 0 && reader.boolean();
+  return { diskCosts: { recent, lasting }, hasSessions, unrecordedLimits, readsPreVotes };
+}
+
+function writeTime(writer: ByteWriter, milliseconds: number | null): void {
+  writer.boolean(milliseconds !== null);
+  if (milliseconds !== null) writer.integer(Math.ceil(1000 * milliseconds));
+}
+
+function readTime(reader: ByteReader): number | null {
+  return reader.boolean() ? reader.integer() / 1000 : null;
 }

@@ -24,6 +24,7 @@ import {
   type Members,
   type PeerReport,
   type PeerState,
+  type PreVoteMessage,
   type Transport,
   type TransportLimits,
 } from "./transport.ts";
@@ -44,7 +45,7 @@ export interface TcpTransportOptions {
   readonly tls: TlsOptions | null;
   /** Gets each message, complete and unchanged, synchronously when its last bytes arrive. */
   onMessage(message: Message): void;
-  /** Whether this server would vote for another; absent: always. */
+  /** Whether this server would vote for one of an earlier release; absent: always. */
   wouldVote?(server: ServerId, logEnd: LogEnd): boolean;
   /** Why this server would not take over the leadership now; null if it would. */
   whyUnfitToLead?(): string | null;
@@ -53,8 +54,7 @@ export interface TcpTransportOptions {
   readonly wrappers?: readonly string[];
   /** @internal */
   report?(): PeerReport;
-  /** A server has said whether it would vote for this one. */
-  onVoteAnswer?(server: ServerId, wouldVote: boolean): void;
+  onPreVote?(message: PreVoteMessage): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
   readonly founders?: readonly ServerId[];
   /** Whether a server is outside the cluster, as far as this server knows. */
@@ -129,8 +129,8 @@ export class TcpTransport implements Transport {
     return this.#connections.links.get(server) ?? null;
   }
 
-  askForVote(server: ServerId, logEnd: LogEnd): void {
-    this.#connections.links.get(server)?.askForVote(logEnd);
+  sendPreVote(message: PreVoteMessage): void {
+    this.#connections.links.get(message.to)?.sendPreVote(message);
   }
 
   tellFitness(): void {
@@ -262,7 +262,7 @@ class Connections {
         limits,
         log,
         admission,
-        onVoteAnswer: (wouldVote) => this.#options.onVoteAnswer?.(peer, wouldVote),
+        onVoteAnswer: (answer) => this.#options.onPreVote?.(answer),
       }),
     );
   }
@@ -357,6 +357,8 @@ class Connections {
 
   #acceptPeer(accepted: Accepted): void {
     const { from } = accepted.hello;
+    // A vote goes on the connection that this server has dialled.
+    const canReach = () => this.links.get(from)?.isConnected === true;
     const peer: IncomingPeer = new IncomingPeer({
       admission: this.#options.admission,
       onAdmitted: () => this.#admit(peer, from),
@@ -368,7 +370,10 @@ class Connections {
         this.#received++;
         this.#options.onMessage(message);
       },
-      wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
+      onPreVote: (message) => {
+        if (canReach()) this.#options.onPreVote?.(message);
+      },
+      wouldVote: (logEnd) => canReach() && (this.#options.wouldVote?.(from, logEnd) ?? true),
       whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
       isBacklogFull: () => this.#options.isBacklogFull?.() === true,
       wrappers: this.#options.wrappers ?? [],

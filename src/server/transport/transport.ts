@@ -28,8 +28,14 @@ export interface Transport {
   /** The state of the connection to a server; null if there is none. */
   peer?(server: ServerId): PeerState | null;
   /**
-   * Asks a server whether it would vote for this one. The answer may never come. Absent: elections
-   * begin without that.
+   * Sends a question or an answer of a pre-vote. Use the same connection as for `send`, and give it
+   * to the receiver's `onMessage`. Add this method only when all servers run release 0.10.0 or later.
+   * Without pre-votes, a server that was cut off deposes the leader when it returns.
+   */
+  sendPreVote?(message: PreVoteMessage): void;
+  /**
+   * Use `sendPreVote` instead. This method is never called. If it is present, pre-votes go through
+   * `send`. Elections wait for them only once such a message has arrived.
    */
   askForVote?(server: ServerId, logEnd: LogEnd): void;
   /**
@@ -45,6 +51,19 @@ export interface LogEnd {
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
+
+/**
+ * Asks whether a server would vote for the sender, or answers that. It changes no term and no vote.
+ * An answer has the `round` of its question.
+ */
+export type PreVoteMessage = {
+  readonly from: ServerId;
+  readonly to: ServerId;
+  readonly round: number;
+} & (
+  | { readonly type: "PreVoteRequest"; readonly logEnd: LogEnd }
+  | { readonly type: "PreVoteResponse"; readonly wouldVote: boolean }
+);
 
 /** What a server knows of its connection to another one. */
 export interface PeerState {
@@ -77,12 +96,14 @@ export interface PeerState {
  * @internal
  */
 export interface PeerReport {
-  /** Most of its latest flushes took at most so long; null if it has had too few. */
-  readonly flushMilliseconds: number | null;
+  /** The most that its disk has usually cost a command, in milliseconds; null for too few writes. */
+  readonly diskCosts: { readonly recent: number | null; readonly lasting: number | null };
   /** Whether it has a SessionMachine, even a hidden one; null if it has not looked. */
   readonly hasSessions: boolean | null;
   /** Its `maxSessions` for the entries of its log that have no record of it. */
   readonly unrecordedLimits: SessionLimits;
+  /** Whether it reads `FRAME.preVote`; false before 0.10.0. */
+  readonly readsPreVotes: boolean;
 }
 
 /** The servers to connect to. */
@@ -122,7 +143,7 @@ export interface TransportLimits {
    */
   readonly maxHandshakes: number;
   /**
-   * The time limit of a TCP handshake.
+   * The time limit of a TCP handshake. It begins after the look-up of the name.
    * @limit connections
    */
   readonly handshakeMilliseconds: number;

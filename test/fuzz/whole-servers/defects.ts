@@ -83,8 +83,41 @@ const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
   "operations: a copy is not marked": [at("host/backup", ", copyOf: core.id", "")],
 };
 
+/** The server calls a state machine in a way that the reference does not state. */
+const OF_CALLS: Readonly<Record<string, readonly Replacement[]>> = {
+  "calls: only the beginning of a large snapshot is inspected": [
+    at(
+      "machine/read-snapshot",
+      "else for (const piece of pieces) take(piece);",
+      "else { let n = 0; for (const piece of pieces) { take(piece); if ((n += piece.length) > 2 ** 20) break; } }",
+    ),
+  ],
+  "calls: the search for a wrapper ends at its mark": [
+    at("machine/checked-restore", "if (found !== null) return;", "if (found !== null) throw null;"),
+  ],
+  "calls: an abandoned backup stays half read": [
+    at("endpoints/backup-parts", "dropRest(this.#pieces);", ""),
+  ],
+  "calls: a snapshot comes before snapshotBytes": [
+    at("host/parts", "options.snapshotsEarly === true", "true"),
+  ],
+};
+
+const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
+  "pre-votes: a yes returns on the connection of its question": [
+    at("host/host", "readsPreVotes: true", "readsPreVotes: false"),
+    at("transport/tcp", "canReach() && ", ""),
+  ],
+  "pre-votes: a late yes counts": [at("host/pre-vote", " && round === this.#round", "")],
+  "pre-votes: a follower says yes while it hears its leader": [
+    at("host/pre-vote", "knownLeader !== null &&", "false &&"),
+  ],
+};
+
 export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   ...OF_OPERATIONS,
+  ...OF_CALLS,
+  ...OF_PRE_VOTES,
   ...OF_SETTINGS,
   "a snapshot is sent unverified": [
     at(
@@ -117,13 +150,15 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   "a server with a hung state machine campaigns like the others": [
     at("host/parts", " || hungMachine.skipsElection()", ""),
   ],
-  "a leader with a slow disk keeps leading": [at("host/slow-disk", "!hasLasted ||", "true ||")],
+  "a leader with a slow disk keeps leading": [
+    at("host/slow-disk", "faster === null ||", "true ||"),
+  ],
   "a server with a hung state machine never campaigns": [
     at("host/hung-machine", " && this.#skippedTimeouts++ < SKIPPED_TIMEOUTS", ""),
   ],
   "a leader asks the same successor again and again": [
-    at("host/handover", "unfitnessOf(one) - unfitnessOf(other) ||", ""),
-    at("host/handover", "failureOf(one) - failureOf(other) ||", ""),
+    at("host/successors", "Boolean(members.findPeer(voter)?.whyUnfitToLead)", "0"),
+    at("host/successors", "failed.indexOf(voter)", "0"),
   ],
   "a lost last log file is not noticed": [
     at("storage/wal/recover", "flushed.segment > (segments.at(-1)?.segment ?? 0)", "false"),

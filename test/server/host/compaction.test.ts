@@ -30,12 +30,15 @@ function compactionOf(
   const onFailure = (error: unknown): never => {
     throw error;
   };
-  const snapshot = typeof state === "string" ? () => [state] : state;
+  // Equal snapshots would look like a stub.
+  let taken = 0;
+  const snapshot = typeof state === "string" ? () => [`${taken++ % 10}${state.slice(1)}`] : state;
   const turns = { slowMilliseconds: 1000, log: silentLog, onIdle: () => {}, onFailure };
   return new Compaction({
     core,
     snapshots,
     snapshotBytes,
+    snapshotsEarly: true,
     log: silentLog,
     trace: null,
     onFailure,

@@ -25,6 +25,7 @@ class Survivors {
       heard: new HeardPeers(core, ELECTION_MILLISECONDS),
       counters: new HostCounters(),
       electionTimeoutMs: ELECTION_MILLISECONDS,
+      firstRound: 0,
       onWinnable: () => {
         electionTimeout(core);
         this.begun.push(id);
@@ -33,12 +34,7 @@ class Survivors {
     preVote.start({
       send: () => {},
       close: async () => {},
-      askForVote: (peer, logEnd) => {
-        this.#under.push(() => {
-          const would = this.#all.get(peer)?.wouldVote(id, logEnd);
-          if (would !== undefined) this.#under.push(() => preVote.note(peer, would));
-        });
-      },
+      sendPreVote: (message) => this.#under.push(() => this.#all.get(message.to)?.receive(message)),
     });
     this.#all.set(id, preVote);
   }
@@ -47,8 +43,8 @@ class Survivors {
     this.#all.get(id)?.begin();
   }
 
-  deliver(): void {
-    for (let next = this.#under.shift(); next !== undefined; next = this.#under.shift()) next();
+  deliver(count = Infinity): void {
+    for (let left = count; left > 0 && this.#under.length > 0; left--) this.#under.shift()?.();
   }
 }
 
@@ -70,4 +66,15 @@ test("a server that asks while another waits for votes lets that one win", () =>
   survivors.timeOut("s1");
   survivors.deliver();
   expect(survivors.begun).toEqual(["s2"]);
+});
+
+test("a yes counts only for its own question", () => {
+  const survivors = new Survivors(["s1", "s2"]);
+  survivors.timeOut("s1");
+  survivors.timeOut("s1");
+  // Both questions, and the first answer.
+  survivors.deliver(3);
+  expect(survivors.begun).toEqual([]);
+  survivors.deliver();
+  expect(survivors.begun).toEqual(["s1"]);
 });

@@ -18,6 +18,11 @@ const IDS = ["s1", "s2", "s3", "s4", "s5"];
 const CLIENTS = 4;
 
 const PLANS = {
+  "an upgrade from 0.9.0 and a roll-back": {
+    commit: "452cb2d",
+    releases: ["old", "new", "old"],
+    snapshotBytes: 30_000,
+  },
   "an upgrade from 0.8.0 and a roll-back": {
     commit: "b74dcc1",
     releases: ["old", "new", "old"],

@@ -17,6 +17,7 @@ export const RELEASES = [
   "b662354",
   "ff6dbd6",
   "b74dcc1",
+  "452cb2d",
 ];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;

@@ -2,22 +2,18 @@ import type { Server, ServerId } from "../../../src/core/index.ts";
 import type { PreVotes, TrialCluster } from "../../../src/fuzz/targets/core/elections/trial.ts";
 import { HeardPeers } from "../../../src/server/host/heard-peers.ts";
 import { PreVote } from "../../../src/server/host/pre-vote.ts";
-import type { LogEnd } from "../../../src/server/transport/transport.ts";
+import type { PreVoteMessage } from "../../../src/server/transport/transport.ts";
 
 /** Runs the server's own pre-votes on the clock and the network of a trial. */
 export function makePreVotes(cluster: TrialCluster): PreVotes {
   const hosts = new Map<ServerId, { readonly heard: HeardPeers; readonly preVote: PreVote }>();
 
-  const ask = (from: ServerId, to: ServerId, logEnd: LogEnd): void =>
-    cluster.transmit(() => {
-      const wouldVote = hosts.get(to)?.preVote.wouldVote(from, logEnd);
-      if (wouldVote === undefined) return;
-      cluster.transmit(() => hosts.get(from)?.preVote.note(to, wouldVote));
-    });
+  const sendPreVote = (message: PreVoteMessage): void =>
+    cluster.transmit(() => hosts.get(message.to)?.preVote.receive(message));
 
   for (const [id, core] of cluster.servers) {
     const host = makeHost(cluster, core);
-    host.preVote.start({ askForVote: (peer, logEnd) => ask(id, peer, logEnd) });
+    host.preVote.start({ sendPreVote });
     hosts.set(id, host);
   }
 
@@ -36,6 +32,9 @@ function makeHost(cluster: TrialCluster, core: Server) {
   const counters = { preVotes: 0 };
   return {
     heard,
-    preVote: new PreVote({ core, heard, counters, electionTimeoutMs, onWinnable }, clock),
+    preVote: new PreVote(
+      { core, heard, counters, electionTimeoutMs, firstRound: 0, onWinnable },
+      clock,
+    ),
   };
 }

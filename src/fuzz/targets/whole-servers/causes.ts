@@ -15,6 +15,8 @@ export const CAUSE_KINDS: Readonly<Record<Property, CauseKind>> = {
   CallsEnd: "stall",
   NothingStarves: "stall",
   NoNeedlessElections: "stall",
+  ElectionsHaveCause: "rule",
+  MachineIsCalledAsStated: "rule",
   ServersSayWhatToDo: "rule",
   DiskFaultsAreNoticed: "rule",
   LogsStayBounded: "rule",

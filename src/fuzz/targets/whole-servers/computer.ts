@@ -1,6 +1,6 @@
 import type { NodeServer } from "../../../server/node-server.ts";
 import { SessionMachine } from "../../../server/session-machine.ts";
-import type { NodeServerOptions } from "../../../server/settings/options.ts";
+import { DEFAULT_TIMING, type NodeServerOptions } from "../../../server/settings/options.ts";
 import { startServer } from "../../../server/start-server.ts";
 import { encodeQuery } from "../../../server/state-machine/index.ts";
 import { type AnyStateMachine, KeyValueMachine } from "../../../server/state-machine.ts";
@@ -11,6 +11,7 @@ import type { Cluster } from "./contract/cluster.ts";
 import type { Incarnation } from "./contract/incarnation.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
+import { StrictMachine } from "./strict-machine.ts";
 import type { World } from "./world.ts";
 
 /** All clusters of a run have the same name, as those of a careless operator have. */
@@ -27,6 +28,8 @@ const TORN = "cut the torn end of the log";
 
 /** Each start draws its limits from these. The lowest ends sessions that clients still use. */
 const MAX_SESSIONS = [3, 6, 1000, 1000];
+
+const FIXED_ROW = "#".repeat(64 * 1024);
 
 /** The flags that an operator gives a server, and the cluster that they are meant for. */
 export type Flags = Pick<
@@ -49,6 +52,13 @@ export class Computer {
   maxSessions: number | null = null;
   /** Whether its next server writes no record of that value, as before release 0.8.0. */
   hidesLimits = false;
+  /** Whether its next state machine has no `snapshotWrappers`. */
+  hidesWrapper = false;
+  /** So many rows end each of its snapshots, even before the first command. */
+  fixedRows = 0;
+  /** False while a task knows that its server has no reason for a snapshot. */
+  mayNeedSnapshot = true;
+  electionTimeoutMs = DEFAULT_TIMING.electionTimeoutMs;
   /** The snapshots that its servers have installed, by the term of the leader. */
   readonly installed = new Map<number, number>();
   /** The limit of open files of its next process. */
@@ -141,6 +151,12 @@ export class Computer {
       mayLoseLock: () => this.mayFail,
       hasHiddenDamage: () => this.hasHiddenDamage(),
     });
+    world.elections.watch(this.process, cluster, this.electionTimeoutMs);
+    const strict = new StrictMachine(this.#machineOf(wrapped, incarnation), {
+      mayNeedSnapshot: () => this.mayNeedSnapshot,
+      count: (what) => world.monitor.count(what),
+      fail: (what) => world.fail("MachineIsCalledAsStated", `${id} ${what}`),
+    });
     const options: NodeServerOptions = {
       ...flags,
       id,
@@ -148,7 +164,8 @@ export class Computer {
       folder,
       files,
       listen,
-      machine: lacksWrapper ? this.store : this.#machineOf(wrapped, incarnation),
+      machine: lacksWrapper ? this.store : strict.machine,
+      timing: { electionTimeoutMs: this.electionTimeoutMs },
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]), ...this.limits },
       onEvent: (event) => {
@@ -176,7 +193,8 @@ export class Computer {
     this.firstIdentity ??= this.disk.stored.fileAt(`${folder}/server.json`)?.now;
     // It resolves to null after `stop`, and to an error if the server has stopped by itself.
     this.server.stopped.then((error) => {
-      if (error !== null) this.#noteFailure(error);
+      if (error === null) strict.noteStopped();
+      else this.#noteFailure(error);
     });
     return null;
   }
@@ -246,11 +264,10 @@ export class Computer {
         ? act()
         : this.#world.pause(0, this.machineMilliseconds).then(act));
     return {
-      snapshotIsCopy: true,
-      snapshotWrappers: store.snapshotWrappers,
+      snapshotIsCopy: this.#world.random.happens(500),
+      ...(this.hidesWrapper ? {} : { snapshotWrappers: store.snapshotWrappers }),
       sessionLimits: this.hidesLimits ? {} : store.sessionLimits,
-      // Each process has a new object, so the server need not look at its first state.
-      isReusable: true,
+      isReusable: this.#world.random.happens(300),
       timestamps: this.#world.random.pick([false, true]),
       apply: (command, index, _isAwaited, context) =>
         later("apply", () => {
@@ -287,11 +304,12 @@ export class Computer {
     const text = pieces.join("");
     this.#world.snapshots.add(text);
     incarnation.executions.noteGiven(text);
-    return pieces;
+    return [...pieces, ...Array.from({ length: this.fixedRows }, () => FIXED_ROW)];
   }
 
   /** This finds a changed snapshot also where no client happens to read the changed part. */
-  #restore(store: SessionMachine, incarnation: Incarnation, text: string): void {
+  #restore(store: SessionMachine, incarnation: Incarnation, stored: string): void {
+    const text = stored.slice(0, stored.length - this.fixedRows * FIXED_ROW.length);
     if (!this.#world.snapshots.has(text)) {
       this.#world.fail("SnapshotsStayIntact", `${this.id} restores a state that no server has had`);
     }

@@ -1,6 +1,7 @@
 import { expectStartAsAdvised } from "./advice.ts";
 import { type Computer, SEGMENT_BYTES } from "./computer.ts";
 import { isLogFile } from "./disk.ts";
+import { PORT_FAULTS } from "./network.ts";
 import type { World } from "./world.ts";
 
 /** Begins a fault. @returns what ends it */
@@ -42,6 +43,12 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   "hears nobody": ({ id }, { network }) => {
     network.cut((_, to) => to === id);
     return () => network.cut(() => false);
+  },
+  "cannot be dialled by some servers": ({ id }, { network, random }) => {
+    const ends = [...network.listeners.values()]
+      .filter(() => random.happens(700))
+      .map(({ process }) => network.breakPort(process.name, id, random.pick(PORT_FAULTS)));
+    return () => ends.map((end) => end());
   },
   "loses its connections": ({ process }, { network }) => {
     if (process !== null) network.reset(process);

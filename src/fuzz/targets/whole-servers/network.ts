@@ -1,9 +1,14 @@
 /** TCP in memory: the part of `node:net` that the servers and clients use. */
 import { EventEmitter } from "node:events";
+import { isIP } from "node:net";
 import { systemError } from "../../../server/storage/files.ts";
 import type { Address } from "../../../server/transport/address.ts";
 import type { Random } from "../../../support/random.ts";
 import type { Clock, Process } from "./clock.ts";
+
+/** What a firewall does to the connections that one process dials to another. */
+export const PORT_FAULTS = ["is closed", "drops packets"] as const;
+export type PortFault = (typeof PORT_FAULTS)[number];
 
 /** Connections keep their order. A partition holds their bytes back, as TCP's retries do. */
 export class Network {
@@ -18,6 +23,7 @@ export class Network {
   readonly listeners = new Map<number, Listener>();
   readonly sockets = new Set<Socket>();
   #isCut: (from: string, to: string) => boolean = () => false;
+  readonly #brokenPorts = new Map<string, PortFault>();
   #ports = 0;
 
   constructor(clock: Clock, random: Random) {
@@ -34,14 +40,29 @@ export class Network {
     return this.#isCut(from.name, to.name);
   }
 
+  /** Breaks the connections that `from` dials to `to`, and not those that `to` dials. @returns what mends them */
+  breakPort(from: string, to: string, fault: PortFault): () => void {
+    this.#brokenPorts.set(`${from} ${to}`, fault);
+    for (const socket of this.sockets) if (socket.portFault === "is closed") socket.destroy();
+    return () => this.#brokenPorts.delete(`${from} ${to}`);
+  }
+
+  findPortFault(dialling: Process, listening: Process): PortFault | undefined {
+    if (this.#brokenPorts.size === 0) return undefined;
+    return this.#brokenPorts.get(`${dialling.name} ${listening.name}`);
+  }
+
   /** Stands in for `net.connect`. The dialling end gets "connect" after one round trip. */
   connect(address: Address): Socket {
     this.onDial(address);
     const socket = new Socket(this, this.clock.current, address.port);
     const listener = this.listeners.get(address.port);
     socket.hasDialled = true;
+    if (isIP(address.host) === 0) this.clock.after(0, () => socket.emit("lookup"));
     const isOpen = socket.takeDescriptor();
-    if (!isOpen || listener?.process.isAlive !== true) {
+    const isClosed =
+      listener && this.findPortFault(socket.process, listener.process) === "is closed";
+    if (!isOpen || isClosed || listener?.process.isAlive !== true) {
       const error = systemError(isOpen ? "ECONNREFUSED" : "EMFILE", `connect ${address.port}`);
       this.clock.after(1, () => socket.destroy(error));
       return socket;
@@ -126,6 +147,12 @@ class Socket extends EventEmitter {
     network.sockets.add(this);
   }
 
+  get portFault(): PortFault | undefined {
+    if (this.other === null) return undefined;
+    const [dialling, listening] = this.hasDialled ? [this, this.other] : [this.other, this];
+    return this.#network.findPortFault(dialling.process, listening.process);
+  }
+
   /** @returns false if its process has none left */
   takeDescriptor(): boolean {
     const fd = this.process.descriptors.take();
@@ -180,7 +207,10 @@ class Socket extends EventEmitter {
     const deliver = (): void => {
       // `#inFlight` stays filled, so `transmit` never plans another delivery.
       if (this.silence === "for ever") return;
-      const isHeld = this.silence !== null || network.isCut(this.process, other.process);
+      const isHeld =
+        this.silence !== null ||
+        this.portFault === "drops packets" ||
+        network.isCut(this.process, other.process);
       if (isHeld) this.#deliverAfter(RETRY_MILLISECONDS);
       else for (const arrive of this.#inFlight.splice(0)) if (!other.destroyed) arrive();
     };

@@ -89,5 +89,8 @@ function replaceFiles(clock: Clock): void {
     makeFolder: async (folder: string) => mkdirSync(folder, { recursive: true }),
   });
   Object.assign(fs, { fsyncSync: () => {} });
-  Object.assign(system, { fdatasync: () => clock.sleep(1) });
+  Object.assign(system, {
+    fdatasync: () => clock.sleep(1),
+    visitPool: (done: () => void) => done(),
+  });
 }

@@ -13,7 +13,9 @@ import { DISASTERS, RECOVERY } from "./tasks/disasters.ts";
 import { FOREIGN_FILES } from "./tasks/foreign-files.ts";
 import { HUNG_MACHINES } from "./tasks/hung-machines.ts";
 import { MISTAKES } from "./tasks/mistakes.ts";
+import { ONE_WAY } from "./tasks/one-way.ts";
 import { JOIN_UPGRADED_LOG, OTHER_SETTINGS } from "./tasks/other-settings.ts";
+import { OWN_PROGRAM } from "./tasks/own-program.ts";
 import { ROUTINE } from "./tasks/routine.ts";
 import { SLOW_LEADER } from "./tasks/slow-leader.ts";
 import { SMALL_FILES } from "./tasks/small-files.ts";
@@ -66,8 +68,8 @@ const DISK_TASKS = [
   STOP_DURING_REPAIR,
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
-/** What a run ends with, by its seed. One fixes the servers' limits, and the other takes long. */
-const LAST_TASKS = [null, null, null, null, JOIN_UPGRADED_LOG, SLOW_LEADER];
+/** What a run ends with, by its seed. So even a short search has each of these. */
+const LAST_TASKS = [null, ONE_WAY, null, OWN_PROGRAM, JOIN_UPGRADED_LOG, SLOW_LEADER];
 const TASKS_PER_RUN = 4;
 const MAX_RUN_MILLISECONDS = 600_000;
 
@@ -77,6 +79,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   const { random, clock, network, kernel, timeline, log, faults, outcomes } = world;
   enter(network, kernel);
   tap(world.monitor);
+  world.elections.tap();
   kernel.hasFlock = random.happens(800);
   network.delay = random.pick([2, 2, 20]);
   const subject = chooseSubject(seed);

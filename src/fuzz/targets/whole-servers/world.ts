@@ -3,6 +3,7 @@ import { Random } from "../../../support/random.ts";
 import { errorText } from "../../../support/unknown.ts";
 import { Clock } from "./clock.ts";
 import { Monitor } from "./contract/monitor.ts";
+import { ElectionCauses } from "./election-causes.ts";
 import { Kernel } from "./kernel.ts";
 import { Network } from "./network.ts";
 
@@ -18,6 +19,8 @@ export type Property =
   | "ServersSayWhatToDo"
   | "DiskFaultsAreNoticed"
   | "NoNeedlessElections"
+  | "ElectionsHaveCause"
+  | "MachineIsCalledAsStated"
   | "CallsEnd"
   | "LogsStayBounded"
   | "SlowMachinesAreNoticed"
@@ -43,9 +46,10 @@ export class World {
   readonly kernel = new Kernel(this.clock);
   readonly network: Network;
   readonly monitor: Monitor = new Monitor(this);
+  readonly elections: ElectionCauses = new ElectionCauses(this);
   /** How often each fault really occurred. */
   readonly faults: Record<string, number> = {};
-  /** How often the servers dealt with a fault of a disk in each way. */
+  /** How often the servers dealt with a fault in each way. */
   readonly outcomes: Record<string, number> = {};
   /** How often each public operation was called. */
   readonly operations: Record<string, number> = {};

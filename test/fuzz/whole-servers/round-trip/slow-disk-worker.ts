@@ -18,6 +18,12 @@ export interface DiskScenario {
   readonly slow?: { readonly disks: number; readonly flush: number; readonly lasts?: number };
   /** Each flush takes from 1 to 64 times as long, at random. */
   readonly isNoisy?: boolean;
+  /** Only this share of a slow disk's flushes is slow. */
+  readonly share?: number;
+  /** A slow disk stands still for the time of its `flush`, once in this period. */
+  readonly period?: number;
+  /** The first follower has the slow disk, and in the end the leader hands over to any voter. */
+  readonly isFollowerSlow?: boolean;
   /** Whether an operator has chosen the first leader. */
   readonly isChosen?: boolean;
   readonly slowDiskHandover?: boolean;
@@ -28,15 +34,21 @@ export type DiskResult = Awaited<ReturnType<typeof operate>>;
 const HEALTHY_MILLISECONDS = 2000;
 
 async function startMembers(scenario: DiskScenario, clock: Clock, kernel: Kernel) {
-  const { isNoisy = false, slowDiskHandover = true } = scenario;
+  const { isNoisy = false, slowDiskHandover = true, share = 1, period } = scenario;
   const random = new Random(1);
   const ids = Array.from({ length: scenario.servers }, (_, index) => `s${index + 1}`);
   const servers = Object.fromEntries(ids.map((id, index) => [id, `127.0.0.1:${7001 + index}`]));
 
+  const drawTime = (flush: number): number => {
+    if (isNoisy) return flush * 2 ** random.below(7);
+    if (period !== undefined) return Math.max(1, flush - (clock.now % period));
+    return random.happens(1000 * share) ? flush : 1;
+  };
+
   const start = async (id: string) => {
     const disk = new Disk({
       clock,
-      pause: (_, flush) => clock.sleep(isNoisy ? flush * 2 ** random.below(7) : flush),
+      pause: (_, flush) => clock.sleep(drawTime(flush)),
       countFault: () => {},
       fail: (_, what) => {
         throw new Error(what);
@@ -82,7 +94,8 @@ async function operate(scenario: DiskScenario, clock: Clock, kernel: Kernel) {
   const firstTerm = readTerm();
   const slowAt = clock.now + HEALTHY_MILLISECONDS;
   const { disks = 0, flush = 1, lasts = Infinity } = scenario.slow ?? {};
-  for (const { disk } of [...new Set([findLeader() ?? elected, ...members])].slice(0, disks)) {
+  const leaderFirst = [...new Set([findLeader() ?? elected, ...members])];
+  for (const { disk } of leaderFirst.slice(scenario.isFollowerSlow ? 1 : 0).slice(0, disks)) {
     const setFlush = (flushMilliseconds: number) => Object.assign(disk, { flushMilliseconds });
     clock.after(HEALTHY_MILLISECONDS, () => setFlush(flush));
     clock.after(HEALTHY_MILLISECONDS + lasts, () => setFlush(1));
@@ -100,7 +113,9 @@ async function operate(scenario: DiskScenario, clock: Clock, kernel: Kernel) {
           status === "executed" && answered.push({ sentAt, took: clock.now - sentAt }),
       );
   }
-  await clock.sleep(1000);
+  await clock.sleep(2000);
+  if (scenario.isFollowerSlow)
+    await clock.call(elected.process, () => elected.server.transferLeadership());
 
   const medianBefore = (time: number) => {
     const inSecond = answered.filter(({ sentAt }) => sentAt >= time - 1000 && sentAt < time);
@@ -108,6 +123,7 @@ async function operate(scenario: DiskScenario, clock: Clock, kernel: Kernel) {
   };
   const metrics = members.map(({ server }) => metricsText(server.metrics())).join("");
   return {
+    leaderFlush: findLeader()?.disk.flushMilliseconds,
     healthyMedian: medianBefore(slowAt),
     lastMedian: medianBefore(end),
     lost: answered.filter(({ sentAt }) =>

@@ -27,6 +27,37 @@ test.each([
 );
 
 test.each<[string, Partial<DiskScenario>]>([
+  ["half of its flushes take 200 ms", { slow: { disks: 1, flush: 200 }, share: 0.5 }],
+  ["it stands still for 400 ms of 500", { slow: { disks: 1, flush: 400 }, period: 500, pause: 5 }],
+  [
+    "it stands still every five seconds",
+    { slow: { disks: 1, flush: 350 }, period: 5000, pause: 100, seconds: 110 },
+  ],
+])("the leader hands over if %s", async (_, scenario) => {
+  const result = await worker.measure({ ...SLOW, ...scenario });
+  if (process.env.LOCKSTEP_MEASURE) console.log(result);
+  expect(result).toMatchObject({ elections: 1, counted: 1, lost: [], leaderFlush: 1 });
+});
+
+test("a transfer to any voter avoids the one with a slow disk", async () => {
+  const result = await worker.measure({ ...SLOW, isFollowerSlow: true });
+  expect(result).toMatchObject({ elections: 1, leaderFlush: 1 });
+});
+
+test.each([0.004, 0.07])(
+  "the leader stays if each disk is slow in %f of its flushes",
+  async (share) => {
+    // About every third slot is then slow, in one of the two spans. Chance is most misleading there.
+    const seconds = isLong ? 3600 : 30;
+    const slow = { disks: 3, flush: 350 };
+    expect(await worker.measure({ servers: 3, seconds, pause: 100, slow, share })).toMatchObject({
+      counted: 0,
+      lost: [],
+    });
+  },
+);
+
+test.each<[string, Partial<DiskScenario>]>([
   ["equally slow disks", { slow: { disks: 3, flush: 50 } }],
   ["a fast minority", { servers: 5, slow: { disks: 3, flush: 50 } }],
   ["two servers", { servers: 2 }],

@@ -2,21 +2,17 @@
  * A rolling upgrade. The earlier release is this code with the pings, pongs and `server.json` of
  * release 0.1.0; `test/server/released` upgrades the real ones.
  */
-import {
-  ByteWriter,
-  beginFrame,
-  endFrame,
-  FRAME,
-  FrameReader,
-} from "../../../../server/codec/index.ts";
+import { FRAME } from "../../../../server/codec/index.ts";
 import { NO_HISTORY } from "../../../../server/history/history.ts";
 import { openHistory } from "../../../../server/storage/history-file.ts";
+import { mapFrames } from "../frames.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
 /** Lets the first servers run the earlier release. @returns the task that upgrades them */
 export function beginWithEarlierRelease({ world, members }: Operator): Task {
   const earlier = new Set(members.map(({ id }) => id));
+  world.elections.isPromised = false;
   world.network.filter = (bytes, from, to) => {
     if (earlier.has(to.name) && bytes.includes("§members ")) {
       world.fail(
@@ -24,7 +20,7 @@ export function beginWithEarlierRelease({ world, members }: Operator): Task {
         `${to.name} is sent members, which its release cannot read`,
       );
     }
-    return earlier.has(from.name) || earlier.has(to.name) ? withBarePings(bytes) : bytes;
+    return earlier.has(from.name) || earlier.has(to.name) ? mapFrames(bytes, cutPing) : bytes;
   };
   return {
     name: "upgrade one server after the other",
@@ -52,15 +48,7 @@ export function beginWithEarlierRelease({ world, members }: Operator): Task {
   };
 }
 
-/** The same frames, but a ping or a pong has only its type, as in the earlier release. */
-function withBarePings(bytes: Buffer): Buffer {
-  const reader = new FrameReader(bytes.length);
-  const writer = new ByteWriter(bytes.length);
-  reader.push(bytes);
-  for (let body = reader.next(); body !== null; body = reader.next()) {
-    const start = beginFrame(writer);
-    writer.bytes(body[0] === FRAME.ping || body[0] === FRAME.pong ? body.subarray(0, 1) : body);
-    endFrame(writer, start);
-  }
-  return writer.written();
+/** In the earlier release, a ping or a pong has only its type. */
+function cutPing(body: Buffer): Buffer {
+  return body[0] === FRAME.ping || body[0] === FRAME.pong ? body.subarray(0, 1) : body;
 }

@@ -1,0 +1,114 @@
+/** Faults of single connections, between servers with unequal election timeouts. */
+import { FRAME } from "../../../../server/codec/index.ts";
+import { DEFAULT_TIMING } from "../../../../server/settings/options.ts";
+import type { Computer } from "../computer.ts";
+import { mapFrames } from "../frames.ts";
+import { PORT_FAULTS, type PortFault } from "../network.ts";
+import type { Operator } from "../operator.ts";
+import type { Task } from "./task.ts";
+
+const TIMEOUTS = [300, 500, 750, 1000];
+
+/** Twice the longest timeout, and a little more. Each timer has elapsed by then. */
+const LAP_MILLISECONDS = 2200;
+
+/** A leader must step down, and a few elections may split the votes. */
+const LAPS_TO_ELECT = 6;
+
+const leads = ({ server }: Computer) => server?.status().role === "Leader";
+
+/** Ports close, but a majority still has all its connections. It must get a leader. */
+async function closePorts(operator: Operator, hasEarlierFrames: boolean): Promise<void> {
+  const { world, members } = operator;
+  const { random, network, clock } = world;
+  const order = world.shuffled(members);
+  if (random.happens(800)) order.sort((one, other) => Number(leads(other)) - Number(leads(one)));
+  const minority = order.slice(0, random.between(1, (members.length - 1) >> 1));
+
+  // Either nobody can dial these servers, or each of their connections has its own fate.
+  const ofAll = random.pick([...PORT_FAULTS, null]);
+  const draw = (from: Computer, to: Computer): PortFault | null => {
+    if (from === to || ![from, to].some((end) => minority.includes(end))) return null;
+    if (ofAll === null) return random.pick([...PORT_FAULTS, null, null]);
+    return minority.includes(to) ? ofAll : null;
+  };
+  const ends = members.flatMap((from) =>
+    members.flatMap((to) => {
+      const fault = draw(from, to);
+      if (fault === null) return [];
+      world.narrate(`for ${from.id}, the port of ${to.id} ${fault}`);
+      world.countFault(`for one server, a port ${fault}`);
+      return network.breakPort(from.id, to.id, fault);
+    }),
+  );
+
+  // An earlier release learns of a silent port only when its connection times out.
+  const mayWinPreVote = ofAll === null || (hasEarlierFrames && ofAll === "drops packets");
+  const brokenAt = clock.now;
+  await clock.sleep(2 * LAP_MILLISECONDS + (hasEarlierFrames ? 6000 : 0));
+  for (const deadline = clock.now + LAPS_TO_ELECT * LAP_MILLISECONDS; !members.some(leads); ) {
+    if (clock.now > deadline) world.fail("ServesAgain", "a connected majority has no leader");
+    await clock.sleep(100);
+  }
+  for (const { id, process } of mayWinPreVote ? [] : minority) {
+    if (process !== null && world.elections.findLast(process) > brokenAt + network.delay)
+      world.fail("NoNeedlessElections", `${id} begins an election, but no vote can reach it`);
+  }
+  await operator.expectService([]);
+  for (const end of ends) end();
+}
+
+/** A server hears nothing, while the others lose their leader for a moment. Then it gets their answers. */
+async function delayAnswers({ world, members }: Operator): Promise<void> {
+  const { random, network } = world;
+  const { id } = random.pick(members.filter((member) => !leads(member)));
+  const leader = members.find(leads)?.id;
+  world.narrate(`${id} hears nobody, and for a moment nobody hears ${leader}`);
+  world.countFault("the answers to pre-votes come late");
+
+  network.cut((from, to) => to === id || from === leader);
+  await world.pause(800, 1600);
+  network.cut((_, to) => to === id);
+  await world.pause(1500, 2500);
+  const last = members.find(leads)?.id;
+  network.cut((from, to) => to === id && from === last);
+  await world.pause(0, 500);
+  network.cut(() => false);
+}
+
+/** A pong ends with whether its sender reads the pre-votes of this release. */
+function hideSupport(body: Buffer): Buffer {
+  return body[0] === FRAME.pong && body.length > 2 ? body.subarray(0, -1) : body;
+}
+
+async function restartWith(operator: Operator, drawTimeout: () => number): Promise<void> {
+  for (const computer of operator.members) {
+    computer.electionTimeoutMs = drawTimeout();
+    operator.world.narrate(`${computer.id} gets a timeout of ${computer.electionTimeoutMs} ms`);
+    await computer.stop();
+    await computer.start();
+  }
+  await operator.expectService();
+}
+
+export const ONE_WAY: Task = {
+  name: "break single connections, with unequal timeouts",
+  members: 3,
+  async run(operator) {
+    const { world } = operator;
+    const { random, network } = world;
+    const { filter } = network;
+    const hasEarlierFrames = random.happens(250);
+    if (hasEarlierFrames) {
+      world.countFault("servers use the pre-votes of an earlier release");
+      network.filter = (bytes) => mapFrames(bytes, hideSupport);
+    }
+
+    await restartWith(operator, () => random.pick(TIMEOUTS));
+    await delayAnswers(operator);
+    await operator.expectService();
+    await closePorts(operator, hasEarlierFrames);
+    network.filter = filter;
+    await restartWith(operator, () => DEFAULT_TIMING.electionTimeoutMs);
+  },
+};

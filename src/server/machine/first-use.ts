@@ -1,0 +1,63 @@
+import { performance } from "node:perf_hooks";
+import type { Index } from "../../core/index.ts";
+import type { MachineTurns } from "../host/machine-turns.ts";
+import type { Log } from "../monitoring/log.ts";
+import type { AnyStateMachine } from "../state-machine.ts";
+import { OBJECT_IS_USED, warnOfStub } from "./stub-warning.ts";
+import { beginUse, noteRestored, showsState } from "./used-machines.ts";
+
+interface FirstUseOptions {
+  readonly machine: AnyStateMachine;
+  readonly turns: MachineTurns;
+  readonly log: Log;
+  isRunning(): boolean;
+}
+
+/**
+ * Checks that a server which begins with the first entry has an object without commands. A used
+ * object that gives its first snapshot again is cleared, or gives a stub. The replay shows which.
+ */
+export class FirstUse {
+  readonly #options: FirstUseOptions;
+  #phase: "before" | "in doubt" | "replaying" | "over" = "before";
+
+  constructor(options: FirstUseOptions) {
+    this.#options = options;
+  }
+
+  /** A snapshot has replaced the object's state. */
+  noteRestored(): void {
+    this.#phase = "over";
+    noteRestored(this.#options.machine, this.#options.isRunning);
+  }
+
+  /** Called before each command. The state machine may be busy afterwards. */
+  prepare(index: Index): void {
+    if (this.#phase !== "before") return;
+    this.#phase = "over";
+
+    const { machine, turns, log, isRunning } = this.#options;
+    const inspection = beginUse(machine, isRunning);
+    if (inspection === null) return;
+    turns.waitFor("snapshot", index, performance.now(), inspection, (finding) => {
+      if (finding === "no snapshot") warnOfStub(log, OBJECT_IS_USED);
+      if (finding === "cleared or stub") this.#phase = "in doubt";
+    });
+  }
+
+  /** The user's object has got a command. */
+  noteCommand(): void {
+    if (this.#phase === "in doubt") this.#phase = "replaying";
+  }
+
+  /** The idle state machine has the whole stored log. It may be busy afterwards. */
+  noteReplayed(index: Index): void {
+    if (this.#phase !== "replaying") return;
+    this.#phase = "over";
+
+    const { machine, turns, log } = this.#options;
+    turns.waitFor("snapshot", index, performance.now(), showsState(machine), (shows) => {
+      if (!shows) warnOfStub(log, OBJECT_IS_USED);
+    });
+  }
+}

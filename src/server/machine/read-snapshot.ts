@@ -1,0 +1,106 @@
+/**
+ * The only place that calls a state machine's `snapshot`. Its generator may hold a transaction or a
+ * file until its last line, so no reader can leave it half read.
+ */
+import { performance } from "node:perf_hooks";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type MaybePromise, mapResult } from "../thenable.ts";
+import { checkedPieces, type Form } from "./checks.ts";
+import { watchPieces } from "./shown-states.ts";
+
+/** A state machine of text or of bytes. */
+export interface HasSnapshot {
+  snapshot(): unknown;
+  readonly snapshotIsCopy?: boolean;
+}
+
+/** A copy is read for this long at a time, so that heartbeats can pass. */
+const TURN_MILLISECONDS = 5;
+
+/**
+ * Calls `snapshot`. Take all pieces, or give them to `SnapshotPieces`.
+ *
+ * @throws WrongResult or the state machine's own error, also while the pieces are read
+ */
+export function readSnapshot<Piece extends string | Uint8Array>(
+  machine: HasSnapshot,
+  form: Form<Piece>,
+): MaybePromise<Iterable<Piece>> {
+  return mapResult(machine.snapshot(), (result) =>
+    watchPieces(machine, checkedPieces(result, form)),
+  );
+}
+
+/**
+ * Gives each piece of a snapshot to `take`. Resolves to false if `snapshot` fails: an object that
+ * keeps a snapshot ready may have none before its first command.
+ */
+export async function inspectSnapshot<Piece extends string | Uint8Array>(
+  machine: HasSnapshot,
+  form: Form<Piece>,
+  take: (piece: Piece) => void,
+): Promise<boolean> {
+  // Other code of the program must not run inside a generator that reads the state itself.
+  const read = async (pieces: Iterable<Piece>): Promise<void> => {
+    if (machine.snapshotIsCopy === true) await takeInTurns(pieces[Symbol.iterator](), take);
+    else for (const piece of pieces) take(piece);
+  };
+  try {
+    await mapResult(readSnapshot(machine, form), read);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function takeInTurns<Piece>(pieces: Iterator<Piece>, take: (piece: Piece) => void) {
+  let turnBeganAt = performance.now();
+  for (let next = pieces.next(); next.done !== true; next = pieces.next()) {
+    take(next.value);
+    if (performance.now() - turnBeganAt < TURN_MILLISECONDS) continue;
+    await nextTurn();
+    turnBeganAt = performance.now();
+  }
+}
+
+/** The snapshots of one server whose rest is being dropped. A stop waits for them. */
+export type Skipping = Set<Promise<void>>;
+
+/** Pieces for a reader that may give up. The rest is then read, and dropped. */
+export class SnapshotPieces implements IterableIterator<string> {
+  readonly #skipping: Skipping;
+  /** Null once the reader has given up. */
+  #pieces: Iterator<string> | null;
+
+  constructor(pieces: Iterable<string>, skipping: Skipping) {
+    this.#pieces = pieces[Symbol.iterator]();
+    this.#skipping = skipping;
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  next(): IteratorResult<string> {
+    if (this.#pieces === null) throw new Error("this snapshot was abandoned: take a new one");
+    return this.#pieces.next();
+  }
+
+  /** A loop calls this when it ends early. */
+  return(): IteratorResult<string> {
+    if (this.#pieces !== null) {
+      // Nobody needs this snapshot, so its error costs nothing.
+      const skipped: Promise<void> = takeInTurns(this.#pieces, () => {})
+        .catch(() => {})
+        .finally(() => this.#skipping.delete(skipped));
+      this.#skipping.add(skipped);
+    }
+    this.#pieces = null;
+    return { done: true, value: undefined };
+  }
+}
+
+/** Ends the reading of a snapshot, whether or not it has begun. */
+export function dropRest(pieces: Iterable<string>): void {
+  pieces[Symbol.iterator]().return?.();
+}

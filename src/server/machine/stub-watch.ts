@@ -1,0 +1,36 @@
+import { type Command, isOfMembers } from "../../core/index.ts";
+import type { Log } from "../monitoring/log.ts";
+import type { AnyStateMachine } from "../state-machine.ts";
+import { mayGiveStub } from "./shown-states.ts";
+import { LOG_IS_REPLACED, warnOfStub } from "./stub-warning.ts";
+import { findInnermost } from "./used-machines.ts";
+
+/**
+ * Notices a snapshot that shows nothing of the commands that it replaces. That is no error: a queue
+ * may be empty again. And the log must stay bounded.
+ */
+export class StubWatch {
+  readonly #machine: object;
+  readonly #log: Log;
+  #hasCommands = false;
+  #hasWarned = false;
+
+  constructor(machine: AnyStateMachine, log: Log) {
+    this.#machine = findInnermost(machine);
+    this.#log = log;
+  }
+
+  noteExecuted(command: Command | null): void {
+    this.#hasCommands ||= command !== null && !isOfMembers(command);
+  }
+
+  /** Whether the snapshot that was just read may replace the log. A stub does only if it is needed. */
+  accepts({ isNeeded }: { readonly isNeeded: boolean }): boolean {
+    if (!this.#hasCommands || !mayGiveStub(this.#machine)) return true;
+    if (!isNeeded) return false;
+
+    if (!this.#hasWarned) warnOfStub(this.#log, LOG_IS_REPLACED);
+    this.#hasWarned = true;
+    return true;
+  }
+}

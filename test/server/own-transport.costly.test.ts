@@ -1,0 +1,51 @@
+/** Pre-votes through a transport of the user's. */
+import { expect, onTestFinished, test } from "vitest";
+import type { Message } from "../../src/core/index.ts";
+import type { PreVoteMessage, Transport } from "../../src/index.ts";
+import { LocalCluster, until } from "./cluster.ts";
+
+type Carry = (message: Message | PreVoteMessage) => void;
+
+async function startCluster(makeMethods: (carry: Carry) => Omit<Transport, "close">) {
+  const cluster = new LocalCluster(3, { traceFile: null });
+  onTestFinished(() => cluster.remove());
+  const receivers = new Map<string, Carry>();
+  const lost: string[] = [];
+  const carry: Carry = (message) => {
+    const text = JSON.stringify(message);
+    if (!cluster.passes(message.from, message.to)) lost.push(`${message.from} ${message.type}`);
+    else setImmediate(() => receivers.get(message.to)?.(JSON.parse(text)));
+  };
+  for (const id of cluster.names) {
+    const openTransport = async (onMessage: Carry) => {
+      receivers.set(id, onMessage);
+      return { ...makeMethods(carry), async close() {} };
+    };
+    await cluster.start(id, { openTransport });
+  }
+  return { cluster, lost };
+}
+
+test.each([
+  ["sendPreVote", (send: Carry) => ({ send, sendPreVote: send })],
+  ["askForVote", (send: Carry) => ({ send, askForVote() {} })],
+])("with %s, a server that is cut off begins no election", async (_, makeMethods) => {
+  const { cluster, lost } = await startCluster(makeMethods);
+  await cluster.execute("x");
+  const { id } = (await cluster.leader()).status();
+  cluster.passes = (...ends) => !ends.includes(id);
+  await until(() => lost.filter((what) => what === `${id} PreVoteRequest`).length >= 4 || null);
+  expect(lost).not.toContain(`${id} RequestVoteRequest`);
+  expect((await cluster.execute("y")).status).toBe("executed");
+});
+
+test("with askForVote, a transport that knows only Raft's messages elects", async () => {
+  const { cluster } = await startCluster((carry) => ({
+    askForVote() {},
+    send(message) {
+      if (!("term" in message)) throw new TypeError("unknown message");
+      carry(message);
+    },
+  }));
+  expect((await cluster.execute("x")).status).toBe("executed");
+});
