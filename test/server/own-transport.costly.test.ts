@@ -6,7 +6,10 @@ import { LocalCluster, until } from "./cluster.ts";
 
 type Carry = (message: Message | PreVoteMessage) => void;
 
-async function startCluster(makeMethods: (carry: Carry) => Omit<Transport, "close">) {
+async function startCluster(
+  makeMethods: (carry: Carry) => Omit<Transport, "close">,
+  { patient = [] as string[] } = {},
+) {
   const cluster = new LocalCluster(3, { traceFile: null });
   onTestFinished(() => cluster.remove());
   const receivers = new Map<string, Carry>();
@@ -21,7 +24,10 @@ async function startCluster(makeMethods: (carry: Carry) => Omit<Transport, "clos
       receivers.set(id, onMessage);
       return { ...makeMethods(carry), async close() {} };
     };
-    await cluster.start(id, { openTransport });
+    await cluster.start(id, {
+      openTransport,
+      ...(patient.includes(id) && { timing: { electionTimeoutMs: 600_000 } }),
+    });
   }
   return { cluster, lost };
 }
@@ -48,4 +54,13 @@ test("with askForVote, a transport that knows only Raft's messages elects", asyn
     },
   }));
   expect((await cluster.execute("x")).status).toBe("executed");
+});
+
+test("a server without sendPreVote answers one that has got it first", async () => {
+  let started = 0;
+  const { cluster } = await startCluster(
+    (send) => (started++ === 0 ? { send, sendPreVote: send } : { send }),
+    { patient: ["s2", "s3"] },
+  );
+  expect((await cluster.leader()).status().id).toBe("s1");
 });

@@ -76,3 +76,13 @@ test("a used object is rejected if only the end of a large snapshot differs", as
   await cluster.execute("once");
   await expect(restart(machine)).rejects.toThrow("has had commands already");
 });
+
+test.each([false, true])(
+  "a backup of a stub gets a warning; a copy: %s",
+  async (snapshotIsCopy) => {
+    const server = await restart(Object.assign(makeStub("{}"), { snapshotIsCopy }));
+    await cluster.execute("order 1");
+    expect([...(await server.backup()).texts]).toEqual(["{}"]);
+    expect(warnings).toEqual([expect.stringContaining("a backup shows nothing")]);
+  },
+);

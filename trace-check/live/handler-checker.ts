@@ -20,6 +20,7 @@ import type { Difference } from "../search/safe-raft/notes.ts";
 import type { Outcome } from "../stages/outcome.ts";
 import { Question } from "../verdict/question.ts";
 import { LogEnds } from "./log-ends.ts";
+import { makePlain } from "./plain-line.ts";
 import { RecordedLines } from "./recorded-lines.ts";
 import { RunningSearch } from "./running-search.ts";
 
@@ -95,6 +96,10 @@ export class HandlerChecker {
    * @throws TraceFormatError
    */
   read(value: unknown): void {
+    this.#readPlain(makePlain(value));
+  }
+
+  #readPlain(value: unknown): void {
     const line = this.#lines.last + 1;
     if (this.failure === null) {
       try {

@@ -3,7 +3,7 @@
  * grow with the square of the run. In any doubt, a line stays as it is.
  */
 import { type DecodedCall, isPartOfLog } from "../kernel/decode.ts";
-import { type Fields, isObject } from "../kernel/json.ts";
+import { type Fields, isObject, toList } from "../kernel/json.ts";
 import { canonicalJson } from "../read/files/json.ts";
 import { writeLine } from "./recordable.ts";
 import type { RunningSearch } from "./running-search.ts";
@@ -29,7 +29,7 @@ interface WholeLog {
 
 export class LogEnds {
   readonly #search: RunningSearch;
-  /** For each server whose previous line had a whole log. */
+  /** For each server whose last logged log was whole. */
   readonly #previous = new Map<string, WholeLog>();
 
   constructor(search: RunningSearch) {
@@ -42,6 +42,8 @@ export class LogEnds {
     const { canonical, ignored } = search;
     if (canonical === null) return line;
     const { server, restarted, initial, state: { log, snapshotIndex } = {} } = canonical;
+    if (log === undefined && !mayCutLog(canonical)) return line;
+
     const before = this.#previous.get(server);
     this.#previous.delete(server);
     if (log === undefined || isPartOfLog(log) || log.length < MIN_ENTRIES) return line;
@@ -87,6 +89,14 @@ function* findLists(
     for (const { list, replace } of findLists(field, skipped, depth - 1))
       yield { list, replace: (other) => ({ ...value, [key]: replace(other) }) };
   }
+}
+
+/** After such a line, the check may have other entries than the last logged ones. */
+function mayCutLog({ restarted, received, state }: DecodedCall): boolean {
+  const hasEntries = toList(received).some(
+    ({ type }) => type === "AppendEntriesRequest" || type === "InstallSnapshotRequest",
+  );
+  return hasEntries || restarted === true || state?.lastLogIndex !== undefined;
 }
 
 /** A mapping may take other fields from the log, such as the index of its first entry. */

@@ -1,4 +1,5 @@
 /** A line as JSON, although a program may give all fields of its server, such as a timer. */
+import { isKind } from "../kernel/canonical.ts";
 import type { Ignored } from "../kernel/interpreter.ts";
 import { isObject, MAX_JSON_DEPTH } from "../kernel/json.ts";
 import { lineJson } from "../read/files/json.ts";
@@ -13,6 +14,20 @@ const MAX_DEPTH = MAX_JSON_DEPTH - 10;
  * @returns null if the check needs such a value
  */
 export function writeLine(line: unknown, ignored: readonly Ignored[]): string | null {
+  return writeWithout(line, ignored) ?? writeWithout(line, [...ignored, ...listExtras(line)]);
+}
+
+/** A message that is not Raft's keeps all its fields, so none of them is listed as ignored. */
+function listExtras(line: unknown): readonly Ignored[] {
+  const messages = isObject(line) ? [line.received, line.sent].flat().filter(isObject) : [];
+  return messages
+    .filter(({ type }) => !isKind(String(type)))
+    .flatMap((message) => Object.entries(message))
+    .filter(([, value]) => !Array.isArray(value))
+    .map(([key, value]) => ["message", [key], value]);
+}
+
+function writeWithout(line: unknown, ignored: readonly Ignored[]): string | null {
   const dropped = new Map<unknown, Set<unknown>>();
   for (const [, path, value] of ignored) {
     if (!dropped.has(value) && isRecordable(value)) continue;

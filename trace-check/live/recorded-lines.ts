@@ -13,8 +13,8 @@ import { writeLine } from "./recordable.ts";
 import { StoredTexts } from "./stored-texts.ts";
 
 /**
- * `HandlerChecker` keeps at most this much JSON, and of a whole log only the changed end. Behind
- * that it certifies nothing, and no later line can explain a broken rule.
+ * `HandlerChecker` keeps at most this much JSON. Of a log that has only grown it keeps the end, and
+ * other fields whole. Behind that it certifies nothing, and no later line can explain a broken rule.
  * @limit traces
  */
 export const MAX_RECORDED_BYTES = 256 * 1024 * 1024;

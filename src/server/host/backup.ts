@@ -2,6 +2,7 @@ import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
 import type { Abort } from "../client/abort.ts";
 import { dropRest } from "../machine/read-snapshot.ts";
+import type { StubWatch } from "../machine/stub-watch.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -20,6 +21,7 @@ interface BackupsOptions {
   readonly core: Server;
   readonly machine: AnyStateMachine;
   readonly turns: MachineTurns;
+  readonly stubs: StubWatch;
 }
 
 interface BackupRequest {
@@ -51,12 +53,12 @@ export class Backups {
 
   /** Captures the state for all waiting requests; one at a time if the state machine is async. */
   take(index: Index): void {
-    const { core, machine, turns } = this.#options;
+    const { core, machine, turns, stubs } = this.#options;
     this.#dropAborted();
     for (const request of this.#waiting) {
       if (turns.isBusy) return;
       const term = core.log.termAt(index);
-      const snapshot = () => snapshotOf(machine, index, turns.skipping);
+      const snapshot = () => snapshotOf(machine, index, turns.skipping, () => stubs.noteBackup());
       turns.run("snapshot", index, snapshot, (pieces) => {
         // During an async call, the server may have stopped, or the caller may have given up.
         if (!this.#waiting.delete(request) || request.signal?.aborted) return dropRest(pieces);

@@ -92,7 +92,7 @@ export class Compaction {
   /** `#size`, as it was when the log got its present snapshot. */
   #lastSize = 0;
   readonly #bound: SnapshotBound;
-  readonly #stubs: StubWatch;
+  readonly stubs: StubWatch;
   /** Only one snapshot is under way at a time. `compact` ends the phase `saved`. */
   #phase: "idle" | "saving" | "saved" = "idle";
   /** The last index of a saved snapshot that has not replaced its entries yet; 0 for none. */
@@ -116,7 +116,7 @@ export class Compaction {
     this.requests = new SnapshotRequests(options.core.snapshotIndex);
     this.#lastSize = this.#size;
     this.#bound = new SnapshotBound(options);
-    this.#stubs = new StubWatch(options.machine, options.log);
+    this.stubs = new StubWatch(options.machine, options.log);
     options.snapshots.onDamage?.((base, damage) => this.#noteDamage(base, damage));
   }
 
@@ -130,7 +130,7 @@ export class Compaction {
     const bytes = this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
     // A trace has only the hash of a long command, but the log has all of it.
     this.#bytesSince += Math.max(bytes, entry.command?.length ?? 0);
-    this.#stubs.noteExecuted(entry.command);
+    this.stubs.noteExecuted(entry.command);
   }
 
   /** Asks for a snapshot of the entries up to `executed`, which then replaces them. */
@@ -349,7 +349,7 @@ export class Compaction {
       if (this.#isClosed || !this.#isUseful(index)) throw new Abandoned();
       yield piece;
     }
-    if (this.#stubs.accepts({ isNeeded: this.#isWanted || !this.#bound.isEarly })) return;
+    if (this.stubs.accepts({ isNeeded: this.#isWanted || !this.#bound.isEarly })) return;
     this.#bound.grow();
     this.#countAgain();
     throw new Abandoned();

@@ -77,6 +77,12 @@ export class DiskCost {
     return Math.min(costs.at(-1) ?? 0, sortDown(costs)[MOST_SLOTS - 1] ?? 0);
   }
 
+  /** The disk's mean cost, for the operator. */
+  findMean(span: Span): number {
+    const costs = this.#slots[span].list("disk").slice(-MOST_SLOTS);
+    return costs.reduce((sum, cost) => sum + cost / costs.length, 0);
+  }
+
   /** For the peers. */
   get report(): PeerReport["diskCosts"] {
     return { recent: this.#slots.recent.usualMaximum, lasting: this.#slots.lasting.usualMaximum };

@@ -87,6 +87,7 @@ export function snapshotOf(
   machine: AnyStateMachine,
   index: Index,
   skipping: Skipping = new Set(),
+  onRead: () => void = () => {},
 ): MaybePromise<string[] | SnapshotPieces> {
   const where = () => `at index ${index}`;
   function* read(pieces: Iterable<string>): Generator<string> {
@@ -95,6 +96,7 @@ export function snapshotOf(
     } catch (error) {
       throw faultOf("snapshot", where(), error);
     }
+    onRead();
   }
   return mapResult(
     withFaults("snapshot", where, () => readSnapshot(machine, TEXTS)),

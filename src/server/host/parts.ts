@@ -256,7 +256,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
       counters,
     }),
     peerTraces: new PeerTraces(trace !== null, log),
-    backups: new Backups({ core, machine, turns }),
+    backups: new Backups({ core, machine, turns, stubs: compaction.stubs }),
     execution,
     replay: new Replay(core, execution),
   };

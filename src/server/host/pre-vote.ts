@@ -15,6 +15,9 @@ interface PreVoteOptions {
   onWinnable(): void;
 }
 
+/** A peer that asks again and again may never get the answers. It must not stop this server for ever. */
+const MAX_TIMES_GIVING_WAY = 3;
+
 /**
  * Asks the peers before an election whether this server could win it (PreVote, section 9.6 of
  * Ongaro's dissertation). So a server that cannot win does not increase the term or depose a
@@ -34,6 +37,8 @@ export class PreVote {
   #votes: Set<ServerId> | null = null;
   /** Until then a candidate may expect the votes that it was promised. */
   #waitsUntil = 0;
+  /** Since the last election, or message of a leader. */
+  #timesGivenWay = 0;
 
   constructor(options: PreVoteOptions, clock: Clock = performance) {
     this.#options = options;
@@ -91,8 +96,10 @@ export class PreVote {
 
   #send(message: PreVoteMessage): void {
     const transport = this.#transport;
+    // Servers get `sendPreVote` one by one, and the first needs the answers of the others.
+    const isAnswer = message.type === "PreVoteResponse";
     if (transport.sendPreVote !== undefined) transport.sendPreVote(message);
-    else if (transport.askForVote !== undefined) offerTo(transport, message);
+    else if (isAnswer || transport.askForVote !== undefined) offerTo(transport, message);
   }
 
   /**
@@ -100,6 +107,7 @@ export class PreVote {
    * message or a vote.
    */
   stop(): void {
+    this.#timesGivenWay = 0;
     this.#votes = null;
   }
 
@@ -116,9 +124,13 @@ export class PreVote {
     if (role === "Candidate" && this.#clock.now() < this.#waitsUntil) return false;
     const isUpToDate =
       lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
-    // Gives way: the server with the larger id ends its own pre-vote.
-    if (isUpToDate && peer < core.id) this.#votes = null;
+    if (isUpToDate && peer < core.id) this.#giveWay();
     return isUpToDate;
+  }
+
+  /** The server with the larger id ends its own pre-vote. */
+  #giveWay(): void {
+    if (this.#votes !== null && this.#timesGivenWay++ < MAX_TIMES_GIVING_WAY) this.#votes = null;
   }
 
   /**

@@ -55,7 +55,8 @@ export class SlowDisk {
     // Commands would wait while a successor catches up.
     const hasCommitted = (voter: ServerId) => (core.matchIndex.get(voter) ?? 0) >= core.commitIndex;
     const [successor] = handover.rank(faster.filter(hasCommitted));
-    if (successor !== undefined) step(() => this.#handOver(successor, span, own));
+    if (successor !== undefined)
+      step(() => this.#handOver(successor, span, diskCost.findMean(span)));
   }
 
   /** The program's own work would follow the leadership, so a handover would not help. */

@@ -6,7 +6,7 @@ import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type MaybePromise, mapResult } from "../thenable.ts";
 import { checkedPieces, type Form } from "./checks.ts";
-import { watchPieces } from "./shown-states.ts";
+import { countCommands, watchPieces } from "./shown-states.ts";
 
 /** A state machine of text or of bytes. */
 export interface HasSnapshot {
@@ -27,7 +27,7 @@ export function readSnapshot<Piece extends string | Uint8Array>(
   form: Form<Piece>,
 ): MaybePromise<Iterable<Piece>> {
   return mapResult(machine.snapshot(), (result) =>
-    watchPieces(machine, checkedPieces(result, form)),
+    watchPieces(machine, checkedPieces(result, form), countCommands(machine)),
   );
 }
 

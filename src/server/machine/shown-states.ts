@@ -7,11 +7,26 @@ import { createHash } from "node:crypto";
 /** The snapshots of one object, for as long as all are equal. */
 interface EqualSnapshots {
   readonly digest: string;
-  readonly count: number;
+  /** The object's count of commands at the first one. */
+  readonly commands: number;
+  /** Whether it has given that text again after a further command. */
+  readonly isRepeated: boolean;
   readonly isBlank: boolean;
 }
 
 const seen = new WeakMap<object, EqualSnapshots | "differ">();
+
+const commandCounts = new WeakMap<object, number>();
+
+/** The object gets a command. */
+export function noteCommand(machine: object): void {
+  commandCounts.set(machine, countCommands(machine) + 1);
+}
+
+/** Read this when `snapshot` is called: a copy is read later. */
+export function countCommands(machine: object): number {
+  return commandCounts.get(machine) ?? 0;
+}
 
 /** Nothing but the punctuation of empty JSON. */
 const BLANK = /^[\s[\]{}"]*$/;
@@ -20,6 +35,7 @@ const BLANK = /^[\s[\]{}"]*$/;
 export function* watchPieces<Piece extends string | Uint8Array>(
   machine: object,
   pieces: Iterable<Piece>,
+  commands: number,
 ): Generator<Piece> {
   if (hasShownChange(machine)) return yield* pieces;
 
@@ -32,9 +48,12 @@ export function* watchPieces<Piece extends string | Uint8Array>(
   }
 
   const digest = hash.digest("hex");
-  const before = seen.get(machine) ?? { digest, count: 0 };
+  const before = seen.get(machine) ?? { digest, commands };
   const isEqual = before !== "differ" && before.digest === digest;
-  seen.set(machine, isEqual ? { digest, count: before.count + 1, isBlank } : "differ");
+  seen.set(
+    machine,
+    isEqual ? { ...before, isRepeated: commands > before.commands, isBlank } : "differ",
+  );
 }
 
 /** Whether two snapshots of the object have differed. */
@@ -42,9 +61,9 @@ export function hasShownChange(machine: object): boolean {
   return seen.get(machine) === "differ";
 }
 
-/** Whether the object has given only one text: a blank one, or the same one again. */
+/** Whether the object has given only one text: a blank one, or the same one after more commands. */
 export function mayGiveStub(machine: object): boolean {
   const snapshots = seen.get(machine);
   if (snapshots === undefined || snapshots === "differ") return false;
-  return snapshots.isBlank || snapshots.count > 1;
+  return snapshots.isBlank || snapshots.isRepeated;
 }

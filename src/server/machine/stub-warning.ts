@@ -13,6 +13,12 @@ export const LOG_IS_REPLACED = {
     "if the state machine has a state, a restart loses it. Let snapshot return the state, or raise limits.snapshotBytes",
 };
 
+export const BACKUP_IS_EMPTY = {
+  code: LOG_IS_REPLACED.code,
+  warning: "a backup shows nothing of the commands",
+  remedy: "if the state machine has a state, the backup lacks it. Let snapshot return the state",
+};
+
 export const OBJECT_IS_USED = {
   code: "LOCKSTEP_USED_MACHINE",
   warning:

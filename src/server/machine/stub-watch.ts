@@ -1,8 +1,8 @@
 import { type Command, isOfMembers } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
-import { mayGiveStub } from "./shown-states.ts";
-import { LOG_IS_REPLACED, warnOfStub } from "./stub-warning.ts";
+import { mayGiveStub, noteCommand } from "./shown-states.ts";
+import { BACKUP_IS_EMPTY, LOG_IS_REPLACED, warnOfStub } from "./stub-warning.ts";
 import { findInnermost } from "./used-machines.ts";
 
 /**
@@ -21,7 +21,14 @@ export class StubWatch {
   }
 
   noteExecuted(command: Command | null): void {
-    this.#hasCommands ||= command !== null && !isOfMembers(command);
+    if (command === null || isOfMembers(command)) return;
+    this.#hasCommands = true;
+    noteCommand(this.#machine);
+  }
+
+  /** The snapshot of a backup was read to its end. */
+  noteBackup(): void {
+    if (this.#hasCommands && mayGiveStub(this.#machine)) warnOfStub(this.#log, BACKUP_IS_EMPTY);
   }
 
   /** Whether the snapshot that was just read may replace the log. A stub does only if it is needed. */

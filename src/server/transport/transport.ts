@@ -30,6 +30,8 @@ export interface Transport {
   /**
    * Sends a question or an answer of a pre-vote. Use the same connection as for `send`, and give it
    * to the receiver's `onMessage`. Add this method only when all servers run release 0.10.0 or later.
+   * A server that still lacks it answers through `send`.
+   *
    * Without pre-votes, a server that was cut off deposes the leader when it returns.
    */
   sendPreVote?(message: PreVoteMessage): void;

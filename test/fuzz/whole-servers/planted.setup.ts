@@ -6,8 +6,11 @@ import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
+import { LAST_TASKS } from "../../../src/fuzz/targets/whole-servers/run.ts";
 import type { Simulator } from "../../../src/fuzz/targets/whole-servers/simulator.ts";
 import { chooseSubject, type Subject } from "../../../src/fuzz/targets/whole-servers/subject.ts";
+import { ONE_WAY } from "../../../src/fuzz/targets/whole-servers/tasks/one-way.ts";
+import { OWN_PROGRAM } from "../../../src/fuzz/targets/whole-servers/tasks/own-program.ts";
 import { ROOT } from "../../../tools/build/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
 import { StoredSeeds } from "../../stored-seeds.ts";
@@ -56,7 +59,11 @@ export async function expectFound(name: string, { isReplayed = true } = {}): Pro
     rmSync(traces, { recursive: true, force: true });
     return simulator.run({ seed, sizes: DEFAULT_SIZES, traces });
   };
-  const isPromising = (seed: number) => chooseSubject(seed) === subjectThatFinds(name);
+  const task = { calls: OWN_PROGRAM, "pre-votes": ONE_WAY }[name.split(":", 1).join()];
+  const isPromising = (seed: number) =>
+    task === undefined
+      ? chooseSubject(seed) === subjectThatFinds(name)
+      : LAST_TASKS[seed % LAST_TASKS.length] === task;
   const cpuBefore = process.cpuUsage();
   try {
     await SEEDS.find(

@@ -43,6 +43,10 @@ class Survivors {
     this.#all.get(id)?.begin();
   }
 
+  askFromOutside(from: ServerId, to: ServerId): void {
+    this.#all.get(to)?.wouldVote(from, { lastIndex: 0, lastTerm: 0 });
+  }
+
   deliver(count = Infinity): void {
     for (let left = count; left > 0 && this.#under.length > 0; left--) this.#under.shift()?.();
   }
@@ -77,4 +81,14 @@ test("a yes counts only for its own question", () => {
   expect(survivors.begun).toEqual([]);
   survivors.deliver();
   expect(survivors.begun).toEqual(["s1"]);
+});
+
+test("a deaf server that interrupts each pre-vote only delays the election", () => {
+  const survivors = new Survivors(["s2", "s3"]);
+  for (let round = 0; round < 4; round++) {
+    survivors.timeOut("s2");
+    survivors.askFromOutside("s1", "s2");
+    survivors.deliver();
+  }
+  expect(survivors.begun).toEqual(["s2"]);
 });

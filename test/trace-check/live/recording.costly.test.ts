@@ -119,3 +119,18 @@ test.each<[string, () => unknown]>([
   for (const simulated of [false, true])
     expect(check(makeRun(style, 7, 6), { simulated }).rule).toBe(rule);
 });
+
+test.each<[string, (state: object) => object]>([
+  ["inherited fields, as the getters of a class are", (state) => Object.create(state)],
+  ["a short toJSON", (state) => ({ ...state, toJSON: () => ({ name: "node" }) })],
+])("a state with %s gets the verdict of a plain one", (_, convert) => {
+  for (const lines of [makeRun({}, 7), makeRun({}, 7, 6)] as { state: object }[][]) {
+    const converted = lines.map((line) => ({ ...line, state: convert(line.state) }));
+    expect(check(converted)).toEqual(check(lines));
+  }
+});
+
+test("a message that is not Raft's may have a circle", () => {
+  const tick = { server: "n1", received: { type: "Tick", timer: makeCircle() }, state: {} };
+  expect(check([...makeRun({}, 2), tick])).toEqual({ rule: undefined, certified: true });
+});

@@ -56,9 +56,15 @@ export class ElectionCauses {
 
   /** Call this after the monitor's `tap`, which renews `calls` for each run. */
   tap(): void {
-    const { receive, electionTimeout } = calls;
+    const { receive, electionTimeout, stepDown } = calls;
     const { clock } = this.#world;
+    // A leader steps down and campaigns at once, before a removed learner returns. That is no timeout.
+    const steppedDownAt = new WeakMap<Server, number>();
     Object.assign(calls, {
+      stepDown: (core: Server) => {
+        steppedDownAt.set(core, clock.now);
+        return stepDown(core);
+      },
       receive: (core: Server, message: Message) => {
         this.#noteMessage(core, message);
         return receive(core, message);
@@ -66,7 +72,8 @@ export class ElectionCauses {
       electionTimeout: (core: Server) => {
         const term = core.currentTerm;
         electionTimeout(core);
-        if (core.currentTerm > term) this.#checkElection(core);
+        if (core.currentTerm > term && steppedDownAt.get(core) !== clock.now)
+          this.#checkElection(core);
       },
     });
 

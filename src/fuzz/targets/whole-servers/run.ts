@@ -69,7 +69,7 @@ const DISK_TASKS = [
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
 /** What a run ends with, by its seed. So even a short search has each of these. */
-const LAST_TASKS = [null, ONE_WAY, null, OWN_PROGRAM, JOIN_UPGRADED_LOG, SLOW_LEADER];
+export const LAST_TASKS = [null, ONE_WAY, OWN_PROGRAM, null, JOIN_UPGRADED_LOG, SLOW_LEADER];
 const TASKS_PER_RUN = 4;
 const MAX_RUN_MILLISECONDS = 600_000;
 

@@ -23,7 +23,7 @@ export const OWN_PROGRAM: Task = {
     const computer = new Computer(world, "own", address, flags);
     computer.limits = { snapshotBytes: SNAPSHOT_BYTES };
     computer.fixedRows = random.between(10, 40);
-    computer.hidesWrapper = random.happens(500);
+    computer.hidesWrapper = random.happens(200);
     computer.machineMilliseconds = random.pick([0, 5]);
 
     const call = <Value>(act: (server: NodeServer) => Promise<Value>) => {
@@ -50,6 +50,8 @@ export const OWN_PROGRAM: Task = {
     call((server) => server.takeSnapshot()).catch(() => {});
     await world.pause(0, 4);
     await computer.stop();
+    // The server must then search a snapshot for the wrapper's mark.
+    computer.hidesWrapper = true;
     await computer.start();
     await world.retry("the embedded server lacks a write", async () =>
       ["first", "last"].every((key) => holds(computer.store, key)),
