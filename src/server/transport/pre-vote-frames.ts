@@ -59,7 +59,7 @@ export class EarlierQuestions {
     this.#unanswered++;
   }
 
-  /** A yes to an older question becomes a no. Throws a DecodeError. */
+  /** A granted pre-vote to an older question counts as rejected. Throws a DecodeError. */
   readAnswer(body: Buffer): PreVoteMessage {
     if (this.#latest === null || this.#unanswered === 0)
       throw new DecodeError("it answers a pre-vote that was not asked");

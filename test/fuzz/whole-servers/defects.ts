@@ -104,7 +104,7 @@ const OF_CALLS: Readonly<Record<string, readonly Replacement[]>> = {
 };
 
 const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
-  "pre-votes: a yes returns on the connection of its question": [
+  "pre-votes: a granted pre-vote returns on the connection of its question": [
     at("host/host", "readsPreVotes: true", "readsPreVotes: false"),
     at("transport/tcp", "canReach() && ", ""),
   ],

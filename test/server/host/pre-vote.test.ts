@@ -72,7 +72,7 @@ test("a server that asks while another waits for votes lets that one win", () =>
   expect(survivors.begun).toEqual(["s2"]);
 });
 
-test("a yes counts only for its own question", () => {
+test("a granted pre-vote counts only for its own question", () => {
   const survivors = new Survivors(["s1", "s2"]);
   survivors.timeOut("s1");
   survivors.timeOut("s1");
