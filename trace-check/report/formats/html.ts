@@ -3,6 +3,7 @@
  * causes as a diagram and a table, and the coverage of the traces.
  */
 
+import { shortenNames, withShortNames } from "./short-names.ts";
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { escapeXml as text } from "../../../src/support/xml.ts";
 import { coverageGaps, coverageOf } from "../../search/steps/coverage.ts";
@@ -173,6 +174,7 @@ function divergenceHtml(
   position: number,
 ): string {
   const { server, seq, action, file, line, kind, findings } = divergence;
+  const short = shortenNames(timeline.servers);
   const id = `divergence-${position + 1}`;
   const named = `${server} #${seq} ${action} in ${file}`;
   const picture = `How ${named} came about: ${counted(timeline.dots.length, "event")} of ${counted(timeline.servers.length, "server")}. The table below says the same.`;
@@ -193,9 +195,9 @@ function divergenceHtml(
 
   return [
     `<section aria-label="${text(named)}">`,
-    `<h2 id="${id}">${text(divergence.did)}</h2>`,
+    `<h2 id="${id}">${text(withShortNames(divergence.did, short))}</h2>`,
     `<p class="place">${code(`${file}:${line}`)} · ${text(headlineOf(divergence))}</p>`,
-    sectionsHtml(divergence),
+    withShortNames(sectionsHtml(divergence), short),
     logs ?? differingLogsHtml(divergence),
     "<h3>How it came about</h3>",
     legendHtml(),
