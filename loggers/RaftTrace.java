@@ -296,7 +296,9 @@ public final class RaftTrace implements AutoCloseable {
     private final RaftTrace trace;
     private final Map<String, Life> lives = new LinkedHashMap<>();
     private boolean isClosed;
-    private boolean isPaused;
+    private final String path;
+    /** The size of the file before a forced step, or 0. */
+    private long pausedAt;
 
     /** Opens a file, as {@link RaftTrace#RaftTrace(String, List, String)} does. */
     public Wire(String path, List<?> servers, String execution) throws IOException {
@@ -307,6 +309,7 @@ public final class RaftTrace implements AutoCloseable {
     public Wire(String path, List<?> servers, String execution, Map<String, ?> more) throws IOException {
       List<String> names = new ArrayList<>();
       for (Object server : servers) names.add(String.valueOf(server));
+      this.path = path;
       trace = new RaftTrace("lockstep-raft-wire", path, names, execution, more);
       for (String name : names) lives.put(name, new Life(name, 0));
     }
@@ -357,8 +360,10 @@ public final class RaftTrace implements AutoCloseable {
     }
 
     /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
-    public synchronized void beginForced() {
-      isPaused = true;
+    public synchronized void beginForced() throws IOException {
+      if (pausedAt == 0) pausedAt = new java.io.File(path).length();
+      // The check rejects this line, so that a step without its end cannot hide the rest of a test.
+      trace.write(Map.of("server", "a forced step has begun, and has no end"));
     }
 
     /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
@@ -368,9 +373,12 @@ public final class RaftTrace implements AutoCloseable {
       trace.header.put("voters", names);
       trace.header.put("lateStart", true);
       trace.header.computeIfPresent("execution", (key, name) -> name + "+");
+      try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
+        if (pausedAt > 0) file.setLength(pausedAt);
+      }
       trace.write(trace.header);
       for (Life life : lives.values()) life.seq = 0;
-      isPaused = false;
+      pausedAt = 0;
     }
 
     /** Ends the file. Later calls log nothing. */
@@ -433,7 +441,7 @@ public final class RaftTrace implements AutoCloseable {
 
       /** A write that fails has used up its seq, so the check sees the gap. */
       private void writeLine(String field, String json) {
-        if (isPaused) return;
+        if (pausedAt > 0) return;
         String line = "{\"server\":" + text(server) + ",\"seq\":" + ++seq + ",\"" + field + "\":" + json + "}\n";
         try {
           trace.file.write(line.getBytes(StandardCharsets.UTF_8));

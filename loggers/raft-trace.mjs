@@ -28,7 +28,16 @@
 // If you cannot log the state after each handler, log only the messages: see WireTrace.
 //
 // Copy this file; it needs nothing but Node.js.
-import { closeSync, existsSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 
 const END_OF_LOG = ["lastLogIndex", "lastLogTerm"];
@@ -245,7 +254,9 @@ export class RaftTrace {
  */
 export class WireTrace {
   #options;
-  #isPaused = false;
+  #path;
+  /** The size of the file before a forced step, or 0. */
+  #pausedAt = 0;
   #file;
   #restarted;
   #isClosed = false;
@@ -257,6 +268,7 @@ export class WireTrace {
   /** Opens a file, as RaftTrace does. */
   constructor(/** @type {string} */ path, /** @type {Options} */ options) {
     const { file, restarted } = openTrace(path, "lockstep-raft-wire", options);
+    this.#path = realpathSync(path);
     this.#options = { ...options };
     this.#file = file;
     this.#restarted = restarted;
@@ -309,16 +321,19 @@ export class WireTrace {
 
   /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
   beginForced() {
-    this.#isPaused = true;
+    this.#pausedAt ||= statSync(this.#path).size;
+    // The check rejects this line, so that a step without its end cannot hide the rest of a test.
+    this.#append('{"server":"a forced step has begun, and has no end"}');
   }
 
   /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
   endForced(/** @type {readonly (string | number)[]} */ voters) {
     if (this.#options.execution !== undefined) this.#options.execution += "+";
     const header = { format: "lockstep-raft-wire", version: 1, ...this.#options };
+    if (this.#pausedAt > 0) truncateSync(this.#path, this.#pausedAt);
     this.#append(jsonOf({ ...header, voters, lateStart: true }));
     this.#lines.clear();
-    this.#isPaused = false;
+    this.#pausedAt = 0;
   }
 
   /** No more calls come. */
@@ -350,7 +365,7 @@ export class WireTrace {
     /** @type {string} */ event,
     /** @type {unknown} */ value,
   ) {
-    if (this.#isPaused) return;
+    if (this.#pausedAt > 0) return;
     const seq = (this.#lines.get(String(server)) ?? 0) + 1;
     this.#lines.set(String(server), seq);
     this.#append(JSON.stringify({ server, seq, [event]: value }));

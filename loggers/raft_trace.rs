@@ -280,7 +280,9 @@ struct WireFile {
     /// The fields of the header that stay after a forced step.
     kept: String,
     execution: Option<String>,
-    is_paused: bool,
+    path: String,
+    /// The size of the file before a forced step.
+    paused_at: Option<u64>,
     file: File,
     restarted: HashSet<String>,
     lines: HashMap<String, u64>,
@@ -384,7 +386,7 @@ impl WireTrace {
         let changes = if more.ends_with("\"votersChange\":true") { ",\"votersChange\":true" } else { "" };
         let kept = format!("\"format\":\"lockstep-raft-wire\",\"version\":1,\"servers\":{}{changes}", names_json(servers));
         let execution = execution.map(String::from);
-        Ok(WireTrace(Mutex::new(WireFile { kept, execution, is_paused: false, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
+        Ok(WireTrace(Mutex::new(WireFile { kept, execution, path: path.to_string(), paused_at: None, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
     }
 
     /// Logs a message. Call it before the message leaves.
@@ -425,8 +427,11 @@ impl WireTrace {
     }
 
     /// Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on.
-    pub fn begin_forced(&self) {
-        self.locked().is_paused = true;
+    pub fn begin_forced(&self) -> io::Result<()> {
+        let mut wire = self.locked();
+        wire.paused_at = wire.paused_at.or(Some(wire.file.metadata()?.len()));
+        // The check rejects this line, so that a step without its end cannot hide the rest of a test.
+        wire.file.write_all(b"{\"server\":\"a forced step has begun, and has no end\"}\n")
     }
 
     /// Begins a trace with a late start after that step, in the same file. Name the voters that it has.
@@ -436,7 +441,9 @@ impl WireTrace {
         let run = wire.execution.as_ref().map_or(String::new(), |name| format!(",\"execution\":{}", text(name)));
         let header = format!("{{{}{run},\"voters\":{},\"lateStart\":true}}\n", wire.kept, names_json(voters));
         wire.lines.clear();
-        wire.is_paused = false;
+        if let Some(size) = wire.paused_at.take() {
+            OpenOptions::new().write(true).open(&wire.path)?.set_len(size)?;
+        }
         wire.file.write_all(header.as_bytes())
     }
 
@@ -462,7 +469,7 @@ impl WireFile {
     }
 
     fn write(&mut self, server: &str, event: &str, json: &str) -> io::Result<()> {
-        if self.is_paused {
+        if self.paused_at.is_some() {
             return Ok(());
         }
         let seq = self.lines.entry(server.to_string()).or_default();

@@ -1,4 +1,5 @@
 /** The file of `--expect`: each line has a pattern of names, what is expected, and a reason. */
+import { suggestion } from "../../src/support/suggest.ts";
 import type { RowCause } from "../report/explain/explain.ts";
 import { type Expectation, nameCauses, type TraceRow } from "../report/formats/rows.ts";
 
@@ -45,8 +46,8 @@ function findFault({ pattern, expects, reason }: Expectation): string | null {
   return null;
 }
 
-/** Returns a test of whether the entry expects a cause of a row. */
-export function compileEntry({ pattern, expects }: Expectation) {
+/** Returns a test of whether a pattern fits a row. */
+function compilePattern(pattern: string) {
   const source = pattern
     .replaceAll("\\", "/")
     .replace(/^\.\//, "")
@@ -56,9 +57,7 @@ export function compileEntry({ pattern, expects }: Expectation) {
   // A pattern may leave out the first folders, so it fits wherever the traces are.
   const names = new RegExp(`(^|/)${source}$`, "s");
 
-  return (row: TraceRow, { name, fits }: RowCause): boolean => {
-    const words = [name, fits, !OTHER_CAUSES.includes(name) && "FAILED"];
-    if (name === "ERROR" || !expects.some((word) => words.includes(word))) return false;
+  return (row: TraceRow): boolean => {
     const spellings = [
       row.name,
       row.name.replace(/\.(ndjson|jsonl|log)(\.gz)?(?=$|[#@])/, ""),
@@ -66,6 +65,40 @@ export function compileEntry({ pattern, expects }: Expectation) {
     ];
     return spellings.some((it) => it !== undefined && names.test(it));
   };
+}
+
+/** Returns a test of whether the entry expects a cause of a row. */
+export function compileEntry({ pattern, expects }: Expectation) {
+  const fitsName = compilePattern(pattern);
+  return (row: TraceRow, { name, fits }: RowCause): boolean => {
+    const words = [name, fits, !OTHER_CAUSES.includes(name) && "FAILED"];
+    return name !== "ERROR" && expects.some((word) => words.includes(word)) && fitsName(row);
+  };
+}
+
+/** Whether the entry would accept anything in each of several files, as `test_* FAILED` may. */
+export function acceptsAll({ pattern, expects }: Expectation, rows: readonly TraceRow[]): boolean {
+  if (!expects.some((name) => CATCH_ALLS.includes(name))) return false;
+  const countFiles = (some: readonly TraceRow[]) =>
+    new Set(some.map(({ name }) => name.replace(/(#\d+)?(@[^/.]*)?$/, ""))).size;
+  return (
+    countFiles(rows) > 1 && countFiles(rows.filter(compilePattern(pattern))) === countFiles(rows)
+  );
+}
+
+/** Notes about entries that are too wide, or that misspell a cause of a red row. */
+export function reviewEntries(
+  entries: readonly Expectation[],
+  rows: readonly TraceRow[],
+): readonly string[] {
+  const red = rows.filter((row) => !row.accepted).flatMap(({ causes }) => nameCauses(causes));
+  return entries.flatMap((entry) => {
+    const place = `line ${entry.line} of the expectations`;
+    if (acceptsAll(entry, rows))
+      return `${place} is not used, because it would accept anything in each file. Name the test, or the rule`;
+    const misspelled = entry.expects.filter((name) => !red.includes(name) && suggestion(name, red));
+    return misspelled.map((name) => `${place} has ${name}${suggestion(name, red)}`);
+  });
 }
 
 /** The entry that expects these causes of the trace with this name. Null if none can. */

@@ -2,9 +2,12 @@
  * A suite is a layer above the verdict. It says which rows a run accepts, and changes no verdict of
  * a trace.
  */
+
+import type { RowCause } from "../report/explain/explain.ts";
+import { quoteWord } from "../report/explain/text.ts";
 import { type CheckResult, requireCertificate, requireCoverage } from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
-import { compileEntry, writeEntry } from "./expectations.ts";
+import { acceptsAll, compileEntry, reviewEntries, writeEntry } from "./expectations.ts";
 import { nameFile } from "./row-names.ts";
 
 export interface SuiteOptions {
@@ -23,7 +26,23 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   if (options.requireCertificate) result = requireCertificate(result, firstPath);
 
   const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
-  return isOneFile && !options.expectations ? result : applyExpectations(result, options);
+  return isOneFile && !options.expectations
+    ? result
+    : applyExpectations(adviseMapping(result, options.paths), options);
+}
+
+/** Such a question needs its answer, and no expectation. */
+function needsMapping({ text }: RowCause): boolean {
+  return text.startsWith("some names are only guessed");
+}
+
+function adviseMapping(result: CheckResult, paths: readonly string[]): CheckResult {
+  if (result.rows.filter(({ causes }) => causes.some(needsMapping)).length < 2) return result;
+  const command = `lockstep check --write-mapping raft.mapping ${paths.map(quoteWord).join(" ")}`;
+  return {
+    ...result,
+    notes: [`to settle the names of all traces at once, run ${command}`, ...result.notes],
+  };
 }
 
 /** A quiet trace is a fault of the input only if the run has nothing else. */
@@ -47,7 +66,7 @@ function applyExpectations(
 
   const entries = (expectations ?? []).map((entry) => ({
     entry: { ...entry },
-    expects: compileEntry(entry),
+    expects: acceptsAll(entry, result.rows) ? () => false : compileEntry(entry),
   }));
   const rows = result.rows.map((row) => {
     const used = entries.filter(({ expects }) => row.causes.some((cause) => expects(row, cause)));
@@ -58,12 +77,16 @@ function applyExpectations(
       const reasons = new Set(used.map(({ entry }) => entry.reason));
       return { ...row, accepted: true, expected: [...reasons].join("; ") };
     }
-    const entry = row.accepted ? null : writeEntry(omitFolder(row.name, paths), open);
+    const entry =
+      row.accepted || open.some(needsMapping)
+        ? null
+        : writeEntry(omitFolder(row.name, paths), open);
     return entry === null ? row : { ...row, entry };
   });
   return {
     ...result,
     rows,
+    notes: [...reviewEntries(expectations ?? [], rows), ...result.notes],
     ...(expectations && { expectations: entries.map(({ entry }) => entry) }),
   };
 }

@@ -11,6 +11,12 @@ import { Question } from "../verdict/question.ts";
 
 const MAX_LINE_LENGTH = 300;
 
+/** The loggers write this problem as a line, and remove it when the step ends. */
+const UNENDED = {
+  problem: "a forced step has begun, and has no end",
+  remedy: "The rest of the test is not logged. End the step, also if it fails",
+};
+
 /** The options that change a verdict. */
 export interface CommandOptions extends MappingOptions {
   readonly from?: string | undefined;
@@ -34,6 +40,7 @@ export async function completeQuestion(
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
     command: writeCommand(sections, options, question),
+    ...(logged?.includes(UNENDED.problem) && malformedBy(new Question(error, UNENDED), error.file)),
     ...(isOtherRecord(error, logged) && askToFilter(error, sections, options)),
   };
 }

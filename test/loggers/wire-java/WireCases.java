@@ -83,6 +83,8 @@ public final class WireCases {
 
   /** Only a late start explains the heartbeat. The line in the forced step would be invalid. */
   static void forced() throws IOException {
+    commit("unended.ndjson", "k");
+    open("unended.ndjson").beginForced();
     try (RaftTrace.Wire wire = open("forced.ndjson")) {
       wire.sent("n1", RaftTrace.to("n2", new RequestVoteRequest(), 1));
       Runnable restore = () -> wire.sent("n1", Map.of("type", "RequestVoteRequest", "term", "x"));

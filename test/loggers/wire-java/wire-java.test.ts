@@ -68,6 +68,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
   test.each([
     ["passes", "passes"],
     ["applies-another", "MayApply"],
+    ["unended", "malformed"],
     ["forced", "passes"],
     ["votes-once", "passes"],
     ["votes-twice", "VoteIsFree"],

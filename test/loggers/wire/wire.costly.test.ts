@@ -55,6 +55,8 @@ describe.for(TRIED)("the wire trace of %s", ([name, isHere, ...commands]) => {
     });
     // In Go, the wrapper marks a forced step.
     if (name === "go") return;
+    const [question] = (await checkTraces(join(folder, "unended.ndjson"))).malformed;
+    expect(question?.remedy).toContain("End the step");
     expect(await checkTraces(join(folder, "forced.ndjson"))).toMatchObject({
       certified: true,
       traces: 2,

@@ -81,3 +81,11 @@ test.for([
 test("the action passes its input on", () => {
   expect(argumentsOf(inputsOf({ LOCKSTEP_EXPECT: "a b" }), "sarif")).toContain("--expect=a b");
 });
+
+test.for([
+  ["test_* FAILED", "is not used"],
+  ["test_a VoteIsFre", 'did you mean "VoteIsFree"'],
+] as const)("%s stays red, and gets a note", async ([entry, note]) => {
+  const folder = saveFiles({ "test_a.ndjson": voteTwice(), "test_b.ndjson": good() });
+  await expect(assertCertified(folder, { expect: `${entry} # why` })).rejects.toThrow(note);
+});

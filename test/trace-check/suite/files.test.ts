@@ -17,6 +17,7 @@ test.for([
   ["raft.log-20270101.gz", gzipSync(NEWER)],
   ["other.log", "INFO idle\n".repeat(5000) + NEWER],
   ["raft-1.log.gz", gzipSync(WHOLE)],
+  ["TestCluster.test_vote", WHOLE],
   ["trace.json", WHOLE],
   ["A.NDJSON", WHOLE],
   ["a.ndjson.zst", Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0xff)],
@@ -41,7 +42,7 @@ test("other logs, copies and source code do not change the verdict", async () =>
     "app.log": `${RECORD}{"server":"n1","state":"leader","sent":5}\n`,
     "binary.log": Uint8Array.of(0xc3, 0x28, 0x0a),
     "report.json": JSON.stringify(await checkTraces(voteTwice())),
-    "logger.py": WHOLE,
+    "logger.py": `HEADER = ${WHOLE}`,
   });
   expect(await checkTraces(folder)).toMatchObject({ certified: true, traces: 1 });
 });

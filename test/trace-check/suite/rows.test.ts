@@ -1,8 +1,9 @@
+import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { assertCertified, checkTraces } from "../../../trace-check/index.ts";
 import { check, valid } from "../reports/run-check.ts";
-import { Script } from "../wire/script.ts";
+import { entry, Script } from "../wire/script.ts";
 import { commitEarly, good, quiet, saveFiles, toText, voteTwice } from "./traces.ts";
 
 test("each trace has one row, whose name has no line number", async () => {
@@ -96,4 +97,18 @@ test("assertCertified rejects with the command's text", async () => {
       new Error(stdout),
     );
   }
+});
+
+test("a question about names is asked once, and a quiet trace does not spoil the proposal", async () => {
+  const text = toText(good().copy(1, "2", 1, [1, 1], [entry(1, "b")]))
+    .replaceAll("prevLogIndex", "prev_index")
+    .replaceAll("prevLogTerm", "prev_term");
+  const folder = saveFiles({ "a.ndjson": text, "b.ndjson": text, "c.ndjson": quiet() });
+  const { stdout } = await check("--require-certificate", folder);
+  expect(stdout).toMatch(/^2 .* some names are only guessed$/m);
+  expect(stdout).toContain("--write-mapping raft.mapping");
+  expect(stdout).not.toContain("TODO");
+
+  await check("--write-mapping", join(folder, "mapping"), folder);
+  expect(readFileSync(join(folder, "mapping"), "utf8")).not.toContain("does not pass");
 });

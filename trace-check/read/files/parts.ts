@@ -13,7 +13,7 @@ import { HEADER_TEXT, hasTraceLine, parseRecord } from "./logs.ts";
 /** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
 const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
 const PACKED_NAME = /\.(gz|zstd?|xz|bz2|lz4|zip)$/i;
-/** Other names that people give to a trace. Source code may quote a header, so it is not read. */
+/** Other names that people give to a trace. In any further file, a prefix may be source code. */
 const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
 
 /** Whether a note names the file if it is left out. */
@@ -24,7 +24,7 @@ export function isWorthNoting(file: string): boolean {
 /** @param traces the files beside it that begin with a header */
 export async function mayHavePart(file: string, traces: readonly string[]): Promise<boolean> {
   const isLog = LOG_NAME.test(file);
-  if (!(isLog || TEXT_NAME.test(basename(file))) || !statsOf(file)?.isFile()) return false;
+  if (!statsOf(file)?.isFile()) return false;
   // An editor's own files, such as .raft.ndjson.swp.
   if (basename(file).startsWith(".")) return false;
 
@@ -57,6 +57,7 @@ async function digest(file: string): Promise<string> {
 
 async function beginsLikeTrace(file: string): Promise<boolean> {
   for await (const [first] of linesOf({ file })) {
+    if (!first?.text.startsWith("{") && !TEXT_NAME.test(basename(file))) return false;
     const record = first && parseRecord(first.text);
     return !!record && (HEADER_TEXT.test(first.text) || hasTraceLine(record));
   }

@@ -3,7 +3,6 @@
  * causes as a diagram and a table, and the coverage of the traces.
  */
 
-import { shortenNames, withShortNames } from "./short-names.ts";
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { escapeXml as text } from "../../../src/support/xml.ts";
 import { coverageGaps, coverageOf } from "../../search/steps/coverage.ts";
@@ -25,6 +24,7 @@ import {
 import { groupRows } from "./row-details.ts";
 import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
+import { shortenNames, withShortNames } from "./short-names.ts";
 import { basisLines } from "./summary.ts";
 import { factsOf, headlineOf } from "./text.ts";
 import type { Timeline } from "./timeline.ts";

@@ -48,16 +48,19 @@ export interface RowGroup {
 
 const ORDER = ["FAILED", "NO VERDICT", "UNCERTIFIED", "NOTHING TO CHECK", "PASSED"];
 
-/** The groups that turn the run red come first. */
+/** The groups that turn the run red come first. Causes that differ only in numbers are the same. */
 export function groupRows(result: CheckResult): readonly RowGroup[] {
   const groups = new Map<string, RowGroup>();
   for (const row of detailRows(result)) {
     const { verdict, accepted, expected } = row;
     const parts = [describeCause(row), expected && `(expected: ${expected})`];
     const cause = parts.filter(Boolean).join(" ");
-    obtain(groups, `${verdict} ${cause}`, () => ({ verdict, cause, accepted, rows: [] })).rows.push(
-      row,
-    );
+    obtain(groups, `${verdict} ${describeCause(row).replace(/\d+/g, "")} ${expected}`, () => ({
+      verdict,
+      cause,
+      accepted,
+      rows: [],
+    })).rows.push(row);
   }
   return [...groups.values()].sort(
     (a, b) =>
@@ -66,6 +69,7 @@ export function groupRows(result: CheckResult): readonly RowGroup[] {
   );
 }
 
+/** Of a question it has the first sentence, because the others have places and details. */
 function describeCause({ verdict, causes }: TraceRow): string {
-  return (verdict === "FAILED" ? nameCauses(causes)[0] : causes[0]?.text) ?? "";
+  return (verdict === "FAILED" ? nameCauses(causes)[0] : causes[0]?.text.split(". ", 1)[0]) ?? "";
 }

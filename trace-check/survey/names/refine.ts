@@ -1,5 +1,7 @@
 /** Improves the guesser's proposal by trials, one change at a time. */
+
 import type { Rule } from "../../kernel/notation.ts";
+import { QuietTrace } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";
 import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { type Lessons, type Proposal, propose } from "../../read/mapping/guess/propose.ts";
@@ -56,7 +58,16 @@ export function* findProposal(
   }
 
   const suspects = listSuspects(best).filter(({ text }) => remarks.has(text) || !tried.has(text));
-  return { ...best, trial, remarks, suspects, failure: passes(trial) ? null : trial.clause };
+  const isQuiet = trial.findings.some(
+    (it) => it.kind === "invalid" && it.question instanceof QuietTrace,
+  );
+  return {
+    ...best,
+    trial,
+    remarks,
+    suspects,
+    failure: passes(trial) || isQuiet ? null : trial.clause,
+  };
 }
 
 /**

@@ -40,6 +40,7 @@ async function write(path, applied) {
 if (isMainThread) {
   await write("right.ndjson", "x");
   await write("wrong.ndjson", "y");
+  new WireTrace("unended.ndjson", OPTIONS).beginForced();
   const forced = new WireTrace("forced.ndjson", OPTIONS);
   forced.sent("n1", sentTo("n2", VOTE, 1));
   forced.beginForced();

@@ -72,9 +72,10 @@ fn main() {
     write("right.ndjson", "x");
     write("wrong.ndjson", "y");
     write_members();
+    WireTrace::open("unended.ndjson", &SERVERS, None).unwrap().begin_forced().unwrap();
     let forced = WireTrace::open("forced.ndjson", &SERVERS, Some("run 1")).unwrap();
     forced.sent("n1", message("n1", "n2", VOTE).with_id(1)).unwrap();
-    forced.begin_forced();
+    forced.begin_forced().unwrap();
     forced.applied("n1", 9, Some("restored")).unwrap();
     forced.end_forced(&["n1", "n2"]).unwrap();
     forced.sent("n1", message("n1", "n2", entries(None, 0)).with_id(2)).unwrap();
