@@ -31,9 +31,7 @@ export class Ceiling {
   #shown: (Point & { readonly lastTerm: number }) | undefined;
 
   /** Whether it has shown the log that it has on disk. Another restart then brings nothing back. */
-  get outlastsRestart(): boolean {
-    return this.#shown?.lastTerm === 0;
-  }
+  outlastsRestart = false;
 
   /** The server may have all entries up to here: by a snapshot, or because it has written them. */
   grant(index: number, term: number): void {
@@ -61,8 +59,11 @@ export class Ceiling {
 
   /** A pre-vote or a rejection shows the last entry. */
   show(end: Point): void {
-    if (end.index < (this.#shown?.index ?? Number.POSITIVE_INFINITY))
-      this.#shown = { ...end, lastTerm: this.#lastTerm };
+    if (end.index >= (this.#shown?.index ?? Number.POSITIVE_INFINITY)) return;
+    this.#shown = { ...end, lastTerm: this.#lastTerm };
+    // Only a request that reaches into the log can have cut it back.
+    this.outlastsRestart =
+      this.#granted < 0 && this.#spans.every((it) => it.index > end.index || it.end === 0);
   }
 
   /**

@@ -11,6 +11,8 @@ import { LASTING, need } from "./verdict.ts";
 interface Term {
   /** The most that is committed, by the lines of its leader. Undefined before the first of them. */
   limit?: number;
+  /** The highest index that its leader has logged as acknowledged, or has sent as committed. */
+  supported: number;
   /** The lines that take more for committed, by rising index. */
   ahead: (Place & { readonly index: number })[];
 }
@@ -40,7 +42,7 @@ export class ShownCommits {
     if (this.#spec.of<string>("role", server) === "Leader")
       this.#led.set(server, this.#spec.of("currentTerm", server));
     const led = this.#led.get(server);
-    if (led !== undefined) this.#raiseLimit(this.#getTerm(led), this.#findLimit(line, led));
+    if (led !== undefined) this.#takeLeader(line, led);
 
     const told = sent.map(({ leaderCommit }) => leaderCommit);
     for (const index of [state.commitIndex, state.lastApplied, state.snapshotIndex, ...told])
@@ -69,6 +71,23 @@ export class ShownCommits {
     }
   }
 
+  /** A line without its state may commit too, but no more than the logged messages support. */
+  #takeLeader(line: Line, led: number): void {
+    const { server, state, received, sent } = line;
+    const term = this.#getTerm(led);
+    const end = this.#spec.lastIndex(server);
+    term.supported = Math.max(
+      this.#lines.header.voters.length === 1 ? end : term.supported,
+      state.lastApplied ?? 0,
+      ...received.map(({ kind, index = end }) => (kind === "Ack" ? index : 0)),
+      ...sent.map(({ leaderCommit = 0 }) => leaderCommit),
+    );
+
+    if ((state.commitIndex ?? state.log ?? state.lastLogIndex) !== undefined)
+      this.#raiseLimit(term, this.#findLimit(line, led));
+    else if (term.limit !== undefined) this.#raiseLimit(term, term.supported);
+  }
+
   /**
    * Until a leader commits in its own term, all of its log may be committed already. The same holds
    * if it knows only its snapshot: openraft restarts from there, and goes on leading.
@@ -91,7 +110,7 @@ export class ShownCommits {
   }
 
   #getTerm(term: number): Term {
-    if (!this.#terms.has(term)) this.#terms.set(term, { ahead: [] });
+    if (!this.#terms.has(term)) this.#terms.set(term, { supported: 0, ahead: [] });
     return this.#terms.get(term) as Term;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Gives traces and a file of certificates to the kernel. Only the kernel certifies a trace. The rules
- * of `check` can then take that back, so that the two commands never contradict each other.
+ * of `check` can then take that back, so that no FAILED trace is certified.
  */
 
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../src/tla/engine/unproved.ts";

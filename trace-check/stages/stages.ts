@@ -116,7 +116,13 @@ function* checkLines(
       { ...options, fromZero: numbering.fromZero },
       progress,
     );
-    return { ...again, notes: [...numbering.notes, ...again.notes] };
+    const { counts } = again.part;
+    if (!counts.certifiedTraces) return { ...again, notes: [...numbering.notes, ...again.notes] };
+    const assumed = [
+      ...(counts.assumed ?? []),
+      `indexes that count from 0 in ${sections[0]?.name}`,
+    ];
+    return { ...again, part: { ...again.part, counts: { ...counts, assumed } } };
   }
 
   // Applied commands that the kernel has not compared are read again: another line may show that
@@ -148,5 +154,9 @@ function* checkLines(
   const findings = all.map((finding) =>
     weigh(finding, [...numbering.unknowns, ...joined, ...unknowns]),
   );
-  return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
+  return {
+    ...checked,
+    findings,
+    notes: [...numbering.notes, ...(survey?.slips.notes ?? []), ...checked.notes],
+  };
 }

@@ -47,10 +47,14 @@ export function* surveyNumbering(
   const zero = yield* findBest("positions", "progress");
   const mixed = yield* findBest("positions");
   const most = Math.max(zero.calls, mixed.calls);
-  if (most <= explained + MARGIN) return AS_USUAL;
+  if (most <= explained) return AS_USUAL;
   // The positions must show it. Otherwise the shift would only excuse a commit that is off by one.
   if ((yield* findBest("progress")).calls >= most) return AS_USUAL;
 
+  if (most <= explained + MARGIN) {
+    const note = `${place.file}: if its first entry has index 0, this report is wrong, and a later line fails. To see that line, write "snapshotIndex":-1 in each initial state`;
+    return { notes: [note], unknowns: [] };
+  }
   if (zero.calls + MARGIN >= mixed.calls) {
     const note = `${place.file}: its indexes fit the stored entries only if they count from 0, and were read in that way`;
     return { fromZero: zero.fromZero, notes: [note], unknowns: [] };

@@ -95,3 +95,19 @@ test("only positions show that a trace counts from 0, and an early apply does no
   expect(await apply(["set x 2"])).toBe("PASSED");
   expect(await apply(["set x 3"])).toBe("FAILED");
 });
+
+test("a pass names the numbering that it assumes, and an early failure says how to state it", async () => {
+  expect((await checkTraces({ lines: resume({}) })).assumed?.join()).toContain("count from 0");
+  const lines = [...resume({}), { server: "n3", state: { currentTerm: 0 } }];
+  expect((await checkTraces({ lines })).notes.join()).toContain('"snapshotIndex":-1');
+});
+
+test("a leader's line without a state lifts no bound", async () => {
+  const before = read("nopass-late-answer-beyond-the-log").slice(0, -1);
+  const answer = (index: number) =>
+    decide([...before, { server: "n1", answered: [{ id: "old", index }] }]);
+  expect(await answer(2)).toBe("PASSED");
+  expect(await answer(3)).toBe("UNCERTIFIED");
+  const ahead = read("nopass-late-follower-commits-first").toSpliced(2, 0, { server: "n1" });
+  expect(await decide(ahead)).toBe("UNCERTIFIED");
+});

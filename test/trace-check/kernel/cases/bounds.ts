@@ -130,6 +130,7 @@ export const BOUNDS: readonly Case[] = [
   ["an acknowledgement behind the end, after one more restart", LACKS, (ok) => accepts(preVotes(1).call(2, { restarted: true }), ok ? 1 : 2)],
   ["an acknowledgement behind the end, unless a line is lost", LACKS, (ok) => accepts(preVotes(1).call(2, { seq: 5 }).call(2, { seq: ok ? 7 : 6 }), 2)],
   ["an acknowledgement behind the end, unless a lost request is still answered", LACKS, (ok) => accepts(gets(restarted().call(2, { seq: 5 }), 2, { seq: 7, sent: [REJECTION, { ...REJECTION, id: ok ? 9 : undefined }] }), 2)],
+  ["the same after a rejection and one more restart", LACKS, (ok) => accepts(rejects(1).call(2, { restarted: true }), ok ? 1 : 2)],
   ["a candidate that claims more than its pre-vote", LACKS, (ok) => campaigns(preVotes(ok ? 2 : 1))],
 
   ["a third reply in a term that the past has left", "still works in this term", (ok) => exchanges(2, ok ? 2 : 3)],
