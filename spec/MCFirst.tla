@@ -10,8 +10,9 @@
 (* of Next, such as a restart, an old message, a part of the log, or an    *)
 (* action that you have added.                                             *)
 (*                                                                         *)
-(* This model copies and overrides nothing of Raft.tla.  So each           *)
-(* counterexample is a behavior of Spec.                                   *)
+(* This model copies and overrides nothing of Raft.tla.  But its calm      *)
+(* steps call the actions by name.  If you change Next by more than a new  *)
+(* action, add PROPERTY EachStepIsOfNext to the .cfg.                      *)
 (*                                                                         *)
 (* A pass is no proof.  The model cannot see a mistake that needs:         *)
 (*   - more than one of the Budgets allows.  Raise the last number, the    *)
@@ -131,6 +132,13 @@ View ==
 IdealRunHasEnded == isIdeal /\ ~ENABLED FirstNext
 IdealRunElects   == IdealRunHasEnded => elections # {}
 IdealRunCommits  == IdealRunHasEnded => committed # <<>> /\ \E s \in Server : lastApplied[s] > 0
+
+\* A calm step must be one that Next allows.  To save time, the .cfg checks only the ideal run.
+IdealRunIsOfNext == [][isIdeal => Next]_vars
+EachStepIsOfNext == [][Next]_vars
+
+\* A log that keeps an old tail behind new entries breaks this, long before Log Matching.
+LogTermsGrow == \A s \in Server : \A i \in 2 .. Len(log[s]) : log[s][i - 1].term <= log[s][i].term
 
 NoTermIsWonTwice == [][role' # role => ElectionSafetyStep]_role
 

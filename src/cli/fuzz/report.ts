@@ -121,16 +121,23 @@ function compareWithSpec({ check }: ReplayedFailure): string[] {
       { ...wrong, replay: null, hints: [] },
       { ...PLAIN, bad: () => "" },
     );
-    return ["Against the spec:", text.trim()];
+    return ["Against the spec:", text.replace(" (no harm seen)", "").trim()];
   }
   const [unread] = check.malformed;
   if (unread !== undefined) return [`The spec cannot check this trace: ${unread.message}`];
   return ["The spec allows each step of this run. It does not see disks, clients or time."];
 }
 
-function listFunctions({ functions }: ReplayedFailure): string[] {
+function listFunctions({ functions, check }: ReplayedFailure): string[] {
   if (functions.length === 0) return [];
-  return ["Look in the core at:", ...functions.map(({ name, place }) => `  ${name}, ${place}`)];
+  // A wrong value does not show which rule has computed it.
+  const mayBeRule =
+    check?.divergences[0] && !functions.some(({ place }) => place.includes("rules.ts"));
+  return [
+    "Look in the core at:",
+    ...functions.map(({ name, place }) => `  ${name}, ${place}`),
+    ...(mayBeRule ? ["  and the rules that it calls, in src/core/rules.ts"] : []),
+  ];
 }
 
 /** A failure for `--json`. */

@@ -23,6 +23,7 @@ const EARLY_SIGNS = [
   "FollowersIssueNoRequests",
   "LastAppliedGrows",
   "LeaderVotedForItself",
+  "LogTermsGrow",
   "MatchIndexGrows",
   "MatchIndexIsTrue",
   "NextIndexAboveMatchIndex",
@@ -91,6 +92,12 @@ export function adviseOnViolation(
     return [
       `  A run without faults ${lack}, so a pass would say nothing. It is stuck after these steps.`,
       "  If it waits for an action that you have added, put that into Reaction in MCFirst.tla.",
+    ];
+  }
+  if (violated === "IdealRunIsOfNext" || violated === "EachStepIsOfNext") {
+    return [
+      "  Your Next does not allow the last step, so this says nothing about safety.",
+      "  Make your edit inside the action, or repeat it in the steps of MCFirst.tla.",
     ];
   }
   if (!EARLY_SIGNS.includes(violated) || !checksFigure3(checked)) return [];

@@ -128,7 +128,7 @@ class Comparison {
         (kind === "spec" && !this.#isLeftOutClaim(unit) ? edits : warnings).push(text);
     }
     const hidden = this.#findReducedOverrides(kinds);
-    problems.push(...hidden.values(), ...edits);
+    problems.push(...hidden.values(), ...this.#findBypassedChoices(), ...edits);
 
     const changed = [...hidden.keys(), ...this.#uses.units.filter((each) => this.#isEdited(each))];
     const isFirst = this.#check.modules.has("MCFirst");
@@ -203,15 +203,35 @@ class Comparison {
 
   /** Whether a list differs only by new actions. Each of those is compared by itself. */
   #onlyGainsActions(list: Unit): boolean {
+    const isList = [...this.#copies].some(
+      (copy) => this.#listChoices(copy).includes(list) || this.#listOwnChoices(copy).includes(list),
+    );
+    return isList && this.#differsByNewActions(list);
+  }
+
+  /** The calm steps of MCFirst call the actions by name, and so skip a guard that Next has. */
+  #findBypassedChoices(): string[] {
+    const isFirst = [...this.#copies].some(({ module }) => module === "MCFirst");
+    if (!isFirst || this.#check.claims.includes("EachStepIsOfNext")) return [];
+    return this.#uses
+      .find("Raft", ["Next", "SendSomeEntries"])
+      .filter(
+        (unit) =>
+          this.#replaced.has(unit) || (this.#isEdited(unit) && !this.#differsByNewActions(unit)),
+      )
+      .map(
+        (unit) =>
+          `${showUnit(unit)} has changed by more than new actions, but only a surprise takes it. So a counterexample may be false too. Make the edit inside an action, or add PROPERTY EachStepIsOfNext to the .cfg.`,
+      );
+  }
+
+  #differsByNewActions(list: Unit): boolean {
     const { accepted } = this.#files;
     const gained = this.#uses
       .find(list.module, list.words)
       .filter((unit) => accepted[unit.module]?.[unit.name] === undefined)
       .filter((unit) => this.#uses.isAction(unit));
-    const isList = [...this.#copies].some(
-      (copy) => this.#listChoices(copy).includes(list) || this.#listOwnChoices(copy).includes(list),
-    );
-    if (!isList || gained.length === 0) return false;
+    if (gained.length === 0) return false;
 
     const text = this.#check.modules.get(list.module)?.text ?? "";
     const names = new Set(gained.map(({ name }) => name));

@@ -64,11 +64,22 @@ test.each(["compiled", "tlc"])(
     const [, advice] = /npx lockstep model First(.*--only-harm)/.exec(stdout) ?? [];
     const harm = await lockstep(`model FirstFive${advice}`);
     expect(harm.stdout).toMatch(
-      /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly\n/,
+      /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly, IdealRunIsOfNext\n/,
     );
     expect(harm.stderr).toContain("That does not make an edit safe");
   },
 );
+
+test("a guard in Next does not pass, also if the ideal run keeps it", async () => {
+  edit("spec/Raft.tla", "\\/ Timeout(s)", "\\/ currentTerm[s] < 9 /\\ Timeout(s)");
+
+  const { exitCode, stdout } = await runModel("FirstFive");
+
+  expect(stdout).toContain("add PROPERTY EachStepIsOfNext");
+  expect(exitCode).toBe(1);
+  edit("spec/MCFirstFive.cfg", "IdealRunIsOfNext", "EachStepIsOfNext");
+  expect(await runModel("FirstFive")).toMatchObject({ exitCode: 0 });
+});
 
 test("a new action that is never taken does not pass", async () => {
   addAction("currentTerm[s] = 9 /\\ Lead(s)");
