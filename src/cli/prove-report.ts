@@ -159,18 +159,18 @@ function statementLines(proof: NamedProof, flags: Flags): string[] {
 /** Hypotheses that the same theorems rest on stand under one heading. */
 function hypothesisLines({ hypotheses, protocol, theorems }: Statement): string[] {
   const groups = new Map<string, string[]>();
-  for (const { text, module, line, theorems: resting } of hypotheses) {
+  for (const { text, module, line, isOfClaim, theorems: resting } of hypotheses) {
     const names = resting.map((at) => theorems[at]?.name ?? `theorem ${at + 1}`).join(", ");
     const quotation = `${visible(text).replace(/^/gm, "  ")}   \\* ${module}.tla, line ${line}`;
-    groups.set(names, [...(groups.get(names) ?? []), quotation]);
+    const heading = isOfClaim
+      ? `These claims of ${names} have a condition, left of their =>:`
+      : `The hypotheses of ${names} are in these definitions:`;
+    groups.set(heading, [...(groups.get(heading) ?? []), quotation]);
   }
   const files = protocol.map((module) => `${module}.tla`).join(", ");
   return [
     ...(files === "" ? [] : [`It is about the behaviors that are defined in ${files}.`]),
-    ...[...groups].flatMap(([names, lines]) => [
-      `The hypotheses of ${names} are in these definitions:`,
-      ...lines,
-    ]),
+    ...[...groups].flat(2),
   ];
 }
 

@@ -15,6 +15,9 @@ import { type SearchResult, searchCustomModel } from "./search-custom.ts";
 /** With the rule restored, the search may have far more states than before. */
 const MAX_SECONDS = 60;
 
+/** A whole pass of MCFirst would hold back the steps at each try, and its result is known. */
+const MAX_SECONDS_OF_FIRST = 3;
+
 export interface WithoutOverrides {
   /** The overrides that were removed: `VoteIsFree <- MyVoteIsFree`. */
   readonly overrides: readonly string[];
@@ -22,6 +25,8 @@ export interface WithoutOverrides {
   readonly result: "pass" | "fail" | "error" | "unfinished";
   readonly violated: string | null;
   readonly distinctStates: number | null;
+  /** Present if it is unfinished. */
+  readonly timeoutSeconds?: number;
 }
 
 /** Returns null if the model has no override that can be removed. */
@@ -38,19 +43,27 @@ export async function searchWithoutOverrides(
   io.stderr(
     `${custom.model.name}: ${violation}. Trying the same without ${overrides.join(", ")}\n`,
   );
+  const isFirst = custom.configuration.specification === "FirstSpec";
+  const timeoutSeconds = isFirst ? MAX_SECONDS_OF_FIRST : MAX_SECONDS;
   return await withScratchFolder("lockstep-without-", async (scratch) => {
     const file = join(scratch, "Without.cfg");
     const text = configurationWithout(custom, dropped);
     writeFileSync(file, text);
-    const options = { engine, workers, timeoutSeconds: MAX_SECONDS, onProgress: () => undefined };
+    const options = { engine, workers, timeoutSeconds, onProgress: () => undefined };
     const model = { ...custom.model, config: relative(custom.folder, file) };
     const restored = { ...custom, model, configuration: parseConfiguration(text) };
     const { report, seconds } = await searchCustomModel(restored, options, io);
     const { violated, distinctStates } = report;
     // An engine reports a timeout as an error, so only the time distinguishes the two.
-    const isUnfinished = report.result === "error" && seconds >= MAX_SECONDS;
+    const isUnfinished = report.result === "error" && seconds >= timeoutSeconds;
     const result = isUnfinished ? "unfinished" : report.result;
-    return { overrides, result, violated, distinctStates } as const;
+    return {
+      overrides,
+      result,
+      violated,
+      distinctStates,
+      ...(isUnfinished && { timeoutSeconds }),
+    } as const;
   }).catch(() => {
     // An override may be a bound that the search needs. The violation stands anyway.
     return { overrides, result: "error", violated: null, distinctStates: null } as const;
@@ -63,12 +76,13 @@ export function withoutOverridesText({
   result,
   violated,
   distinctStates,
+  timeoutSeconds = MAX_SECONDS,
 }: WithoutOverrides): readonly string[] {
   const states = distinctStates === null ? "" : ` (${counted(distinctStates, "distinct state")})`;
   const outcome = {
     pass: `every property holds${states}`,
     fail: `${violated ?? "a property"} is violated`,
-    unfinished: `nothing was violated within ${MAX_SECONDS} s${states}`,
+    unfinished: `nothing was violated within ${timeoutSeconds} s${states}`,
     error: "the model cannot be checked",
   }[result];
   return [`  Without ${overrides.join(", ")}: ${outcome}.`];

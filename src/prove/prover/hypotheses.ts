@@ -21,6 +21,8 @@ export interface Hypothesis {
   readonly text: string;
   /** Whether that comment begins with the word Hypothesis. */
   readonly isLabelled: boolean;
+  /** Whether it is a claim `A => B`, or its A. Only A is assumed then. */
+  readonly isOfClaim: boolean;
   /** The positions of the theorems that rest on it, from 0. */
   readonly theorems: readonly number[];
 }
@@ -62,8 +64,10 @@ export function findHypotheses(syntax: Syntax, theorems: readonly ReadTheorem[])
       const resting = [...theorems.keys()].filter(
         (at) => premises[at]?.some(isThis) || (!isProtocol && assumed[at]?.some(isThis)),
       );
+      const isOfClaim =
+        premises.flat().some(isThis) && (isProtocol || !assumed.flat().some(isThis));
       if (resting.length > 0)
-        hypotheses.push({ name, module, line, text, isLabelled, theorems: resting });
+        hypotheses.push({ name, module, line, text, isLabelled, isOfClaim, theorems: resting });
     }
   }
   return { hypotheses, protocol: [...protocol] };

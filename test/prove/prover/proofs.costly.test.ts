@@ -72,7 +72,9 @@ sampled(proofNames(), (name) => !/^Re(finement|placements)$/.test(name))(
       hypotheses.flatMap(({ text }) => /Hypothesis (\d)/.exec(text)?.[1] ?? []),
     );
     expect(numbers.size).toBe({ Availability: 5, ServerAvailability: 6, RoundTrip: 6 }[name] ?? 0);
-    expect(hypotheses.some((each) => each.name === "MarginCoversDrift")).toBe(name === "Leases");
+    expect(hypotheses.some((each) => each.name === "MarginCoversDrift" && each.isOfClaim)).toBe(
+      name === "Leases",
+    );
     expect(theorems).not.toEqual([]);
     expect(assumptions.map(({ text }) => text).sort()).toEqual(
       [...(ASSUMPTIONS[name] ?? [])].sort(),

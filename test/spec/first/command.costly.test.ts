@@ -86,6 +86,7 @@ test("a new action that is never taken does not pass", async () => {
 
   const { exitCode, stdout } = await runModel("First");
 
+  expect(stdout).not.toContain("EachStepIsOfNext");
   expect(stdout.match(/the action \w+ was never taken/g)).toEqual([
     "the action Mine was never taken",
   ]);

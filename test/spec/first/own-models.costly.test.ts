@@ -74,6 +74,16 @@ test("--only-harm works on a model that extends MCFirst", async () => {
   expect(code).toBe(0);
 });
 
+test("the steps of such a model do not wait for a whole pass without the override", async () => {
+  const configuration = `${read("MCFirst.cfg")}CONSTANT VoteIsFree <- ForgottenVoteIsFree`;
+
+  const { stdout } = await run("EXTENDS MCFirst, ForgottenRules", configuration);
+
+  expect(stdout).toContain("--engine compiled --only-harm");
+  expect(stdout).toContain("nothing was violated within 3 s");
+  expect(stdout).toContain("replay --forget VoteIsFree");
+});
+
 test("a step keeps its own name, and the counterexample can be replayed", async () => {
   const module = String.raw`EXTENDS Raft
 VARIABLE asked
