@@ -7,7 +7,8 @@ import { PORT_FAULTS, type PortFault } from "../network.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
-const TIMEOUTS = [300, 500, 750, 1000];
+const TIMEOUTS = [300, 750, 1000];
+const ROUNDS = 2;
 
 /** Twice the longest timeout, and a little more. Each timer has elapsed by then. */
 const LAP_MILLISECONDS = 2200;
@@ -22,7 +23,12 @@ async function closePorts(operator: Operator, hasEarlierFrames: boolean): Promis
   const { world, members } = operator;
   const { random, network, clock } = world;
   const order = world.shuffled(members);
-  if (random.happens(800)) order.sort((one, other) => Number(leads(other)) - Number(leads(one)));
+  if (random.happens(800)) {
+    // The hard case: the leader fails, and is also the first to ask.
+    order.sort((one, other) => one.electionTimeoutMs - other.electionTimeoutMs);
+    const to = order[0]?.id;
+    await operator.command(`transfer ${to}`, (client) => client.transferLeadership(to));
+  }
   const minority = order.slice(0, random.between(1, (members.length - 1) >> 1));
 
   // Either nobody can dial these servers, or each of their connections has its own fate.
@@ -67,7 +73,7 @@ async function delayAnswers({ world, members }: Operator): Promise<void> {
   world.countFault("the answers to pre-votes come late");
 
   network.cut((from, to) => to === id || from === leader);
-  await world.pause(800, 1600);
+  await world.pause(1000, LAP_MILLISECONDS);
   network.cut((_, to) => to === id);
   await world.pause(1500, 2500);
   const last = members.find(leads)?.id;
@@ -104,10 +110,14 @@ export const ONE_WAY: Task = {
       network.filter = (bytes) => mapFrames(bytes, hideSupport);
     }
 
-    await restartWith(operator, () => random.pick(TIMEOUTS));
-    await delayAnswers(operator);
-    await operator.expectService();
-    await closePorts(operator, hasEarlierFrames);
+    const timeouts = world.shuffled(TIMEOUTS);
+    await restartWith(operator, () => timeouts.pop() ?? random.pick(TIMEOUTS));
+    for (let round = 0; round < ROUNDS; round++) {
+      await delayAnswers(operator);
+      await operator.expectService();
+      await closePorts(operator, hasEarlierFrames);
+      await operator.expectService();
+    }
     network.filter = filter;
     await restartWith(operator, () => DEFAULT_TIMING.electionTimeoutMs);
   },
