@@ -6,6 +6,7 @@
 (* only if a majority would vote for it (dissertation, 9.6).  Then nobody  *)
 (* deposes a leader that a majority follows.  Without PreVote (the model   *)
 (* WithoutPreVote) s1 and s3 depose each other again and again.            *)
+(* That needs the kind timing: see RaftPreVote.tla for real messages.      *)
 (***************************************************************************)
 EXTENDS MCRestricted
 

@@ -6,6 +6,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Copies.tla": 2333615585,
   "Exercise1.tla": 1510175611,
   "Exercise10.tla": 3273468115,
+  "Exercise10b.tla": 1814111363,
   "Exercise11.tla": 1455770814,
   "Exercise2.tla": 1340951567,
   "Exercise3.tla": 1336295180,
@@ -27,6 +28,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Members.tla": 2666391805,
   "Messages.tla": 3801061825,
   "OwnTerm.tla": 1870829003,
+  "PreVotes.tla": 3636182440,
   "Reads.tla": 1381612619,
   "Restarts.tla": 2623437681,
   "Retries.tla": 1822502712,
@@ -34,6 +36,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Snapshots.tla": 4095431475,
   "Takeover.tla": 1586744045,
   "Terms.tla": 2271193912,
+  "Upgrade.tla": 714750051,
   "Votes.tla": 2444405894,
   "mystery.ndjson": 3696811658,
 };

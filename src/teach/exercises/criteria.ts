@@ -9,6 +9,7 @@
 import { FOLLOWER_READ, OLD_ENTRIES, RESTART } from "./criteria-of-behaviors.ts";
 import { JUMP_BACK, REJECT_CANDIDATE } from "./criteria-of-inputs.ts";
 import { LEASE_AFTER_HANDOVER } from "./criteria-of-leases.ts";
+import { LATE_YES } from "./criteria-of-pre-votes.ts";
 import { SNAPSHOT_ACKNOWLEDGEMENT, SNAPSHOT_NEEDED } from "./criteria-of-snapshots.ts";
 import { copies, type Question, SERVER_LIST, servers } from "./question.ts";
 
@@ -218,6 +219,7 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
   8: NEW_REQUEST,
   9: FOLLOWER_READ,
   "9b": LEASE_AFTER_HANDOVER,
+  "10b": LATE_YES,
   10: SMALL_CHANGE,
   11: LEMMA,
 };

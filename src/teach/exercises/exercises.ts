@@ -33,6 +33,7 @@ export const EXERCISES: readonly Exercise[] = [
   { id: "9", chapter: "09-reads.md", kind: "definition", module: "Exercise9" },
   { id: "9b", chapter: "09-reads.md", kind: "definition", module: "Exercise9b" },
   { id: "10", chapter: "10-members.md", kind: "definition", module: "Exercise10" },
+  { id: "10b", chapter: "10b-pre-votes.md", kind: "definition", module: "Exercise10b" },
   { id: "11", chapter: "11-proof.md", kind: "definition", module: "Exercise11" },
   {
     id: "12",

@@ -42,6 +42,7 @@ const OF_SAFE_RAFT = [
 const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
   Availability: OF_AVAILABILITY,
   Leases: [...OF_RAFT, "Lease \\in Nat /\\ Silence \\in Nat /\\ Drift \\in Nat"],
+  PreVote: OF_RAFT,
   Raft: OF_RAFT,
   RaftComplete: [
     ...OF_RAFT,

@@ -357,6 +357,21 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       ],
     ],
   },
+  "10b": {
+    right: [
+      "m.round >= round[c]",
+      tla`m.term = term[c] /\ m.round = round[c] /\ m.from \notin preVotes[c]`,
+    ],
+    wrong: [
+      ["TRUE", "unsafe", "ElectionHasCause is violated"],
+      ["m.round >= round[c] - 1", "unsafe"],
+      [tla`m.round > 1 \/ round[c] = 1`, "unsafe"],
+      ["round[c] = 1", "too-strict", "has said yes since s3 last asked"],
+      ["FALSE", "too-strict"],
+      ["~hasLeader[m.from]", "forbidden"],
+      [tla`m.from \in lacked`, "forbidden"],
+    ],
+  },
   11: {
     right: [
       tla`Agreement /\ (copy[Leader] = None => \A s \in Server : copy[s] = None)`,

@@ -47,8 +47,9 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     file: "10-members.md",
     title: "10. Members",
-    lessons: [addedServer, jointConsensus, withoutJoint, flawOf2015, disturbance],
+    lessons: [addedServer, jointConsensus, withoutJoint, flawOf2015],
   },
+  { file: "10b-pre-votes.md", title: "10b. Pre-votes", lessons: [disturbance] },
 ];
 
 export const LESSONS: readonly Lesson[] = CHAPTERS.flatMap(({ lessons }) => lessons);

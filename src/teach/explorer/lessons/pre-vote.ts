@@ -6,7 +6,7 @@ import { elected, S1_LEADS } from "./moves.ts";
 export const disturbance: Lesson = {
   id: "pre-vote",
   title: "A server that comes back, and pre-votes",
-  about: "A server that was cut off deposes a good leader. Asking first prevents that.",
+  about: "A server that was cut off deposes a good leader. Asking first makes that rare.",
   section: "5.2; dissertation, 9.6",
   servers: 3,
   pages: [
@@ -47,7 +47,7 @@ export const disturbance: Lesson = {
     },
     {
       moves: elected("s1", "s2"),
-      text: "s1 leads term 5. Nothing was lost but time. A pre-vote saves that time too: before a server begins a new term, it asks the others whether they would vote for it. Those that hear from a leader say no, so s3 would have stayed in term 1. The servers of “lockstep serve” ask first.",
+      text: "s1 leads term 5. Nothing was lost but time. A pre-vote saves that time too: before a server begins a new term, it asks the others whether they would vote for it. Those that hear from a leader say no, so s3 would have stayed in term 1. Only a server that had won its pre-vote before it was cut off can still do this. The servers of “lockstep serve” ask first.",
       violated: [],
     },
     {
