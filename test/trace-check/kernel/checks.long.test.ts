@@ -41,7 +41,6 @@ const ONLY_EARLIER: Readonly<Record<string, string>> = {
   '"index", "the field is missing"': "The error says what to do.",
   "raft writes no": "Otherwise the error would blame the mapping.",
   "which is not a": "The error names the entry of the mapping.",
-  "packed.has(position)": "Otherwise the reason would be about a line that does not exist.",
   "the state machine goes back": "Otherwise the reason would be that a log has no entry 0.",
 };
 
