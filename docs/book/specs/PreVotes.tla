@@ -16,7 +16,8 @@ Reaches(a, b) == \A s \in cut : {a, b} # {Away, s}
 
 HasLeader(s) == \E l \in Server : role[l] = "leader" /\ Reaches(l, s) /\ term[l] >= term[s]
 
-Heal == cut # {} /\ cut' = {} /\ UNCHANGED <<term, role, preVotes>>
+\* A server that was cut off from all returns. A single broken link stays broken.
+Heal == cut = Server \ {Away} /\ cut' = {} /\ UNCHANGED <<term, role, preVotes>>
 
 \* A request or an answer of Raft carries a later term to s.
 LearnTerm(s, from) ==

@@ -58,6 +58,6 @@ Reject(v, c) ==
   /\ term' = [term EXCEPT ![c] = term[v]]
   /\ UNCHANGED <<role, entries, upgraded>>
 
-\* The last design: it answers with its own term.
-Next == SilentNext \/ \E v, c \in Server : Reject(v, c)
+\* The last design: it answers with its own term. An answer that changes nothing must not hide a deadlock.
+Next == SilentNext \/ \E v, c \in Server : Reject(v, c) /\ term' # term
 ====

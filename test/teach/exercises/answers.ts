@@ -368,7 +368,7 @@ export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
       [tla`m.round > 1 \/ round[c] = 1`, "unsafe"],
       ["round[c] = 1", "too-strict", "has said yes since s3 last asked"],
       ["FALSE", "too-strict"],
-      ["~hasLeader[m.from]", "forbidden"],
+      ["~hasLeader[m.from]", "too-strict"],
       [tla`m.from \in lacked`, "forbidden"],
     ],
   },

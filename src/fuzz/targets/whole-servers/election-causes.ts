@@ -111,6 +111,8 @@ export class ElectionCauses {
     const hasLacked = (voter: ServerId) =>
       voter === core.id || !this.#hasKeptLeader(voter, own.cluster, askedAt);
     this.#world.countOutcome("an election follows a pre-vote");
+    if (own.heard.term === core.currentTerm - 1 && now < own.heard.at + own.timeout)
+      this.#world.fail("ElectionsHaveCause", `${core.id} begins a term, but it hears its leader`);
     if (hasMajority(core, hasLacked)) return;
     const content = core.peers.filter((peer) => !hasLacked(peer)).join(", ");
     const what = `${core.id} begins term ${core.currentTerm}, but these have had a leader ever since it asked: ${content}`;
