@@ -28,7 +28,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Members.tla": 2666391805,
   "Messages.tla": 3801061825,
   "OwnTerm.tla": 1870829003,
-  "PreVotes.tla": 3636182440,
+  "PreVotes.tla": 2042544736,
   "Reads.tla": 1381612619,
   "Restarts.tla": 2623437681,
   "Retries.tla": 1822502712,
@@ -36,7 +36,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Snapshots.tla": 4095431475,
   "Takeover.tla": 1586744045,
   "Terms.tla": 2271193912,
-  "Upgrade.tla": 714750051,
+  "Upgrade.tla": 4200988336,
   "Votes.tla": 2444405894,
   "mystery.ndjson": 3696811658,
 };
