@@ -33,10 +33,10 @@ async function writeExamples(cwd: string): Promise<void> {
     "keepGoing",
     "servers: [1], runs: 3, $&",
   );
-  const check = `import { checkTraces, fuzzRaft } from "lockstep-raft/check";
+  const check = `import { assertCertified, fuzzRaft } from "lockstep-raft/check";
     import { alone } from "./alone.mjs";
     const answer = alone();
-    test("checks", async () => { ${readExample("loggers", "checkTraces")} }, 200_000);
+    test("checks", async () => { ${readExample("loggers", "assertCertified")} console.log("certified"); }, 200_000);
     ${fuzzing}`;
   writeFileSync(join(cwd, "server.mjs"), server.replaceAll("7101", String(port)));
   writeFileSync(join(cwd, "check.mjs"), check);
@@ -51,8 +51,7 @@ export async function expectPassInRunner(cwd: string, args: readonly string[]): 
   expect(stdout + stderr).toContain("3 passed");
 }
 
-const GLOBALS = `globalThis.test = (_, run) => run();
-  globalThis.expect = ({ certified }) => ({ toMatchObject: () => console.log({ certified }) });`;
+const GLOBALS = "globalThis.test = (_, run) => run();";
 
 /** A bundled server works. A bundled checker gives advice, and that advice works. */
 export async function expectBundlesWork(cwd: string, format: "esm" | "cjs"): Promise<void> {
@@ -71,6 +70,6 @@ export async function expectBundlesWork(cwd: string, format: "esm" | "cjs"): Pro
   expect((await runBundle("check.mjs")).stderr).toContain("keep lockstep-raft external");
   expect(await runBundle("check.mjs", ["lockstep-raft"])).toMatchObject({
     exitCode: 0,
-    stdout: "{ certified: true }\n",
+    stdout: "certified\n",
   });
 }
