@@ -16,8 +16,7 @@ const CHARACTERS_PER_WRITE = 1_000_000;
 
 export const longBenchmark: Benchmark = {
   name: "long",
-  summary:
-    "CPU time and memory to certify a million lines; the cost of a failure and of 200 groups",
+  summary: "CPU time and memory for a million lines, for a failure, and for 200 groups",
   isOnRequest: true,
   async measure(bench) {
     const figures: Figure[] = [];
