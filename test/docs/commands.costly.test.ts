@@ -44,7 +44,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
     /^export LOCKSTEP_SERVERS|^npx lockstep (serve|client add)/,
     "test/docs/cluster-by-hand.costly.test.ts",
   ],
-  [/^npx lockstep prove (Raft|Availability)$/, "test/prove/prover/proofs.costly.test.ts"],
+  [/^npx lockstep prove (Raft|Availability|PreVote)$/, "test/prove/prover/proofs.costly.test.ts"],
   [/^npx lockstep prove AnySizeProof/, "test/docs/book/broken-designs.test.ts"],
   [/^npx lockstep prove Raft --forget/, "test/prove/prover/forgotten-rules.costly.test.ts"],
   [/^npx lockstep prove Code\b/, "test/prove/code-proof/whole-proof.costly.test.ts"],

@@ -60,4 +60,6 @@ Reject(v, c) ==
 
 \* The last design: it answers with its own term. An answer that changes nothing must not hide a deadlock.
 Next == SilentNext \/ \E v, c \in Server : Reject(v, c) /\ term' # term
+
+LeaderHasWrite == \A l \in Leaders : entries[l] = entries[Leader]
 ====

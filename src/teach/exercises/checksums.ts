@@ -36,7 +36,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Snapshots.tla": 4095431475,
   "Takeover.tla": 1586744045,
   "Terms.tla": 2271193912,
-  "Upgrade.tla": 4200988336,
+  "Upgrade.tla": 3716857930,
   "Votes.tla": 2444405894,
   "mystery.ndjson": 3696811658,
 };
