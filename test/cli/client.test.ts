@@ -238,7 +238,7 @@ describe("lockstep client", () => {
       ["get", "x", "--config", "nowhere"],
       "cannot be read (ENOENT: no such file or directory): check the path.\n",
     ],
-    [["get", "x", "--config", "short.json"], "short.json is not JSON (Unexpected token"],
+    [["get", "x", "--config", "short.json"], "short.json is not JSON (line 1: hello"],
     [["get", "x", "--tls-key", "k"], "TLS takes three PEM files"],
     [["get", ""], "the key is empty: a text of 1 to 1024 characters is expected."],
     [["put", "", "1"], "the key is empty"],

@@ -54,7 +54,7 @@ export function boundsTable(): string {
     "| --- | --- | --- | --- | ---: |",
     ...passing.map((model) => {
       const { name, module, bounds, faults = "", distinctStates } = model;
-      const states = distinctStates?.toLocaleString("en") ?? "random";
+      const states = distinctStates?.toLocaleString("en") ?? (model.simulate ? "random" : "all");
       const cells = [shortened(bounds), shortened(faults), propertiesOf(model), states];
       return `| [${name}](${linkTo(module)}) | ${cells.join(" | ")} |`;
     }),

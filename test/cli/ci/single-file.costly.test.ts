@@ -46,7 +46,7 @@ test("checks both kinds of traces, names its engine, and writes nothing", async 
 test("is also the program of the threads that check large folders", async () => {
   const worker = new Worker(join(folder, "lockstep.mjs"), { workerData: "checks traces" });
   worker.postMessage({ files: [join(folder, "steps.ndjson")], execution: null, rules: null });
-  const [counts] = await once(worker, "message").finally(() => worker.terminate());
+  const [{ counts }] = await once(worker, "message").finally(() => worker.terminate());
   expect(counts.events).toBeGreaterThan(0);
 });
 
