@@ -19,11 +19,10 @@ const SAMPLES = join(import.meta.dirname, "samples");
 
 test.each(readdirSync(SAMPLES))("%s", async (name) => {
   const lateStart = /late-start|unequal-logs|after-outage/.test(name);
-  const safe = name.includes("loser-asks-again") ? "UNCERTIFIED" : "PASSED";
   const [verdict] = describeVerdict(await checkTraces(join(SAMPLES, name), { lateStart })).split(
     " ",
   );
-  expect(verdict).toBe(name.startsWith("safe") ? safe : "FAILED");
+  expect(verdict).toBe(name.startsWith("safe") ? "PASSED" : "FAILED");
 });
 
 test.each([
