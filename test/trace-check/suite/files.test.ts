@@ -39,6 +39,8 @@ test("other logs, copies and source code do not change the verdict", async () =>
   const folder = saveFiles({
     "raft.log": OLDER,
     "raft.log.gz": gzipSync(OLDER),
+    "raft.log.bak": WHOLE,
+    "raft.log~": WHOLE,
     "app.log": `${RECORD}{"server":"n1","state":"leader","sent":5}\n`,
     "binary.log": Uint8Array.of(0xc3, 0x28, 0x0a),
     "report.json": JSON.stringify(await checkTraces(voteTwice())),

@@ -13,6 +13,8 @@ import { HEADER_TEXT, hasTraceLine, parseRecord } from "./logs.ts";
 /** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
 const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
 const PACKED_NAME = /\.(gz|zstd?|xz|bz2|lz4|zip)$/i;
+/** An editor or `patch` has left such a copy. It is no part of this run. */
+const BACKUP_NAME = /(\.(bak|orig)|~)$/i;
 /** Other names that people give to a trace. In any further file, a prefix may be source code. */
 const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
 
@@ -26,7 +28,7 @@ export async function mayHavePart(file: string, traces: readonly string[]): Prom
   const isLog = LOG_NAME.test(file);
   if (!statsOf(file)?.isFile()) return false;
   // An editor's own files, such as .raft.ndjson.swp.
-  if (basename(file).startsWith(".")) return false;
+  if (basename(file).startsWith(".") || BACKUP_NAME.test(file)) return false;
 
   try {
     const original = file.replace(PACKED_NAME, "");
