@@ -16,9 +16,8 @@ export interface Schedule {
     readonly heals: boolean;
     /** Whether the servers that the moves leave down stay down then. Otherwise `downForGood` counts. */
     readonly staysDown?: boolean;
-    /** Whether `LeaderIsFollowed` is demanded then. */
+    /** What is demanded then. `targets/adapter/demands.ts` translates these flags. */
     readonly demandsFollowing?: boolean;
-    /** Whether `LastEntryCommits` is demanded then. */
     readonly demandsLastEntry?: boolean;
     /** Other failures of the Raft, which a replay must go past to reach its own. */
     readonly skips?: readonly string[];

@@ -10,6 +10,7 @@ import {
   type Counterexample,
   counterexampleOf,
 } from "../../fuzz/targets/adapter/counterexample.ts";
+import type { Demands } from "../../fuzz/targets/adapter/demands.ts";
 import { explainFailure } from "../../fuzz/targets/adapter/find.ts";
 import { adapterParameters } from "../../fuzz/targets/adapter/run.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world.ts";
@@ -78,6 +79,19 @@ export function replayOf(stage: Stage, schedule: Schedule): LabTest {
 }
 
 /**
+ * Grades rest on these, so a change needs a new edition. The lab has its own checks of timers, and
+ * its scenarios demand what each stage must do.
+ */
+const LAB_DEMANDS: Demands = {
+  following: false,
+  lastEntry: false,
+  presentLeader: false,
+  eachMinority: true,
+  workingOffers: false,
+  paperDesign: true,
+};
+
+/**
  * The program with the checker of a stage. Only the stage of reads gets the offer of reads,
  * whatever the adapter offers, because the other stages must pass without them.
  */
@@ -86,6 +100,7 @@ function inStage(program: Program, { clients, edition = EDITION }: Stage): Progr
   const subject = {
     ...program.subject,
     offers: clients === "reads" ? { ...offers, reads } : offers,
+    demands: LAB_DEMANDS,
     extraChecker: () => new LabChecker({ hasService: clients === "key-value", edition }),
   };
   return { ...program, subject };

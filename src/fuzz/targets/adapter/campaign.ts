@@ -15,6 +15,7 @@ import { readAnswer } from "./answer.ts";
 import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs.ts";
 import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
+import { SEARCH_DEMANDS } from "./demands.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import { readOffers } from "./offers.ts";
@@ -96,7 +97,7 @@ export async function connectAdapter(adapter: Adapter, checkMode: CheckMode): Pr
   try {
     const offers = readOffers(readAnswer(await adapter.call(call)).offers);
     await adapter.tryBatches?.(call);
-    return { adapter, checkMode, offers };
+    return { adapter, checkMode, offers, demands: SEARCH_DEMANDS };
   } catch (error) {
     throw error instanceof AdapterError
       ? await withContext(error, adapter, call, "the start")
@@ -172,8 +173,7 @@ export function adapterTarget(
       if (!hasDisk && failures.length === 0)
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
 
-      // The lab's scenarios demand what each stage must do.
-      const neverDone = listNeverDone(subject.extraChecker ? {} : requests);
+      const neverDone = listNeverDone(subject.demands.workingOffers ? requests : {});
       const mayAsk = failures.length === 0 && totals.runs >= RUNS_FOR_A_QUESTION;
       if (mayAsk && neverDone.questions.length > 0) {
         const lines = [
@@ -238,7 +238,7 @@ async function replayOnce(
   const world = await replay(talking, schedule);
   const first = world.violation === null ? null : await counterexampleOf(world);
   // Only a broken rule of the specification has a first wrong step, and can lead to harm.
-  const goesOn = first?.firstWrongStep && subject.extraChecker === undefined;
+  const goesOn = first?.firstWrongStep && !subject.demands.paperDesign;
   const harmed = goesOn ? await replayToHarm(talking, schedule) : null;
   const totals = noTotals();
   addRun(totals, countsOf(harmed ?? world), world.seed);

@@ -17,6 +17,7 @@ import {
   withId,
 } from "./answer.ts";
 import { RunTrace } from "./checked-trace.ts";
+import type { Demands } from "./demands.ts";
 import type { AdvisedViolation, ExtraChecker } from "./extra-checker.ts";
 import { AdapterHost } from "./host.ts";
 import { StateMachines } from "./machines.ts";
@@ -37,6 +38,7 @@ export class ClusterRecord {
   readonly parameters: SimulationParameters;
   readonly seed: number;
   readonly offers: AdapterOffers;
+  readonly demands: Demands;
   readonly hosts: readonly AdapterHost[];
   readonly members: Members;
   readonly requests = new ClientRequests();
@@ -63,18 +65,16 @@ export class ClusterRecord {
   #reportsTimers = false;
   #packetCount = 0;
 
-  constructor(
-    { offers, checkMode, checksLate, seeksHarm, allow = [], skips, extraChecker, senders }: Subject,
-    parameters: SimulationParameters,
-    seed: number,
-  ) {
+  constructor(subject: Subject, parameters: SimulationParameters, seed: number) {
+    const { offers, checkMode, checksLate, seeksHarm, allow = [], skips } = subject;
     const servers = serverNames(parameters.servers);
     const voters = servers.slice(0, parameters.firstVoters || parameters.servers);
     this.parameters = parameters;
     this.seed = seed;
     this.offers = offers;
-    this.extraChecker = extraChecker?.();
-    this.#senders = senders;
+    this.demands = subject.demands;
+    this.extraChecker = subject.extraChecker?.();
+    this.#senders = subject.senders;
     this.servers = servers;
     this.firstVoters = voters;
     this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));

@@ -116,8 +116,7 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const scheduleText = formatSchedule(schedule);
   const numbered = new NumberedMoves(world);
   const { indexes } = numbered;
-  // The lab asks for the paper's design, and has no --allow.
-  const namesDesigns = world.extraChecker === undefined && trace.safeDesign !== NEEDS_FIXED_VOTERS;
+  const namesDesigns = !world.demands.paperDesign && trace.safeDesign !== NEEDS_FIXED_VOTERS;
   const explained = await trace.explain({ namesDesigns });
   const firstWrongStep = explained && withOwnIndexes(explained, indexes);
 

@@ -119,7 +119,7 @@ export class ElectionWatch {
     const arrivals = ignored.get(candidate) ?? [];
     const [first = now] = arrivals;
     const hasIgnored = now - first >= this.#times.toHandle && arrivals.some((at) => at > first);
-    if (!hasIgnored || !world.demandsFollowing || world.skips.has(LEADER_IS_FOLLOWED)) return;
+    if (!hasIgnored || !world.demands.following || world.skips.has(LEADER_IS_FOLLOWED)) return;
 
     world.fail({
       property: LEADER_IS_FOLLOWED,

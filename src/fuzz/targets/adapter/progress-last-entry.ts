@@ -28,7 +28,7 @@ const NOTES = {
 export async function expectLastEntry(phase: Phase): Promise<void> {
   const { world, run } = phase;
   const { leader } = run;
-  if (!world.demandsLastEntry || leader === undefined) return;
+  if (!world.demands.lastEntry || leader === undefined) return;
 
   const { term } = leader.state;
   const isStable = () => run.leader === leader && leader.state.term === term && phase.isReliable;

@@ -70,8 +70,7 @@ function expectStay(phase: Phase): Promise<void> {
   let [ledAt, leaderlessAt] = [0, 0];
   let hasResigned = false;
   return phase.expect("LeadersStay", () => {
-    // Older schedules and the lab do not demand that a leader is there in that time.
-    if (world.demandsLastEntry && run.leader === undefined) {
+    if (world.demands.presentLeader && run.leader === undefined) {
       leaderlessAt = run.now;
       hasResigned ||= run.lastElectionAt < ledAt - HEARTBEAT;
     } else {

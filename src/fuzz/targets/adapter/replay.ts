@@ -3,7 +3,7 @@
 import type { Move } from "../../moves/move.ts";
 import type { Schedule } from "../../moves/schedule.ts";
 import type { Stage } from "../../moves/shrink/script.ts";
-import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
+import { limitToSchedule, storeDemands } from "./demands.ts";
 import {
   checkProgressAsLeft,
   checkProgressWithout,
@@ -71,10 +71,9 @@ async function makeMoves(
   schedule: Schedule,
   script: Script,
 ): Promise<AdapterWorld> {
-  const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
-  // A schedule of another failure must reach that failure, or pass once it is corrected.
-  world.demandsFollowing &&= schedule.adapter?.demandsFollowing === true;
-  world.demandsLastEntry &&= schedule.adapter?.demandsLastEntry === true;
+  const demands = limitToSchedule(subject.demands, schedule.adapter);
+  const seed = schedule.adapter?.seed ?? 0;
+  const world = new AdapterWorld({ ...subject, demands }, schedule.parameters, seed);
   // A new world has queued the first starts of its servers.
   await world.flush();
   const { parameters, records, messages, hosts } = world;
@@ -100,7 +99,7 @@ export function scheduleOf({
   violation,
   skips,
   trace,
-  demandsLastEntry,
+  demands,
 }: AdapterWorld): Schedule {
   // Any other violation is repeated by all its moves, even if it occurred in such a phase.
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
@@ -110,9 +109,7 @@ export function scheduleOf({
   const adapter = {
     seed,
     heals,
-    ...(heals && { staysDown: true }),
-    ...(violation?.property === LEADER_IS_FOLLOWED && { demandsFollowing: true }),
-    ...(heals && demandsLastEntry && { demandsLastEntry }),
+    ...(heals && { staysDown: true, ...storeDemands(demands, violation?.property) }),
     ...(used.length > 0 && { skips: used }),
   };
   return { parameters, forgotten: null, adapter, moves };

@@ -127,8 +127,8 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   world.onMove = observe;
   // Another seed than the scheduler's, so that the two do not draw the same numbers.
   const random = new Random(~plan.choices);
-  // The lab's grades rest on runs that try each minority. A schedule of the corpus gets that too.
-  const isExhaustive = subject.extraChecker !== undefined || plan.newMoves === 0;
+  // A schedule of the corpus always tries each minority.
+  const isExhaustive = subject.demands.eachMinority || plan.newMoves === 0;
   const seeksStall = !isExhaustive && short?.hasDown !== null;
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);

@@ -99,7 +99,7 @@ export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<
 function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan, RunSummary> {
   const { adapter } = subject;
   const oneAtATime = withoutBatches(subject);
-  // The lab's checker relies on the verdict of each move.
+  // An extra checker relies on the verdict of each move.
   const batched: Subject = { ...subject, checksLate: subject.extraChecker === undefined };
   let usesBatches = adapter.callAll !== undefined;
   const inBatches = (plan: Plan) =>

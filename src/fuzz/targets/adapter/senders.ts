@@ -65,13 +65,13 @@ async function needsFrom(subject: Subject): Promise<boolean> {
 
 /** Runs a cluster without faults, and checks no rule. @returns its stage */
 async function tryCluster(
-  { adapter, offers }: Subject,
+  { adapter, offers, demands }: Subject,
   servers: number,
   senders?: Senders,
 ): Promise<number> {
   // Some adapters fail only in batches.
   const oneAtATime = { call: (call: string) => adapter.call(call), takeOutput: async () => "" };
-  const subject = { adapter: oneAtATime, offers, checkMode: "off", senders } as const;
+  const subject = { adapter: oneAtATime, offers, demands, checkMode: "off", senders } as const;
   const world = new AdapterWorld(subject, { ...faultFreeParameters, servers }, 1);
 
   try {

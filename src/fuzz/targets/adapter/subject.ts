@@ -1,6 +1,7 @@
 import type { Deadline } from "../../engine/deadline.ts";
 import type { Fields } from "./answer.ts";
 import type { CheckMode } from "./checked-trace.ts";
+import type { Demands } from "./demands.ts";
 import type { ExtraChecker } from "./extra-checker.ts";
 import type { Adapter, AdapterOffers } from "./protocol.ts";
 
@@ -17,6 +18,7 @@ export interface Subject {
   readonly adapter: Adapter;
   readonly offers: AdapterOffers;
   readonly checkMode: CheckMode;
+  readonly demands: Demands;
   /** Without it, each message arrives as it was sent. */
   readonly senders?: Senders | undefined;
   /** Rules that may be false. They go into the header of each trace. */
@@ -36,6 +38,6 @@ export interface Subject {
   readonly checksLate?: boolean;
   /** Whether a run continues after a broken rule, until the invariant check fails. */
   readonly seeksHarm?: boolean;
-  /** Makes an extra checker for each run. */
+  /** Makes an extra checker for each run. It needs the verdict of each move at once. */
   readonly extraChecker?: () => ExtraChecker;
 }

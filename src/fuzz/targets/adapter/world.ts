@@ -28,10 +28,6 @@ export class AdapterWorld extends ClusterRecord {
   readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
   /** Each election against a working leader in a phase without faults, in words. */
   readonly needlessElections: string[] = [];
-  /** Whether `LeaderIsFollowed` is demanded. The lab's grades rest on its own checks of timers. */
-  demandsFollowing = this.extraChecker === undefined;
-  /** Whether `LastEntryCommits` is demanded, and a leader during `LeadersStay`. That would change the lab's grades. */
-  demandsLastEntry = this.extraChecker === undefined;
   /** Is called after each move. */
   onMove: ((record: MoveRecord) => void) | null = null;
   readonly #subject: Subject;
