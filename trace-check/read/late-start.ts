@@ -6,6 +6,7 @@ import type { Section } from "./files/sections.ts";
 /** The answer to the question whether a trace begins late. */
 export const LATE_START = {
   remedy: "If the cluster has run before the first line, add --late-start",
+  withoutOptions: [],
   options: ["--late-start"],
 } as const;
 

@@ -110,6 +110,7 @@ export class LowIndexes implements Unknown {
       remedy: this.#isMappable
         ? `Add 1 to it. If it does count as the log does, add --read ${entry} instead`
         : "Log it from 1. Or check the commands without their indexes",
+      withoutOptions: [this.#isMappable ? "Add 1 to it" : "Log it from 1"],
       options: ["--read", this.#isMappable ? `${entry}+1` : "applied.command=command"],
     });
   }

@@ -67,9 +67,9 @@ export class Start implements Unknown {
     if (past === null) return null;
 
     return new Question(past.call, {
+      ...LATE_START,
       problem: `the trace seems to begin in the middle of a run: ${past.clause}`,
       remedy: `${LATE_START.remedy}. Or log the state of each server first, in a line with "initial":true`,
-      options: LATE_START.options,
     });
   }
 

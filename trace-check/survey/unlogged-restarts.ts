@@ -93,6 +93,7 @@ export class UnloggedRestarts implements Unknown {
       problem: `${restart.server} begins again as if it had restarted, and no line has "restarted"`,
       remedy:
         'Log "restarted":true each time that a server starts again. If no server has restarted, add --read line.restarted=restarted',
+      withoutOptions: [],
     });
   }
 

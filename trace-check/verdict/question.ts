@@ -8,6 +8,8 @@ interface QuestionParts {
   readonly problem: string;
   /** What to do, in sentences. The last has no full stop. */
   readonly remedy: string;
+  /** If `remedy` names an option: its other sentences, for a command that lacks the option. */
+  readonly withoutOptions?: readonly string[] | undefined;
   /** The options of `lockstep check` that give the likely answer, word by word. */
   readonly options?: readonly string[];
   /** By a misspelled entry of `--read`: the entry that takes its place in the command. */
@@ -19,12 +21,14 @@ interface QuestionParts {
 /** What the user must say or log, before a trace can get a verdict. */
 export class Question extends TraceFormatError {
   readonly options: readonly string[];
+  readonly withoutOptions: QuestionParts["withoutOptions"];
   readonly corrections: QuestionParts["corrections"];
   readonly atStake: string | undefined;
 
   constructor({ file, line }: FileLocation, parts: QuestionParts) {
     super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy));
     this.options = parts.options ?? [];
+    this.withoutOptions = parts.withoutOptions;
     this.corrections = parts.corrections;
     this.atStake = parts.atStake;
   }

@@ -115,7 +115,7 @@ function retryLines(
   return [
     `If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`,
     // A new search may not meet the failure again. The kept trace was written with the guesses.
-    ...(messages.explanation.includes("of the trace would break")
+    ...(messages.guessedRule !== undefined
       ? [`To see that failure now, run: ${LOCKSTEP} check ${quoted(traceFile)}`]
       : []),
   ];

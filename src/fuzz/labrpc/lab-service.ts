@@ -1,7 +1,7 @@
 /** Makes nodes for Maelstrom of the processes of host.go: calls become messages. */
 
 import type { Fault, Packet } from "../maelstrom/network.ts";
-import type { Envelope, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
+import type { Envelope, InterfaceCause, NodeEvents, RunningNode } from "../maelstrom/nodes.ts";
 import type { Body } from "../maelstrom/reading/body.ts";
 import type { ProgressWatch, Service, ServiceTools } from "../maelstrom/service.ts";
 import { Contract, FIRST_COMMAND } from "./contract.ts";
@@ -232,7 +232,11 @@ export class LabService implements Service {
       case "started":
         this.#terms.set(event.command, event.term);
         if (event.isLeader)
-          this.#check(server, this.#contract.started(server, event.command, event.index));
+          this.#check(
+            server,
+            "startedIndex",
+            this.#contract.started(server, event.command, event.index),
+          );
         else this.#answerClient(incarnation, event.command, NOT_LEADER);
         break;
       case "applied":
@@ -246,7 +250,7 @@ export class LabService implements Service {
         break;
       }
       case "leads":
-        this.#check(server, this.#contract.leads(server, event.term));
+        this.#check(server, "role", this.#contract.leads(server, event.term));
         break;
       case "tick":
         incarnation.ticks++;
@@ -257,7 +261,7 @@ export class LabService implements Service {
   #apply(incarnation: Incarnation, index: number, command: number): void {
     const { server, store } = incarnation;
     const isNext = index === this.#contract.reachedBy(server) + 1;
-    this.#check(server, this.#contract.applied(server, index, command));
+    this.#check(server, "applied", this.#contract.applied(server, index, command));
     if (!isNext) return;
     this.#appliedAt.set(server, this.#tools.timers.now);
     const request = this.#requests.get(command);
@@ -267,15 +271,15 @@ export class LabService implements Service {
 
   #restore(incarnation: Incarnation, index: number, commands: readonly number[]): void {
     const { server } = incarnation;
-    this.#check(server, this.#contract.restored(server, index, commands.length));
+    this.#check(server, "restored", this.#contract.restored(server, index, commands.length));
     incarnation.store = new Map();
     for (const request of commands.flatMap((command) => this.#requests.get(command) ?? []))
       execute(incarnation.store, request.body);
   }
 
-  #check(server: string, broken: string | null): void {
+  #check(server: string, cause: InterfaceCause, broken: string | null): void {
     if (broken !== null)
-      this.#tools.fail({ kind: "KeepsInterface", server, message: `${server} ${broken}` });
+      this.#tools.fail({ kind: "KeepsInterface", cause, server, message: `${server} ${broken}` });
   }
 
   #send(sender: Incarnation, dest: string, parcel: Parcel, body: Body): void {

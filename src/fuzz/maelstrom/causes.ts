@@ -17,6 +17,10 @@ import {
 } from "../engine/table.ts";
 import { type CheckedRun, isBadInput } from "./campaign.ts";
 import { checkMessages } from "./checkers.ts";
+import type { InterfaceCause } from "./nodes.ts";
+
+/** The service above the Raft sees what is applied wrongly. */
+const SEEN_BY_SERVICE: readonly InterfaceCause[] = ["startedIndex", "applied", "restored"];
 
 /** One failure of a run. */
 export interface NodeFailure extends Sighting {
@@ -55,10 +59,9 @@ export async function listRunFailures(
   };
 
   for (let { messages } = run; messages.rule !== null && !broken.includes(messages.rule); ) {
-    const { rule, failure, explanation } = messages;
-    const what = /^ {2}what +(.*)/m.exec(failure?.text ?? "")?.[1] ?? explanation;
+    const { rule, explanation, did = explanation } = messages;
     const own = broken.length === 0 ? run : { ...run, messages, ruleBrokenAt: null };
-    failures.push({ ...describe(isHarm(rule) ? "harm" : "rule", rule, what), run: own });
+    failures.push({ ...describe(isHarm(rule) ? "harm" : "rule", rule, did), run: own });
 
     if (!isHarm(rule)) broken.push(rule);
     if (faultInAllowed([rule]) !== null) break;
@@ -81,11 +84,10 @@ export async function listRunFailures(
   return [...failures, { ...describe(kind, nodeFault.kind, summary), key, after }];
 }
 
-function classifyFault({ kind, message }: NonNullable<CheckedRun["nodeFault"]>): CauseKind {
+function classifyFault({ kind, cause }: NonNullable<CheckedRun["nodeFault"]>): CauseKind {
   if (kind === "NeverExits" || kind === "KeepsProtocol") return "crash";
   if (kind === "NeverFloods") return "stall";
-  // The service above the Raft sees what is applied wrongly.
-  return kind === "KeepsInterface" && /\bappl/.test(message) ? "harm" : "rule";
+  return cause !== undefined && SEEN_BY_SERVICE.includes(cause) ? "harm" : "rule";
 }
 
 /** The line of a node's last output that names its exception. */

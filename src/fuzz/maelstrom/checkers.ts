@@ -26,6 +26,10 @@ export interface WireVerdict extends AnswerVerdict {
   /** The rule that is broken. */
   readonly rule: string | null;
   readonly failure: ReportedFailure | null;
+  /** What the server did in the line that breaks the rule. */
+  readonly did?: string | undefined;
+  /** Without a verdict: the rule that the kept trace breaks, if the guessed names are right. */
+  readonly guessedRule?: string | undefined;
   /** What the verdict rests on, and what was not looked at. */
   readonly notes: readonly string[];
   readonly allowed: CheckResult["allowed"];
@@ -62,7 +66,8 @@ export async function checkMessages(
     const rule = divergence.property ?? failure.kind;
     if (COUNTS_ACKNOWLEDGEMENTS.includes(rule) && reading.unreadPromise !== null)
       return unread(reading.unreadPromise);
-    return { ...checked, verdict: "violated", explanation: failure.title, rule, failure };
+    const { did } = divergence;
+    return { ...checked, verdict: "violated", explanation: failure.title, rule, failure, did };
   }
   // Most rules are about commits. Without one, a pass would say little.
   if (result.coverage.AdvanceCommitIndex === 0)

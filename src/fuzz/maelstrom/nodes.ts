@@ -32,6 +32,9 @@ export interface Envelope {
   readonly body: Body;
 }
 
+/** What is wrong: the index from `Start`, a command or a snapshot on `applyCh`, or the role from `GetState`. */
+export type InterfaceCause = "startedIndex" | "applied" | "restored" | "role";
+
 /** What a node did that ends the run. The last three kinds are bad input, and the others bugs. */
 export interface NodeFault {
   readonly kind:
@@ -44,6 +47,8 @@ export interface NodeFault {
     | "endsAtStart"
     | "unsupported"
     | "protocol";
+  /** Only for `KeepsInterface`. */
+  readonly cause?: InterfaceCause;
   readonly server: string;
   readonly message: string;
 }

@@ -63,7 +63,8 @@ export async function readRun(
       : isUnread
         ? "the messages still cannot be read"
         : "no rule is broken. But that does not confirm them";
-  return withholdVerdict({ ...read, reading: first.reading, messages: first.messages }, finding);
+  const messages = { ...first.messages, guessedRule: rule ?? undefined };
+  return withholdVerdict({ ...read, reading: first.reading, messages }, finding);
 }
 
 /** Turns the guesses of a run into proposals. @param finding what they would show, as a clause */
@@ -75,7 +76,7 @@ export function withholdVerdict(read: ReadRun, finding: string): ReadRun {
     ...read,
     reading: { ...reading, proposals: guesses },
     guesses: [],
-    messages: { ...messages, ...unread, explanation },
+    messages: { ...messages, ...unread, did: undefined, explanation },
     ruleBrokenAt: null,
   };
 }

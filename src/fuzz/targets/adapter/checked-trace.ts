@@ -158,14 +158,12 @@ function violationOf(failure: LineFailure | null | undefined): Violation | null 
 }
 
 /** The options that a question advises are those of `lockstep check`. The fuzzer has none of them. */
-function describeRemedy({ remedy }: Question): string {
-  const sentences = remedy.split(". ");
-  const usable = sentences.filter((sentence) => !sentence.includes(" --"));
-  if (usable.length < sentences.length)
-    usable.push(
-      "Let the adapter answer in the names and indexes of the format. If it does so already, suspect a bug in your Raft",
-    );
-  return `${usable.join(". ")}.`;
+function describeRemedy({ remedy, withoutOptions }: Question): string {
+  if (withoutOptions === undefined) return `${remedy}.`;
+  return [
+    ...withoutOptions,
+    "Let the adapter answer in the names and indexes of the format. If it does so already, suspect a bug in your Raft.",
+  ].join(". ");
 }
 
 function asAdapterError<Result>(read: () => Result): Result {

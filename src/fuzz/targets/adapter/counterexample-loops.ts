@@ -1,8 +1,5 @@
 /** Finds what repeats in a list of moves, so that a counterexample can show it once. */
-import { withNormalizedNames } from "./answer.ts";
 import type { MoveRecord } from "./move-record.ts";
-
-const MAX_SYMPTOMS = 4;
 
 /** Moves that come several times in a row, with the same results. */
 export interface Repeat {
@@ -103,59 +100,4 @@ function shapeOf({ move, host, received, state, sent = [] }: MoveRecord): string
     return `${type} ${from} ${to} ${flags.join()}`;
   });
   return `${move?.type} ${host.id} ${state?.role} ${[...new Set(messages)].join()}`;
-}
-
-/** Describes the symptoms that repeat in a loop; null if there are none. */
-export function diagnosisOf(records: readonly MoveRecord[]): string | null {
-  const repeated = listRepeatedSymptoms(records);
-  return repeated.length === 0 ? null : repeated.slice(0, MAX_SYMPTOMS).join(" ");
-}
-
-/** One symptom that repeats when a leader's messages arrive; null if there is none. */
-export function diagnoseReplication(records: readonly MoveRecord[]): string | null {
-  const fromLeader = records.filter(({ received, state }) => received?.leaderTerm === state?.term);
-  return listRepeatedSymptoms(fromLeader)[0] ?? null;
-}
-
-function listRepeatedSymptoms(records: readonly MoveRecord[]): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const sentence of records.flatMap(symptomsOf)) {
-    counts.set(sentence, (counts.get(sentence) ?? 0) + 1);
-  }
-  return [...counts].flatMap(([text, count]) => (count >= MIN_TIMES ? text : []));
-}
-
-/**
- * A sentence about a delivery that brings no progress, if it is one. A diagnosis shows it only if
- * it repeats.
- */
-function symptomsOf(record: MoveRecord): readonly string[] {
-  const { host, received, sent = [], state, pendingWrites = 0 } = record;
-  if (received === undefined) return [];
-  const replies = sent
-    .filter(({ to }) => to === received.from)
-    .map(({ logged }) => withNormalizedNames(logged));
-  const fields = withNormalizedNames(received.logged);
-  const { prevlogindex: previous, lastincludedindex: snapshot, leadercommit: commit } = fields;
-  const request = `${received.type} of ${received.from}`;
-  if (replies.some(({ votegranted }) => votegranted === false))
-    return [`${host.id} rejects the ${request} again and again.`];
-  if (snapshot !== undefined)
-    return [`${received.from} sends ${host.id} the snapshot of index ${snapshot} again and again.`];
-  // The remaining symptoms are those of an AppendEntries request.
-  if (previous === undefined) return [];
-  if (replies.some(({ success }) => success === false))
-    return [
-      `${host.id} rejects the same ${request} again and again: its prevLogIndex stays ${previous}.`,
-    ];
-  // The reply may wait for the write.
-  if (replies.length === 0 && pendingWrites > 0) return [];
-  if (replies.length === 0) return [`${host.id} ignores the ${request} again and again.`];
-  // It must commit up to the smaller of the two. A missing leaderCommit gives NaN, and the negated
-  // `<` then reports nothing.
-  if (state === undefined || !(state.commitIndex < Math.min(Number(commit), Number(previous))))
-    return [];
-  return [
-    `${host.id} accepts leaderCommit ${commit} again and again, but its commit index stays ${state.commitIndex}.`,
-  ];
 }

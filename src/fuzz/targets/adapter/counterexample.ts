@@ -2,7 +2,7 @@
 import type { Explanation } from "../../../../trace-check/index.ts";
 import { formatSchedule } from "../../moves/schedule-file.ts";
 import { OwnIndexes, renumber } from "./counterexample-indexes.ts";
-import { diagnosisOf, type Loop, loopIn, repeatsIn, shownOf } from "./counterexample-loops.ts";
+import { type Loop, loopIn, repeatsIn, shownOf } from "./counterexample-loops.ts";
 import { describeMove, stateText } from "./counterexample-moves.ts";
 import { type Drawing, drawingOf } from "./counterexample-recording.ts";
 import { headlineOf, keyOf } from "./counterexample-text.ts";
@@ -14,9 +14,9 @@ import type {
 } from "./counterexample-types.ts";
 import { listOtherRules } from "./harm-rules.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
-import { RESIGNS } from "./progress-phase.ts";
 import { excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
+import { diagnosisOf } from "./symptoms.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
 
 export type { Counterexample, CounterexampleMove, Harm, ServerPicture };
@@ -135,9 +135,10 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   // The lab's checker may know the usual mistake behind a violation. Its words then come first.
   const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
   // Where leaders resign, the elections that repeat are not the cause.
-  const repeated = violation?.explanation.includes(RESIGNS)
-    ? []
-    : (end?.loop.all ?? finalRepeatOf(records, moves));
+  const repeated =
+    violation?.cause?.kind === "leaderResigns"
+      ? []
+      : (end?.loop.all ?? finalRepeatOf(records, moves));
   return {
     seed: world.seed,
     servers: world.hosts.length,

@@ -2,10 +2,13 @@
 import type { Violation } from "../../moves/violation.ts";
 import type { Fields, Summary } from "./answer.ts";
 import type { MoveRecord } from "./move-record.ts";
+import type { Stall } from "./stall-causes.ts";
 
 export interface AdvisedViolation extends Violation {
   /** How to correct it. */
   readonly advice?: string;
+  /** Present if a demand of progress is missed. */
+  readonly cause?: Stall;
 }
 
 /** Why a rule of the specification was broken, as only the meaning of the lab's messages shows it. */

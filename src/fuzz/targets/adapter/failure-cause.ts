@@ -5,7 +5,6 @@
 import { nameCase } from "../../../../trace-check/index.ts";
 import { isHarm } from "../../engine/table.ts";
 import { nameException } from "./exceptions.ts";
-import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { replay } from "./replay.ts";
 import { IGNORES_FAILED_WRITE } from "./skips.ts";
 import { identifyStall } from "./stalls.ts";
@@ -23,7 +22,8 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
   const property = trace.cause?.rule ?? violation.property;
   if (property === "NeverThrows") return nameException(violation.explanation);
   if (isHarm(property)) return property;
-  if (PROGRESS_PROPERTIES.includes(property)) return identifyStall(world, violation);
+  if (trace.cause === null && violation.cause)
+    return identifyStall(world, property, violation.cause);
 
   if (trace.safeDesign !== undefined) return trace.safeDesign;
 

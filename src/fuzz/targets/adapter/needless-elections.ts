@@ -7,6 +7,7 @@
  */
 import type { Summary } from "./answer.ts";
 import type { AdapterHost } from "./host.ts";
+import { describeStall, type Stall } from "./stall-causes.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
 
 /** The property that such a server violates. */
@@ -121,9 +122,17 @@ export class ElectionWatch {
     const hasIgnored = now - first >= this.#times.toHandle && arrivals.some((at) => at > first);
     if (!hasIgnored || !world.demands.following || world.skips.has(LEADER_IS_FOLLOWED)) return;
 
+    const cause: Stall = {
+      kind: "leaderIgnored",
+      server: candidate.id,
+      leader: leader.id,
+      term,
+      requests: arrivals.length,
+    };
     world.fail({
       property: LEADER_IS_FOLLOWED,
-      explanation: `without faults, ${what}. It has received the last ${arrivals.length} AppendEntries of ${leader.id}, and has answered none as a follower of that term`,
+      cause,
+      explanation: `without faults, ${describeStall(cause)}`,
       advice:
         "At an AppendEntries of its own or a later term, a server should become a follower of that term, reset its election timer, and reply. It should do so whomever it has voted for.",
     });

@@ -4,6 +4,7 @@ import { FaultFreeRun, HEARTBEAT } from "./fault-free.ts";
 import type { AdapterHost } from "./host.ts";
 import type { ClientRequest } from "./requests.ts";
 import { nameStallCase } from "./skips.ts";
+import { describeStall, type Stall } from "./stall-causes.ts";
 import { identifyStall } from "./stalls.ts";
 import type { AdapterWorld } from "./world.ts";
 
@@ -111,7 +112,7 @@ export class Phase {
    * Runs until `missing` returns null, or fails at the deadline. The client writes meanwhile. `ask`
    * may queue a request before each step.
    */
-  expect(property: string, missing: () => string | null, ask?: () => void): Promise<void> {
+  expect(property: string, missing: () => Stall | null, ask?: () => void): Promise<void> {
     return this.expectWithoutWrites(property, missing, () => {
       this.#propose();
       ask?.();
@@ -119,7 +120,7 @@ export class Phase {
   }
 
   /** The same, but the client does not write. */
-  async expectWithoutWrites(property: string, missing: () => string | null, ask?: () => void) {
+  async expectWithoutWrites(property: string, missing: () => Stall | null, ask?: () => void) {
     const problem = await this.runUntil(property, missing, ask);
     if (problem !== null) this.failLate(property, problem);
   }
@@ -130,7 +131,7 @@ export class Phase {
    *
    * @returns what is still missing at the deadline. Null if nothing is, or if the phase has ended
    */
-  async runUntil(property: string, missing: () => string | null, ask?: () => void) {
+  async runUntil(property: string, missing: () => Stall | null, ask?: () => void) {
     const { run } = this;
     const { skips } = this.world;
     if (SEPARATE_DEMANDS.includes(property) && skips.skipDemand(property)) return null;
@@ -154,10 +155,10 @@ export class Phase {
     return null;
   }
 
-  #isSkipped(property: string, explanation: string): boolean {
+  #isSkipped(property: string, cause: Stall): boolean {
     const { skips } = this.world;
     if (!skips.hasStallOf(property)) return skips.has(property);
-    return skips.has(nameStallCase(property, identifyStall(this.world, { property, explanation })));
+    return skips.has(nameStallCase(property, identifyStall(this.world, property, cause)));
   }
 
   /** Lets time pass without a write, until `isDone` or for at most `time`. */
@@ -173,7 +174,7 @@ export class Phase {
     await this.expect("CommandsCommit", () =>
       this.commands.some((each) => each.isCommitted || isAcknowledged(each))
         ? null
-        : "new commands are not committed",
+        : { kind: "noCommit" },
     );
   }
 
@@ -183,7 +184,7 @@ export class Phase {
     await this.expect("FollowersCatchUp", () => {
       const behind = run.running.find((host) => host.applied < goal && this.isMember(host));
       if (behind === undefined) return null;
-      return `${behind.id} has applied only ${behind.applied} of ${goal} committed entries`;
+      return { kind: "notApplied", server: behind.id, applied: behind.applied, committed: goal };
     });
   }
 
@@ -233,7 +234,7 @@ export class Phase {
    * Fails the run, because something is still missing at the deadline. If no correct Raft of this
    * kind could elect a leader, it only records that progress cannot be demanded.
    */
-  failLate(property: string, problem: string): void {
+  failLate(property: string, problem: Stall): void {
     const { world, run } = this;
     this.#hasMissedSkipped ||= this.#isSkipped(property, problem);
     if (this.#hasMissedSkipped) return;
@@ -256,7 +257,7 @@ export class Phase {
     const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
     const without = down.length === 0 ? "" : `, with ${down.join(" and ")} down`;
     const slow = run.slow ? `, while the clock of ${run.slow.id} runs at half speed` : "";
-    const explanation = `after ${time} without faults${without}${slow}, ${problem}`;
-    world.fail({ property, explanation });
+    const explanation = `after ${time} without faults${without}${slow}, ${describeStall(problem)}`;
+    world.fail({ property, explanation, cause: problem });
   }
 }

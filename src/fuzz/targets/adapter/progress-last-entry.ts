@@ -2,6 +2,7 @@
 import { HEARTBEAT } from "./fault-free.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Phase } from "./phase.ts";
+import type { Stall } from "./stall-causes.ts";
 
 export const LAST_ENTRY_COMMITS = "LastEntryCommits";
 
@@ -51,8 +52,7 @@ export async function expectLastEntry(phase: Phase): Promise<void> {
 
   if (problem !== null) {
     if (run.running.some(({ mayStop }) => mayStop)) note("storage");
-    else
-      phase.failLate(LAST_ENTRY_COMMITS, `${problem}. No client has sent a command in that time`);
+    else phase.failLate(LAST_ENTRY_COMMITS, problem);
   } else if (phase.goesOn && isStable()) {
     if (run.now - since > USUAL_TIMEOUTS * run.electionTimeout) note("slow");
     if (run.running.some(isBelowSnapshot)) note("belowSnapshot");
@@ -60,7 +60,7 @@ export async function expectLastEntry(phase: Phase): Promise<void> {
 }
 
 /** The result says what is missing for the entry that is the last one now. A leader may add more. */
-function watchEntry(phase: Phase, leader: AdapterHost): () => string | null {
+function watchEntry(phase: Phase, leader: AdapterHost): () => Stall | null {
   const { members } = phase.world;
   const index = leader.lastEntry?.index ?? 0;
   // A leader need not send to a server that it is still adding, or already removing.
@@ -72,16 +72,14 @@ function watchEntry(phase: Phase, leader: AdapterHost): () => string | null {
 
   return () => {
     if (!hasCommitted(phase, leader, index))
-      return `${leader.id} still leads and has not committed its own last entry`;
+      return { kind: "lastEntryNotCommitted", leader: leader.id };
 
     const committed = goal ?? leader.state.commitIndex;
     goal = committed;
     const behind = phase.run.running.find(
       (host) => readCommitted(host) < committed && isServed(host),
     );
-    return behind
-      ? `${behind.id} has not learned that the last entry of the leader ${leader.id} is committed`
-      : null;
+    return behind ? { kind: "commitNotLearned", server: behind.id, leader: leader.id } : null;
   };
 }
 

@@ -11,10 +11,6 @@ import type { AdapterWorld } from "./world.ts";
 /** A storm may have so many times the messages with which it counts as one. */
 const LONGEST_STORM = 5;
 
-/** Why `LeadersStay` fails if no timer of a follower is to blame. */
-export const RESIGNS =
-  "no leader lasts for an election timeout. One has stepped down before any election began";
-
 /** Runs one phase without faults. It ends early if a server stops. */
 export async function checkPhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
   const phase = new Phase(world, limits);
@@ -32,9 +28,7 @@ async function expectCalm(phase: Phase, deliveries: number): Promise<void> {
   await phase.wait(Infinity, () => run.isCalm || run.isOverworked || run.deliveries > deliveries);
   phase.renewDeadline();
   await phase.expectWithoutWrites("StormsEnd", () =>
-    run.isCalm
-      ? null
-      : `the storm goes on. No client asks for anything, and more than ${deliveries} messages have arrived`,
+    run.isCalm ? null : { kind: "endlessStorm", deliveries },
   );
 }
 
@@ -49,7 +43,7 @@ async function expectProgress(phase: Phase): Promise<void> {
   const hasTransfers = offers.handover && switchesIn(parameters).hasTransfers;
   // The messages of a read may repair a stall too. But a read is hardest for a leader that is new.
   await expectLastEntry(phase);
-  await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
+  await phase.expect("LeaderIsElected", () => (run.leader ? null : { kind: "noLeader" }));
   // After a failure, each further demand returns at once. See `Phase.goesOn`.
   if (parameters.clients > 0) await expectService(phase);
   await phase.expectCatchUp();
@@ -78,9 +72,7 @@ function expectStay(phase: Phase): Promise<void> {
     }
 
     if (run.now - Math.max(leaderlessAt, run.lastElectionAt) > run.electionTimeout) return null;
-    return hasResigned
-      ? RESIGNS
-      : "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
+    return { kind: hasResigned ? "leaderResigns" : "timersElapse" };
   });
 }
 
@@ -95,9 +87,7 @@ async function expectService(phase: Phase): Promise<void> {
   await phase.expectCommit();
   if (offers.answers || extraChecker?.clients) {
     await phase.expect("ClientsAreAnswered", () =>
-      phase.commands.some(isAcknowledged)
-        ? null
-        : "commands are committed, but no client learns that",
+      phase.commands.some(isAcknowledged) ? null : { kind: "noAnswer" },
     );
   }
   if (offers.reads !== undefined) await expectReads(phase);
@@ -115,7 +105,7 @@ async function expectChange(phase: Phase): Promise<void> {
   };
   await phase.expect(
     "ChangesComplete",
-    () => (isDone() ? null : "the leader completes no change of members"),
+    () => (isDone() ? null : { kind: "noChange" }),
     // A leader may drop a change that follows a command, and then reject the next change too.
     // So there are several attempts between two commands.
     phase.throttled(run.electionTimeout / 4, (leader) => {

@@ -2,6 +2,7 @@
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, type Phase } from "./phase.ts";
 import type { ClientRequest } from "./requests.ts";
+import type { Stall } from "./stall-causes.ts";
 
 /** The leader and one other member are asked together, again and again. */
 export async function expectReads(phase: Phase): Promise<void> {
@@ -14,10 +15,8 @@ export async function expectReads(phase: Phase): Promise<void> {
   await phase.expect(
     "ReadsAreServed",
     () => {
-      if (!isServed()) return "the leader serves no read";
-      return isAnswered()
-        ? null
-        : `a ${learner ? "learner" : "follower"} neither serves a read nor rejects it`;
+      if (!isServed()) return { kind: "noReadAtLeader" };
+      return isAnswered() ? null : { kind: learner ? "noReadAtLearner" : "noReadAtFollower" };
     },
     phase.throttled(2 * HEARTBEAT, (leader) => {
       if (!isServed()) readsAtLeader.push(world.read(0, leader));
@@ -41,7 +40,7 @@ export async function expectEachRead(phase: Phase): Promise<void> {
 }
 
 /** @returns the problem, if a read has no answer at the deadline */
-async function readTwice(phase: Phase): Promise<string | null> {
+async function readTwice(phase: Phase): Promise<Stall | null> {
   const { world } = phase;
   const { leader } = phase.run;
   if (!world.offers.everyRead || world.parameters.clients === 0 || leader === undefined)
@@ -62,7 +61,7 @@ async function readTwice(phase: Phase): Promise<string | null> {
       // Null ends the demand. A lost read is excused if the leader or its members have changed, or
       // if a storm may have dropped a message.
       if (!isStable() || !phase.isReliable || areBothAnswered) return null;
-      return `${leader.id} still leads, but has neither served nor rejected the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
+      return { kind: "readDropped", leader: leader.id, read: `${(open ?? reads[0])?.id}` };
     },
     () => {
       if (reads.length < 2) reads.push(world.read(reads.length, leader));

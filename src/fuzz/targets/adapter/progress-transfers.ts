@@ -3,6 +3,7 @@ import { HEARTBEAT } from "./fault-free.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Phase } from "./phase.ts";
 import { expectEachRead } from "./progress-reads.ts";
+import { describeStall, type Stall } from "./stall-causes.ts";
 
 /** One transfer may miss its target by chance. So many in a row do not. */
 const MAX_MISSES = 6;
@@ -14,7 +15,7 @@ const TIME_TO_FORWARD = 2 * HEARTBEAT;
  *
  * @returns how it missed its target; null if it did not, or no transfer began
  */
-type Attempt = (phase: Phase, number: number) => Promise<string | null>;
+type Attempt = (phase: Phase, number: number) => Promise<Stall | null>;
 
 /** A leader may reject transfers. But those that it begins must be able to elect their target. */
 export async function expectTransfers(phase: Phase): Promise<void> {
@@ -29,8 +30,8 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
     // One attempt without a miss is enough. In a storm, a miss may be due to a dropped message.
     if (miss === null || !phase.goesOn || !phase.isReliable) return;
     if (++misses >= MAX_MISSES && !phase.blameStorage("Transfers missed their target.")) {
-      const explanation = `without faults, ${misses} transfers in a row did not elect their target. In the last one, ${miss}`;
-      return phase.world.fail({ property: "TransfersComplete", explanation });
+      const explanation = `without faults, ${misses} transfers in a row did not elect their target. In the last one, ${describeStall(miss)}`;
+      return phase.world.fail({ property: "TransfersComplete", explanation, cause: miss });
     }
     // The next attempt begins with followers that are up to date, so that its target can win.
     phase.renewDeadline();
@@ -39,7 +40,7 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
 }
 
 /** Asks for each voter in turn, until a later term has a leader. No message means a rejection. */
-async function askLeader(phase: Phase, number: number): Promise<string | null> {
+async function askLeader(phase: Phase, number: number): Promise<Stall | null> {
   const { world, run, followers } = phase;
   if (run.leader === undefined || followers.length === 0) return null;
   const { term } = run.leader.state;
@@ -60,9 +61,7 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
       }
       recordsSeen = world.records.length;
       const isRejected = asked.length > 0 && !hasBegun;
-      return hasNewLeader() || isRejected
-        ? null
-        : "the leader begins transfers, but none leads to an election";
+      return hasNewLeader() || isRejected ? null : { kind: "transferWithoutElection" };
     },
     phase.throttled(run.electionTimeout / 2, (leader) => {
       const target = followers[(number + asked.length) % followers.length] ?? leader;
@@ -75,11 +74,11 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
   const isLost = run.leader?.state.term !== term + 1;
   await expectServiceOfNewLeader(phase);
   // Without `candidate`, no target was seen to campaign, so this does not count as a miss.
-  return isLost && candidate ? `${candidate.id} campaigned, and lost that election` : null;
+  return isLost && candidate ? { kind: "targetLoses", target: candidate.id } : null;
 }
 
 /** A follower may ignore the request. If the leader's term ends, the target must follow it. */
-async function askFollower(phase: Phase, number: number): Promise<string | null> {
+async function askFollower(phase: Phase, number: number): Promise<Stall | null> {
   await phase.expectCatchUp();
   const { run, followers } = phase;
   const { leader } = run;
@@ -92,12 +91,17 @@ async function askFollower(phase: Phase, number: number): Promise<string | null>
   await phase.wait(TIME_TO_FORWARD, hasEnded);
   // The leader is still there, so the request was ignored or rejected. Both are allowed.
   if (!hasEnded()) return null;
-  await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
+  await phase.expect("LeaderIsElected", () => (run.leader ? null : { kind: "noLeader" }));
   // Taken now, because the next demand lets time pass.
   const winner = run.leader;
   await expectServiceOfNewLeader(phase);
   if (winner === target) return null;
-  return `${asked.id} was asked for a transfer to ${target.id}, and ${winner?.id} was elected`;
+  return {
+    kind: "transferElectsOther",
+    asked: asked.id,
+    target: target.id,
+    winner: winner?.id ?? "nobody",
+  };
 }
 
 async function expectServiceOfNewLeader(phase: Phase): Promise<void> {
@@ -125,8 +129,14 @@ export async function expectNoTransferToLearner(phase: Phase): Promise<void> {
   // Only the leader's own storage can keep it from appending.
   if (leader.mayStop && phase.blameStorage("A leader took no command in a transfer to a learner."))
     return await expectNoTransferToLearner(phase);
-  const explanation = `without faults, ${leader.id} begins a transfer to the learner ${learner.id}, which cannot be elected. Meanwhile it does not take the command ${command.command}`;
-  world.fail({ property: "TransfersGoToVoters", explanation });
+  const cause: Stall = {
+    kind: "transferToLearner",
+    leader: leader.id,
+    learner: learner.id,
+    command: `${command.command}`,
+  };
+  const explanation = `without faults, ${describeStall(cause)}`;
+  world.fail({ property: "TransfersGoToVoters", explanation, cause });
 }
 
 function handOver({ world }: Phase, asked: AdapterHost, target: AdapterHost): void {

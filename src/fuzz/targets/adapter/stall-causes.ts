@@ -1,0 +1,73 @@
+/**
+ * A stall is a missed demand of progress. Its cause says what is missing, as data: for example,
+ * `{ kind: "notApplied", server: "s2", applied: 3, committed: 5 }`. Code decides by the kind, and
+ * only a report reads the words.
+ */
+
+/** What is missing. */
+export type Stall =
+  | { kind: "noLeader" }
+  | { kind: "leaderResigns" }
+  | { kind: "timersElapse" }
+  | { kind: "leaderIgnored"; server: string; leader: string; term: number; requests: number }
+  | { kind: "noCommit" }
+  | { kind: "lastEntryNotCommitted"; leader: string }
+  | { kind: "commitNotLearned"; server: string; leader: string }
+  | { kind: "notApplied"; server: string; applied: number; committed: number }
+  | { kind: "noAnswer" }
+  | { kind: "noReadAtLeader" }
+  | { kind: "noReadAtFollower" }
+  | { kind: "noReadAtLearner" }
+  | { kind: "readDropped"; leader: string; read: string }
+  | { kind: "noChange" }
+  | { kind: "transferWithoutElection" }
+  | { kind: "targetLoses"; target: string }
+  | { kind: "transferElectsOther"; asked: string; target: string; winner: string }
+  | { kind: "transferToLearner"; leader: string; learner: string; command: string }
+  | { kind: "endlessStorm"; deliveries: number };
+
+const NO_COMMAND = "No client has sent a command in that time";
+
+/** The end of a sentence such as "after 40 election timeouts without faults, …". */
+export function describeStall(stall: Stall): string {
+  switch (stall.kind) {
+    case "noLeader":
+      return "no server leads";
+    case "leaderResigns":
+      return "no leader lasts for an election timeout. One has stepped down before any election began";
+    case "timersElapse":
+      return "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
+    case "leaderIgnored":
+      return `${stall.server} begins an election, although ${stall.leader} leads term ${stall.term}. It has received the last ${stall.requests} AppendEntries of ${stall.leader}, and has answered none as a follower of that term`;
+    case "noCommit":
+      return "new commands are not committed";
+    case "lastEntryNotCommitted":
+      return `${stall.leader} still leads and has not committed its own last entry. ${NO_COMMAND}`;
+    case "commitNotLearned":
+      return `${stall.server} has not learned that the last entry of the leader ${stall.leader} is committed. ${NO_COMMAND}`;
+    case "notApplied":
+      return `${stall.server} has applied only ${stall.applied} of ${stall.committed} committed entries`;
+    case "noAnswer":
+      return "commands are committed, but no client learns that";
+    case "noReadAtLeader":
+      return "the leader serves no read";
+    case "noReadAtFollower":
+      return "a follower neither serves a read nor rejects it";
+    case "noReadAtLearner":
+      return "a learner neither serves a read nor rejects it";
+    case "readDropped":
+      return `${stall.leader} still leads, but has neither served nor rejected the read ${stall.read}. No client has repeated it or written since`;
+    case "noChange":
+      return "the leader completes no change of members";
+    case "transferWithoutElection":
+      return "the leader begins transfers, but none leads to an election";
+    case "targetLoses":
+      return `${stall.target} campaigned, and lost that election`;
+    case "transferElectsOther":
+      return `${stall.asked} was asked for a transfer to ${stall.target}, and ${stall.winner} was elected`;
+    case "transferToLearner":
+      return `${stall.leader} begins a transfer to the learner ${stall.learner}, which cannot be elected. Meanwhile it does not take the command ${stall.command}`;
+    case "endlessStorm":
+      return `the storm goes on. No client asks for anything, and more than ${stall.deliveries} messages have arrived`;
+  }
+}
