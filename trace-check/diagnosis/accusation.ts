@@ -1,6 +1,7 @@
 /** A failed call, and harm among calls, as findings. */
 
 import type { CallChecker, Failure } from "../search/calls/checker.ts";
+import { doubtIgnoredMessage } from "../search/calls/ignored-message.ts";
 import { doubtSender } from "../search/calls/lacking-lines.ts";
 import { listAssumptions } from "../survey/guessed-harm.ts";
 import { listReads } from "../verdict/call-rules.ts";
@@ -18,7 +19,7 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
   const unknowns =
     fault.kind === "violated"
       ? listAssumptions(fault.violation)
-      : [doubtSender(checker, failure, remedy)];
+      : [doubtSender(checker, failure, remedy), doubtIgnoredMessage(failure)];
   return {
     kind: fault.kind === "violated" ? "harm" : "rule",
     file: call.file,
