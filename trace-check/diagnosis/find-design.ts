@@ -8,6 +8,7 @@ import type { CallChecker, Failure } from "../search/calls/checker.ts";
 import type { CheckedCall } from "../search/calls/history.ts";
 import type { SpecStep } from "../search/safe-raft/faults.ts";
 import { indexOf, NOBODY, ServerView, voterSets } from "../search/safe-raft/state.ts";
+import { findContinuedDesign } from "./after-allowed.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { TOO_MANY_SERVERS } from "./replication.ts";
 
@@ -56,6 +57,9 @@ export function findDesign(checker: CallChecker, failure: Failure): DesignName |
 export function listDesigns(checker: CallChecker, failure: Failure): readonly DesignName[] {
   const { fault } = failure;
   if (fault.kind !== "notEnabled") return [];
+
+  const continued = findContinuedDesign(failure);
+  if (continued !== undefined) return [continued];
 
   const [, facts] = diagnosisOf(checker, failure);
   const { step, guard } = fault;

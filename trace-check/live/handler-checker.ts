@@ -5,6 +5,7 @@
 
 import { IS_SPEC_PROVED } from "../../src/tla/engine/unproved.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { findAllowedCause } from "../diagnosis/after-allowed.ts";
 import { findDesign } from "../diagnosis/find-design.ts";
 import type { Basis } from "../read/basis.ts";
 import type { Call } from "../read/handlers/call.ts";
@@ -222,6 +223,13 @@ export class HandlerChecker {
   get safeDesign(): string | undefined {
     const checker = this.#checker;
     return checker.failure && !this.#ready ? findDesign(checker, checker.failure) : undefined;
+  }
+
+  /** If the failure only says that the check cannot continue after an allowed step: the allowed name. */
+  get allowedCause(): string | undefined {
+    const checker = this.#checker;
+    if (checker.failure === null || this.#ready || this.#outcome?.harm) return undefined;
+    return findAllowedCause(checker, checker.failure);
   }
 
   /**

@@ -3,11 +3,14 @@ import { faultInAllowed } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 
 /** The option may be repeated, and may have rules with commas between them. @throws CommandError */
-export function allowOption(values: readonly string[] = []): readonly string[] {
+export function allowOption(
+  values: readonly string[] = [],
+  more: readonly string[] = [],
+): readonly string[] {
   const rules = [
     ...new Set(values.flatMap((value) => value.split(",").map((rule) => rule.trim()))),
   ];
-  const fault = faultInAllowed(rules);
+  const fault = faultInAllowed(rules, more);
   if (fault !== null) throw badInput(`--allow: ${fault.join(". ")}.`);
   return rules;
 }

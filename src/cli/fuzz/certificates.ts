@@ -8,6 +8,7 @@ import {
   uncertifiedText,
 } from "../../../trace-check/index.ts";
 import { type RunCertificates, whyUncertified } from "../../fuzz/targets/adapter/certified-runs.ts";
+import type { EarlyEnd } from "../../fuzz/targets/adapter/early-ends.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
@@ -17,6 +18,7 @@ export interface PassedRuns {
   readonly runs: number;
   readonly certificates: RunCertificates;
   readonly allowed: readonly AllowedRule[];
+  readonly endedEarly?: readonly EarlyEnd[] | undefined;
   readonly requiresCertificate: boolean;
 }
 

@@ -61,8 +61,8 @@ export type ExecResult = EndedRuns | { readonly error: unknown };
 
 /** What decides between PASSED and UNCERTIFIED, if no run has failed. */
 export function passedRuns({ report, requiresCertificate }: EndedRuns): PassedRuns {
-  const { runs, allowed, certificates = NONE_TRIED } = report;
-  return { runs, allowed, certificates, requiresCertificate };
+  const { runs, allowed, endedEarly, certificates = NONE_TRIED } = report;
+  return { runs, allowed, endedEarly, certificates, requiresCertificate };
 }
 
 /** The formats that are made from an outline. */
@@ -132,7 +132,17 @@ function textOf(result: ExecResult, io: CommandIo): string {
   if (saved) return reportText(io, coverageLines(report), saved.text);
   const passed = passedRuns(result);
   const notes = [...coverageLines(report), ...certificateLines(passed)];
-  return reportText(io, notes, null, passLine(passed, "nothing went wrong", io));
+  return reportText(
+    io,
+    notes,
+    null,
+    passLine(passed, `nothing went wrong${describeLeftOut(report)}`, io),
+  );
+}
+
+/** A verdict names the demands that it says nothing about. */
+function describeLeftOut({ allowedDemands }: FuzzReport): string {
+  return allowedDemands ? ` (not demanded: ${allowedDemands.join(", ")})` : "";
 }
 
 function pageOf(result: ExecResult, io: CommandIo): string {
@@ -182,7 +192,7 @@ function outlineOf(result: ExecResult): Outline {
           verdict: `FAILED: ${counterexample.property}, in ${runs}`,
           failures: [failureOf(counterexample, saved)],
         }
-      : passOutline(passed, runs);
+      : passOutline(passed, runs + describeLeftOut(report));
   const notes = [...coverageLines(report), ...(counterexample ? [] : certificateLines(passed))];
   return fuzzOutline(outcome, counterexample === undefined ? runs : null, notes, report.allowed);
 }

@@ -8,6 +8,7 @@ import { MAX_SERVERS } from "../../fuzz/moves/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
 import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/campaign.ts";
 import { HARM_MOVES } from "../../fuzz/targets/adapter/harm.ts";
+import { PROGRESS_PROPERTIES } from "../../fuzz/targets/adapter/progress.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";
@@ -74,7 +75,7 @@ export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
-    "count where RULE is false, or a named design is used, and go on; the proof then does not cover the verdict",
+    "accept a broken rule, a named design or a missed demand of progress, and go on; the proof covers no run with a false rule",
   "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries every tenth
     run, within a tenth of the time`,
   "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
@@ -91,7 +92,7 @@ export const FUZZ_OPTIONS = {
 
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
-  const rules = { forget: RULE_NAMES, allow: allowableNames() };
+  const rules = { forget: RULE_NAMES, allow: [...allowableNames(), ...PROGRESS_PROPERTIES] };
   const scenarios = [...SCENARIO_NAMES, "none"];
   return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS, scenarios } };
 }
@@ -175,7 +176,7 @@ export function parseOptions(args: readonly string[]) {
       (values.replay === undefined ? HARM_MOVES : 0),
     keepsGoing: values["keep-going"],
     isStrict: values.strict,
-    allow: allowOption(values.allow),
+    allow: allowOption(values.allow, values.exec === undefined ? [] : PROGRESS_PROPERTIES),
     requiresCertificate: values["require-certificate"],
     opens: values.open,
     ...reportOptions(values, EXEC_FORMATS),

@@ -20,8 +20,6 @@ export interface Plan {
   readonly keepsGoing?: {
     /** The failures that this run goes past. */
     readonly skips: readonly string[];
-    /** For a run with only one phase without faults: whether a minority is down in it. */
-    readonly short?: { readonly hasDown: boolean } | undefined;
     /** Whether an earlier run has failed. */
     readonly hasFailed: boolean;
   };

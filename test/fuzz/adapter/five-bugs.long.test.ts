@@ -8,7 +8,7 @@ import { type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { Random, scatter } from "../../../src/support/random.ts";
 import { MAIN, runProgram } from "../../cli/program.ts";
 import { isSoak, listSeeds, SEED_OFFSET } from "../../sample.ts";
-import { buildAdapter } from "./five-bugs.setup.ts";
+import { buildAdapter } from "./as-program.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "lockstep-five-bugs-"));

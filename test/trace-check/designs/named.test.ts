@@ -132,7 +132,8 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
     "commitFromPreVote",
     "IsCommitted",
     (isSafe) => {
-      const named = isSafe && { commit: 1, commitTerm: 1 };
+      // The twin lacks the entry that is named.
+      const named = isSafe ? { commit: 1, commitTerm: 1 } : { commit: 2, commitTerm: 2 };
       const preVote = { type: "PreVote", from: "n1", to: "n3", term: 3, ...named };
       const run = committedLater()
         .replicate("n2", "n1")
@@ -200,6 +201,35 @@ test("the design of a sole voter hides nothing among three voters, but the rule'
   for (const name of ["LeaderVotedForItself", "LeaderVotedForItself@election"])
     expect(verdictOf(await checkTraces({ lines }, { allow: [name] }))).toBe("passes");
   await expect(explain(run, ["VoteIsFree@vote"])).rejects.toThrow("one of RequestVoteRequest");
+});
+
+test("an allowed sole voter may lead its lost term again", async () => {
+  const run = alone().propose("n1", "a").restart("n1", { currentTerm: 0, votedFor: null, log: [] });
+  const { lines } = run.elect("n1", 1).propose("n1", "b").commit("n1");
+  expect(verdictOf(await checkTraces({ lines }, { allow: ["soleVoterInMemory"] }))).toBe("passes");
+});
+
+test.each(CASES.filter(([, rule]) => rule === "IsCommitted"))(
+  "after %s, the server may use that commit, and no later one",
+  async (name, _, write) => {
+    const { lines } = write(true).call("n3", {}, { applied: ["a"] });
+    expect(verdictOf(await checkTraces({ lines }, { allow: [name] }))).toBe("passes");
+    expect((await explain(write(true).call("n3", { commitIndex: 2 }), [name])).property).toBe(
+      "IsCommitted",
+    );
+  },
+);
+
+test("a candidate without its own vote may send its request late, and a follower may not", async () => {
+  const ask = { type: "RequestVote", to: "n2", term: 1, lastLogIndex: 0, lastLogTerm: 0 };
+  const write = (role: string) =>
+    new Script()
+      .call("n1", {})
+      .call("n1", { currentTerm: 1, role })
+      .call("n1", { currentTerm: 2 })
+      .call("n1", {}, { sent: [ask] });
+  expect((await checkTraces({ lines: write("Candidate").lines })).certifiedTraces).toBe(1);
+  expect((await explain(write("Follower"))).line).toBe(5);
 });
 
 test("beside harm, a report does not advise --allow", async () => {

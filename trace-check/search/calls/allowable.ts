@@ -45,9 +45,16 @@ export function isAllowable(name: string): boolean {
   );
 }
 
-/** What is wrong with a list of rules to allow, and what to do; null if nothing is. */
-export function faultInAllowed(rules: readonly string[]): readonly [string, string] | null {
-  const rule = rules.find((each) => !isAllowable(each));
+/**
+ * What is wrong with a list of rules to allow, and what to do; null if nothing is.
+ *
+ * @param more the other names that the command takes
+ */
+export function faultInAllowed(
+  rules: readonly string[],
+  more: readonly string[] = [],
+): readonly [string, string] | null {
+  const rule = rules.find((each) => !isAllowable(each) && !more.includes(each));
   if (rule === undefined) return null;
   if (rule === "applied" || Object.hasOwn(OUTCOME_PROPERTIES, rule)) {
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
@@ -56,13 +63,16 @@ export function faultInAllowed(rules: readonly string[]): readonly [string, stri
   const remedy = `${rule}`.includes("@")
     ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`
     : "Use the name of a rule that a report calls false, or of a design that it advises";
-  return [`${JSON.stringify(rule)} is not a rule${suggestion(rule, allowableNames())}`, remedy];
+  return [
+    `${JSON.stringify(rule)} is not a rule${suggestion(rule, [...allowableNames(), ...more])}`,
+    remedy,
+  ];
 }
 
 /** For the option `allow` of a library function. @throws TypeError */
-export function requireAllowable(rules: readonly string[]): void {
+export function requireAllowable(rules: readonly string[], more: readonly string[] = []): void {
   const fault = Array.isArray(rules)
-    ? faultInAllowed(rules)
+    ? faultInAllowed(rules, more)
     : ["it is not a list", "Give a list of rules"];
   if (fault !== null) throw new TypeError(`allow: ${fault.join(". ")}.`);
 }

@@ -18,13 +18,13 @@ export interface AllowedRule {
 const RECEIVES = "Receives";
 
 /**
- * By guard, the rules that are the only reason why it can be false. To allow one allows the guard.
+ * By guard, the names that are the only reason why it can be false. To allow one allows the guard.
  */
 const CAUSES: Readonly<Record<string, readonly string[]>> = {
   MayElect: ["IsMajority"],
   MayCommit: ["IsMajority"],
   // The mapping takes a second campaign only in a term that the server has lost.
-  CampaignsOnce: ["RecoveredCurrentTerm", "TermGrows"],
+  CampaignsOnce: ["RecoveredCurrentTerm", "TermGrows", "soleVoterInMemory"],
 };
 
 /** The names of the rules that guard the steps of a compiled module. */
@@ -43,6 +43,8 @@ export class Allowed {
    * would name, that rule in this handler, or a safe design that the step fits.
    */
   listOtherNames: (fault: NotEnabled) => Iterable<string> = () => [];
+  /** The first allowed rule that was false in the last line that has ended. */
+  inLastLine: string | undefined;
   readonly #rules: Map<string, AllowedRule>;
   readonly #inCurrentLine = new Set<string>();
 
@@ -61,6 +63,15 @@ export class Allowed {
 
   has(rule: string): boolean {
     return this.#rules.has(rule);
+  }
+
+  isUsedInLine(rule: string): boolean {
+    return this.#inCurrentLine.has(rule);
+  }
+
+  /** Whether this name has allowed a step, in the line that is being checked or before it. */
+  wasUsed(rule: string): boolean {
+    return this.isUsedInLine(rule) || (this.#rules.get(rule)?.count ?? 0) > 0;
   }
 
   /**
@@ -82,7 +93,7 @@ export class Allowed {
       } catch (error) {
         // After a false guard, the evaluation may fail. For example, it may read past the end of a
         // log.
-        throw last === undefined ? error : new LineFails(last);
+        throw last === undefined ? error : new LineFails({ ...last, hasNoResult: true });
       }
       if (attempt.result !== null) return { after: attempt.result, waived };
       const guards = attempt.failed
@@ -99,7 +110,9 @@ export class Allowed {
 
   /** Counts the rules that were false in a line. */
   endLine({ file, line, server }: FileLocation & { readonly server: string }): void {
+    this.inLastLine = undefined;
     if (this.#inCurrentLine.size === 0) return;
+    [this.inLastLine] = this.#inCurrentLine;
     for (const rule of this.#inCurrentLine) {
       const { count, first } = this.#rules.get(rule) as AllowedRule;
       this.#rules.set(rule, { rule, count: count + 1, first: first ?? { file, line, server } });

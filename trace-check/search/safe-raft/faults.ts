@@ -24,6 +24,8 @@ export interface NotEnabled {
   readonly guard: Conjunct;
   /** The rules before that guard that are false too, and allowed. */
   readonly waived?: readonly string[] | undefined;
+  /** Whether that guard is allowed too, but the step cannot be evaluated without it. */
+  readonly hasNoResult?: boolean;
 }
 
 /** The line has a different value than the steps produced. */

@@ -97,7 +97,8 @@ export function campaignAgain(server: Server): void {
  */
 export function lead(server: Server): void {
   if (server.role === "Leader") return;
-  if (server.hasLed) {
+  // Only the allowed loss of a term makes its leader a candidate of it again. That is a new election.
+  if (server.hasLed && server.role !== "Candidate") {
     server.take("Resume");
     pastOf(server).asLeader = undefined;
     server.cluster.notes.add("LeaderResumes");

@@ -11,11 +11,13 @@ import type { SimulationParameters } from "../../moves/parameters.ts";
 import { MovePlanner, type MoveTarget } from "../../moves/planner.ts";
 import type { Schedule } from "../../moves/schedule.ts";
 import { explain } from "../../moves/shrink/explain.ts";
+import { listAllowedDemands } from "./allowing.ts";
 import { readAnswer } from "./answer.ts";
 import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs.ts";
 import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { SEARCH_DEMANDS } from "./demands.ts";
+import { addEarlyEnd, describeEarlyEnds, describeMostEnded, type EarlyEnd } from "./early-ends.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import { readOffers } from "./offers.ts";
@@ -37,6 +39,7 @@ import {
   type RunnerOptions,
   type RunSummary,
 } from "./runner.ts";
+import { listRules } from "./skips.ts";
 import type { Subject } from "./world.ts";
 
 /** Many Rafts do not support one or two servers, so those must be asked for. */
@@ -76,6 +79,10 @@ export interface FuzzReport {
   readonly reach?: Reach;
   /** The allowed rules, and how often each was false. File names contain the seed of the run. */
   readonly allowed: readonly AllowedRule[];
+  /** The demands of progress that were allowed, if there are any. */
+  readonly allowedDemands?: readonly string[];
+  /** The runs that could not be checked beyond an allowed failure, if there are any. */
+  readonly endedEarly?: readonly EarlyEnd[];
   /** False if an allowed rule was false. */
   readonly coveredByProof: boolean;
   /** How many runs were certified. */
@@ -124,7 +131,7 @@ export async function runAdapterCampaign(
 export interface AdapterTarget extends MoveTarget<RunSummary, Counterexample> {
   /** Certifies some runs, unless one has failed. */
   finish(): Promise<null>;
-  /** @throws OpenQuestion in place of a pass, if an offer has never worked */
+  /** @throws OpenQuestion in place of a pass, if an offer has never worked, or most runs have ended early */
   reportOf(failures: readonly Counterexample[]): FuzzReport;
 }
 
@@ -135,13 +142,13 @@ export function adapterTarget(
   options: RunnerOptions,
   deadline?: Deadline,
 ): AdapterTarget {
-  const totals = noTotals();
+  const totals = noTotals(subject);
   const notes = new Map<string, string>();
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
   let requests: RequestCounts = {};
   let hasFailed = false;
-  const waiting = new WaitingTraces(options.certifies, subject.allow);
+  const waiting = new WaitingTraces(options.certifies, listRules(subject.allow));
   const planner = new MovePlanner((seed) => emptySchedule(parametersOf(seed), seed));
   const finish = async () => {
     if (!hasFailed) await waiting.certify(deadline);
@@ -164,7 +171,9 @@ export function adapterTarget(
 
       hasFailed ||= run.hasFailed;
       const isSample = isSampled(options.certifies, plan.seed - options.repeatedSeed);
-      if (isSample && !hasFailed && run.trace !== null) waiting.add(plan.seed, run.trace);
+      const isWhole = run.endedBy === undefined;
+      if (isSample && isWhole && !hasFailed && run.trace !== null)
+        waiting.add(plan.seed, run.trace);
       if (waiting.isFull) await finish();
       return run.counterexample;
     },
@@ -175,6 +184,14 @@ export function adapterTarget(
 
       const neverDone = listNeverDone(subject.demands.workingOffers ? requests : {});
       const mayAsk = failures.length === 0 && totals.runs >= RUNS_FOR_A_QUESTION;
+      if (mayAsk && describeMostEnded(totals) !== null) {
+        const lines = [
+          "The search has no verdict, because most runs ended early.",
+          ...describeEarlyEnds(totals),
+          "Nothing else went wrong. Correct that failure, or leave out the offer or the size of cluster that it needs.",
+        ];
+        throw new OpenQuestion(lines.join("\n"));
+      }
       if (mayAsk && neverDone.questions.length > 0) {
         const lines = [
           `The search has no verdict. ${neverDone.questions.join("\n")}`,
@@ -190,7 +207,12 @@ export function adapterTarget(
         ...totals,
         features: planner.corpus.features,
         requests,
-        notes: [...notes.values(), ...neverDone.questions, ...neverDone.notes],
+        notes: [
+          ...notes.values(),
+          ...neverDone.questions,
+          ...neverDone.notes,
+          ...describeAllowed(totals),
+        ],
         reach: reach.result(),
         ...(options.certifies && { certificates: waiting.certificates }),
         failures,
@@ -240,7 +262,7 @@ async function replayOnce(
   // Only a broken rule of the specification has a first wrong step, and can lead to harm.
   const goesOn = first?.firstWrongStep && !subject.demands.paperDesign;
   const harmed = goesOn ? await replayToHarm(talking, schedule) : null;
-  const totals = noTotals();
+  const totals = noTotals(subject);
   addRun(totals, countsOf(harmed ?? world), world.seed);
   if (first !== null) {
     let counterexample = harmed === null ? first : await counterexampleOf(harmed);
@@ -259,13 +281,35 @@ async function replayOnce(
   notes.push(...world.progressNotes.map(({ text }) => text));
   if (world.progressExcuse !== null)
     notes.push(`Progress was not demanded: ${world.progressExcuse}.`);
-  const tried = certifies && { certificates: await certifyWorld(world, world.seed, subject) };
+  notes.push(...describeAllowed(totals));
+  const tried = certifies &&
+    world.endedBy === undefined && { certificates: await certifyWorld(world, world.seed, subject) };
   return { verdict: "holds", ...totals, notes, ...tried, failures: [] };
 }
 
-function noTotals() {
+function noTotals({ allow }: Subject) {
   const proof = { allowed: [] as readonly AllowedRule[], coveredByProof: IS_SPEC_PROVED };
-  return { runs: 0, events: 0, commands: 0, snapshots: 0, faults: noFaults(), ...proof };
+  const allowedDemands = listAllowedDemands(allow);
+  const accepted: { allowedDemands?: readonly string[]; endedEarly?: readonly EarlyEnd[] } =
+    allowedDemands.length > 0 ? { allowedDemands } : {};
+  return {
+    runs: 0,
+    events: 0,
+    commands: 0,
+    snapshots: 0,
+    faults: noFaults(),
+    ...proof,
+    ...accepted,
+  };
+}
+
+/** What the allowed names have kept from being checked. */
+function describeAllowed(totals: ReturnType<typeof noTotals>): readonly string[] {
+  const { allowedDemands = [] } = totals;
+  return [
+    ...allowedDemands.map((name) => `${name} is allowed, so it was not demanded.`),
+    ...describeEarlyEnds(totals),
+  ];
 }
 
 function addRun(totals: ReturnType<typeof noTotals>, run: RunCounts, seed: number): void {
@@ -275,6 +319,8 @@ function addRun(totals: ReturnType<typeof noTotals>, run: RunCounts, seed: numbe
   });
   totals.allowed = joinAllowed(totals.allowed, run.allowed.map(inRun));
   totals.coveredByProof = IS_SPEC_PROVED && isCoveredByProof(totals.allowed);
+  if (run.endedBy !== undefined)
+    totals.endedEarly = addEarlyEnd(totals.endedEarly ?? [], run.endedBy, seed);
   totals.runs++;
   totals.events += run.events;
   totals.commands += run.commands;

@@ -12,6 +12,7 @@ import {
 import { byNumber, counted } from "../../../support/counted.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../tla/engine/unproved.ts";
 import type { Deadline } from "../../engine/deadline.ts";
+import { describeMostEnded, type EarlyEnd } from "./early-ends.ts";
 
 /** How many of the passing runs were given to the kernel, and what it has answered. */
 export interface RunCertificates {
@@ -55,12 +56,17 @@ export function joinCertificates(one: RunCertificates, other: RunCertificates): 
 export function whyUncertified({
   certificates,
   allowed,
+  ...counts
 }: {
+  readonly runs: number;
+  readonly endedEarly?: readonly EarlyEnd[] | undefined;
   readonly certificates: RunCertificates;
   readonly allowed: readonly AllowedRule[];
 }): string | null {
   const { tried, certified } = certificates;
   if (!IS_SPEC_PROVED) return SPEC_IS_UNPROVED;
+  const mostEnded = describeMostEnded(counts);
+  if (mostEnded !== null) return mostEnded;
   if (!isCoveredByProof(allowed)) return "an allowed rule was false";
   if (tried === 0) return "no run was certified";
   const left = tried - certified;

@@ -80,6 +80,11 @@ export class RunTrace {
     return this.#checker?.safeDesign;
   }
 
+  /** If the check cannot continue after an allowed step: the name that allows it. */
+  get allowedCause(): string | undefined {
+    return this.#harmChecker ? undefined : this.#checker?.allowedCause;
+  }
+
   add(line: object): Violation | null {
     this.lines.push(line);
     asAdapterError(() => this.#checker?.read(line));
@@ -106,7 +111,17 @@ export class RunTrace {
 
   /** How often each allowed rule was false. */
   get allowed(): readonly AllowedRule[] {
-    return this.#checker?.allowed ?? [];
+    const all = this.#checker?.allowed ?? [];
+    const cause = this.allowedCause;
+    if (cause === undefined) return all;
+
+    // The checker counts only steps that it could try.
+    const line = this.#checker?.failure?.line ?? this.lines.length;
+    const { server } = this.lines[line - 1] as { server: string };
+    const first = { file: TRACE_NAME, line, server };
+    return all.map((each) =>
+      each.rule === cause && each.count === 0 ? { ...each, count: 1, first } : each,
+    );
   }
 
   /**

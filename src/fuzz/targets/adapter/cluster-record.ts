@@ -52,6 +52,8 @@ export class ClusterRecord {
   readonly records: MoveRecord[] = [];
   readonly extraChecker: ExtraChecker | undefined;
   violation: AdvisedViolation | null = null;
+  /** After `finish`: the allowed name that has ended the run early. The run has not failed then. */
+  endedBy: string | undefined;
   /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
   hasDisk = false;
   /** What the seed has chosen, as the adapter's first answer with `settings` has it. */
@@ -82,8 +84,8 @@ export class ClusterRecord {
     this.#observer = new SituationObserver(this.hosts, this.members);
     this.messages = new SentMessages(parameters.servers);
     this.timerReset = servers.map(() => false);
-    this.skips = new Skips(skips);
-    const waived = [...new Set([...allow, ...listRules(skips)])];
+    this.skips = new Skips(skips, allow);
+    const waived = [...new Set([...listRules(allow), ...listRules(skips)])];
     const header = {
       servers,
       ...(parameters.firstVoters > 0 && { voters, goesByApplied: offers.members === "apply" }),
@@ -117,7 +119,18 @@ export class ClusterRecord {
       const position = records.findIndex(({ lines }) => lines?.some((each) => each.line === line));
       if (position >= 0) records.length = position + 1;
     }
-    this.violation = wrongMove ?? this.violation ?? trace.finish();
+    this.violation = wrongMove ?? this.violation;
+
+    // The lines before an allowed stall still get their last verdicts.
+    if (this.violation?.cause) this.#endIfAllowed(this.violation.property);
+    this.violation ??= trace.finish();
+    if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
+  }
+
+  #endIfAllowed(name: string | undefined): void {
+    if (name === undefined || !this.skips.isAllowed(name)) return;
+    this.endedBy = name;
+    this.violation = null;
   }
 
   /** Records a move, before the adapter is asked. */

@@ -1,6 +1,6 @@
 /**
  * A frequent failure ends most runs early, and so hides the others. Later runs go past it, or leave
- * out a kind of fault that it needs.
+ * out a kind of fault that it needs. A rare failure changes no run.
  */
 
 import { isAllowable } from "../../../../trace-check/index.ts";
@@ -20,13 +20,6 @@ const TOLERATED_SHARE = 0.08;
 const LEAVE_OUT_RATE = 300;
 /** Before so many runs, little is known of what a failure needs. */
 const RUNS_BEFORE_LEAVING_OUT = 40;
-
-/**
- * In thousandths: the runs after a failure that end with their first phase without faults, and those
- * of them with servers down. A whole run costs several times as much, and its failure is longer.
- */
-const SHORT_RATE = 800;
-const DOWN_RATE = 300;
 
 /** The parameters of a run without one kind of move. */
 const WITHOUT: Partial<Record<Move["type"], Partial<SimulationParameters>>> = {
@@ -87,15 +80,13 @@ export class Detours {
     }
 
     const hasFailed = this.#obstacles.size > 0;
-    const isShort = hasFailed && plan.newMoves > 0 && random.happens(SHORT_RATE);
-    const short = isShort ? { hasDown: random.happens(DOWN_RATE) } : undefined;
 
     // The corpus folder knows its schedules by their identity.
     const start = parameters === plan.start.parameters ? plan.start : { ...plan.start, parameters };
     return {
       ...plan,
       start,
-      keepsGoing: { skips: [...skips], hasFailed, short },
+      keepsGoing: { skips: [...skips], hasFailed },
     };
   }
 }

@@ -10,6 +10,7 @@ import { describeTotal, formatTable, summarize } from "../../engine/table.ts";
 import { MAX_SERVERS } from "../../moves/cluster.ts";
 import { formatCompactly, parseSchedule } from "../../moves/schedule-file.ts";
 import { explain } from "../../moves/shrink/explain.ts";
+import { adviseAllowing } from "./allowing.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
@@ -26,6 +27,7 @@ import { adaptFunction } from "./function-adapter.ts";
 import { HARM_MOVES } from "./harm.ts";
 import { groupFailures, SkippingTarget } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
+import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
 import { gapLines } from "./reach.ts";
 import { adapterParameters } from "./run.ts";
@@ -45,7 +47,7 @@ export interface FuzzRaftOptions {
   readonly servers?: readonly number[];
   /** Whether a safe difference from the paper fails too. */
   readonly strict?: boolean;
-  /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
+  /** Rules, safe designs and demands of progress whose failures are accepted. If a rule is false, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
   /** How many moves the search for harm may make after a broken rule. By default 100,000, and none with `replay`. */
   readonly harmMoves?: number;
@@ -197,14 +199,25 @@ function describeFailures(
 ): string {
   const { failures, causes, runs, notes, reach } = report;
   const gaps = reach === undefined ? [] : gapLines(reach);
+  const allowing = adviseAllowing(
+    failures,
+    (names) => `the option allow: ${JSON.stringify([...(options.allow ?? []), ...names])}`,
+  );
   if (causes !== undefined)
-    return [describeTotal(causes, runs), ...gaps, ...notes, "", formatTable(causes)].join("\n");
+    return [
+      describeTotal(causes, runs),
+      ...gaps,
+      ...notes,
+      ...allowing,
+      "",
+      formatTable(causes),
+    ].join("\n");
 
   const lines = failures.map(counterexampleText);
   if (deadline.wasReached) lines.push("The time ran out. This is the best counterexample so far.");
-  if (options.replay !== undefined) return [...lines, ...notes].join("\n");
+  if (options.replay !== undefined) return [...lines, ...notes, ...allowing].join("\n");
   const advice = "One failure may hide others. To look for them, add the option keepGoing: true.";
-  return [...lines, ...gaps, advice, describeRepeat(options, runs)].join("\n");
+  return [...lines, ...gaps, ...allowing, advice, describeRepeat(options, runs)].join("\n");
 }
 
 function describeRepeat(options: FuzzRaftOptions, runs: number): string {
@@ -235,7 +248,7 @@ function checkOptions(options: FuzzRaftOptions): void {
   checkRange("timeLimit", [timeLimit], 1, 2 ** 31 - 1);
 
   const { allow = [], signal, onFailure, keepGoing, replay } = options;
-  requireAllowable(allow);
+  requireAllowable(allow, PROGRESS_PROPERTIES);
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
     throw new TypeError("signal: expected an AbortSignal.");
   if (onFailure !== undefined && typeof onFailure !== "function")

@@ -237,7 +237,14 @@ export class Phase {
   failLate(property: string, problem: Stall): void {
     const { world, run } = this;
     this.#hasMissedSkipped ||= this.#isSkipped(property, problem);
-    if (this.#hasMissedSkipped) return;
+    if (this.#hasMissedSkipped) {
+      if (world.skips.isAllowed(property))
+        world.noteProgress(
+          property,
+          `${property} was missed, and is allowed. The later demands of that phase were left out`,
+        );
+      return;
+    }
     // The first configuration has index 0. Without a change, a failed election has no excuse.
     const hasChanged = world.members.committed.index > 0;
     if (

@@ -9,11 +9,11 @@ import { OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { differenceOnRepeat, shortfallOf } from "./determinism.ts";
 import { identifyCause } from "./failure-cause.ts";
-import { PROGRESS_LIMITS } from "./progress.ts";
 import { AdapterError } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import type { RequestCounts } from "./request-counts.ts";
 import { runPlan } from "./run.ts";
+import { listRules } from "./skips.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 /** The numbers of a report. */
@@ -22,6 +22,8 @@ export interface RunCounts {
   readonly commands: number;
   readonly snapshots: number;
   readonly allowed: readonly AllowedRule[];
+  /** The allowed name that has ended the run early. */
+  readonly endedBy?: string | undefined;
 }
 
 /** One run. It can be sent to another process. */
@@ -157,12 +159,7 @@ async function summarize(
 ): Promise<RunSummary> {
   const { keepsGoing } = plan;
   const subject = { ...raft, skips: keepsGoing?.skips };
-  const short = keepsGoing?.short && {
-    ...keepsGoing.short,
-    mayWriteSlowly: true,
-    limits: PROGRESS_LIMITS,
-  };
-  const { world, ...run } = await runPlan(subject, plan, short);
+  const { world, ...run } = await runPlan(subject, plan);
   const { situations, hasDisk, progressExcuse, trace } = world;
   // Replays and shrinking need a deterministic adapter. Only one run of a search tests that.
   if (!run.hasFailed && plan.seed === repeatedSeed) {
@@ -175,14 +172,14 @@ async function summarize(
   if (shortfall !== null && failedOnMissingWork(world)) throw new AdapterError(shortfall);
   // After any failure, the search cannot pass.
   const mayPass = !run.hasFailed && !keepsGoing?.hasFailed;
+  const hasCause = run.hasFailed && keepsGoing !== undefined;
   const needsConfirming = run.hasFailed && subject.checksLate === true && !keepsGoing?.hasFailed;
   return {
     ...run,
-    ...(keepsGoing &&
-      run.hasFailed && {
-        cause: await identifyCause(subject, world),
-        reached: cutBefore(scheduleOf(world).moves.length, run),
-      }),
+    ...(hasCause && { cause: await identifyCause(subject, world) }),
+    ...((hasCause || world.endedBy !== undefined) && {
+      reached: cutBefore(scheduleOf(world).moves.length, run),
+    }),
     ...countsOf(world),
     situations,
     hasDisk,
@@ -213,7 +210,10 @@ export function certifyWorld(
   seed: number,
   { allow }: Subject,
 ): Promise<RunCertificates> {
-  return certifyRun({ file: `seed-${seed}.ndjson`, content: Buffer.from(trace.text()) }, allow);
+  return certifyRun(
+    { file: `seed-${seed}.ndjson`, content: Buffer.from(trace.text()) },
+    listRules(allow),
+  );
 }
 
 /** An adapter that has ended too much work may throw when it is asked for the rest. Its Raft has not. */
@@ -223,12 +223,13 @@ function failedOnMissingWork({ violation, records }: AdapterWorld): boolean {
 }
 
 /** The numbers that one run adds to a report. */
-export function countsOf({ records, hosts, trace, skips }: AdapterWorld): RunCounts {
+export function countsOf({ records, hosts, trace, skips, endedBy }: AdapterWorld): RunCounts {
   // With late verdicts, a server may have gone on after the last move that counts.
   const states = hosts.map(
     (host) => records.findLast((each) => each.host === host && each.state)?.state,
   );
   return {
+    endedBy,
     allowed: trace.allowed.filter(({ rule }) => !skips.has(rule)),
     events: records.filter(({ move }) => move !== null).length,
     commands: Math.max(0, ...states.map((state) => state?.commitIndex ?? 0)),

@@ -7,6 +7,8 @@
  * - A property of progress on which no other relies is not demanded.
  * - If a failed write is ignored, no write fails.
  *
+ * Each run also skips the demands of progress that the user allows, except `BASIC_DEMANDS`.
+ *
  * A saved schedule may also name a whole rule, or the message of an exception from any place.
  */
 import { type AllowedRule, isAllowable } from "../../../../trace-check/index.ts";
@@ -17,6 +19,9 @@ const MAX_EXCEPTIONS = 20;
 
 /** The cause of a restart that loses something only after a fault of the storage. */
 export const IGNORES_FAILED_WRITE = "a failed write is ignored";
+
+/** Nothing can be checked without these. If one is allowed and missed, its run ends early. */
+const BASIC_DEMANDS = ["LeaderIsElected", "CommandsCommit"];
 
 /** The name by which a run skips one kind of stall. */
 export function nameStallCase(property: string, stall: string): string {
@@ -36,15 +41,23 @@ export function listRules(names: readonly string[] = []): readonly string[] {
 /** What one run may skip, and what it has skipped. */
 export class Skips {
   readonly #names: readonly string[];
+  readonly #allow: readonly string[];
   readonly #exceptions: string[] = [];
   readonly #demands = new Set<string>();
 
-  constructor(names: readonly string[] = []) {
+  /** @param allow the user's names. No schedule stores them */
+  constructor(names: readonly string[] = [], allow: readonly string[] = []) {
     this.#names = names;
+    this.#allow = allow;
   }
 
   has(name: string): boolean {
-    return this.#names.includes(name);
+    if (this.#names.includes(name)) return true;
+    return this.isAllowed(name) && !isAllowable(name) && !BASIC_DEMANDS.includes(name);
+  }
+
+  isAllowed(name: string): boolean {
+    return this.#allow.includes(name);
   }
 
   /** Whether some kind of stall of this property is skipped. */

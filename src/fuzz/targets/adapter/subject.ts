@@ -21,7 +21,7 @@ export interface Subject {
   readonly demands: Demands;
   /** Without it, each message arrives as it was sent. */
   readonly senders?: Senders | undefined;
-  /** Rules that may be false. They go into the header of each trace. */
+  /** Rules that may be false, and demands that may be missed. The rules go into the header of each trace. */
   readonly allow?: readonly string[] | undefined;
   /** The known failures that a run goes past. See `skips.ts`. */
   readonly skips?: readonly string[] | undefined;

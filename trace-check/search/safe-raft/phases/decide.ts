@@ -26,7 +26,7 @@ export function decide(
   ownEntries: readonly LoggedEntry[],
 ): void {
   vote(server, call, request);
-  if (asksForVotes(server, call)) campaign(server);
+  if (asksForVotes(server, call) || campaignsWithoutVote(server, call)) campaign(server);
   if (asksWithPresentLog(server, call)) campaignAgain(server);
   if (leads(server, call, ownEntries)) lead(server);
   claimVotes(server, call.state);
@@ -48,6 +48,13 @@ function vote(server: Server, call: Call, request: Message | null): void {
 
 function asksForVotes(server: Server, { sent }: Call): boolean {
   return sent.some(({ type, term }) => type === "RequestVoteRequest" && term === server.term);
+}
+
+/** Its timer begins a new term, and it records no vote. Its requests may leave much later, after a write. */
+function campaignsWithoutVote({ term, lastLogged }: Server, call: Call): boolean {
+  const { state, received, otherReceived, isRestart } = call;
+  if (state.role !== "Candidate" || state.votedFor !== null) return false;
+  return !received && !otherReceived && !isRestart && term > (lastLogged.currentTerm ?? term);
 }
 
 /** Whether it asks for votes, and not with a log that it had only when its election began. */
