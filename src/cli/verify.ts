@@ -1,5 +1,6 @@
 /** `lockstep verify`: gives traces and their certificates to the kernel, and then to the rules. */
 
+import { readFileSync } from "node:fs";
 import {
   describeAssumed,
   listTraces,
@@ -46,7 +47,7 @@ nobody, or the trace breaks a rule; 2 a file is missing or damaged; 3 the machin
 `;
 
 const RENEWED =
-  "the certificate lacked steps of the missing lines, and a search has found them. To store those, run check --certificate again";
+  "the certificate assumed more than the lines allow, and a search has found other steps. To store those, run check --certificate again";
 
 const BREAKS_RULE =
   "the kernel accepts the certificate, but the logged lines break this rule. For the whole report, run lockstep check on the same traces";
@@ -68,9 +69,18 @@ export const verifyCommand: Command = {
     const { sources, malformed } = await listTraces(paths.slice(0, -1));
     if (malformed[0] !== undefined) throw badInput(printable(malformed[0].message));
     const tlc = engine === "tlc" ? engineNamed("tlc", 1, io) : undefined;
-    const traces = await verifyFiles(sources, { file: certificate }, tlc, {
-      lateStart: values["late-start"],
-    }).catch((error) => {
+    // The path of the copy would mean nothing to the reader.
+    const copy = paths.find((path) => !positionals.includes(path));
+    const nameInput = ({ file }: { readonly file: string }) =>
+      file === copy ? { file: "stdin", content: readFileSync(file) } : { file };
+    const traces = await verifyFiles(
+      sources.map(nameInput),
+      nameInput({ file: certificate }),
+      tlc,
+      {
+        lateStart: values["late-start"],
+      },
+    ).catch((error) => {
       throw error instanceof TraceFormatError ? badInput(printable(error.message)) : error;
     });
     const certified = traces.length > 0 && traces.every(({ isCertified }) => isCertified);

@@ -11,7 +11,11 @@ const STEPS = join(ROOT, "spec", "examples", "election.ndjson");
 test.each([
   ['cat "$3" | lockstep replay -', 0, /PASSED.* 1 trace/],
   ['cat "$2" | lockstep explore - --out a.html && grep -q stdin a.html', 0, /a\.html/],
-  ['lockstep check "$2" --certificate c >out; cat "$2" | lockstep verify - c', 0, /steps of Safe/],
+  [
+    'lockstep check "$2" --certificate c >out; cat "$2" | lockstep verify - c',
+    0,
+    / stdin: 19 steps/,
+  ],
   ["lockstep lab new python a >out; lockstep lab test a --report junit", 1, /^<\?xml.*>\n$/s],
   ["lockstep adapter python --out -", 0, /^"""/],
   ["lockstep replay a.schedule.json", 2, /lockstep fuzz --replay a\.schedule\.json/],

@@ -12,6 +12,7 @@ import type { Host } from "./host.ts";
 import { isSame, list, NONE } from "./json.ts";
 import { LateSends } from "./late-sends.ts";
 import type { Lines, Place } from "./lines.ts";
+import { OldAcks } from "./old-acks.ts";
 import { isReachable } from "./reachable.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
@@ -27,6 +28,7 @@ export const NO_WITNESS = {
 export class Assumptions {
   /** Whether the certificate has a past from before the first line. */
   readonly hasPast: boolean;
+  readonly oldAcks: OldAcks;
   readonly #firstTerm: number;
   readonly #isReachable: boolean;
   readonly #lines: Lines;
@@ -57,6 +59,7 @@ export class Assumptions {
     const { voters, firstTerm } = start;
     const { header } = lines;
     this.hasPast = voters !== undefined;
+    this.oldAcks = new OldAcks(context);
     this.#firstTerm = firstTerm;
     this.#voters = voters ?? header.voters;
     this.#isReachable = !this.hasPast || isReachable(start, header, context.spec);
@@ -155,11 +158,25 @@ export class Assumptions {
     Object.assign(this.#lines.place, this.#overfull ?? this.#overdue);
     need(this.#overfull === undefined, NO_WITNESS.gap);
     need(this.#overdue === undefined, NO_WITNESS.term);
-    if (this.#start === undefined && this.#lostLines === 0) return undefined;
+    return this.#describe();
+  }
+
+  #describe(): Assumed | undefined {
+    const { numbering, hasMinusOne } = this.#context.reader;
+    const countsFromZero = numbering.positions === 1 && !hasMinusOne;
+    if (this.#start === undefined && this.#lostLines === 0 && !countsFromZero) return undefined;
+
+    const acknowledgements = this.oldAcks.list();
     const lateServers = this.#listNames(this.#late);
     const hasUnloggedChange = this.#oldChanges.some(({ firstLogged }) => firstLogged === undefined);
     const start = this.#start && { ...this.#start, hasUnloggedChange };
-    return { ...(start && { start }), lostLines: this.#lostLines, lateServers };
+    return {
+      ...(start && { start }),
+      lostLines: this.#lostLines,
+      lateServers,
+      ...(acknowledgements.length > 0 && { acknowledgements }),
+      ...(countsFromZero && { countsFromZero }),
+    };
   }
 
   #listNames(servers: readonly number[]): readonly string[] {

@@ -33,6 +33,10 @@ export class Ceiling {
   /** Whether it has shown the log that it has on disk. Another restart then brings nothing back. */
   outlastsRestart = false;
 
+  get isShown(): boolean {
+    return this.#shown !== undefined;
+  }
+
   /** The server may have all entries up to here: by a snapshot, or because it has written them. */
   grant(index: number, term: number): void {
     this.#granted = Math.max(this.#granted, index);
@@ -67,14 +71,14 @@ export class Ceiling {
   }
 
   /**
-   * Whether the server cannot have had, in a term, the entry of that term's leader at an index.
+   * The highest index at which the server can have had, in a term, the entry of that term's leader.
    *
    * @param isOwnLog whether any entry at that index will do, as for the claim of a candidate
    */
-  excludes(index: number, term: number, { isOwnLog = false } = {}): boolean {
+  findLimit(term: number, { isOwnLog = false } = {}): number {
     const shown = this.#shown;
     // A thread may send late what it has decided before the log was cut back.
-    if (shown === undefined || term < shown.lastTerm) return false;
+    if (shown === undefined || term < shown.lastTerm) return Number.POSITIVE_INFINITY;
 
     let reach = this.#granted;
     let kept = shown.index;
@@ -83,7 +87,7 @@ export class Ceiling {
       // A log that lacks one entry of a leader lacks all its later ones.
       else if (span.term === term && !isOwnLog) kept = Math.min(kept, span.index - 1);
     }
-    return index > Math.max(kept, reach);
+    return Math.max(kept, reach);
   }
 }
 

@@ -18,8 +18,6 @@ export interface Section {
 
 export interface Header {
   readonly format: "wire" | "handlers" | "etcd";
-  /** False for a handler trace, also if it is read as a wire trace. */
-  readonly isLoggedAsWire: boolean;
   /** The servers are the numbers from 1 to `size`. */
   readonly size: number;
   /** How many of them the header lists. */
@@ -69,7 +67,6 @@ export function readHeader(
   const format = isEtcd ? "etcd" : isWire || certificate.isWire === true ? "wire" : "handlers";
   return {
     format,
-    isLoggedAsWire: isWire,
     size: reader.servers.size,
     listed: listed.length,
     voters: reader.serverSet(isEtcd ? certificate.voters : (first.voters ?? listed)),

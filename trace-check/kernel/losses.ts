@@ -8,7 +8,7 @@
 import { Ceiling } from "./ceiling.ts";
 import type { Host } from "./host.ts";
 import { NONE } from "./json.ts";
-import type { Place } from "./lines.ts";
+import type { Lines, Place } from "./lines.ts";
 import type { Line } from "./read-line.ts";
 import type { LogEnd } from "./read-log-end.ts";
 import type { Message } from "./read-message.ts";
@@ -21,7 +21,7 @@ import { LASTING, need } from "./verdict.ts";
 /** A reply finds its request among at least this many of the last ids. */
 const KEPT_IDS = 4096;
 
-const LACKS_ENTRY =
+export const LACKS_ENTRY =
   "this message needs an entry that no logged request has brought, " +
   "and the server's earlier pre-vote or rejection shows a log without it";
 
@@ -46,8 +46,8 @@ class Server {
    * what it sends is from the missing lines.
    */
   isPastHole = false;
-  /** By term: the lowest end of its requests since its restart. No acknowledgement covers less. */
-  lowestEnds: Map<number, number> | undefined;
+  /** Whether a state has had its log since its restart. That says more than a message does. */
+  showsLog = false;
   /** By sender, and by sender and id. */
   readonly lastRequests = new Map<number, readonly Request[]>();
   readonly requests = new Recent<string, readonly Request[]>(KEPT_IDS);
@@ -56,17 +56,17 @@ class Server {
     if (index > (this.promised.get(term) ?? 0)) this.promised.set(term, index);
   }
 
-  restart(): void {
+  /** @param mayHideCall whether it may have stored entries in a call that it could not log any more */
+  restart({ mayHideCall }: { mayHideCall: boolean }): void {
     this.beforeRestart = new Map(this.promised);
-    this.lowestEnds = new Map();
-    if (!this.ceiling.outlastsRestart) this.ceiling = new Ceiling();
+    this.showsLog = false;
+    if (mayHideCall || !this.ceiling.outlastsRestart) this.ceiling = new Ceiling();
   }
 
   /** Requests that no line has may have brought it any entries. */
   loseTrack(): void {
     this.ceiling = new Ceiling();
     this.isPastHole = false;
-    this.lowestEnds = undefined;
   }
 
   receive(message: Message): void {
@@ -76,7 +76,6 @@ class Server {
     const request = { term, isSnapshot, end, promised: this.promised.get(term) ?? 0 };
     if (isSnapshot) this.ceiling.grant(index, term);
     else this.ceiling.receive(message);
-    this.lowestEnds?.set(term, Math.min(end, this.lowestEnds.get(term) ?? end));
     this.hasSnapshot ||= isSnapshot;
     this.lastRequests.set(from, [request]);
     if (id === undefined) return;
@@ -95,20 +94,20 @@ class Server {
     return find(id) ?? [id].flat().flatMap((each) => find(each) ?? NONE);
   }
 
-  /** It is held only to what each request that the reply may answer demands. */
-  acknowledge(reply: Message): void {
+  /**
+   * It is held to what each request that the reply may answer demands.
+   *
+   * @param counted the index for which the certificate counts a reply that has none
+   */
+  acknowledge(reply: Message, counted = 0): void {
     const requests = reply.id === undefined ? NONE : this.findRequests(reply);
     const term = reply.id === undefined ? reply.term : requests[0]?.term;
     if (term === undefined || !areEntriesOf(term, requests)) return;
 
     const ends = requests.map(({ end }) => end);
-    const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : undefined);
-    this.promise(term, index ?? 0);
-    need(
-      !this.ceiling.excludes(index ?? this.lowestEnds?.get(term) ?? 0, term),
-      LACKS_ENTRY,
-      LASTING,
-    );
+    const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : 0);
+    this.promise(term, index);
+    need(Math.max(index, counted) <= this.ceiling.findLimit(term), LACKS_ENTRY, LASTING);
   }
 }
 
@@ -131,9 +130,13 @@ export class Losses {
   readonly #reader: Reader;
   readonly #place: Place;
   readonly #start: number;
+  readonly #isWire: boolean;
+  /** The spec's message for each logged one that does not say how far it reaches. */
+  readonly #inSpec = new WeakMap<Message, SpecMessage>();
 
   /** @param start how many entries new servers begin with. A program need not count them. */
-  constructor(reader: Reader, place: Place, start: number) {
+  constructor({ reader, place, header }: Lines, start: number) {
+    this.#isWire = header.format === "wire";
     this.#reader = reader;
     this.#place = place;
     this.#start = start;
@@ -149,23 +152,54 @@ export class Losses {
     if (from === to) this.#getTerm(term).ownCount = index;
   }
 
+  /** The certificate takes a logged message for this one. */
+  tie(logged: Message, message: SpecMessage): void {
+    const { kind, index, indexTerm, count } = logged;
+    const reach = kind === "Entries" ? [index, indexTerm, count] : [index];
+    if (reach.includes(undefined)) this.#inSpec.set(logged, message);
+  }
+
+  /** Only the receiver logs this message. */
+  takeUnlogged({ type, from, term, index }: SpecMessage): void {
+    if (type === "Ack") need(index <= this.findLimit(from, term), LACKS_ENTRY, LASTING);
+  }
+
+  /** The highest index that a server can acknowledge now. The search asks that too. */
+  findLimit(server: number, term: number): number {
+    return this.#servers[server]?.ceiling.findLimit(term) ?? Number.POSITIVE_INFINITY;
+  }
+
   /** Call it after the steps of a logged line. */
-  takeLine({ server: number, isRestart, received, sent }: Line, { followsHole }: Host): void {
+  takeLine(line: Line, { followsHole }: Pick<Host, "followsHole">): void {
+    const { server: number, isRestart, received, sent, state } = line;
     this.#servers[number] ??= new Server();
     const server = this.#servers[number];
     if (followsHole) server.loseTrack();
-    if (isRestart) server.restart();
+    if (isRestart) server.restart({ mayHideCall: !this.#isWire });
     server.isPastHole ||= isRestart || received.length > 0;
+    server.hasSnapshot ||= Boolean(state.snapshotIndex);
+    server.showsLog ||= (state.log ?? state.lastLogIndex) !== undefined;
+    if (server.showsLog && !server.ceiling.isShown) return;
 
-    for (const message of received) {
+    for (const logged of received) {
+      const message = this.#complete(logged);
       if (message.kind === "Entries") this.#readLeaderLog(message);
       if (message.kind === "Entries" || message.kind === "Commit") server.receive(message);
     }
 
-    for (const message of sent) this.#takeSend(server, message);
+    for (const logged of sent) this.#takeSend(server, logged);
   }
 
-  #takeSend(server: Server, message: Message): void {
+  /** A handler trace may leave out parts of a request, and the id of a reply need not name one. */
+  #complete(logged: Message): Message {
+    if (this.#isWire) return logged;
+    const { index, indexTerm, count } =
+      (logged.kind !== "Ack" && this.#inSpec.get(logged)) || logged;
+    return { ...logged, index, indexTerm, count, id: undefined };
+  }
+
+  #takeSend(server: Server, logged: Message): void {
+    const message = this.#complete(logged);
     const {
       kind,
       from,
@@ -179,11 +213,12 @@ export class Losses {
     // Its threads still work on requests from missing lines, which may bring any entries.
     if (server.isPastHole && answersUnlogged(server, message))
       server.ceiling.grant(Number.POSITIVE_INFINITY, term);
-    if (logEnd !== undefined) this.#compare(server, message, logEnd);
-    if (kind === "Ack" && message.isPositive) server.acknowledge(message);
+    if (logEnd !== undefined && !server.showsLog) this.#compare(server, message, logEnd);
+    if (kind === "Ack" && message.isPositive)
+      server.acknowledge(message, this.#inSpec.get(logged)?.index);
     // A leader may write entries, and never send them.
     if (kind === "Ask" && this.#terms.get(indexTerm)?.leader !== from)
-      need(!server.ceiling.excludes(index, term - 1, { isOwnLog: true }), LACKS_ENTRY, LASTING);
+      need(index <= server.ceiling.findLimit(term - 1, { isOwnLog: true }), LACKS_ENTRY, LASTING);
     if (kind === "Entries" || kind === "Commit") server.ceiling.grant(index + count, term);
     if (kind !== "Entries") return;
     this.#readLeaderLog(message);

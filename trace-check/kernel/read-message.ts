@@ -45,7 +45,7 @@ export interface Message {
   readonly configuration?: Voters | undefined;
   /** A committed entry that any message may name. */
   readonly commit?: readonly [index: number, term: number] | undefined;
-  /** In a sent pre-vote or rejection of a wire trace. Its index is as the line has it. */
+  /** In a sent pre-vote or rejection. Its index is as the line has it. */
   readonly logEnd?: LogEnd | undefined;
   /** The other fields of a message that claims nothing, as text. A copy has the same. */
   readonly rest?: string | undefined;
@@ -161,7 +161,7 @@ export function readMessage(
     commit,
     rest: isClaim || (isWire && commit === undefined) ? undefined : rest && canonical(rest),
     values,
-    logEnd: isWire && end === "from" ? reader.logEnds.read(own, server) : undefined,
+    logEnd: end === "from" ? reader.logEnds.read(own, server) : undefined,
   };
   if (isClaim) {
     if (message[end] !== server) reject(`the message names another server in ${end}`);

@@ -74,12 +74,9 @@ export class Replay {
     this.#mayHideNumbering = header.lateStart;
     if (this.#assumptions.hasPast) this.#shownCommits = new ShownCommits(lines, spec);
     entries.committedAtStart = entriesIn(first.committed);
-    if (header.isLoggedAsWire && reader.logEnds.hasAny)
-      this.#losses = new Losses(
-        reader,
-        lines.place,
-        header.lateStart ? 0 : entries.committedAtStart,
-      );
+    // Only a wire trace has all its lines by now.
+    if (header.format === "handlers" || reader.logEnds.hasAny)
+      this.#losses = new Losses(lines, header.lateStart ? 0 : entries.committedAtStart);
     need(
       header.lateStart || reader.omitted.standIns.every((it) => it <= entries.committedAtStart),
       "the certificate omits entries that are not from before the trace",
@@ -183,6 +180,7 @@ export class Replay {
     if (name === "Lead") this.#losses?.takeLeader(server, spec.of("currentTerm", server));
     if (name === "Acknowledge")
       this.#losses?.takeAcknowledgement(this.#network.sentBy(this.#network.steps));
+    if (name.startsWith("Commit") && this.#lastLogged) this.#assumptions.oldAcks.commit(server);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;
@@ -298,6 +296,8 @@ export class Replay {
     if (copies === undefined) return;
     this.#reads.hear(server, copies.clock);
     const { message } = copies;
+    if (message !== undefined) this.#losses?.tie(logged, message);
+    if (message?.type === "Ack") this.#assumptions.oldAcks.receive(message, host);
     const isSnapshot = message?.type === "Commit" && message.count > 0;
     if (isSnapshot && logged.from !== server) host.machine.receiveSnapshot(message.index);
   }
@@ -307,6 +307,7 @@ export class Replay {
     if (logged === undefined) return;
     this.#unmatched = undefined;
     const message = this.#network.sentBy(step);
+    if (!message.isLogged) this.#losses?.takeUnlogged(message);
     this.#receive(
       logged,
       this.#network.matchStep(logged, message, this.#server(message.from)),
@@ -332,10 +333,11 @@ export class Replay {
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
       this.#network.send(logged, step, commits, host, line.received);
+      if (step !== 0) this.#losses?.tie(logged, this.#network.sentBy(step));
     }
+    if (line === this.#lastLogged) this.#losses?.takeLine(line, host);
     if (this.#header.format === "wire") {
       host.isRecovering = false;
-      if (line === this.#lastLogged) this.#losses?.takeLine(line, host);
       compareApplied(line, applied, host, this.#context);
       return;
     }

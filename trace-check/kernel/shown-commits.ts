@@ -5,13 +5,14 @@
  */
 import type { Lines, Place } from "./lines.ts";
 import type { Line } from "./read-line.ts";
+import type { Message } from "./read-message.ts";
 import type { Spec } from "./spec.ts";
 import { LASTING, need } from "./verdict.ts";
 
 interface Term {
-  /** The most that is committed, by the lines of its leader. Undefined before the first of them. */
+  /** The most that is committed, by the lines of its leader. Undefined until one shows that. */
   limit?: number;
-  /** The highest index that its leader has logged as acknowledged, or has sent as committed. */
+  /** The highest index that its leader has logged as acknowledged or as committed. */
   supported: number;
   /** The lines that take more for committed, by rising index. */
   ahead: (Place & { readonly index: number })[];
@@ -57,11 +58,10 @@ export class ShownCommits {
   }
 
   finish(): void {
-    for (const {
-      limit,
-      ahead: [first],
-    } of this.#terms.values()) {
-      if (limit === undefined) continue;
+    for (const { limit, supported, ahead } of this.#terms.values()) {
+      // Without any limit, the behavior itself or an acknowledgement must reach that far.
+      const most = limit === undefined ? Math.max(supported, this.#spec.committed()) : 0;
+      const first = ahead.find(({ index }) => index > most);
       if (first) Object.assign(this.#lines.place, { file: first.file, line: first.line });
       need(
         first === undefined,
@@ -78,27 +78,32 @@ export class ShownCommits {
     const end = this.#spec.lastIndex(server);
     term.supported = Math.max(
       this.#lines.header.voters.length === 1 ? end : term.supported,
+      state.commitIndex ?? 0,
       state.lastApplied ?? 0,
       ...received.map(({ kind, index = end }) => (kind === "Ack" ? index : 0)),
       ...sent.map(({ leaderCommit = 0 }) => leaderCommit),
     );
 
-    if ((state.commitIndex ?? state.log ?? state.lastLogIndex) !== undefined)
-      this.#raiseLimit(term, this.#findLimit(line, led));
-    else if (term.limit !== undefined) this.#raiseLimit(term, term.supported);
+    const limit = this.#findLimit(line, led);
+    if (limit !== undefined) this.#raiseLimit(term, limit);
+    else if (term.limit !== undefined || sent.some((it) => this.#tellsCommit(it, led)))
+      this.#raiseLimit(term, term.supported);
+  }
+
+  /** A leader may cut leaderCommit down to the end of its request. A lower one is its commit index. */
+  #tellsCommit({ from, index = 0, count = 0, leaderCommit = 0 }: Message, term: number): boolean {
+    return leaderCommit < index + count && this.#spec.termAt(from, leaderCommit) === term;
   }
 
   /**
    * Until a leader commits in its own term, all of its log may be committed already. The same holds
    * if it knows only its snapshot: openraft restarts from there, and goes on leading.
    */
-  #findLimit({ server, state }: Line, term: number): number {
+  #findLimit({ server, state }: Line, term: number): number | undefined {
     const { commitIndex = 0, lastApplied = 0, snapshotIndex, log, lastLogIndex } = state;
     if (this.#spec.termAt(server, commitIndex) === term && commitIndex !== snapshotIndex)
       return Math.max(commitIndex, lastApplied);
-    return (log ?? lastLogIndex) === undefined
-      ? Number.POSITIVE_INFINITY
-      : this.#spec.lastIndex(server);
+    return (log ?? lastLogIndex) === undefined ? undefined : this.#spec.lastIndex(server);
   }
 
   /** In the order of time, a later commit excuses nothing. But a leader's first line shows its past. */

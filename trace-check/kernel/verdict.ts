@@ -16,6 +16,10 @@ export interface Assumed {
   readonly lostLines: number;
   /** The servers that take steps within the trace, and before their own first lines. */
   readonly lateServers: readonly string[];
+  /** Those that a commit within the trace counts, although no line receives them. */
+  readonly acknowledgements?: readonly (readonly [server: string, index: number])[];
+  /** Whether the first entry has index 0, although no line has a -1. */
+  readonly countsFromZero?: true;
 }
 
 /** Values of a trace that the kernel did not compare. */

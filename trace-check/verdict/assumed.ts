@@ -3,11 +3,18 @@ import { counted } from "../../src/support/counted.ts";
 import { joined } from "../../src/support/text.ts";
 import type { Assumed } from "../kernel/verdict.ts";
 
-/** One clause each for a late start, for servers whose lines begin even later, and for the gaps. */
-export function describeAssumed({ start, lostLines, lateServers }: Assumed): readonly string[] {
-  const gaps =
-    lostLines === 0 ? [] : [`safe steps that fit into ${counted(lostLines, "lost line")}`];
-  if (start === undefined) return gaps;
+/** One clause for each thing that no line shows. */
+export function describeAssumed(assumed: Assumed): readonly string[] {
+  const { lostLines, countsFromZero } = assumed;
+  return [
+    ...describePast(assumed),
+    ...(lostLines > 0 ? [`safe steps that fit into ${counted(lostLines, "lost line")}`] : []),
+    ...(countsFromZero ? ["indexes that count from 0"] : []),
+  ];
+}
+
+function describePast({ start, lateServers, acknowledgements = [] }: Assumed): readonly string[] {
+  if (start === undefined) return [];
 
   const leaders = start.leaders.map(([server, term]) => `${server} leads term ${term}`);
   const parts = [
@@ -18,5 +25,8 @@ export function describeAssumed({ start, lostLines, lateServers }: Assumed): rea
   ];
   const late =
     lateServers.length === 0 ? [] : [`safe steps before the first line of ${joined(lateServers)}`];
-  return [`a safe start (${parts.join(", ")})`, ...late, ...gaps];
+  const acks = acknowledgements.map(([server, index]) => `${server} up to entry ${index}`);
+  const old =
+    acks.length === 0 ? [] : [`unlogged acknowledgements (${acks.join(", ")}) behind a commit`];
+  return [`a safe start (${parts.join(", ")})`, ...old, ...late];
 }

@@ -5,6 +5,7 @@ import type { OmittedRuns } from "../../kernel/omitted.ts";
 import { PackedLines } from "../../kernel/packed-lines.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
+import { type FindLimit, readLimits } from "../wire/limits.ts";
 import { type Part, searchWire } from "../wire/search.ts";
 import { Stuck } from "../wire/stuck.ts";
 import { fillGaps } from "./gaps/fill.ts";
@@ -45,7 +46,10 @@ export function* searchCompleted(
   { past, hasGaps, hasExcusedReceipt }: Missing,
   window: number,
 ): Generator<Part> {
-  if (past === undefined && !hasGaps && !hasExcusedReceipt) return yield* searchWire(lines, window);
+  if (past === undefined && !hasGaps && !hasExcusedReceipt) {
+    const { header, packed } = lines;
+    return yield* searchWire({ header, packed, readLimits: (it) => readLimits(lines, it) }, window);
+  }
 
   const header = { ...lines.header, voters: past?.start.voters ?? lines.header.voters };
   const read = (position: number): Line => {
@@ -62,8 +66,16 @@ export function* searchCompleted(
   const packed = new PackedLines();
   for (const line of all) packed.add(0, 0, typeof line === "number" ? read(line) : line);
 
+  const readMoved = (start: number): FindLimit => {
+    const findLimit = readLimits(lines, start);
+    return (position) => {
+      const line = all[position];
+      return typeof line === "number" ? findLimit(line) : undefined;
+    };
+  };
+
   try {
-    for (const part of searchWire({ header, packed }, window, past?.start)) {
+    for (const part of searchWire({ header, packed, readLimits: readMoved }, window, past?.start)) {
       const moves = hasExcusedReceipt ? requireEndedSenders(part.moves, packed) : part.moves;
       yield { ...part, moves: translate(moves, all) };
     }

@@ -27,6 +27,8 @@ export interface Send {
    */
   term: number;
   promise: number;
+  /** For an acknowledgement without matchIndex: see limits.ts. */
+  limit: number | undefined;
   /**
    * The numbers of the steps that send it, and that send the commit which it names. 0 for none. Once
    * its line is written, a send without a step has a negative number, as in `IsNeeded`.

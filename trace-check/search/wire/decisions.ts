@@ -213,7 +213,9 @@ export class DecisionReader {
     const requests = named?.filter((it) => it.message.term === term);
     const readings =
       message.index === undefined
-        ? (requests ?? this.#recent[message.to]?.get(term) ?? NONE).toSorted(byIndex)
+        ? keepPossible(requests ?? this.#recent[message.to]?.get(term) ?? NONE, send, {
+            isOptional,
+          })
         : [{ index: message.index, position: requests === undefined ? 0 : firstOf(requests) }];
     const highest = readings[0]?.index ?? 0;
     if (isOptional && highest === 0) return undefined;
@@ -231,6 +233,16 @@ const NO_REQUEST = "a positive reply answers no request that its server has rece
 
 const isLateSnapshot = ({ message, shownTerm }: Received) =>
   message.kind === "Commit" && message.term < shownTerm;
+
+/** The highest first. If the reply needs a step and none is possible, the kernel says why. */
+function keepPossible(
+  requests: readonly Reading[],
+  { limit }: Send,
+  { isOptional }: { isOptional: boolean },
+): readonly Reading[] {
+  const possible = requests.filter(({ index }) => index <= (limit ?? index));
+  return (possible.length > 0 || isOptional ? possible : requests).toSorted(byIndex);
+}
 
 function byIndex(one: Reading, other: Reading): number {
   return other.index - one.index;

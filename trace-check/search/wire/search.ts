@@ -20,6 +20,7 @@ import { explainServer } from "./explain-server.ts";
 import { listFirstStates } from "./first-state.ts";
 import { forgetLines, listSources } from "./forgetting.ts";
 import { History } from "./history.ts";
+import type { FindLimit } from "./limits.ts";
 import type { Mentions } from "./mentions.ts";
 import { describeStart, findNumber, MoveWriter } from "./moves.ts";
 import { CausalOrder, listUnderWay } from "./order.ts";
@@ -39,13 +40,18 @@ export interface Part {
   readonly needed: ReadonlySet<number>;
 }
 
+interface Searched extends Pick<Lines, "header" | "packed"> {
+  /** It gets the number of entries that the servers begin with. */
+  readonly readLimits?: (start: number) => FindLimit;
+}
+
 /**
  * @param window how many lines a part usually has
  * @param proposed the first state, if the servers are not new
  * @throws Stuck
  */
 export function* searchWire(
-  { header, packed }: Pick<Lines, "header" | "packed">,
+  { header, packed, readLimits }: Searched,
   window: number,
   proposed?: Start,
 ): Generator<Part> {
@@ -59,7 +65,13 @@ export function* searchWire(
   try {
     const cluster = firstThatWorks(listStarts(header, mentions), (startIndex) => {
       const history = new History({ ...header, startIndex }, mentions, proposed);
-      const guess = new Cluster(history, lines, window, proposed);
+      const guess = new Cluster(
+        history,
+        lines,
+        window,
+        proposed,
+        readLimits?.(history.start.index),
+      );
       guess.explain(lines, getWindow());
       return guess;
     });
@@ -123,11 +135,19 @@ class Cluster {
   readonly #agendas: readonly Agenda[];
   readonly #history: History;
   readonly #window: number;
+  readonly #findLimit: FindLimit | undefined;
   /** How many lines each has in the present window. */
   #counts: number[] = [];
 
-  constructor(history: History, lines: readonly Line[], window: number, proposed?: Start) {
+  constructor(
+    history: History,
+    lines: readonly Line[],
+    window: number,
+    proposed?: Start,
+    findLimit?: FindLimit,
+  ) {
     const { header, start } = history;
+    this.#findLimit = findLimit;
     this.#history = history;
     this.#window = window;
     this.#agendas = Array.from(
@@ -145,6 +165,7 @@ class Cluster {
   }
 
   add(line: Line): void {
+    for (const send of line.sent) send.limit = this.#findLimit?.(line.position);
     this.#agendas[line.server - 1]?.add(line);
   }
 

@@ -119,6 +119,7 @@ function sendOf(message: Copies): Send {
     decision: -1,
     term,
     promise: 0,
+    limit: undefined,
     step: 0,
     commitStep: 0,
   };

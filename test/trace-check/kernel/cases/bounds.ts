@@ -10,6 +10,7 @@ import {
   CAMPAIGN,
   type Case,
   FROM_ONE,
+  handlers,
   LAST,
   lateHandlers,
   type Run,
@@ -28,8 +29,8 @@ const REJECTION = { ...ACK, term: 2, success: false, lastLogIndex: 1 };
 const TAKE: Move = ["Take", 2, LAST];
 
 /** n1 is the only voter, and leads term 2. n2 has stored its two entries, and has restarted. */
-const restarted = () =>
-  wire({ voters: ["n1"] })
+const restarted = (begin = wire) =>
+  begin({ voters: ["n1"] })
     .take(
       ["RaiseTerm", 1, 2],
       ["RecordVote", 1, 1],
@@ -49,8 +50,8 @@ const restarted = () =>
     .receives(2, {}, ["RaiseTerm", 2, 2], TAKE, TAKE)
     .call(2, { restarted: true });
 
-const preVotes = (lastLogIndex: number, lastLogTerm = 2) =>
-  restarted().call(2, { sent: { ...OF_N2, preVote: true, lastLogIndex, lastLogTerm } });
+const preVotes = (lastLogIndex: number, lastLogTerm = 2, run = restarted()) =>
+  run.call(2, { sent: { ...OF_N2, preVote: true, lastLogIndex, lastLogTerm } });
 
 /** n2 gets the entries behind an index, up to 2. */
 function gets(run: Run, index: number, fields: Fields = {}, ...steps: Move[]): Run {
@@ -104,8 +105,7 @@ function exchanges(server: number, rounds: number): Run {
 
 const AHEAD = "than its leader shows";
 
-/** The past has committed two entries, and their leader shows this commit index. */
-const showsCommit = (commitIndex: number, snapshotIndex = 0) =>
+const commitsTwo = () =>
   leadsBefore(
     lateHandlers({ voters: ["n1"] }),
     ["Propose", 1],
@@ -113,10 +113,37 @@ const showsCommit = (commitIndex: number, snapshotIndex = 0) =>
     ["Acknowledge", 1, 1, 2],
     ["CountAck", 1, LAST],
     ["Commit", 1, 2],
-  ).shows(1, { role: "Leader", log: [1, [A, A]], commitIndex, snapshotIndex });
+  );
+
+/** The past has committed two entries, and their leader shows this commit index. */
+const showsCommit = (commitIndex: number, snapshotIndex = 0) =>
+  commitsTwo().shows(1, { role: "Leader", log: [1, [A, A]], commitIndex, snapshotIndex });
 
 const answersOld = (run: Run, index: number) =>
   run.call(1, { answered: [{ id: "old", index }], state: (run.lines.at(-1) as Fields).state });
+
+/** n1 logs no state, and has committed entry 1. It sends a request, and answers before n2 has entry 2. */
+function answersEarly(end: number, leaderCommit: number, index: number): Run {
+  const send = (run: Run, last: number, commit: number) =>
+    run.call(1, { sent: { ...APPEND, entries: [A, A].slice(0, last), leaderCommit: commit } }, [
+      "SendEntries",
+      1,
+      2,
+      0,
+      last,
+      commit,
+    ]);
+  const told = send(lateHandlers().committed().call(1, {}, ["Propose", 1]), end, leaderCommit);
+  return send(answersOld(told, index), 2, 0)
+    .receives(2, { sent: { ...ACK, matchIndex: 2 } }, TAKE, ["Acknowledge", 2, 1, 2])
+    .receives(1, {});
+}
+
+/** Only n1 logs the reply to a request behind this index. */
+function repliesUnlogged(run: Run, index: number): Run {
+  gets(run, index, {}, ["Acknowledge", 2, 1, 2]);
+  return run.call(1, { received: { ...ACK, term: 2, matchIndex: 2 } }, ["receive", run.lastSent]);
+}
 
 // biome-ignore format: one case a line
 export const BOUNDS: readonly Case[] = [
@@ -131,6 +158,12 @@ export const BOUNDS: readonly Case[] = [
   ["an acknowledgement behind the end, unless a line is lost", LACKS, (ok) => accepts(preVotes(1).call(2, { seq: 5 }).call(2, { seq: ok ? 7 : 6 }), 2)],
   ["an acknowledgement behind the end, unless a lost request is still answered", LACKS, (ok) => accepts(gets(restarted().call(2, { seq: 5 }), 2, { seq: 7, sent: [REJECTION, { ...REJECTION, id: ok ? 9 : undefined }] }), 2)],
   ["the same after a rejection and one more restart", LACKS, (ok) => accepts(rejects(1).call(2, { restarted: true }), ok ? 1 : 2)],
+  ["a bare reply that counts behind the end, after a heartbeat", LACKS, (ok) => accepts(gets(preVotes(1), 2), ok ? 1 : 2, { matchIndex: undefined })],
+  ["an acknowledgement behind the end, in a handler trace", LACKS, (ok) => accepts(preVotes(1, 2, restarted(handlers)), ok ? 1 : 2)],
+  ["the same, unless a state has shown the log", LACKS, (ok) => accepts(preVotes(1, 2, restarted(handlers).shows(2, ok ? { lastLogIndex: 2 } : {})), 2)],
+  ["the same, although a later state shows the log", LACKS, (ok) => accepts(preVotes(1, 2, restarted(handlers)).shows(2, { lastLogIndex: 2 }), ok ? 1 : 2)],
+  ["the same, unless a crash may have cut off a call", LACKS, (ok) => accepts(preVotes(1, 2, restarted(handlers)).call(2, { restarted: ok }), 2)],
+  ["the same, in a reply that only its receiver logs", LACKS, (ok) => repliesUnlogged(preVotes(1, 2, restarted(handlers)), ok ? 1 : 2)],
   ["a candidate that claims more than its pre-vote", LACKS, (ok) => campaigns(preVotes(ok ? 2 : 1))],
 
   ["a third reply in a term that the past has left", "still works in this term", (ok) => exchanges(2, ok ? 2 : 3)],
@@ -139,6 +172,9 @@ export const BOUNDS: readonly Case[] = [
   ["a commit of the past that its leader does not show", AHEAD, (ok) => showsCommit(1).call(1, { sent: { ...APPEND, entries: [], leaderCommit: 2 }, state: { commitIndex: ok ? 2 : 1 } }, ["SendEntries", 1, 2, 0, 0, 2])],
   ["the same for an answer, unless the leader knows only its snapshot", AHEAD, (ok) => answersOld(showsCommit(1, ok ? 1 : 0), 2)],
   ["an answer to an old request beyond the commit", AHEAD, (ok) => answersOld(showsCommit(1), ok ? 1 : 2).shows(1, { commitIndex: 2 })],
+  ["an answer beyond leaderCommit, unless its request ends there", AHEAD, (ok) => answersEarly(ok ? 1 : 2, 1, 2)],
+  ["the same, unless the leader has not committed in its term", AHEAD, (ok) => answersEarly(2, ok ? 0 : 1, 2)],
+  ["an answer beyond all that is acknowledged", AHEAD, (ok) => answersEarly(2, 0, ok ? 2 : 3)],
   ["an answer to an old request beyond the log of a new leader", AHEAD, (ok) => answersOld(showsCommit(0), ok ? 2 : 3)],
 
   ["a snapshot that no step has sent", "no earlier line sends", (ok) => beginLate().asks().call(2, { received: { ...SNAPSHOT, term: ok ? 0 : 1 } })],

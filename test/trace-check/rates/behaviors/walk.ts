@@ -40,7 +40,6 @@ class Walker {
     const each = <Item>(item: Item) => new Array<Item>(size).fill(item);
     const header = {
       format: "handlers",
-      isLoggedAsWire: false,
       size,
       listed: size,
       voters: each(0).map((_, position) => position + 1),
