@@ -30,6 +30,21 @@ test("a trace that fills the heap has no verdict, and the report says how to get
   });
 });
 
+test("large batches end in the message about memory, and not in an abort of V8", async () => {
+  const leader = { currentTerm: 1, votedFor: "n1", role: "Leader" };
+  const calls = Array.from({ length: 1000 }, (_, call) => {
+    const applied = Array.from({ length: 64 }, (_, at) => `put k${at} ${call}`);
+    const log = [64 * call + 1, applied.map((command) => ({ term: 1, command }))];
+    return { server: "n1", applied, state: { ...leader, log, commitIndex: 64 * (call + 1) } };
+  });
+  const header = { ...HEADER, servers: ["n1"] };
+  const { malformed, uncertified } = await checkWithHeap(56, [header, ...calls]);
+  expect(malformed[0]?.message ?? uncertified[0]?.reason).toContain("--max-old-space-size=224");
+  expect(await checkWithHeap(56, [header, ...calls.slice(0, 20)])).toMatchObject({
+    certified: true,
+  });
+});
+
 test.each([
   ["its steps", 64, 400],
   ["its certificate", 56, 200],

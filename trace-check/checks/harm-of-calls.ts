@@ -68,7 +68,7 @@ export function* findHarmInHindsight(
   return violation && { violation, counts };
 }
 
-/** Only an empty log shows how a program counts. Without one, harm must show in each numbering. */
+/** Only an empty log shows how a program counts. Without one, harm at an index must show in each numbering. */
 function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
   const found: Reached[] = [];
   const isUnknown =
@@ -77,11 +77,13 @@ function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, 
     const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;
+    if (reached.violation.property === "OneLeaderPerTerm") return reached;
     found.push(reached);
   }
 
-  // A wrong numbering contradicts itself early.
-  return found.sort((a, b) => b.counts.calls - a.counts.calls)[0] ?? null;
+  // A wrong numbering contradicts itself early. And what one numbering leaves open is not sure.
+  found.sort((a, b) => b.counts.calls - a.counts.calls);
+  return found.find(({ violation }) => violation.needsFirstAttempt) ?? found[0] ?? null;
 }
 
 /** How one pass reads the calls. */
@@ -140,7 +142,7 @@ function* isInterleaved(section: Section): Work<boolean> {
 
 function* runPass(
   sections: readonly Section[],
-  { start, slips, omissions }: LineSurvey,
+  { start, slips, omissions, batches }: LineSurvey,
   view: View,
   indexing: Indexing,
   { known, keepsRequests = false, hasTime = false }: Pass,
@@ -164,13 +166,14 @@ function* runPass(
     ...(omissions?.applied.areLow && { applied: undefined }),
     ...((omissions?.answered.areLow || omissions?.lastApplied.isLow) && { answered: undefined }),
   };
-  const isAllKnown = !hasOtherRequests && Object.keys(withoutLowIndexes).length === 0;
+  const isAllKnown = !hasOtherRequests && !batches && Object.keys(withoutLowIndexes).length === 0;
   const allowForOmissions = (logged: Call): Call => {
     if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {
       ...logged,
       ...withoutLowIndexes,
+      ...(batches?.isAt(logged) && { applied: undefined }),
       ...(omissions?.lastApplied.isLow && { state: { ...logged.state, lastApplied: undefined } }),
       asked: hasOtherRequests ? reads : logged.asked,
     };

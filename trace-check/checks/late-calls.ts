@@ -15,7 +15,7 @@ import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
-import { readHandlerHeader } from "../read/handlers/call.ts";
+import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { executionName } from "../read/handlers/groups.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
@@ -26,7 +26,7 @@ import { proposePasts } from "../search/past/plan.ts";
 import { type CallOpening, readCallOpening } from "../search/past/read-calls.ts";
 import { shortenCall } from "../search/past/shorten-call.ts";
 import { surveyEntries } from "../survey/entries.ts";
-import { checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
+import { type CallOptions, checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
 import { checkWire } from "./wire.ts";
@@ -49,18 +49,29 @@ export function* checkLateCalls(
   const stops: Stop[] = [];
   let hasChanges = false;
   let omitted: OmittedRuns = [];
+  let accused: readonly Found[] | undefined;
+  function* accuse(): Work<readonly Found[]> {
+    accused ??= yield* accuseMessages(sections, options, { hasChanges });
+    return accused;
+  }
+
   try {
     const read = yield* readCallOpening(sections);
     hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
     omitted = read.omitted;
+    // If the messages break a rule, no other pass and no other past can help.
+    const failsAnyway = function* (call: Call) {
+      return !breaksLoggedPromise(read, call) && (yield* accuse()).length > 0;
+    };
     for (const proposed of proposePasts(read.opening)) {
       const past = new PastOfCalls(read, proposed);
       const learned = yield* surveyEntries(past.adapt(sections));
-      const result = yield* tryPast(sections, { ...options, past, learned });
+      const result = yield* tryPast(sections, { ...options, past, learned, failsAnyway });
       if ("findings" in result) return result;
       const lost = result.checker && accuseOfLoss(read, result.checker);
       if (lost) return { ...lost, ...prepareForHarm(sections, omitted) };
       stops.push(result);
+      if (accused?.length) break;
     }
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
@@ -72,7 +83,7 @@ export function* checkLateCalls(
   const { checker, ...stop } = furthest;
   const name = executionName(first, readHandlerHeader(first.header.value));
   const hasTakenAll = checker?.failure === null;
-  const findings = hasTakenAll ? [] : yield* accuseMessages(sections, options, { hasChanges });
+  const findings = hasTakenAll ? (accused ?? []) : yield* accuse();
   const part =
     findings.length > 0 ? NOT_SOUGHT : { counts: { uncertified: [{ trace: name, ...stop }] } };
   const counts = checker ? countsOf(checker) : { allowed: [] };
@@ -123,7 +134,7 @@ function prepareForHarm(
   return { notes, forHarm };
 }
 
-function* tryPast(sections: readonly Section[], options: ChecksOptions): Work<Checked | Stop> {
+function* tryPast(sections: readonly Section[], options: CallOptions): Work<Checked | Stop> {
   try {
     const { checker, notes, part } = yield* checkAndCertifyCalls(sections, options);
     if (checker.failure !== null) {

@@ -9,6 +9,7 @@ import { checkHarm, checkInHindsight, checkRules, tryNumberings } from "../check
 import { locateStop } from "../checks/longest-prefix.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
+import { mayRestOnList, surveyBatches } from "../survey/batches.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { surveyJoinedRuns } from "../survey/joined-runs.ts";
 import { surveyLines } from "../survey/lines.ts";
@@ -116,13 +117,9 @@ function* checkLines(
       { ...options, fromZero: numbering.fromZero },
       progress,
     );
-    const { counts } = again.part;
-    if (!counts.certifiedTraces) return { ...again, notes: [...numbering.notes, ...again.notes] };
-    const assumed = [
-      ...(counts.assumed ?? []),
-      `indexes that count from 0 in ${sections[0]?.name}`,
-    ];
-    return { ...again, part: { ...again.part, counts: { ...counts, assumed } } };
+    // A pass names the numbering under `assumed`.
+    if (again.part.counts.certifiedTraces) return again;
+    return { ...again, notes: [...numbering.notes, ...again.notes] };
   }
 
   // Applied commands that the kernel has not compared are read again: another line may show that
@@ -140,10 +137,17 @@ function* checkLines(
   const ofRules = found.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
 
   // Harm is sought up to the last line, among the values that are known. Nothing waives it.
-  const harm = options.skipsHarm ? [] : yield* checkHarm(sections, survey, checked);
+  let harm = options.skipsHarm ? [] : yield* checkHarm(sections, survey, checked);
+
+  // An entry that no line shows may be a batch. Harm must then show without the lists that have it.
+  const mayBeOfList = [...ofRules, ...harm].some(mayRestOnList);
+  if (survey?.commands.hasApplied && mayBeOfList)
+    survey.batches = yield* surveyBatches(sections, options.fromZero);
+  const batches = survey?.batches ? [survey.batches] : [];
+  if (batches.length > 0 && harm.length > 0) harm = yield* checkHarm(sections, survey, checked);
 
   // A file may have several runs under one header.
-  const all = [...ofRules, ...harm];
+  const all = [...ofRules.map((it) => weigh(it, batches)), ...harm];
   const isFaultless = function* (run: readonly Section[]) {
     const alone = { ...options, omitsNothing: true, skipsCertificates: true };
     return (yield* checkLines(run, alone)).findings.length === 0;
@@ -154,9 +158,5 @@ function* checkLines(
   const findings = all.map((finding) =>
     weigh(finding, [...numbering.unknowns, ...joined, ...unknowns]),
   );
-  return {
-    ...checked,
-    findings,
-    notes: [...numbering.notes, ...(survey?.slips.notes ?? []), ...checked.notes],
-  };
+  return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
 }

@@ -52,8 +52,15 @@ export function* surveyNumbering(
   if ((yield* findBest("progress")).calls >= most) return AS_USUAL;
 
   if (most <= explained + MARGIN) {
-    const note = `${place.file}: if its first entry has index 0, this report is wrong, and a later line fails. To see that line, write "snapshotIndex":-1 in each initial state`;
-    return { notes: [note], unknowns: [] };
+    const question = new Question(place, {
+      problem:
+        "no line shows whether the first entry has index 0 or 1, and that decides which line is wrong",
+      remedy:
+        'If it has index 0, write "snapshotIndex":-1 in each initial state. If it has index 1, write "snapshotIndex":0',
+      atStake: "The trace passes in neither numbering.",
+    });
+    // Harm that reads no log, such as two leaders of one term, is the same in both.
+    return { notes: [], unknowns: [{ doubts: ["history", "log"], askAbout: () => question }] };
   }
   if (zero.calls + MARGIN >= mixed.calls) {
     const note = `${place.file}: its indexes fit the stored entries only if they count from 0, and were read in that way`;

@@ -48,6 +48,7 @@ test.each<[name: string, verdict: string, parses: number, write: () => Line[]]>(
   ["calls with a fault", "FAILED", 5, () => write("handlers", { fails: true })],
   ["calls with an invalid line", "NO VERDICT", 5, () => [...write("handlers"), INVALID]],
   ["late calls with a lost line", "UNCERTIFIED", 7, () => beginLate(loseLine(write("handlers")))],
+  ["late calls with a fault", "FAILED", 8, () => beginLate(write("handlers", { fails: true }))],
   ["messages", "PASSED", 1, () => write("wire")],
   ["messages with a fault", "FAILED", 5, () => write("wire", { fails: true })],
   ["messages with an invalid line", "NO VERDICT", 4, () => [...write("wire"), INVALID]],

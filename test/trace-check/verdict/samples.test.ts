@@ -3,7 +3,9 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { checkPaths } from "../../../trace-check/run/check.ts";
 import { verifyFiles } from "../../../trace-check/run/verify-files.ts";
+import { createFileEngine } from "../../../trace-check/search/steps/watch.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, linesOf } from "../handlers/lines.ts";
 import { findVerdict } from "../rates/verdict.ts";
@@ -96,10 +98,46 @@ test("only positions show that a trace counts from 0, and an early apply does no
   expect(await apply(["set x 3"])).toBe("FAILED");
 });
 
-test("a pass names the numbering that it assumes, and an early failure says how to state it", async () => {
-  expect((await checkTraces({ lines: resume({}) })).assumed?.join()).toContain("count from 0");
-  const lines = [...resume({}), { server: "n3", state: { currentTerm: 0 } }];
-  expect((await checkTraces({ lines })).notes.join()).toContain('"snapshotIndex":-1');
+test("check and verify name the numbering that a pass assumes", async () => {
+  const describe = async (name: string) => {
+    const file = join(SAMPLES, `${name}.ndjson`);
+    const moves: string[] = [];
+    const { assumed } = await checkPaths([file], {
+      engine: createFileEngine(1),
+      onCertificate: (lines) => void moves.push(...lines),
+    });
+    const content = Buffer.from(moves.join("\n"));
+    const [verified] = await verifyFiles([{ file }], { file: "certificate", content });
+    return [assumed?.join(), verified?.isCertified && verified.assumed?.countsFromZero];
+  };
+  expect(await describe("nofail-resumed-counts-from-zero")).toEqual([
+    expect.stringContaining("count from 0"),
+    true,
+  ]);
+  expect(await describe("pass-resumed-counts-from-one")).toEqual([undefined, undefined]);
+});
+
+test("an early fault gets a question about the numbering, and each answer names its line", async () => {
+  const check = (state: Line) =>
+    checkTraces({ lines: [...resume(state), { server: "n3", state: { currentTerm: 0 } }] });
+  const { divergences, malformed } = await check({});
+  expect(divergences).toEqual([]);
+  expect(malformed[0]?.message).toContain("index 0 or 1");
+  expect((await check({ snapshotIndex: -1 })).divergences[0]?.line).toBe(resume({}).length + 1);
+  expect((await check({ snapshotIndex: 0 })).divergences[0]?.line).toBeLessThanOrEqual(
+    resume({}).length,
+  );
+});
+
+test("two leaders of one term fail in any numbering", async () => {
+  const leaders = ["n2", "n3"].map((server) => ({
+    server,
+    state: { currentTerm: 9, role: "Leader" },
+  }));
+  expect(await findVerdict([{ lines: [...resume({}), ...leaders] }])).toEqual({
+    verdict: "FAILED",
+    why: "OneLeaderPerTerm",
+  });
 });
 
 test("a leader's line without a state lifts no bound", async () => {
@@ -110,4 +148,21 @@ test("a leader's line without a state lifts no bound", async () => {
   expect(await answer(3)).toBe("UNCERTIFIED");
   const ahead = read("nopass-late-follower-commits-first").toSpliced(2, 0, { server: "n1" });
   expect(await decide(ahead)).toBe("UNCERTIFIED");
+});
+
+test("a batch that is applied before any line shows it gets a question", async () => {
+  const [header] = read("pass-batch-answered-at-once");
+  const request = { type: "AppendEntries", to: "n2", term: 1, prevLogIndex: 0, prevLogTerm: 0 };
+  const sends = {
+    server: "n1",
+    sent: [{ ...request, entries: [{ term: 1, command: ["a", "b"] }] }],
+  };
+  const applies = (...applied: string[]) => ({ server: "n1", applied, state: { lastApplied: 1 } });
+  const leads = { server: "n1", state: { currentTerm: 1, votedFor: "n1", role: "Leader" } };
+  const check = (...lines: Line[]) =>
+    findVerdict([{ lines: [{ ...header, voters: ["n1"] }, leads, ...lines] }]);
+
+  expect((await check(applies("a", "b"), sends)).why).toContain("command by command");
+  expect((await check(sends, applies("a", "b"))).verdict).toBe("PASSED");
+  expect((await check(sends, applies("b", "a"))).verdict).toBe("FAILED");
 });

@@ -16,6 +16,8 @@ export interface KnownLog {
   readonly lastCommand: number;
   /** What is added to an index that the program writes, so that the first entry has index 1. */
   readonly shift: number;
+  /** Whether some list has had the commands of a batch one by one. */
+  readonly splitsBatches: boolean;
 }
 
 /** A possible position of a state machine. */
@@ -183,10 +185,13 @@ export function bestMatches(
   reached: number | undefined,
 ): readonly Match[] {
   if (fits.length <= 1 || reached !== undefined) return fits;
-  const withEvidence = fits.filter(
-    ({ confirmed, ends }) => confirmed > 0 || ends.some((end) => !hasNoContent(log.at(end))),
-  );
+  const withEvidence = fits.filter((fit) => hasEvidence(log, fit));
   return withEvidence.length > 0 ? withEvidence : fits;
+}
+
+/** Whether a list has matched a known command, and not only unknown entries. */
+export function hasEvidence(log: KnownLog, { confirmed, ends }: Match): boolean {
+  return confirmed > 0 || ends.some((end) => !hasNoContent(log.at(end)));
 }
 
 export function isMatch(result: Match | NoMatch): result is Match {

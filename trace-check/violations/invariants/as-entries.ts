@@ -5,7 +5,14 @@
 
 import { canonicalJson, parseJson } from "../../read/files/json.ts";
 import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
-import { carries, entryJson, flatNameOf, isInBatch, maySkip } from "../../read/handlers/entries.ts";
+import {
+  carries,
+  entryJson,
+  flatNameOf,
+  hasNoContent,
+  isInBatch,
+  maySkip,
+} from "../../read/handlers/entries.ts";
 import { commandAsValue } from "../../read/handlers/read-entry.ts";
 import { findSerial } from "../../read/handlers/retries.ts";
 import { type KnownLog, LOOKAHEAD, nextCommand } from "./applied-list.ts";
@@ -32,6 +39,8 @@ export function asEntries(
     const value = values[count];
     // After the last value, only `reached` can show that the state machine has passed more retries.
     if (value === undefined && reached === undefined) break;
+    // An entry without content fits any value, but may be an empty one that the list leaves out.
+    if (hasNoContent(entry) && beginsNextCommand(log, index, value)) continue;
     if (value !== undefined && carries(entry, value)) {
       entries.push(value);
       count++;
@@ -46,6 +55,12 @@ export function asEntries(
     }
   }
   return isChanged ? [...entries, ...values.slice(count)] : null;
+}
+
+function beginsNextCommand(log: KnownLog, after: number, value: AppliedValue | undefined): boolean {
+  const next = log.splitsBatches ? nextCommand(log, after, after + LOOKAHEAD) : null;
+  if (next === null || value === undefined) return false;
+  return carries(log.at(next), value) || isInBatch(log.at(next), value.json);
 }
 
 /** Like `nextCommand`, but it passes the retries that a state machine need not get. */

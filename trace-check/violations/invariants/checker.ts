@@ -11,7 +11,7 @@ import type {
   LoggedMessage,
   OtherMessage,
 } from "../../read/handlers/call.ts";
-import { hasNoContent } from "../../read/handlers/entries.ts";
+import { hasNoContent, isInBatch } from "../../read/handlers/entries.ts";
 import type { Indexing } from "../../read/handlers/indexing.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
 import { Answers } from "./answers.ts";
@@ -29,7 +29,6 @@ import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 interface ServerRecord {
   readonly log: ObservedLog;
-  readonly view: LogView;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
   /** The term that it leads if it is logged as leader; undefined if no line has logged one. */
@@ -38,8 +37,6 @@ interface ServerRecord {
 
 /** A server's log, as the checker of its state machine reads it. */
 class LogView implements KnownLog {
-  /** The list of the present line. */
-  applied: Call["applied"];
   readonly #log: ObservedLog;
   readonly #committed: Committed;
   readonly #indexing: Indexing;
@@ -52,9 +49,16 @@ class LogView implements KnownLog {
 
   at(index: number): LoggedEntry {
     const entry = this.#log.at(index);
-    if (!hasNoContent(entry)) return entry;
-    if (this.#committed.isLogged(index)) return this.#committed.at(index);
-    return (this.applied && this.#committed.offered.findApplied(index, this.applied)) ?? entry;
+    if (!hasNoContent(entry) && !this.splitsBatches) return entry;
+
+    const committed = this.#committed;
+    const other = committed.isLogged(index) ? committed.at(index) : committed.offered.find(index);
+    // An answer names only one command of a batch.
+    return other && (hasNoContent(entry) || isInBatch(other, entry.command ?? "")) ? other : entry;
+  }
+
+  get splitsBatches(): boolean {
+    return this.#committed.offered.areSplit;
   }
 
   get lastCommand(): number {
@@ -228,10 +232,9 @@ export class InvariantChecker {
     // The log of a server that joins later may have the command of an earlier request.
     if (call.isInitial && call.state.log && !this.#answers.hasRequests)
       this.#committed.initial.add(call.state.log);
+    this.#committed.offered.take(call);
     log.take(call);
     this.#takeMessages(log, call);
-    this.#committed.offered.take(call);
-    server.view.applied = call.applied;
     if (machine !== null) this.#takeApplied(machine, log, call);
     // Another server may only pass the leader's answer on, and still have old entries.
     if (call.answered?.length && this.#isLeader(call.server, server.term))
@@ -282,7 +285,7 @@ export class InvariantChecker {
     const log = new ObservedLog(this.#committed, !this.#witnesses.has(name));
     const view = new LogView(log, this.#known, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
-    const server = { log, view, machine, term: undefined };
+    const server = { log, machine, term: undefined };
     this.#servers.set(name, server);
     this.#kept.add(name, log);
     return server;

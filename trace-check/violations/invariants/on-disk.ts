@@ -3,8 +3,8 @@
  * first list after the restart shows where it resumed. That is at most `kept`, its position before
  * the crash.
  */
-import type { AppliedValue } from "../../read/handlers/call.ts";
-import { carries, hasNoContent, maySkip } from "../../read/handlers/entries.ts";
+import type { AppliedValue, LoggedEntry } from "../../read/handlers/call.ts";
+import { carries, hasNoContent, isInBatch, maySkip } from "../../read/handlers/entries.ts";
 import type { KnownLog, Position } from "./applied-list.ts";
 import { isNoOp } from "./sequences.ts";
 
@@ -53,6 +53,20 @@ export function startsByCommand(
   const counts = findBack(point.count, hasFit, (count) => point.sequence[count - 1]?.json === json);
   // Each command before it has an index of its own.
   return counts.map((count) => ({ index: count - 1, point: { ...point, count: count - 1 } }));
+}
+
+/** The starts of a list that has batches command by command: before each entry with its first command. */
+export function startsByBatch(
+  log: KnownLog,
+  [first]: readonly AppliedValue[],
+  kept: number,
+): Position[] {
+  if (first === undefined || !log.splitsBatches) return [];
+  const has = (entry: LoggedEntry) =>
+    !hasNoContent(entry) && (carries(entry, first) || isInBatch(entry, first.json));
+  const hasFit = false;
+  const indexes = findBack(Math.min(kept, log.lastCommand), hasFit, (it) => has(log.at(it)));
+  return indexes.map((index) => ({ index: index - 1, point: null }));
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   beyondLogViolation,
   distinct,
   endOfLog,
+  hasEvidence,
   isMatch,
   type KnownLog,
   type NoMatch,
@@ -25,7 +26,7 @@ import {
   skippedViolation,
 } from "./applied-list.ts";
 import { asEntries, nextNewCommand } from "./as-entries.ts";
-import { startsByCommand, startsByEnd } from "./on-disk.ts";
+import { startsByBatch, startsByCommand, startsByEnd } from "./on-disk.ts";
 import { MAX_POSITIONS, type SharedByMachines, SharedLists } from "./shared-lists.ts";
 import { Snapshots } from "./snapshots.ts";
 import { UnindexedCommands } from "./unindexed-commands.ts";
@@ -255,26 +256,8 @@ export class StateMachine {
    *
    * @param reached the line's lastApplied, if it has grown. The list must reach it.
    */
-  #takeList(call: Call, values: readonly AppliedValue[], reached: number | undefined): void {
-    const starts = this.#starts(call).filter((start) => this.#isPossible(start));
-    const results = starts.map((start) => this.#lists.match(start, values, reached, call));
-    // The matches that need no guess about a state machine on disk. `results` grows below.
-    const usual = results.filter(isMatch);
-    for (const start of this.#startsOnDisk(values, reached, usual.length > 0))
-      results.push(this.#lists.match(start, values, reached, call));
-    const fits = bestMatches(this.#log, results.filter(isMatch), reached);
-    if (fits.length === 0) {
-      // The list may have a batch command by command, or leave out a retry.
-      for (const start of starts) {
-        const entries = asEntries(this.#log, start.index, values, reached);
-        if (entries === null || !isMatch(this.#lists.match(start, entries, reached, call)))
-          continue;
-        // The rewritten list has a match, so the recursion does not come here again.
-        this.#takeList(call, entries, reached);
-        return;
-      }
-      throw noMatchViolation(call, results as NoMatch[]);
-    }
+  #takeList(call: Call, logged: readonly AppliedValue[], reached: number | undefined): void {
+    const { values, fits, usual } = this.#readList(call, logged, reached);
     const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
     this.listedFrom = fits.reduce((most, fit) => Math.max(most, fit.start.index), 0);
     // Only a guessed start on disk fits, and no lastApplied confirms it.
@@ -300,6 +283,35 @@ export class StateMachine {
     this.#hasListed = true;
     this.#startedAt = 0;
     this.#shared.gaps.hasListed = true;
+  }
+
+  /** A list may have a batch command by command, or leave out a retry. @throws Violation */
+  #readList(call: Call, values: readonly AppliedValue[], reached: number | undefined) {
+    const log = this.#log;
+    const asLogged = this.#match(call, values, reached);
+    // The commands of a batch also fit as many unknown entries.
+    if (asLogged.fits.some((fit) => !log.splitsBatches || hasEvidence(log, fit))) return asLogged;
+
+    const onDisk = startsByBatch(log, values, this.#keptOnDisk ?? 0);
+    for (const start of [...this.#starts(call), ...onDisk].filter((it) => this.#isPossible(it))) {
+      const entries = asEntries(log, start.index, values, reached);
+      if (entries === null || !isMatch(this.#lists.match(start, entries, reached, call))) continue;
+      const rewritten = this.#match(call, entries, reached);
+      if (rewritten.fits.length > 0) return rewritten;
+    }
+    if (asLogged.fits.length > 0) return asLogged;
+    throw noMatchViolation(call, asLogged.results as NoMatch[]);
+  }
+
+  #match(call: Call, values: readonly AppliedValue[], reached: number | undefined) {
+    const starts = this.#starts(call).filter((start) => this.#isPossible(start));
+    const results = starts.map((start) => this.#lists.match(start, values, reached, call));
+    // The matches that need no guess about a state machine on disk. `results` grows below.
+    const usual = results.filter(isMatch);
+    for (const start of this.#startsOnDisk(values, reached, usual.length > 0))
+      results.push(this.#lists.match(start, values, reached, call));
+    const fits = bestMatches(this.#log, results.filter(isMatch), reached);
+    return { values, results, usual, fits };
   }
 
   /**
