@@ -14,6 +14,7 @@ export type Span = (typeof SPANS)[number];
 /** A span has so many slots of time. Noise seldom fills most slots of one server, and none of others. */
 const SLOTS = 16;
 const MOST_SLOTS = 12;
+const MANY_SLOTS = 8;
 const MAX_AGE_MILLISECONDS = 300_000;
 
 /** A leader writes in one batch what its followers get in several requests. */
@@ -38,6 +39,8 @@ export class DiskCost {
     recent: new Slots({ milliseconds: 500, fewestForReport: 4 }),
     lasting: new Slots({ milliseconds: 8000, fewestForReport: MOST_SLOTS }),
   };
+  /** Since when the clock tells the pool from the disk. Before, each wait counted for the disk. */
+  #watchedSince = Infinity;
   #batch = { beganAt: 0, flushes: 1, before: { disk: 0, pool: 0 } };
 
   constructor(clock: DiskClock) {
@@ -65,14 +68,29 @@ export class DiskCost {
       whole: now - beganAt,
     };
 
-    const { recent, lasting } = this.#slots;
-    recent.add(times, now);
-    lasting.add(times, now);
-    this.#clock.watchesPool = recent.isSlow || lasting.isSlow;
+    for (const span of SPANS) this.#slots[span].add(times, now);
   }
 
-  /** The cost that most slots have reached, and the latest one too; 0 if there were too few. */
+  /** The cost of disk and pool together that half of the slots have reached. */
+  findSuspected(span: Span): number {
+    const pool = this.#slots[span].list("pool");
+    const costs = this.#slots[span].list("disk").map((disk, at) => disk + (pool[at] ?? 0));
+    return sortDown(costs)[MANY_SLOTS - 1] ?? 0;
+  }
+
+  /** Begins or ends to tell the pool from the disk. That makes each write slower. */
+  watchPool(isWatched: boolean): void {
+    if (isWatched === this.#clock.watchesPool) return;
+    this.#clock.watchesPool = isWatched;
+    this.#watchedSince = isWatched ? performance.now() : Infinity;
+  }
+
+  /**
+   * The cost that most slots have reached, and the latest one too. It is 0 if there were too few,
+   * or if the pool was not watched through the latest one.
+   */
   findUsual(span: Span, cause: keyof WaitedTime): number {
+    if (this.#slots[span].latestBeganAt < this.#watchedSince) return 0;
     const costs = this.#slots[span].list(cause);
     return Math.min(costs.at(-1) ?? 0, sortDown(costs)[MOST_SLOTS - 1] ?? 0);
   }
@@ -125,9 +143,8 @@ class Slots {
     if (this.#ended.length > SLOTS) this.#ended.shift();
   }
 
-  /** Whether the latest slot could be far slower than another server's. */
-  get isSlow(): boolean {
-    return isFarSlower(this.#ended.at(-1)?.whole ?? 0, 0);
+  get latestBeganAt(): number {
+    return this.#ended.at(-2)?.at ?? -Infinity;
   }
 
   /** The cost that only one slot has exceeded; null if there were too few. */

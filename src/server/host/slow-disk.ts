@@ -41,9 +41,17 @@ export class SlowDisk {
 
   /** Called once in each heartbeat interval. */
   check(): void {
-    if (this.#options.core.role !== "Leader") return;
+    const { core, diskCost } = this.#options;
+    const isSuspected = core.role === "Leader" && SPANS.some((span) => this.#isSuspected(span));
+    diskCost.watchPool(isSuspected);
+    if (!isSuspected) return;
+
     for (const span of SPANS) this.#checkDisk(span);
     this.#checkPool();
+  }
+
+  #isSuspected(span: Span): boolean {
+    return this.#findFasterMajority(span, this.#options.diskCost.findSuspected(span)) !== null;
   }
 
   #checkDisk(span: Span): void {

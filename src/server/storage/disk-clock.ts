@@ -12,7 +12,7 @@ export interface WaitedTime {
  * runs other code counts for neither.
  */
 export class DiskClock {
-  /** A visit of the pool costs about as much as a quick flush. So only slow writes get one. */
+  /** A visit of the pool costs about as much as a quick flush. So it is off without a reason. */
   watchesPool = false;
   /** The time for which calls of the disk have blocked this thread. */
   #blocked = 0;
