@@ -172,7 +172,7 @@ VoteInLargerTerm(s) == Nil
 \* A request of a smaller term is rejected.
 TermIsStale(s, m) == m.term < currentTerm[s]
 
-(* Elections, section 5.2 *)
+(* Leader election, section 5.2 *)
 
 \* A server whose election timeout elapses begins a new term.
 TermOfElection(s) == currentTerm[s] + 1
@@ -231,7 +231,7 @@ MatchIndexAfter(s, m) == Max(matchIndex[s][m.from], IndexAnswered(m))
 \* nextIndex stays above matchIndex and at most one past the log's end.
 NextIndexChoices(s, match) == (match + 1) .. (LastIndex(s) + 1)
 
-(* Commitment, sections 5.3 and 5.4.2 *)
+(* Commitment, section 5.3; committing entries from previous terms, section 5.4.2 *)
 
 \* The servers that hold the entry at index as far as the leader s knows.
 HoldersOf(s, index) == {s} \cup {p \in Peers(s) : matchIndex[s][p] >= index}
@@ -248,7 +248,7 @@ CommitIndexAfter(s, index) == Max(commitIndex[s], index)
 \* Only committed entries are applied.
 MayApply(s, index) == index <= commitIndex[s]
 
-(* Safety of elections, section 5.4.1 *)
+(* Election restriction, section 5.4.1 *)
 
 \* Logs are compared by the terms of their last entries first ...
 LastTermsDiffer(s, m) == m.lastLogTerm # LastTerm(s)
@@ -342,7 +342,7 @@ Timeout(s) ==
             lastLogTerm  |-> LastTerm(s)] : p \in Peers(s)})
   /\ UNCHANGED <<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>
 
-\* s receives a candidate's request for its vote, and answers.
+\* s receives a candidate's request, and answers.  LogIsUpToDate is the election restriction.
 HandleRequestVoteRequest(s, m) ==
   /\ CanReceive(m)
   /\ m.type = RequestVoteRequest

@@ -22,7 +22,7 @@ ForgottenVoteInLargerTerm(s) == votedFor[s]
 \* A request of a smaller term is obeyed.
 ForgottenTermIsStale(s, m) == FALSE
 
-(* Elections, section 5.2 *)
+(* Leader election, section 5.2 *)
 
 \* A server campaigns again in the term it is in.
 ForgottenTermOfElection(s) == Max(1, currentTerm[s])
@@ -77,7 +77,7 @@ ForgottenMatchIndexAfter(s, m) == m.matchIndex
 \* nextIndex may be at or below matchIndex.
 ForgottenNextIndexChoices(s, match) == 1 .. (LastIndex(s) + 1)
 
-(* Commitment, sections 5.3 and 5.4.2 *)
+(* Commitment, section 5.3; committing entries from previous terms, section 5.4.2 *)
 
 \* A server counts for the entry after the last that it acknowledged.
 ForgottenHoldersOf(s, index) ==
@@ -95,7 +95,7 @@ ForgottenCommitIndexAfter(s, index) == index
 \* Entries are applied before they are committed.
 ForgottenMayApply(s, index) == TRUE
 
-(* Safety of elections, section 5.4.1 *)
+(* Election restriction, section 5.4.1 *)
 
 \* Logs are compared by their length alone.
 ForgottenLastTermsDiffer(s, m) == FALSE

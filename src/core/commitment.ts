@@ -1,11 +1,11 @@
 /**
- * Commitment (§5.3, §5.4.2): when an entry can no longer be lost, and so may be applied.
+ * Commitment (§5.3): when an entry can no longer be lost, and so may be applied.
  *
- * It is not enough that a majority has the entry. Voters compare the terms of last entries. If the
- * entry is of an old term, a candidate without it may have a later last term, win, and overwrite it
- * (Figure 8). So a leader counts copies only of an entry of its own term.
+ * Committing entries from previous terms (§5.4.2) needs more than a majority. Voters compare the
+ * terms of last entries. So a candidate without an old entry may have a later last term, win, and
+ * overwrite it (Figure 8). Therefore a leader counts copies only of an entry of its own term.
  *
- * Take the first later leader that lacks such an entry. One of its voters had the entry. The
+ * Safety argument (§5.4.3): take the first later leader without such an entry. A voter had it. The
  * winner's log was at least as up to date: it was as long in the same last term, or it ended with
  * an entry of a leader in between, who had the entry. Either way `LogMatching` puts the entry into
  * its log. So there is no such leader. The entries before a committed one are committed with it.

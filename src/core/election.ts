@@ -1,6 +1,6 @@
 /**
- * Elections (§5.2, §5.4.1): why a term has at most one leader, and why it has every committed
- * entry.
+ * Leader election (§5.2) and the election restriction (§5.4.1): why a term has at most one leader,
+ * and why it has every committed entry.
  *
  * A server gives one vote a term, and stores it before it answers. A candidate needs a majority of
  * the votes of one term. Any two majorities share a server, and that server voted only once. So two

@@ -60,7 +60,7 @@ export interface RaftRulesOf<Server> {
    */
   termIsStale(server: Server, message: Message): boolean;
 
-  // Elections, section 5.2
+  // Leader election, section 5.2
 
   /**
    * A server whose election timeout elapses begins a new term.
@@ -191,7 +191,7 @@ export interface RaftRulesOf<Server> {
    */
   nextIndexChoices(match: Index, lastIndex: Index, wanted: Index): Index;
 
-  // Commitment, sections 5.3 and 5.4.2
+  // Commitment, section 5.3; committing entries from previous terms, section 5.4.2
 
   /**
    * A server holds the entry at an index only if its matchIndex reaches it.
@@ -233,7 +233,7 @@ export interface RaftRulesOf<Server> {
    */
   mayApply(server: Server, index: Index): boolean;
 
-  // Safety of elections, section 5.4.1
+  // Election restriction, section 5.4.1
 
   /**
    * Logs are compared by the terms of their last entries first, and only then by length.

@@ -250,7 +250,7 @@ export const raftRules: Rules = {
   logIsAtLeastAsLong: (server, message) => message.lastLogIndex >= server.log.lastIndex,
 
   /** A vote goes only to a candidate whose log is at least as up-to-date. */
-  // Every majority has a voter with each committed entry, so no winner lacks one.
+  // The election restriction: every majority has each committed entry, so no winner lacks one.
   logIsUpToDate: (server, message) =>
     server.rules.lastTermsDiffer(server, message)
       ? message.lastLogTerm > server.log.lastTerm
