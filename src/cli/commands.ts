@@ -1,13 +1,39 @@
 import type { ListedCommand } from "./command.ts";
 
-const VERDICT = "Check your own Raft";
+const VERDICT = "Check our Raft, or your own";
 const LEARN = "Learn or teach Raft";
-const RULES = "Change a rule, and see what breaks";
+const SPEC = "Check the spec";
 const SERVER = "Run a server";
 const ITSELF = "Set up and check Lockstep itself";
 
 /** The commands in the order of `lockstep --help`. Each loads what it needs when it is asked for. */
 export const COMMANDS: readonly ListedCommand[] = [
+  {
+    name: "model",
+    summary: "Run TLC on the spec. Begin with: model First.",
+    use: SPEC,
+    common: ["new", "engine", "list"],
+    load: async () => (await import("./model/model.ts")).modelCommand,
+  },
+  {
+    name: "prove",
+    summary: "Prove the spec safe for any number of servers, terms and entries.",
+    use: SPEC,
+    common: ["engine", "forget", "only"],
+    load: async () => (await import("./prove.ts")).proveCommand,
+  },
+  {
+    name: "replay",
+    summary: "Run behaviors of TLC, or traces, on the implementation.",
+    use: SPEC,
+    load: async () => (await import("./replay.ts")).replayCommand,
+  },
+  {
+    name: "compile",
+    summary: "Compile the spec for the engine without Java.",
+    use: SPEC,
+    load: async () => (await import("./compile.ts")).compileCommand,
+  },
   {
     name: "check",
     summary: "Compare recorded traces with the spec.",
@@ -19,7 +45,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "fuzz",
     summary: "Run our Raft or yours under random faults.",
     use: VERDICT,
-    common: ["for", "seed", "replay", "exec", "maelstrom", "labrpc"],
+    common: ["runs", "for", "keep-going", "seed", "forget", "replay", "exec"],
     load: async () => (await import("./fuzz/fuzz.ts")).fuzzCommand,
   },
   {
@@ -58,32 +84,6 @@ export const COMMANDS: readonly ListedCommand[] = [
     use: LEARN,
     common: ["stage", "open", "replay"],
     load: async () => (await import("./lab/lab.ts")).labCommand,
-  },
-  {
-    name: "model",
-    summary: "Check the models of the spec. After an edit: model First.",
-    use: RULES,
-    common: ["new", "engine", "list"],
-    load: async () => (await import("./model/model.ts")).modelCommand,
-  },
-  {
-    name: "prove",
-    summary: "Prove the spec safe for any number of servers, terms and entries.",
-    use: RULES,
-    common: ["engine", "forget", "only"],
-    load: async () => (await import("./prove.ts")).proveCommand,
-  },
-  {
-    name: "replay",
-    summary: "Run behaviors of TLC, or traces, on the implementation.",
-    use: RULES,
-    load: async () => (await import("./replay.ts")).replayCommand,
-  },
-  {
-    name: "compile",
-    summary: "Compile the spec for the engine without Java.",
-    use: RULES,
-    load: async () => (await import("./compile.ts")).compileCommand,
   },
   {
     name: "serve",

@@ -1,4 +1,5 @@
 /** Finds the requested command, runs it, and reports its errors. */
+
 import { readPackageFile } from "../support/environment.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
@@ -15,7 +16,8 @@ import {
   type ListedCommand,
   messageOf,
 } from "./command.ts";
-import { optionsHelp, optionsIn } from "./option-table.ts";
+import { putCommonFirst } from "./common-options.ts";
+import { optionsIn } from "./option-table.ts";
 import { usesCompiledSpec } from "./spec-users.ts";
 import { respell } from "./spellings.ts";
 
@@ -54,7 +56,7 @@ export async function dispatch(
   if (!isIncluded(listed)) return reportError(first, rest, needsPackage(first), io);
   const command = await listed.load();
   if (asksForHelp(rest)) {
-    io.stdout(addCommonOptions(command, listed.common));
+    io.stdout(putCommonFirst(command, listed.common));
     return EXIT.holds;
   }
   return await runCommand(command, respell(rest, command.options), io);
@@ -97,15 +99,6 @@ Each duration may have units, as in 500ms, 90s or 1h30m.
 Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
 not hold; 2 bad usage or input; 3 the machine lacks something.
 `;
-}
-
-/** The help of a command with many options shows the common ones first, after its usage. */
-function addCommonOptions({ help, options }: Command, common?: readonly string[]): string {
-  if (common === undefined) return help;
-  return help.replace(
-    /^Usage: .*(\n .*)*/m,
-    (usage) => `${usage}\n\nCommon options:\n${optionsHelp(options, common)}`,
-  );
 }
 
 function asksForHelp(args: readonly string[]): boolean {

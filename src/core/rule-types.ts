@@ -31,14 +31,14 @@ export interface RaftRulesOf<Server> {
   // Terms, section 5.1
 
   /**
-   * A message of a larger term makes its receiver adopt that term.
+   * A server must set currentTerm to any larger term that it sees in a message.
    *
    * §5.1. If forgotten: A larger term is not adopted. That is safe, but stops progress.
    */
   termIsLarger(server: Server, message: Message): boolean;
 
   /**
-   * A server that adopts a larger term becomes a follower.
+   * A server that sees a larger term must become a follower.
    *
    * §5.1. If forgotten: A leader or candidate stays one in a larger term. That violates
    * `ElectionSafety`.
@@ -46,7 +46,7 @@ export interface RaftRulesOf<Server> {
   roleInLargerTerm(server: Server): Role;
 
   /**
-   * A server that adopts a larger term has not voted in it.
+   * A server that adopts a larger term must clear votedFor.
    *
    * §5.1. If forgotten: The vote of the smaller term stands in the larger one. That is safe, but
    * stops progress.
@@ -54,7 +54,7 @@ export interface RaftRulesOf<Server> {
   voteInLargerTerm(server: Server): ServerId | null;
 
   /**
-   * A request of a smaller term is rejected.
+   * A server must reject a request whose term is below its currentTerm.
    *
    * §5.1. If forgotten: A request of a smaller term is obeyed. That violates `StateMachineSafety`.
    */
@@ -63,7 +63,7 @@ export interface RaftRulesOf<Server> {
   // Leader election, section 5.2
 
   /**
-   * A server whose election timeout elapses begins a new term.
+   * A server must increment currentTerm when it begins an election.
    *
    * §5.2. If forgotten: A server campaigns again in the term it is in. That violates
    * `ElectionSafety`.
@@ -71,28 +71,28 @@ export interface RaftRulesOf<Server> {
   termOfElection(server: Server): Term;
 
   /**
-   * One vote a term, first come first served; the same candidate may ask again.
+   * A server must not grant a vote if votedFor names another candidate.
    *
    * §5.2. If forgotten: A server votes for whoever asks. That violates `ElectionSafety`.
    */
   voteIsFree(server: Server, message: RequestVoteRequest, vote: ServerId | null): boolean;
 
   /**
-   * A response to a vote request counts in the term it was given in, no other.
+   * A candidate must count only votes whose term is its currentTerm.
    *
    * §5.2. If forgotten: A vote of another term is counted. That violates `ElectionSafety`.
    */
   voteIsOfThisTerm(server: Server, message: RequestVoteResponse): boolean;
 
   /**
-   * A rejection is not a vote.
+   * A candidate must count a reply only if voteGranted is true.
    *
    * §5.2. If forgotten: A rejection is counted as a vote. That violates `ElectionSafety`.
    */
   voteIsGranted(message: RequestVoteResponse): boolean;
 
   /**
-   * It takes a majority of the full cluster.
+   * An election or a commit must have a majority of the full cluster.
    *
    * §5.2. If forgotten: Half of the servers, rounded down, is taken for a majority. That violates
    * `ElectionSafety`.
@@ -100,7 +100,7 @@ export interface RaftRulesOf<Server> {
   isMajority(server: Server, servers: number, voters?: VoterSet): boolean;
 
   /**
-   * A candidate that hears of the leader of its term becomes a follower.
+   * A candidate that hears from the leader of its term should become a follower.
    *
    * §5.2. If forgotten: A candidate stays one under its term's leader. That alone is safe.
    */
@@ -109,28 +109,28 @@ export interface RaftRulesOf<Server> {
   // Log replication, section 5.3
 
   /**
-   * Only a leader takes commands.
+   * A server must append a client's command only if it is the leader.
    *
    * §5.3. If forgotten: Any server appends what a client asks. That violates `LogMatching`.
    */
   takesCommands(server: Server): boolean;
 
   /**
-   * A leader never lets another overwrite its log in its own term.
+   * A leader must not accept entries from another server in its own term.
    *
    * §5.3. If forgotten: A leader lets another of its term overwrite its log. That alone is safe.
    */
   mayBeOverwritten(server: Server, message: LeaderRequest): boolean;
 
   /**
-   * The log holds an entry at prevLogIndex, or the request is rejected.
+   * A follower must reject the request if it has no entry at prevLogIndex.
    *
    * §5.3. If forgotten: Entries are appended after a gap. That violates `LogMatching`.
    */
   previousEntryExists(server: Server, message: AppendEntriesRequest): boolean;
 
   /**
-   * The entry at prevLogIndex is of the term prevLogTerm, or the request is rejected.
+   * A follower must reject the request unless its entry at prevLogIndex has prevLogTerm.
    *
    * §5.3. If forgotten: Entries are appended after an entry of another term. That violates
    * `LogMatching`.
@@ -138,7 +138,7 @@ export interface RaftRulesOf<Server> {
   previousTermMatches(server: Server, message: AppendEntriesRequest): boolean;
 
   /**
-   * Entries that the log already holds erase nothing behind them.
+   * A follower must not delete entries unless one conflicts with an entry of the request.
    *
    * §5.3. If forgotten: The log is cut even where the entries are there already. That violates
    * `CommittedOnMajority`.
@@ -146,7 +146,7 @@ export interface RaftRulesOf<Server> {
   entriesAgree(server: Server, message: AppendEntriesRequest): boolean;
 
   /**
-   * Where an entry conflicts, the log is cut back to what was shown to match.
+   * A follower must delete a conflicting entry, and all that follow it.
    *
    * §5.3. If forgotten: Entries that conflict stay, and the new ones follow them. That violates
    * `LogMatching`.
@@ -154,7 +154,7 @@ export interface RaftRulesOf<Server> {
   logBeforeConflict(server: Server, message: AppendEntriesRequest): Index;
 
   /**
-   * What a follower acknowledges is what the request showed to match.
+   * A follower must acknowledge only up to prevLogIndex + the number of entries.
    *
    * §5.3. If forgotten: A follower acknowledges up to its log's end. That violates
    * `CommittedOnMajority`.
@@ -162,7 +162,7 @@ export interface RaftRulesOf<Server> {
   acknowledgedIndex(message: AppendEntriesRequest, lastIndex: Index): Index;
 
   /**
-   * An acknowledgement counts in the term it was given in, no other.
+   * A leader must count only replies whose term is its currentTerm.
    *
    * §5.3. If forgotten: An acknowledgement of another term is counted. That violates
    * `CommittedOnMajority`.
@@ -170,7 +170,7 @@ export interface RaftRulesOf<Server> {
   responseIsOfThisTerm(server: Server, message: AppendEntriesResponse): boolean;
 
   /**
-   * A rejection acknowledges nothing.
+   * A leader must raise matchIndex only for a reply whose success is true.
    *
    * §5.3. If forgotten: A rejection is counted as an acknowledgement. That violates
    * `CommittedOnMajority`.
@@ -178,14 +178,14 @@ export interface RaftRulesOf<Server> {
   isAcknowledgement(message: AppendEntriesResponse): boolean;
 
   /**
-   * A late acknowledgement does not take matchIndex back.
+   * A leader should not lower matchIndex when a late reply arrives.
    *
    * §5.3. If forgotten: A late acknowledgement takes matchIndex back. That alone is safe.
    */
   matchIndexAfter(current: Index, acknowledged: Index): Index;
 
   /**
-   * nextIndex stays above matchIndex and at most one past the log's end.
+   * nextIndex should stay above matchIndex, and at most one past the end of the log.
    *
    * §5.3. If forgotten: nextIndex may be at or below matchIndex. That alone is safe.
    */
@@ -194,7 +194,7 @@ export interface RaftRulesOf<Server> {
   // Commitment, section 5.3; committing entries from previous terms, section 5.4.2
 
   /**
-   * A server holds the entry at an index only if its matchIndex reaches it.
+   * A leader must count a server for an entry only if its matchIndex has reached that entry.
    *
    * §5.3. If forgotten: A server counts for the entry after the last that it acknowledged. That
    * violates `CommittedOnMajority`.
@@ -202,7 +202,7 @@ export interface RaftRulesOf<Server> {
   holdersOf(server: Server, index: Index, voters?: VoterSet): number;
 
   /**
-   * Only an entry of the leader's own term is committed by counting (Figure 8).
+   * A leader must commit by counting replicas only an entry of its currentTerm (Figure 8).
    *
    * §5.4.2. If forgotten: An entry of an earlier term is committed by counting (Figure 8). That
    * violates `LeaderCompleteness`.
@@ -210,7 +210,7 @@ export interface RaftRulesOf<Server> {
   entryIsOfThisTerm(server: Server, index: Index): boolean;
 
   /**
-   * A follower commits no further than what was shown to match.
+   * A follower must not raise commitIndex above min(leaderCommit, index of last new entry).
    *
    * §5.3. If forgotten: A follower commits up to leaderCommit, matched or not. That violates
    * `StateMachineSafety`.
@@ -218,7 +218,7 @@ export interface RaftRulesOf<Server> {
   commitIndexWithin(message: AppendEntriesRequest, lastIndex: Index): Index;
 
   /**
-   * The commit index never goes back.
+   * A server must not lower commitIndex.
    *
    * §5.3. If forgotten: A late request takes the commit index back. That violates
    * `AppliedIsCommitted`.
@@ -226,7 +226,7 @@ export interface RaftRulesOf<Server> {
   commitIndexAfter(server: Server, index: Index): Index;
 
   /**
-   * Only committed entries are applied.
+   * A server must not apply an entry above its commitIndex.
    *
    * §5.3. If forgotten: Entries are applied before they are committed. That violates
    * `AppliedEntriesAgree`.
@@ -236,7 +236,7 @@ export interface RaftRulesOf<Server> {
   // Election restriction, section 5.4.1
 
   /**
-   * Logs are compared by the terms of their last entries first, and only then by length.
+   * A voter must compare lastLogTerm first, and lastLogIndex only if the terms are equal.
    *
    * §5.4.1. If forgotten: Logs are compared by their length alone. That violates
    * `LeaderCompleteness`.
@@ -244,7 +244,7 @@ export interface RaftRulesOf<Server> {
   lastTermsDiffer(server: Server, message: RequestVoteRequest): boolean;
 
   /**
-   * Of logs with the same last term, the longer one is the more up-to-date.
+   * If the last terms are equal, a voter must reject a candidate with a shorter log.
    *
    * §5.4.1. If forgotten: Logs are compared by the terms of their last entries alone. That violates
    * `LeaderCompleteness`.
@@ -252,7 +252,7 @@ export interface RaftRulesOf<Server> {
   logIsAtLeastAsLong(server: Server, message: RequestVoteRequest): boolean;
 
   /**
-   * A vote goes only to a candidate whose log is at least as up-to-date.
+   * A server must vote only for a candidate whose log is at least as up-to-date as its own.
    *
    * §5.4.1. If forgotten: Logs are not compared before a vote. That violates `LeaderCompleteness`.
    */
@@ -261,7 +261,7 @@ export interface RaftRulesOf<Server> {
   // Stable storage, section 5 (Figure 2)
 
   /**
-   * The term survives a restart.
+   * currentTerm must survive a restart.
    *
    * §5 (Figure 2). If forgotten: The term does not survive a restart. That violates
    * `ElectionSafety`.
@@ -269,7 +269,7 @@ export interface RaftRulesOf<Server> {
   recoveredCurrentTerm(stored: PersistentState): Term;
 
   /**
-   * The vote survives a restart.
+   * votedFor must survive a restart.
    *
    * §5 (Figure 2). If forgotten: The vote does not survive a restart. That violates
    * `ElectionSafety`.
@@ -277,7 +277,7 @@ export interface RaftRulesOf<Server> {
   recoveredVotedFor(stored: PersistentState): ServerId | null;
 
   /**
-   * The log survives a restart.
+   * The log must survive a restart.
    *
    * §5 (Figure 2). If forgotten: The last entry of the log does not survive a restart. That
    * violates `CommittedOnMajority`.
@@ -288,28 +288,28 @@ export interface RaftRulesOf<Server> {
 /** The rules of `spec/RaftSnapshots.tla`, under their names and in their order (§7). */
 export interface SnapshotRulesOf<Server> {
   /**
-   * Only what is applied goes into a snapshot.
+   * A snapshot must not include entries above lastApplied.
    *
    * §7. If forgotten: What is not applied is compacted too. That violates `StateMachineSafety`.
    */
   mayCompact(server: Server, index: Index): boolean;
 
   /**
-   * A snapshot of no more than is known to be committed takes nothing back.
+   * A follower must not install a snapshot that ends at or below its commitIndex.
    *
    * §7. If forgotten: Every snapshot is installed, however old. That violates `AppliedIsCommitted`.
    */
   snapshotIsNews(server: Server, message: InstallSnapshotRequest): boolean;
 
   /**
-   * Where the log holds all that a snapshot includes, the entries after it are kept.
+   * A follower must keep its log if it has the snapshot's last entry, and else discard it.
    *
    * §7. If forgotten: A snapshot takes the place of any log. That violates `MatchIndexIsTrue`.
    */
   snapshotMatchesLog(server: Server, message: InstallSnapshotRequest): boolean;
 
   /**
-   * The snapshot survives a restart.
+   * The snapshot must survive a restart.
    *
    * §7. If forgotten: The snapshot is not found again, nor the entries that it stands for. That
    * violates `CommittedOnMajority`.
@@ -320,7 +320,7 @@ export interface SnapshotRulesOf<Server> {
 /** The rules of `spec/RaftReads.tla`, under their names and in their order (§8). */
 export interface ReadRulesOf<Server> {
   /**
-   * A leader reads once an entry of its term is committed.
+   * A leader must commit an entry of its currentTerm before it serves reads.
    *
    * §8. If forgotten: A leader reads before it has committed anything in its term. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -328,7 +328,7 @@ export interface ReadRulesOf<Server> {
   hasCommittedInTerm(server: Server): boolean;
 
   /**
-   * A read is confirmed by a round that begins after it was asked.
+   * A read must wait for a round of heartbeats that begins after the read has arrived.
    *
    * §8. If forgotten: A round that began before the read was asked confirms it. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -336,7 +336,7 @@ export interface ReadRulesOf<Server> {
   roundOfRead(server: Server): Round;
 
   /**
-   * A read sees at least what was committed, for all the leader knew, when it was asked.
+   * A read must see all entries up to the commitIndex that the leader had when it arrived.
    *
    * §8. If forgotten: A read sees what is applied, and not all that is committed. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -344,7 +344,7 @@ export interface ReadRulesOf<Server> {
   indexOfRead(server: Server): Index;
 
   /**
-   * A confirmation counts in the term it was given in, no other.
+   * For a read, a leader must count only replies whose term is its currentTerm.
    *
    * §8. If forgotten: A confirmation of another term is counted. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -352,7 +352,7 @@ export interface ReadRulesOf<Server> {
   confirmationIsOfThisTerm(server: Server, message: ConfirmLeadershipResponse): boolean;
 
   /**
-   * A majority confirms the read's round, or a later one.
+   * A majority must answer the read's round of heartbeats, or a later one.
    *
    * §8. If forgotten: A leader answers without being confirmed. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -360,7 +360,7 @@ export interface ReadRulesOf<Server> {
   confirmersOf(server: Server, read: Read, voters?: VoterSet): number;
 
   /**
-   * A read waits until what it must see is applied.
+   * A read must wait until lastApplied has reached the read's index.
    *
    * §8. If forgotten: A read is answered before what it must see is applied. That violates
    * `ReadsSeeWhatWasCommitted`.
@@ -371,7 +371,7 @@ export interface ReadRulesOf<Server> {
 /** The rules of `spec/RaftMembership.tla`, under their names and in their order (§6). */
 export interface MembershipRulesOf<Server> {
   /**
-   * A server goes by the latest configuration in its log, committed or not.
+   * A server must use the latest configuration in its log, committed or not.
    *
    * §6. If forgotten: A configuration survives the truncation of its entry. That violates
    * `LeaderCompleteness`.
@@ -379,7 +379,7 @@ export interface MembershipRulesOf<Server> {
   configurationOf(server: Server): Configuration;
 
   /**
-   * A decision needs a majority of the voters. In a joint phase it needs one of each set.
+   * A decision must have a majority of the voters; in a joint phase, one of each set.
    *
    * §6. If forgotten: One majority of all voters, old and new, is taken for one of each set. That
    * violates `LeaderCompleteness`.
@@ -387,14 +387,14 @@ export interface MembershipRulesOf<Server> {
   voterSets(configuration: Configuration): readonly VoterSet[];
 
   /**
-   * Of the others a server counts the voters, and no learner.
+   * A server must count only voters for a majority, and no learner.
    *
    * §6. If forgotten: A learner is counted like a voter. That violates `LeaderCompleteness`.
    */
   countsPeer(server: Server, peer: ServerId, voters: VoterSet): boolean;
 
   /**
-   * A server counts itself only if it is a voter.
+   * A server must count itself only if it is a voter.
    *
    * §6. If forgotten: A leader that is leaving the cluster counts itself. That violates
    * `LeaderCompleteness`.
@@ -402,7 +402,7 @@ export interface MembershipRulesOf<Server> {
   countsItself(server: Server, voters: VoterSet): boolean;
 
   /**
-   * One change at a time: the next begins once the last is committed.
+   * A leader must not begin a change of members before the last one is committed.
    *
    * §6. If forgotten: A change begins before the last one is committed. That violates
    * `LeaderCompleteness`.
@@ -410,7 +410,7 @@ export interface MembershipRulesOf<Server> {
   latestChangeIsCommitted(server: Server): boolean;
 
   /**
-   * Without a joint phase at most one voter comes or goes.
+   * Without a joint phase, a change must add or remove at most one voter.
    *
    * §6. If forgotten: The new voters alone decide from the start, whoever they are. That violates
    * `LeaderCompleteness`.
@@ -418,7 +418,7 @@ export interface MembershipRulesOf<Server> {
   isOneVoterApart(voters: VoterSet, next: VoterSet): boolean;
 
   /**
-   * A leader changes the voters only after it has committed an entry of its term.
+   * A leader must commit an entry of its currentTerm before it changes the voters.
    *
    * §6. If forgotten: A leader changes the voters before it has committed an entry of its term.
    * That violates `LeaderCompleteness`.

@@ -44,38 +44,38 @@ export function countedOf(
 
 /** The rules of log compaction. */
 export const snapshotRules: SnapshotRules = {
-  /** Only what is applied goes into a snapshot. */
+  /** A snapshot must not include entries above lastApplied. */
   mayCompact: (server, index) => index <= server.lastApplied,
 
-  /** A snapshot of no more than is known to be committed takes nothing back. */
+  /** A follower must not install a snapshot that ends at or below its commitIndex. */
   snapshotIsNews: (server, message) => message.lastIncludedIndex > server.commitIndex,
 
-  /** Where the log holds all that a snapshot includes, the entries after it are kept. */
+  /** A follower must keep its log if it has the snapshot's last entry, and else discard it. */
   // Only if `SnapshotIsNews` is forgotten: the snapshot ends before the server's own.
   snapshotMatchesLog: ({ log }, { lastIncludedIndex, lastIncludedTerm }) =>
     lastIncludedIndex <= log.lastIndex &&
     (lastIncludedIndex < log.snapshotIndex || log.termAt(lastIncludedIndex) === lastIncludedTerm),
 
-  /** The snapshot survives a restart. */
+  /** The snapshot must survive a restart. */
   recoveredSnapshotIndex: (stored) => stored.snapshot?.lastIncludedIndex ?? 0,
 };
 
 /** The rules of reads without a log entry. */
 export const readRules: ReadRules = {
-  /** A leader reads once an entry of its term is committed. */
+  /** A leader must commit an entry of its currentTerm before it serves reads. */
   // Until then, its commit index may be behind that of an earlier leader.
   hasCommittedInTerm: (server) => server.log.termAt(server.commitIndex) === server.currentTerm,
 
-  /** A read is confirmed by a round that begins after it was asked. */
+  /** A read must wait for a round of heartbeats that begins after the read has arrived. */
   roundOfRead: (server) => server.round + 1,
 
-  /** A read sees at least what was committed, for all the leader knew, when it was asked. */
+  /** A read must see all entries up to the commitIndex that the leader had when it arrived. */
   indexOfRead: (server) => server.commitIndex,
 
-  /** A confirmation counts in the term it was given in, no other. */
+  /** For a read, a leader must count only replies whose term is its currentTerm. */
   confirmationIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A majority confirms the read's round, or a later one. */
+  /** A majority must answer the read's round of heartbeats, or a later one. */
   // This counts the servers that did, the leader included.
   confirmersOf: (server, read, voters) => {
     if (voters !== undefined) {
@@ -88,90 +88,90 @@ export const readRules: ReadRules = {
     return confirmers;
   },
 
-  /** A read waits until what it must see is applied. */
+  /** A read must wait until lastApplied has reached the read's index. */
   mayAnswer: (server, read) => server.lastApplied >= read.index,
 };
 
 /** The rules of changes of the members. */
 export const membershipRules: MembershipRules = {
-  /** A server goes by the latest configuration in its log, committed or not. */
+  /** A server must use the latest configuration in its log, committed or not. */
   configurationOf: (server) =>
     server.log.configurations.at(-1)?.configuration ?? server.firstConfiguration,
 
-  /** A decision needs a majority of the voters. In a joint phase it needs one of each set. */
+  /** A decision must have a majority of the voters; in a joint phase, one of each set. */
   voterSets: (configuration) =>
     isJoint(configuration)
       ? [configuration.voters, configuration.newVoters]
       : [configuration.voters],
 
-  /** Of the others a server counts the voters, and no learner. */
+  /** A server must count only voters for a majority, and no learner. */
   countsPeer: (_server, peer, voters) => voters.includes(peer),
 
-  /** A server counts itself only if it is a voter. */
+  /** A server must count itself only if it is a voter. */
   // A leader may lead a cluster that it is leaving.
   countsItself: (server, voters) => voters.includes(server.id),
 
-  /** One change at a time: the next begins once the last is committed. */
+  /** A leader must not begin a change of members before the last one is committed. */
   latestChangeIsCommitted: (server) =>
     (server.log.configurations.at(-1)?.index ?? 0) <= server.commitIndex,
 
-  /** Without a joint phase at most one voter comes or goes. */
+  /** Without a joint phase, a change must add or remove at most one voter. */
   // Then any majority of the old voters overlaps any majority of the new ones.
   isOneVoterApart: (voters, next) =>
     voters.filter((voter) => !next.includes(voter)).length +
       next.filter((voter) => !voters.includes(voter)).length <=
     1,
 
-  /** A leader changes the voters only after it has committed an entry of its term. */
+  /** A leader must commit an entry of its currentTerm before it changes the voters. */
   // After that, a change that an earlier leader began elsewhere can no longer win.
   ownTermIsCommitted: (server) => server.log.termAt(server.commitIndex) === server.currentTerm,
 };
 
 /** The rules of Raft. */
 export const raftRules: Rules = {
-  /** A message of a larger term makes its receiver adopt that term. */
+  /** A server must set currentTerm to any larger term that it sees in a message. */
   termIsLarger: (server, message) => message.term > server.currentTerm,
 
-  /** A server that adopts a larger term becomes a follower. */
+  /** A server that sees a larger term must become a follower. */
   roleInLargerTerm: () => "Follower",
 
-  /** A server that adopts a larger term has not voted in it. */
+  /** A server that adopts a larger term must clear votedFor. */
   voteInLargerTerm: () => null,
 
-  /** A request of a smaller term is rejected. */
+  /** A server must reject a request whose term is below its currentTerm. */
   termIsStale: (server, message) => message.term < server.currentTerm,
 
-  /** A server whose election timeout elapses begins a new term. */
+  /** A server must increment currentTerm when it begins an election. */
   termOfElection: (server) => server.currentTerm + 1,
 
-  /** One vote a term, first come first served; the same candidate may ask again. */
+  /** A server must not grant a vote if votedFor names another candidate. */
   // The candidate may ask again because the first answer may have been lost.
   voteIsFree: (_server, message, vote) => vote === null || vote === message.from,
 
-  /** A response to a vote request counts in the term it was given in, no other. */
+  /** A candidate must count only votes whose term is its currentTerm. */
   voteIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A rejection is not a vote. */
+  /** A candidate must count a reply only if voteGranted is true. */
   voteIsGranted: (message) => message.voteGranted,
 
-  /** It takes a majority of the full cluster. */
+  /** An election or a commit must have a majority of the full cluster. */
   // Any two majorities share a server. Every argument in Raft rests on this.
   isMajority: (server, servers, voters = server.servers) => 2 * servers > voters.length,
 
-  /** A candidate that hears of the leader of its term becomes a follower. */
+  /** A candidate that hears from the leader of its term should become a follower. */
   roleUnderLeader: () => "Follower",
 
-  /** Only a leader takes commands. */
+  /** A server must append a client's command only if it is the leader. */
   takesCommands: (server) => server.role === "Leader",
 
-  /** A leader never lets another overwrite its log in its own term. */
+  /** A leader must not accept entries from another server in its own term. */
   mayBeOverwritten: (server, message) =>
     server.role !== "Leader" || message.term !== server.currentTerm,
 
-  /** The log holds an entry at prevLogIndex, or the request is rejected. */
+  /** A follower must reject the request if it has no entry at prevLogIndex. */
   previousEntryExists: (server, message) => message.prevLogIndex <= server.log.lastIndex,
 
-  /** The entry at prevLogIndex is of the term prevLogTerm, or the request is rejected. */
+  /** A follower must reject the request unless its entry at prevLogIndex has prevLogTerm. */
   // Compacted entries are committed, so they always match.
   // Only if `PreviousEntryExists` is forgotten: prevLogIndex is after the end of the log.
   previousTermMatches: (server, message) =>
@@ -179,7 +179,7 @@ export const raftRules: Rules = {
     message.prevLogIndex < server.snapshotIndex ||
     server.log.termAt(message.prevLogIndex) === message.prevLogTerm,
 
-  /** Entries that the log already holds erase nothing behind them. */
+  /** A follower must not delete entries unless one conflicts with an entry of the request. */
   // The request may be late, and the entries behind it may be acknowledged already.
   entriesAgree: (server, message) => {
     const { log } = server;
@@ -193,29 +193,29 @@ export const raftRules: Rules = {
     return true;
   },
 
-  /** Where an entry conflicts, the log is cut back to what was shown to match. */
+  /** A follower must delete a conflicting entry, and all that follow it. */
   // The same step appends the request's entries, so those that agreed are not lost.
   logBeforeConflict: (_server, message) => message.prevLogIndex,
 
-  /** What a follower acknowledges is what the request showed to match. */
+  /** A follower must acknowledge only up to prevLogIndex + the number of entries. */
   // The rest of its log may be left from an old leader.
   acknowledgedIndex: (message) => lastIndexOf(message),
 
-  /** An acknowledgement counts in the term it was given in, no other. */
+  /** A leader must count only replies whose term is its currentTerm. */
   // Since an earlier term, both logs may have been overwritten.
   responseIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A rejection acknowledges nothing. */
+  /** A leader must raise matchIndex only for a reply whose success is true. */
   isAcknowledgement: (message) => message.success,
 
-  /** A late acknowledgement does not take matchIndex back. */
+  /** A leader should not lower matchIndex when a late reply arrives. */
   matchIndexAfter: (current, acknowledged) => Math.max(current, acknowledged),
 
-  /** nextIndex stays above matchIndex and at most one past the log's end. */
+  /** nextIndex should stay above matchIndex, and at most one past the end of the log. */
   nextIndexChoices: (match, lastIndex, wanted) =>
     Math.min(Math.max(wanted, match + 1), lastIndex + 1),
 
-  /** A server holds the entry at an index only if its matchIndex reaches it. */
+  /** A leader must count a server for an entry only if its matchIndex has reached that entry. */
   // This counts the servers that do, the leader included.
   holdersOf: (server, index, voters) => {
     if (voters !== undefined) {
@@ -228,41 +228,41 @@ export const raftRules: Rules = {
     return holders;
   },
 
-  /** Only an entry of the leader's own term is committed by counting (Figure 8). */
+  /** A leader must commit by counting replicas only an entry of its currentTerm (Figure 8). */
   entryIsOfThisTerm: (server, index) => server.log.termAt(index) === server.currentTerm,
 
-  /** A follower commits no further than what was shown to match. */
+  /** A follower must not raise commitIndex above min(leaderCommit, index of last new entry). */
   // leaderCommit speaks of the leader's log, and the rest of this log may differ from it.
   commitIndexWithin: (message) => Math.min(message.leaderCommit, lastIndexOf(message)),
 
-  /** The commit index never goes back. */
+  /** A server must not lower commitIndex. */
   // A late request, or a new leader, may have a smaller one.
   commitIndexAfter: (server, index) => Math.max(server.commitIndex, index),
 
-  /** Only committed entries are applied. */
+  /** A server must not apply an entry above its commitIndex. */
   mayApply: (server, index) => index <= server.commitIndex,
 
-  /** Logs are compared by the terms of their last entries first, and only then by length. */
+  /** A voter must compare lastLogTerm first, and lastLogIndex only if the terms are equal. */
   // A long log may be full of entries that an old leader never committed.
   lastTermsDiffer: (server, message) => message.lastLogTerm !== server.log.lastTerm,
 
-  /** Of logs with the same last term, the longer one is the more up-to-date. */
+  /** If the last terms are equal, a voter must reject a candidate with a shorter log. */
   logIsAtLeastAsLong: (server, message) => message.lastLogIndex >= server.log.lastIndex,
 
-  /** A vote goes only to a candidate whose log is at least as up-to-date. */
+  /** A server must vote only for a candidate whose log is at least as up-to-date as its own. */
   // The election restriction: every majority has each committed entry, so no winner lacks one.
   logIsUpToDate: (server, message) =>
     server.rules.lastTermsDiffer(server, message)
       ? message.lastLogTerm > server.log.lastTerm
       : server.rules.logIsAtLeastAsLong(server, message),
 
-  /** The term survives a restart. */
+  /** currentTerm must survive a restart. */
   recoveredCurrentTerm: (stored) => stored.currentTerm,
 
-  /** The vote survives a restart. */
+  /** votedFor must survive a restart. */
   recoveredVotedFor: (stored) => stored.votedFor,
 
-  /** The log survives a restart. */
+  /** The log must survive a restart. */
   recoveredLog: (stored) => stored.log,
 
   ...snapshotRules,

@@ -39,6 +39,20 @@ test("each option for a time names its unit, and each common option exists", asy
   }
 });
 
+test.each(COMMANDS)(
+  "the help of $name has each option once, the common ones first",
+  async (listed) => {
+    const { name, load, common = [] } = listed;
+    const { stdout } = await lockstepAgain([name, "--help"]);
+    const shown = [...stdout.matchAll(/^ {2}--([\w-]+)/gm)].map(([, option]) => option);
+
+    const all = optionsIn((await load()).options).map((option) => option.name);
+    expect(shown.toSorted()).toEqual(all.toSorted());
+    expect(shown.slice(0, common.length).toSorted()).toEqual(common.toSorted());
+    expect(stdout, "a heading without options").not.toMatch(/:\n\n\S/);
+  },
+);
+
 test("fuzz prints JSON for --format json", async () => {
   const { stdout } = await lockstepAgain(["fuzz", "--runs", "1", "--format", "json"]);
   expect(JSON.parse(stdout)).toMatchObject({ runs: 1 });

@@ -18,6 +18,8 @@ import { installUnderWine, toWindowsPath } from "./wine.ts";
 const JDK = process.env.LOCKSTEP_WINDOWS_JDK;
 const OF_README = readDocument("README.md").match(/(?<=^(\$ )?)(npx lockstep|npm start)[^#\n]*/gm);
 const OTHERS = [
+  "npx lockstep lab new python my-raft",
+  "npx lockstep cluster --seconds 3",
   "npx lockstep fuzz --whole-servers --runs 1",
   "npx lockstep check - <docs\\examples\\votes-twice.ndjson",
   "npx lockstep adapter javascript --out adapter.mjs",

@@ -25,6 +25,7 @@ export const PAGES: readonly string[] = [
   ...MANUAL,
   ...BOOK,
   "spec/README.md",
+  "spec/MODELS.md",
   "spec/TRACE.md",
   "spec/CLAIMS.md",
   "spec/REDUCTION.md",

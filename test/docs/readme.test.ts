@@ -38,6 +38,7 @@ const IS_UPDATING = process.env.UPDATE_README === "1";
 /** Of these only a part is shown: from the line with the first text to that with the second. */
 const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npm start": ["the spec", "checked, compiled"],
+  "npx lockstep fuzz": ["PASSED", "PASSED"],
   "npx lockstep check docs/examples/votes-twice.ndjson": ["n2 #2", "instead"],
   "npx lockstep check docs/examples/wire-votes-twice.ndjson": ["FAILED", "instead"],
   "npx lockstep check --allow VoteIsFree docs/examples/votes-twice.ndjson": [
@@ -60,6 +61,9 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
+
+/** Only the long run has time for these. */
+const SLOW = ["npm start", "npx lockstep fuzz"];
 
 /** These find a bug, and end with 1. */
 const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk)|Commit=decided/;
@@ -85,7 +89,12 @@ function partOf(command: string, lines: readonly string[]): readonly string[] {
   const from = lines.findIndex((line) => line.includes(part[0]));
   const to = lines.findIndex((line, index) => index >= from && line.includes(part[1]));
   expect(from >= 0 && to >= 0, `the part of ${command} that is shown is not printed`).toBe(true);
-  return [...(from > 0 ? [ELLIPSIS] : []), ...lines.slice(from, to + 1), ELLIPSIS];
+  const isEnd = to === lines.length - 1;
+  return [
+    ...(from > 0 ? [ELLIPSIS] : []),
+    ...lines.slice(from, to + 1),
+    ...(isEnd ? [] : [ELLIPSIS]),
+  ];
 }
 
 async function outputOf(command: string): Promise<{ lines: string[]; exitCode: number | null }> {
@@ -106,9 +115,8 @@ describe.each(WITH_OUTPUT)("every command that %s shows prints what it says", (p
     expect(blocks).not.toEqual([]);
   });
 
-  // `npm start` takes a minute or more: `npm test` runs its loop in test/cli/start.costly.test.ts.
   const commands = blocks.map((block) => [block.command, block] as const);
-  sampled(commands, ([command]) => command !== "npm start")(
+  sampled(commands, ([command]) => !SLOW.includes(command))(
     "%s",
     { timeout: 600_000 },
     async (command, block) => {

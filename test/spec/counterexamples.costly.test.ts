@@ -5,7 +5,7 @@
  * counterexample is what they show. Those of changing members are kept as text only: the trace
  * format has no configurations.
  *
- * LOCKSTEP_MEASURE=1 writes the counts of all small models into the manifest and spec/README.md,
+ * LOCKSTEP_MEASURE=1 writes the counts of all small models into the manifest and spec/MODELS.md,
  * and `vitest -u` the counterexamples, in place of comparing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -27,7 +27,7 @@ export interface Measurement {
 type Figures = Record<string, unknown>;
 type Entry = Figures & { readonly name: string; remembered?: Figures };
 
-/** Writes the figures into the manifest, and from there into the table of spec/README.md. */
+/** Writes the figures into the manifest, and from there into the table of spec/MODELS.md. */
 export function writeMeasurements(measurements: readonly Measurement[]): void {
   const file = join(modelsFolder(), "manifest.json");
   const manifest: { models: Entry[] } = JSON.parse(readFileSync(file, "utf8"));

@@ -5,7 +5,7 @@ import { type Model, readManifest } from "../../src/tla/model-check/manifest.ts"
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { type RuleDescription, readRules } from "./rule-names.ts";
 
-const README = resolve(import.meta.dirname, "../../spec/README.md");
+const PAGE = resolve(import.meta.dirname, "../../spec/MODELS.md");
 const BEGIN = "<!-- rules: written by UPDATE_README=1 -->";
 const END = "<!-- end of rules -->";
 const BEGIN_BOUNDS = "<!-- bounds: written by UPDATE_README=1 -->";
@@ -32,7 +32,7 @@ function lossOf(rule: RuleDescription, model: Model, models: readonly Model[]): 
   if (model.expected !== "pass") {
     const file = `counterexamples/${model.name}.txt`;
     const lost = `**${model.expected}**`;
-    return existsSync(resolve(README, "..", file)) ? `[${lost}](${file})` : lost;
+    return existsSync(resolve(PAGE, "..", file)) ? `[${lost}](${file})` : lost;
   }
   const liveness = models.find(
     ({ kind, rule: name, expected }) =>
@@ -61,7 +61,7 @@ export function boundsTable(): string {
   ].join("\n");
 }
 
-/** What many models of the manifest say, and the short form that spec/README.md explains. */
+/** What many models of the manifest say, and the short form that spec/MODELS.md explains. */
 const SHORT_FORMS: readonly (readonly [RegExp, string])[] = [
   [/^(\d+) servers, (\d+) terms?, (\d+) entr(?:y|ies)/, "$1/$2/$3"],
   [
@@ -115,10 +115,10 @@ const MAIN = [
 ];
 
 function linkTo(name: string, ending = ".tla"): string {
-  return relative(dirname(README), specFile(name + ending)).replaceAll(sep, "/");
+  return relative(dirname(PAGE), specFile(name + ending)).replaceAll(sep, "/");
 }
 
-/** A table of spec/README.md, between two comments. */
+/** A table of spec/MODELS.md, between two comments. */
 interface Place {
   readonly begin: string;
   readonly end: string;
@@ -129,9 +129,9 @@ const RULES: Place = { begin: BEGIN, end: END, table: rulesTable };
 const BOUNDS: Place = { begin: BEGIN_BOUNDS, end: END_BOUNDS, table: boundsTable };
 const PLACES: readonly Place[] = [BOUNDS, RULES];
 
-/** The parts of spec/README.md that are written here, and what they are to be. */
-export function tablesInReadme(): readonly { readonly is: string; readonly shouldBe: string }[] {
-  const text = readFileSync(README, "utf8");
+/** The parts of spec/MODELS.md that are written here, and what they are to be. */
+export function readTables(): readonly { readonly is: string; readonly shouldBe: string }[] {
+  const text = readFileSync(PAGE, "utf8");
   return PLACES.map(({ begin, end, table }) => ({
     is: text.slice(text.indexOf(begin) + begin.length, text.indexOf(end)).trim(),
     shouldBe: table(),
@@ -139,13 +139,13 @@ export function tablesInReadme(): readonly { readonly is: string; readonly shoul
 }
 
 export function updateRulesTable(): void {
-  const text = PLACES.reduce(withTable, readFileSync(README, "utf8"));
-  writeFileSync(README, text);
+  const text = PLACES.reduce(withTable, readFileSync(PAGE, "utf8"));
+  writeFileSync(PAGE, text);
 }
 
 function withTable(text: string, { begin, end, table }: Place): string {
   const from = text.indexOf(begin);
   const to = text.indexOf(end);
-  if (from < 0 || to < from) throw new Error(`${README} has no place for the rules: ${begin}`);
+  if (from < 0 || to < from) throw new Error(`${PAGE} has no place for the rules: ${begin}`);
   return `${text.slice(0, from + begin.length)}\n\n${table()}\n\n${text.slice(to)}`;
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
 import { forgottenIn, readRules, rulesOfCore, rulesOfSpec } from "./rule-names.ts";
-import { tablesInReadme, updateRulesTable } from "./rules-table.ts";
+import { readTables, updateRulesTable } from "./rules-table.ts";
 
 const rules = readRules();
 const models = readManifest();
@@ -81,7 +81,7 @@ test("the manifest is as its schema says", () => {
   expect(new Set(models.map(({ name }) => name)).size).toBe(models.length);
 });
 
-test("the tables in spec/README.md are what the manifest says", () => {
+test("the tables in spec/MODELS.md are what the manifest says", () => {
   if (process.env.UPDATE_README === "1") updateRulesTable();
-  for (const { is, shouldBe } of tablesInReadme()) expect(is).toBe(shouldBe);
+  for (const { is, shouldBe } of readTables()) expect(is).toBe(shouldBe);
 });

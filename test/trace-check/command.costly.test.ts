@@ -82,7 +82,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     expect(stdout).toContain(`${file}:${position + 2}`);
     expect(stdout).toContain("Apply: the spec does not allow this action here");
     expect(stdout).toContain(
-      "MayApply is false: Only committed entries are applied. (Raft, section 5.3)",
+      "MayApply is false: A server must not apply an entry above its commitIndex. (Raft, section 5.3)",
     );
     expect(stdout).toContain("led here");
     expect(stdout).toContain("lockstep fuzz --replay 11");

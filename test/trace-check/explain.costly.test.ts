@@ -237,9 +237,7 @@ describe("an explanation", () => {
     expect(reported.because).toMatchObject([
       { name: "ElectionSafety", holds: false, meaning: { section: "5.2" } },
     ]);
-    expect(explanationText(reported)).toContain(
-      "At most one leader can be elected in a given term.",
-    );
+    expect(explanationText(reported)).toContain("A term must have at most one leader.");
     expect(explanationText(reported)).not.toMatch(/undefined|NaN/);
   });
 

@@ -76,7 +76,7 @@ const CASES: readonly Case[] = [
         }),
     ),
     report: `
-  why not    VoteIsFree is false: One vote a term, first come first served; the same candidate may ask again.
+  why not    VoteIsFree is false: A server must not grant a vote if votedFor names another candidate.
              (Raft, section 5.2)
              s2 had voted for s2 in term 1.
              votedFor: The spec keeps s2, the trace says s1.
@@ -94,10 +94,10 @@ const CASES: readonly Case[] = [
       withChanges({ currentTerm: 0, votedFor: null, log: [1, []] }),
     ),
     report: `
-  why not    RecoveredCurrentTerm: The term survives a restart. (Raft, section 5 (Figure 2))
+  why not    RecoveredCurrentTerm: currentTerm must survive a restart. (Raft, section 5 (Figure 2))
              Before the crash s1 was in term 1, had voted for s1, and its log ends with entry 2 of term 1.
-             RecoveredVotedFor: The vote survives a restart. (Raft, section 5 (Figure 2))
-             RecoveredLog: The log survives a restart. (Raft, section 5 (Figure 2))
+             RecoveredVotedFor: votedFor must survive a restart. (Raft, section 5 (Figure 2))
+             RecoveredLog: The log must survive a restart. (Raft, section 5 (Figure 2))
              currentTerm: The spec keeps 1, the trace says 0.
              votedFor: The spec keeps s1, the trace says nobody.
              log: The spec has 2 entries, the trace none.
@@ -129,8 +129,8 @@ const CASES: readonly Case[] = [
   why not    log: At index 1 the spec has the command put x 1 of term 1, the trace the command put x 2 of term
              1.
              commitIndex: The spec gives 1, the trace says 3. The leader's commit index is 1, the request
-             covers the log up to index 3, s2's commit index was 0. It follows the leader no further than the
-             request covers.
+             covers the log up to index 3, s2's commit index was 0. A follower must not raise commitIndex
+             above min(leaderCommit, prevLogIndex + number of entries).
   instead    It should have at index 1 of its log the command put x 1 of term 1, and not the command put x 2
              of term 1 and set commitIndex to 1.`,
   },
@@ -149,12 +149,12 @@ const CASES: readonly Case[] = [
       }),
     ),
     report: `
-  why not    IsMajority is false: It takes a majority of the full cluster. (Raft, section 5.2)
+  why not    IsMajority is false: An election or a commit must have a majority of the full cluster. (Raft, section 5.2)
              Only s1 holds entry 1, as far as s1 knows: 1 of 3 servers, and it takes 2.
-             HoldersOf: A server holds the entry at an index only if its matchIndex reaches it. (Raft, section
+             HoldersOf: A leader must count a server for an entry only if its matchIndex has reached that entry. (Raft, section
              5.3)
              lastApplied: The spec would keep 0, the trace says 1.
-  instead    It should leave its commit index until an entry of its own term is on a majority of the voters.
+  instead    It should not raise commitIndex until an entry of its own term is on a majority of the voters.
   looks like IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
              explain lastApplied.
              HoldersOf is missing: A server counts for the entry after the last that it acknowledged. That
@@ -175,9 +175,9 @@ const CASES: readonly Case[] = [
       }),
     ),
     report: `
-  why not    ConfirmersOf is false: A majority confirms the read's round, or a later one. (Raft, section 8)
+  why not    ConfirmersOf is false: A majority must answer the read's round of heartbeats, or a later one. (Raft, section 8)
              Only s1 confirmed round 1, or a later one: 1 of 3 servers, and it takes 2.
-             IsMajority: It takes a majority of the full cluster. (Raft, section 5.2)
+             IsMajority: An election or a commit must have a majority of the full cluster. (Raft, section 5.2)
              commitIndex: The spec would keep 1, the trace says 2.
   instead    It should answer once a majority has confirmed that it leads, and it has applied up to the read's
              index.
@@ -190,9 +190,9 @@ const CASES: readonly Case[] = [
     what: "a read that a follower takes, which has committed nothing",
     trace: damaged(reads, isOf("ReadRequest"), (event) => ({ ...event, server: "s2", seq: 3 })),
     report: `
-  why not    role is false: The action belongs to another role. (Raft, section 5.1)
+  why not    role is false: A server must not take this action in its present role. (Raft, section 5.1)
              s2 was a follower of term 1.
-             HasCommittedInTerm is false: A leader reads once an entry of its term is committed. (Raft,
+             HasCommittedInTerm is false: A leader must commit an entry of its currentTerm before it serves reads. (Raft,
              section 8)
              s2 had committed nothing, and is in term 1.
   instead    It should take reads only as leader, once it has committed an entry of its term.
@@ -261,7 +261,7 @@ const CASES: readonly Case[] = [
       action: "AppendNoOp",
     })),
     report: `
-  why not    role is false: The action belongs to another role. (Raft, section 5.1)
+  why not    role is false: A server must not take this action in its present role. (Raft, section 5.1)
              s1 was a candidate of term 1.
              log: The spec would have 1 entry, the trace none.
              role: The spec would keep Candidate, the trace says Leader.
@@ -292,7 +292,7 @@ const CASES: readonly Case[] = [
   why not    index is false: The index must be in the log and above the current one. (Raft, section 5.3)
              s1's log had 1 entry, its commit index was 0, and it had applied up to index 0.
              There may be more differences: the spec has no result for this action while that guard is false.
-  instead    It should leave its commit index until an entry of its own term is on a majority of the voters.`,
+  instead    It should not raise commitIndex until an entry of its own term is on a majority of the voters.`,
   },
 ];
 

@@ -12,6 +12,8 @@ const VALIDATED_CLIENTS = 64;
 const SECONDS = 4;
 /** The target: a traced cluster reaches this share of the commits. */
 export const TRACED_TARGET = { least: 0.85 };
+/** An aim that the server does not reach. docs/measurements.md has what it does. */
+const HASHICORP_TARGET = { least: 1.5 };
 
 /** Clusters of three processes with fsync: Lockstep, without and with a trace, beside others. */
 export const clusterBenchmark: Pick<Benchmark, "measure"> = {
@@ -102,7 +104,7 @@ function clusterFigures(results: Results, clients: number): readonly Figure[] {
     ...(clients === 1
       ? results.ratio("lockstep", "hashicorp", "p50Milliseconds", { most: 1.3 })
       : [
-          ...results.ratio("lockstep", "hashicorp", "perSecond", { least: 1.5 }),
+          ...results.ratio("lockstep", "hashicorp", "perSecond", HASHICORP_TARGET),
           ...results.ratio("lockstep", "etcd", "perSecond", { least: 2 }),
           ...results.ratio("lockstep", "hashicorp", "p99Milliseconds", { most: 1 }),
           ...results.ratio("lockstep", "etcd", "p99Milliseconds", { most: 1 }),

@@ -46,7 +46,8 @@ export const CHECK_OPTIONS = {
     proof then does not cover the verdict. The invariant check always runs`,
   "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
     spelling is an error`,
-  "write-mapping FILE": `propose a mapping, and write it to a new FILE. If --mapping names the same
+  "write-mapping FILE": `guess which of your names mean Raft's term, prevLogIndex and so on, and
+    save the guesses to a new FILE, for --mapping. If --mapping names the same
     file, add what it lacks`,
   "read FIELD=PATH...": `one entry of a mapping: where a field is, or with TYPE=KIND what a type of
     messages is`,

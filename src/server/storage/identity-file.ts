@@ -51,9 +51,9 @@ export async function storedStamp(files: Files, folder: string): Promise<Stamp |
 }
 
 /**
- * Whether an earlier release wrote the file last. This release indents it with tabs. The release
- * before it writes the file again at each start unless it is indented with spaces. So a roll-back to
- * that release shows, although it keeps all fields.
+ * Whether a release before 0.5.0 wrote the file last. Since 0.5.0, it is indented with tabs. Release
+ * 0.4.0 writes the file again at each start unless it is indented with spaces. So a roll-back to
+ * 0.4.0 shows, although that keeps all fields.
  */
 export async function isOfEarlierRelease(files: Files, folder: string): Promise<boolean> {
   return (await readText(files, folder))?.includes("\n\t") === false;

@@ -24,7 +24,7 @@ export function rulesPage(): string {
     "# Rules",
     "This page is generated from the sentences that reports print. [What a verdict means](verdict.md) explains the two checks.",
     "## The conformance check",
-    "It has [the rules of the paper](../spec/README.md#every-rule-matters), and these:",
+    "It has [the rules of the paper](../spec/MODELS.md#every-rule-matters), and these:",
     sentences(SAFE_RULES),
     "### Clients",
     sentences(CLIENT_RULES),

@@ -13,6 +13,7 @@ export const RELEASES = Object.entries({
   "0.6.0": "b662354",
   "0.7.0": "ff6dbd6",
   "0.8.0": "b74dcc1",
+  "0.9.0": "452cb2d",
 });
 
 /** A shallow clone lacks the releases. */

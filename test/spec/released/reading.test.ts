@@ -70,6 +70,7 @@ test.each([
   ["(* saferaft: release 0.5 *)", "0.6.0"],
   ["\\* SafeRaft: 0.7.0, as in the paper", "0.7.0"],
   ["\\* SafeRaft: 0.8.0", "current"],
+  ["\\* SafeRaft: 0.10.0", "current"],
   ["\\* SafeRaft: Current\r\n", "current"],
   ["\\* SafeRaft: 3 servers", null],
   ["\\* SafeRaft: current terms are bounded", null],

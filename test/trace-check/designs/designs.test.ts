@@ -22,7 +22,9 @@ test.each(TWINS.filter(([, rule]) => /MayFollow|IsOneVoterApart/.test(rule)))(
   "%s; the report of %s has the rule that was checked",
   async (_, _rule, write) => {
     const { divergences } = await checkTraces({ lines: write(false).lines });
-    expect(JSON.stringify(divergences)).toContain("every old quorum meets every new one");
+    expect(JSON.stringify(divergences)).toContain(
+      "every old quorum must share a server with every new one",
+    );
   },
 );
 

@@ -63,8 +63,17 @@ describe("PASSED", () => {
     const { unread } = await checkTraces(file);
     expect(unread).toContainEqual({ kind: expect.stringContaining("weather"), count });
     expect((await check(file)).stdout).toMatch(
-      new RegExp(`^unread: .*weather.* \\(${count}\\)`, "m"),
+      new RegExp(`^unread: .*weather.* \\(${count}\\).*; review "the field weather`, "m"),
     );
+  });
+
+  test("asks for no action if each trace of a correct Raft has such unread values", () => {
+    const unread = ["rejections", "commitIndex below its limit"].map((kind) => ({
+      kind,
+      count: 1,
+    }));
+    const report = textReport(resultOf({ certifiedTraces: 1, values: 9, unread }));
+    expect(report).toMatch(/^unread: 2 of 9 values: .*; no action needed$/m);
   });
 
   const unread = Array.from({ length: 30 }, (_, count) => ({
@@ -82,7 +91,9 @@ describe("PASSED", () => {
 
   test("has six lines however much there is to say, and counts what it leaves out", () => {
     expect(linesOf(textReport(crowded)).slice(3)).toEqual([
-      expect.stringMatching(/^unread: 465 of 1,000 values: k29 \(30\), .*, and 23 more kinds$/),
+      expect.stringMatching(
+        /^unread: 465 of 1,000 values: k29 \(30\), .*, and 23 more kinds; review "k29" and 29 /,
+      ),
       expect.stringMatching(/^little was seen/),
       "4 more notes: add --verbose",
     ]);

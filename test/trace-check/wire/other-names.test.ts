@@ -188,7 +188,7 @@ test("a failure has the program's own names", async () => {
   const lines = rewritten(script.lines, renamed({ ...LAB_NAMES, success: "Success" }));
   const [failure] = (await checkTraces({ lines }, { read: await confirmed(lines) })).divergences;
   expect(failure?.instead).toBe(
-    "It rejects the request unless its entry at PreLogIdx has the term PreLogTerm.",
+    "It should reject the request unless its entry at PreLogIdx has the term PreLogTerm.",
   );
   expect(failure?.event).toContain("Success true");
 });

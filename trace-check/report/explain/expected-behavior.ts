@@ -35,7 +35,7 @@ const WHAT_TO_WAIT_FOR: Readonly<Partial<Record<TraceAction, string>>> = {
   SendAppendEntries:
     "It should send only as leader, only entries that its log holds, and from an index that it may still have to send.",
   AdvanceCommitIndex:
-    "It should leave its commit index until an entry of its own term is on a majority of the voters.",
+    "It should not raise commitIndex until an entry of its own term is on a majority of the voters.",
   Apply: "It should apply only entries that are committed, in the order of its log.",
   Restart: "It should restart with what it had persisted.",
   CompactLog: "It should compact only what it has applied, beyond its last snapshot.",
@@ -58,7 +58,7 @@ export function expectedBehavior(
   if (kind === "violated")
     return "Raft allows this step by itself. Something went wrong earlier, and the trace logs too little to show where.";
   if (kind === "notSent")
-    return "It can only receive what a server sent before, under the id that the message was sent with.";
+    return "The trace should show each message as sent before it is received, with the same id in both lines.";
   if (kind === "mismatch")
     return `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`;
   // The action was not enabled. The advice is about the first guard that is false.

@@ -31,7 +31,7 @@ const SPECIAL_CASES: Record<
 > = {
   "HandleAppendEntriesRequest commitIndex": (context) => ({
     name: "commitIndex",
-    text: `${commitIndexes(context)} It follows the leader no further than the request covers.`,
+    text: `${commitIndexes(context)} A follower must not raise commitIndex above min(leaderCommit, prevLogIndex + number of entries).`,
   }),
   "HandleAppendEntriesRequest log": conflictKept,
   "HandleAppendEntriesResponse matchIndex": matchGoesBack,
@@ -158,7 +158,7 @@ function wronglyApplied(_: StepContext, { name, expected, actual }: Finding) {
   );
   const text =
     position < 0
-      ? "More was applied than the log has up to there."
+      ? "It applied more commands than its log has up to lastApplied."
       : `The log has ${own} where ${other} was applied.`;
   return {
     name,

@@ -1,8 +1,10 @@
 /** What a result says about certificates, and the sentences about it that all reports share. */
+
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unproved.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
+import { adviseOnUnread } from "./unread-advice.ts";
 
 /** A trace that breaks no rule, and has no certificate. It accuses nobody. */
 export interface UncertifiedTrace {
@@ -89,7 +91,7 @@ export const UNCERTIFIED_MEANS = `nothing failed, but ${IS_SPEC_PROVED ? "no cer
 const MAX_KINDS_LENGTH = 60;
 
 /**
- * How many values were not compared, and their kinds.
+ * How many values were not compared, their kinds, and whether to do anything.
  *
  * @param isShort whether to name only the kinds that fit into one line
  */
@@ -99,9 +101,9 @@ export function unreadText(
 ): string {
   const total = unread.reduce((sum, { count }) => sum + count, 0);
   if (total === 0) return `none of ${counted(values, "value")}`;
-  const all = unread
-    .toSorted((a, b) => b.count - a.count)
-    .map(({ kind, count }) => `${kind} (${withCommas(count)})`);
+  const sorted = unread.toSorted((a, b) => b.count - a.count);
+  const advice = adviseOnUnread(sorted.map(({ kind }) => kind));
+  const all = sorted.map(({ kind, count }) => `${kind} (${withCommas(count)})`);
   let length = 0;
   const shown = all.filter((text, position) => {
     length += text.length;
@@ -109,5 +111,5 @@ export function unreadText(
   });
   const left = all.length - shown.length;
   const more = left > 0 ? [`and ${counted(left, "more kind")}`] : [];
-  return `${withCommas(total)} of ${counted(values, "value")}: ${[...shown, ...more].join(", ")}`;
+  return `${withCommas(total)} of ${counted(values, "value")}: ${[...shown, ...more].join(", ")}; ${advice}`;
 }

@@ -3,18 +3,33 @@ import type { Call } from "../../read/handlers/call.ts";
 
 /** By property: the section of the paper, and what must hold. */
 export const OUTCOME_PROPERTIES = {
-  OneLeaderPerTerm: ["5.2", "No two servers are shown as the leader of the same term."],
-  OneEntryPerIndex: ["5.4.3", "All lines that show an index as committed show the same entry."],
-  AppliedInOrder: ["5.3", "A state machine gets the committed commands in order, each once."],
-  OneStatePerIndex: ["7", "State machines that have applied the same index have the same digest."],
-  AcknowledgedIsCommitted: ["8", "A command that a client was told is committed is at its index."],
+  OneLeaderPerTerm: ["5.2", "Two servers must not be the leader of the same term."],
+  OneEntryPerIndex: [
+    "5.4.3",
+    "All lines that show an index as committed must show the same entry.",
+  ],
+  AppliedInOrder: ["5.3", "A state machine must get the committed commands in order, each once."],
+  OneStatePerIndex: [
+    "7",
+    "State machines that have applied the same index must have the same digest.",
+  ],
+  AcknowledgedIsCommitted: [
+    "8",
+    "A command that was acknowledged to a client must be committed at its index.",
+  ],
   AcknowledgedIsKept: [
     "8",
-    "Some server still has the last command that a client was told is committed.",
+    "Some server must still have the last command that was acknowledged to a client.",
   ],
-  RefusedNeverRuns: ["8", "A command that a client was told will never run is not committed."],
-  ReadsAreFresh: ["8", "A read sees every write and read that was answered before it began."],
-  ReadsAreApplied: ["8", "A read is served from a state machine that has applied its index."],
+  RefusedNeverRuns: [
+    "8",
+    "A command must not be committed if its client was told that it will never run.",
+  ],
+  ReadsAreFresh: ["8", "A read must see every write and read that was answered before it began."],
+  ReadsAreApplied: [
+    "8",
+    "A state machine must have applied a read's index before it serves that read.",
+  ],
 } as const;
 
 export type OutcomeProperty = keyof typeof OUTCOME_PROPERTIES;

@@ -36,157 +36,168 @@ export const WIRE_RULES = {
   WasSent: {
     reads: ["message"],
     section: "5.1",
-    sentence: "A server receives no more than its peer has sent.",
+    sentence: "A server must receive only what its peer has sent.",
     instead:
-      "A message arrives unchanged, or not at all. Each call gets a reply object of its own.",
+      "The transport should deliver a message unchanged, or not at all. Each RPC should get a reply object of its own.",
     hint: "Log each message as sent before it leaves. If the lines of different servers are not in the order of time, give each server a file of its own.",
   },
   KeepsShownTerm: {
     reads: ["term", "sentLog"],
     section: "5.1",
-    sentence: "A server never goes back behind a term that it has shown to others.",
-    instead: "It stores its term before it sends, and rejects requests of an earlier term.",
+    sentence: "A server must not go back to a term below one that it has sent.",
+    instead:
+      "It should persist currentTerm before it sends, and reject requests of an earlier term.",
     hint: `${PRE_VOTES} ${RESTARTS}`,
   },
   VoteIsFree: {
     reads: ["vote"],
     section: "5.2",
-    sentence: "A server votes for at most one candidate in a term.",
-    instead: "It stores its vote before it replies, and forgets it only in a later term.",
+    sentence: "A server must vote for at most one candidate in a term.",
+    instead: "It should persist votedFor before it replies, and clear it only in a later term.",
     hint: `${PRE_VOTES} ${RESTARTS}`,
   },
   ClaimsOwnLog: {
     reads: ["sentLog", "claimedEntry", "receivedEntries", "ownEntries", "requestEnd"],
     section: "5.4.1",
-    sentence: "A candidate claims no later log than it has.",
-    instead: "It sends the index and the term of the last entry that its log has now.",
+    sentence: "A candidate must not claim a newer log than it has.",
+    instead:
+      "It should take lastLogIndex and lastLogTerm from the last entry that its log has now.",
     hint: 'If all servers begin with entries, write the index of the last as "startIndex" in the header.',
   },
   KeepsPromise: {
     reads: ["sentLog", "logEnd"],
     section: "5.3",
     sentence:
-      "A server keeps the entries that it has acknowledged, until a leader has others there.",
+      "A server must keep the entries that it has acknowledged, until a leader has conflicting ones.",
     instead:
-      "It stores entries before it acknowledges them, and removes only entries that conflict.",
+      "It should persist entries before it acknowledges them, and delete entries only from a conflict on.",
     hint: `A candidate that claims less than it has, on purpose, needs --allow KeepsPromise. ${RESTARTS}`,
   },
   LogIsUpToDate: {
     reads: ["vote", "logEnd"],
     section: "5.4.1",
-    sentence: "A server votes only for a log that is at least as up to date as its own.",
+    sentence: "A server must vote only for a log that is at least as up to date as its own.",
     instead:
-      "It compares the last terms, and then the last indexes. It keeps the entries that it has acknowledged.",
+      "It should compare lastLogTerm first, and then lastLogIndex. It should keep the entries that it has acknowledged.",
     hint: `${PRE_VOTES} ${RESTARTS}`,
   },
   OneLeaderPerTerm: {
     reads: ["term"],
     section: "5.2",
-    sentence: "At most one server sends entries in a term.",
-    instead: "Only the winner of a term's election sends AppendEntries with that term.",
+    sentence: "Two servers must not send entries in the same term.",
+    instead: "A server should send AppendEntries only in a term whose election it has won.",
   },
   IsMajority: {
     reads: ["receivedVotes", "voters"],
     section: "5.2",
-    sentence: "A candidate leads only with the votes of a majority.",
-    instead: "It counts each voter once, and only votes of its own term.",
+    sentence: "A candidate must have the votes of a majority before it leads.",
+    instead: "It should count each voter once, and only votes of its currentTerm.",
     hint: REPLIES,
   },
   IsLeader: {
     reads: ["term", "sentLog"],
     section: "5.3",
-    sentence: "A request has no entry of a later term than its own.",
-    instead: "A leader that has stepped down sends nothing more from its new log in its old term.",
+    sentence: "A request must not have an entry of a later term than its own.",
+    instead:
+      "It should check that it still leads in that term when it reads the entries from its log.",
   },
   LogMatching: {
     reads: ["sentLog", "entryIndex"],
     section: "5.3",
-    sentence: "An index and a term name one entry, with one log before it.",
-    instead: "A leader writes each index once, and a follower checks the entry before new ones.",
+    sentence:
+      "Two entries with the same index and term must be equal, and so must the logs before them.",
+    instead:
+      "A leader should write each index once. A follower should check prevLogTerm before it appends.",
     hint: "Log an entry alike in all messages, without fields that differ between servers.",
   },
   LeaderAppendOnly: {
     reads: ["sentLog", "entryIndex"],
     section: "5.3",
-    sentence: "The requests of one term show one log, whose terms never go down.",
-    instead: "A leader only appends, and reads prevLogIndex, prevLogTerm and entries from one log.",
+    sentence: "All requests of one term must come from one log, whose terms never go down.",
+    instead:
+      "A leader should only append. It should read prevLogIndex, prevLogTerm and entries at the same moment.",
   },
   PreviousTermMatches: {
     reads: ["sentLog", "receivedEntries", "ownEntries"],
     section: "5.3",
-    sentence: "A server accepts entries only behind an entry that it has.",
-    instead: "It rejects the request unless its entry at prevLogIndex has the term prevLogTerm.",
+    sentence: "A server must accept entries only if it has the entry before them.",
+    instead:
+      "It should reject the request unless its entry at prevLogIndex has the term prevLogTerm.",
     hint: "If a server gets a snapshot in another way, log that as an InstallSnapshotRequest.",
   },
   AcknowledgedIndex: {
     reads: ["sentLog", "receivedEntries", "requestEnd"],
     section: "5.3",
-    sentence: "A server acknowledges only what it has compared with the leader's log.",
-    instead: "It acknowledges the end of the request, and not the end of its own log.",
+    sentence: "A server must acknowledge only what it has compared with the leader's log.",
+    instead:
+      "It should acknowledge prevLogIndex + the number of entries, and not the end of its own log.",
     hint: "Log matchIndex only if it is the last index that matches, numbered as prevLogIndex.",
   },
   LatestChangeIsCommitted: {
     reads: ["sentLog", "acknowledgements"],
     section: "6",
-    sentence: "A change of the voters begins only when the one before it is committed.",
-    instead: "A leader rejects a change while another is under way.",
+    sentence: "A change of the voters must wait until the one before it is committed.",
+    instead: "A leader should reject a change while another is under way.",
     hint: REPLIES,
   },
   OwnTermIsCommitted: {
     reads: ["sentLog", "acknowledgements"],
     section: "6",
     sentence:
-      "A change that keeps no voter set waits until its leader has committed an entry of its term.",
-    instead: "A new leader commits an empty entry first.",
+      "A change without a joint phase must wait until its leader has committed an entry of its term.",
+    instead: "A new leader should commit an empty entry first.",
     hint: MEMBERS,
   },
   IsOneVoterApart: {
     reads: ["sentLog", "voters"],
     section: "6",
-    sentence: "In a change without a joint phase, every old quorum meets every new one.",
-    instead: "A leader changes several voters through a joint phase, or one after the other.",
+    sentence:
+      "In a change without a joint phase, every old quorum must share a server with every new one.",
+    instead: "A leader should change several voters through a joint phase, or one after the other.",
     hint: MEMBERS,
   },
   BeginsJointPhase: {
     reads: ["sentLog", "voters"],
     section: "6",
-    sentence: "When a joint phase begins, every old quorum meets every new one.",
-    instead: "A leader keeps the old voters until the joint phase is committed.",
+    sentence: "When a joint phase begins, every old quorum must share a server with every new one.",
+    instead: "A leader should keep the old voters until the joint phase is committed.",
     hint: MEMBERS,
   },
   EndsJointPhase: {
     reads: ["sentLog", "voters"],
     section: "6",
-    sentence: "In a change from a joint phase, every old quorum meets every new one.",
-    instead: "A leader keeps one of the voter sets of the joint phase.",
+    sentence: "When a joint phase ends, every old quorum must share a server with every new one.",
+    instead: "A leader should keep one of the voter sets of the joint phase.",
     hint: MEMBERS,
   },
   EntryIsOfThisTerm: {
     reads: ["sentLog", "acknowledgements"],
     section: "5.4.2",
-    sentence: "A leader commits by counting only an entry of its own term.",
-    instead: "It waits until a majority has an entry of its term. That commits the earlier ones.",
+    sentence: "A leader must commit by counting replicas only an entry of its own term.",
+    instead:
+      "It should wait until a majority has an entry of its currentTerm. That commits the earlier ones.",
     hint: REPLIES,
   },
   IsCommitted: {
     reads: ["sentLog", "acknowledgements"],
     section: "5.3",
-    sentence: "A server calls an entry committed only if a majority has acknowledged it.",
-    instead: "A leader counts for each server only what that server has acknowledged in this term.",
+    sentence: "A server must treat an entry as committed only if a majority has acknowledged it.",
+    instead:
+      "A leader should raise matchIndex only to what that server has acknowledged in this term.",
     hint: REPLIES,
   },
   OneEntryPerIndex: {
     reads: ["sentLog", "entryIndex"],
     section: "5.4",
-    sentence: "A committed entry is never replaced.",
-    instead: "Every later leader has the entry, and every server applies it.",
+    sentence: "A committed entry must never be replaced.",
+    instead: "Every later leader should have the entry, and every server should apply it.",
     hint: RESTARTS,
   },
   MayApply: {
     reads: ["sentLog", "acknowledgements", "receivedEntries", "receivedCommit", "appliedIndex"],
     section: "5.3",
-    sentence: "A server applies only committed entries.",
-    instead: "It applies the entry at an index once its commit index has reached it.",
+    sentence: "A server must apply only committed entries.",
+    instead: "It should apply an entry only when commitIndex has reached it.",
     hint:
       "Number the index of an applied entry as prevLogIndex, and log its command as in the entry. " +
       'If a message of another type carries the commit index, call that field "commit".',
@@ -195,23 +206,25 @@ export const WIRE_RULES = {
     reads: ["sentLog", "appliedOrder"],
     section: "5.3",
     sentence:
-      "A server applies entries in the order of their indexes, each one once, and skips no command.",
-    instead: "One thread applies the entries. It goes back only in a restart, or to a snapshot.",
+      "A server must apply entries in the order of their indexes, each one once, and skip no command.",
+    instead:
+      "One thread should apply the entries. lastApplied should go back only in a restart, or to a snapshot.",
     hint: 'Log each applied entry once, in the thread that applies it. Log "restarted" when a server starts again.',
   },
   SnapshotHasVoters: {
     reads: ["sentLog", "voters"],
     section: "7",
-    sentence: "A snapshot has the voters as of its last entry.",
-    instead: "It stores in a snapshot the latest configuration up to the snapshot's last index.",
+    sentence: "A snapshot must have the voters as of its last entry.",
+    instead:
+      "It should store in a snapshot the latest configuration up to the snapshot's last index.",
     hint: MEMBERS,
   },
   OneStatePerIndex: {
     reads: ["digest"],
     section: "7",
-    sentence: "State machines that have applied the same index have the same digest.",
+    sentence: "State machines that have applied the same index must have the same digest.",
     instead:
-      "A snapshot has the whole state after exactly its last entry, and commands are deterministic.",
+      "A snapshot should have the whole state after exactly its last entry, and commands should be deterministic.",
     hint: "Equal states need equal digests, so sort the keys of a map before you hash it.",
   },
 } as const satisfies Record<string, WireRule>;

@@ -25,14 +25,16 @@ const SAFE_MEANINGS = new Map<string, Meaning>([
     "IsOneVoterApart",
     {
       section: "6",
-      sentence: "In a change without a joint phase, every old quorum meets every new one.",
+      sentence:
+        "In a change without a joint phase, every old quorum must share a server with every new one.",
     },
   ],
   [
     "MayFollow",
     {
       section: "6",
-      sentence: "In a change to or from a joint phase, every old quorum meets every new one.",
+      sentence:
+        "In a change to or from a joint phase, every old quorum must share a server with every new one.",
     },
   ],
 ]);

@@ -9,7 +9,7 @@ const APPLY_FIRST = "It should first apply the changes of the members that are c
 export const GUARDS: Readonly<Record<string, DescribedRule>> = {
   role: {
     section: "5.1",
-    sentence: "The action belongs to another role.",
+    sentence: "A server must not take this action in its present role.",
     form: "value",
     facts: facts.role,
   },
@@ -21,51 +21,53 @@ export const GUARDS: Readonly<Record<string, DescribedRule>> = {
   },
   CanReceive: {
     section: "5.1",
-    sentence: "Only a message that was sent can be received.",
+    sentence: "A received message must have been sent before.",
     form: "requires",
     facts: null,
   },
   type: {
     section: "5.1",
-    sentence: "Each action handles messages of one type.",
+    sentence: "The message must have the type that this action handles.",
     form: "value",
     facts: facts.messageType,
     instead: "It should handle a message in the action of its type.",
   },
   to: {
     section: "5.1",
-    sentence: "A message goes from one server to another of the cluster.",
+    sentence: "A message must go from one server of the cluster to another.",
     form: "value",
     facts: facts.receiver,
-    instead: "It should leave to others what was sent to them.",
+    instead: "It should handle only the messages that are addressed to it.",
   },
   LastTerm: {
     section: "8",
-    sentence: "The empty entry begins the leader's term: the log has no entry of the term yet.",
+    sentence: "A leader must append the empty entry only as the first entry of its term.",
     form: "requires",
     facts: facts.lastTerm,
   },
   prevLogIndex: {
     section: "5.3",
-    sentence: "A leader sends only entries that its log holds.",
+    sentence: "A leader must send only entries that its log holds.",
     form: "value",
     facts: facts.logLength,
   },
   snapshotIndex: {
     section: "7",
-    sentence: "A leader sends its snapshot, if it has one, instead of compacted entries.",
+    sentence:
+      "A leader must send its snapshot in place of compacted entries, and only if it has one.",
     form: "value",
     facts: null,
   },
   reads: {
     section: "8",
-    sentence: "Only a read that was asked, and waits, can be answered.",
+    sentence: "A leader must answer only a read that is waiting.",
     form: "value",
     facts: null,
   },
   read: {
     section: "8",
-    sentence: "A read waits for the next round, and what is committed now.",
+    sentence:
+      "A new read must wait for the next round of heartbeats, and for the present commitIndex.",
     form: "value",
     facts: null,
   },
@@ -80,7 +82,7 @@ export const GUARDS: Readonly<Record<string, DescribedRule>> = {
   EveryChangeIsApplied: {
     section: "6",
     sentence:
-      "A leader that uses its applied configuration applies a change before it appends the next.",
+      "A leader that uses its applied configuration must apply a change before it appends the next.",
     form: "requires",
     facts: facts.unapplied,
     instead: APPLY_FIRST,
@@ -88,14 +90,14 @@ export const GUARDS: Readonly<Record<string, DescribedRule>> = {
   MayFollow: {
     section: "6",
     sentence:
-      "A joint configuration begins with the present voters, and the new ones alone follow it.",
+      "A joint configuration must begin with the present voters. The next one must have the new voters alone.",
     form: "requires",
     facts: null,
     safeDesign: OTHER_CHANGES,
   },
   received: {
     section: "5.1",
-    sentence: "Only a message that was sent can be received.",
+    sentence: "A received message must have been sent before.",
     form: "value",
     facts: null,
   },

@@ -10,40 +10,41 @@ const LEASE =
 export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   VoteIsRecorded: {
     section: "5.2",
-    sentence: "A server grants only the vote that it has recorded.",
+    sentence: "A server must set votedFor to a candidate before it grants that vote.",
     form: "requires",
     facts: null,
   },
   IsCandidate: {
     section: "5.2",
-    sentence: "Only a candidate asks for votes and becomes leader, once in a term.",
+    sentence:
+      "A server must be a candidate to ask for votes or to become leader, and only once in a term.",
     form: "requires",
     facts: null,
   },
   ClaimsOwnLog: {
     section: "5.4.1",
-    sentence: "A candidate claims no newer log than it has.",
+    sentence: "A candidate's lastLogIndex and lastLogTerm must not claim a newer log than it has.",
     form: "requires",
     facts: null,
   },
   KeepsPromise: {
     section: "5.3",
     sentence:
-      "A server keeps the entries that it has acknowledged, until a leader shows a conflict.",
+      "A server must keep the entries that it has acknowledged, until a leader sends a conflicting one.",
     form: "requires",
     facts: null,
   },
   IsCommitted: {
     section: "5.3",
     sentence:
-      "A server calls an entry committed only if it has that entry, and knows that a leader has counted a majority for it.",
+      "A server must treat an entry as committed only if it has that entry, and knows that a leader has counted a majority for it.",
     form: "requires",
     facts: null,
     safeDesign: COMMITS_ITSELF,
   },
   ContinuesStart: {
     section: "5.4",
-    sentence: "A leader has all committed entries, and is the only one of its term.",
+    sentence: "A leader must have all committed entries, and must be the only one of its term.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -53,7 +54,7 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   HasWholeLog: {
     section: "5.3",
-    sentence: "A leader continues its term after a restart only with the log that it had.",
+    sentence: "A leader that continues its term after a restart must still have its whole log.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -64,39 +65,40 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   MayGoOn: {
     section: "6",
     sentence:
-      "If a leader goes back from a joint phase, no other goes on before it has committed in its term.",
+      "If one leader cancels a joint phase, another must commit an entry of its term before it completes that phase.",
     form: "requires",
     facts: null,
   },
   MayGoBack: {
     section: "6",
     sentence:
-      "A joint phase goes back only if each leader that leaves it has committed in its own term.",
+      "To cancel a joint phase, each leader that ends it must first commit an entry of its own term.",
     form: "requires",
     facts: null,
   },
   StoresCommands: {
     section: "",
-    sentence: "A witness has no commands, so it neither leads nor sends a snapshot.",
+    sentence: "A witness stores no commands, so it must not lead or send a snapshot.",
     form: "requires",
     facts: null,
   },
   CommandIsStored: {
     section: "",
-    sentence: "A committed entry is on a server that is not a witness.",
+    sentence: "A committed entry must be on a server that is not a witness.",
     form: "requires",
     facts: null,
   },
   UsesMajorities: {
     section: "6",
-    sentence: "Changes of the voters are proved safe for majorities only.",
+    sentence:
+      "A Raft that changes its voters must use majorities. The proof covers no other quorums there.",
     form: "requires",
     facts: null,
     safeDesign: OTHER_CHANGES,
   },
   LeaderVotedForItself: {
     section: "5.2",
-    sentence: "A candidate and a leader have voted for themselves.",
+    sentence: "A candidate or leader must have its own name in votedFor.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -106,7 +108,7 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   FollowersIssueNoRequests: {
     section: "5.1",
-    sentence: "Followers issue no requests.",
+    sentence: "A follower must not send requests.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -120,7 +122,7 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
 export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   AnswerIsCommitted: {
     section: "8",
-    sentence: "A server answers a client only from entries that it knows to be committed.",
+    sentence: "A server must answer a client only from entries that it knows to be committed.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -133,7 +135,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   AnswerHoldsCommand: {
     section: "8",
-    sentence: "An acknowledged command is the one that is committed at its index.",
+    sentence: "A server must acknowledge a command only if that command is committed at its index.",
     form: "requires",
     facts: null,
     hints: [
@@ -142,7 +144,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   RefusedCannotCommit: {
     section: "8",
-    sentence: "A command is rejected only if no entry that holds it can be committed.",
+    sentence: "A server must not reject a command whose entry may still be committed.",
     form: "requires",
     facts: null,
     hints: [
@@ -151,13 +153,13 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   RefusedStaysOut: {
     section: "8",
-    sentence: "No leader appends a command that was rejected.",
+    sentence: "A leader must not append a command that was rejected.",
     form: "requires",
     facts: null,
   },
   ReadHasLeader: {
     section: "8",
-    sentence: "A read rests on what a leader knew after the read began.",
+    sentence: "A server must get the index of a read from a leader, after the read has begun.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -179,7 +181,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   ReadSeesCommitIndex: {
     section: "8",
-    sentence: "A read sees all that the leader had committed when it heard of the read.",
+    sentence: "A read must see all that the leader had committed when it heard of the read.",
     form: "requires",
     facts: null,
     safeDesign: [
@@ -193,7 +195,7 @@ export const CLIENT_RULES: Readonly<Record<string, DescribedRule>> = {
   ReadSeesEarlierTerms: {
     section: "8",
     sentence:
-      "A read sees all entries that the leader has from earlier terms, because they may be committed.",
+      "A read must see all entries that the leader has from earlier terms, because they may be committed.",
     form: "requires",
     facts: null,
   },

@@ -56,17 +56,17 @@ export const MEANINGS: Readonly<Record<string, Meaning>> = {
     functions: ["propose", "commitAndApply"],
   },
   MessagesAreBounded: {
-    why: "Without faults, an operation needs one round of messages.",
+    why: "Without faults, an operation should need only one round of messages.",
     instead: "Do not send a follower again what is already on its way.",
     functions: ["receive", "heartbeat"],
   },
   EntriesAreBounded: {
-    why: "Without faults, an operation needs at most one entry.",
+    why: "Without faults, an operation should need at most one entry.",
     instead: "Append each command once, and one empty entry a term.",
     functions: ["propose", "appendNoOp"],
   },
   LeadersStay: {
-    why: "Without faults, no server may begin an election.",
+    why: "Without faults, no server should begin an election.",
     instead: "Send each follower a heartbeat, and reset the election timer when one arrives.",
     functions: ["heartbeat", "handleAppendEntriesRequest"],
   },
@@ -76,12 +76,12 @@ export const MEANINGS: Readonly<Record<string, Meaning>> = {
     functions: ["requestRead"],
   },
   HintsNameLeaders: {
-    why: "A server may send a client only to the leader of its own term.",
+    why: "A server must redirect a client only to the leader of its own term.",
     instead: "Forget the known leader when the term changes.",
     functions: ["setTermAndVote"],
   },
   CandidatesVote: {
-    why: "Only a voter may campaign, or a server whose removal may be uncommitted.",
+    why: "A server must campaign only if it is a voter, or if its removal may be uncommitted.",
     instead: "Ignore the election timer of any other server.",
     functions: ["electionTimeout"],
   },
@@ -116,7 +116,7 @@ export const MEANINGS: Readonly<Record<string, Meaning>> = {
     functions: ["receive", "becomeLeader"],
   },
   AppendNoOp: {
-    why: "A leader needs an entry of its own term, or it cannot commit earlier ones.",
+    why: "A leader must append an entry of its own term, or it cannot commit earlier ones.",
     instead: "Append an empty entry after the election.",
     functions: ["appendNoOp"],
   },

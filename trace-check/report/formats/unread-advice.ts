@@ -1,0 +1,47 @@
+/** Whether the unread values of a pass need anything from the user. */
+import { counted } from "../../../src/support/counted.ts";
+
+/**
+ * A trace that is logged as well as it can be still has these kinds. Any other kind is shown for a
+ * review, so a new or renamed kind is never called harmless.
+ */
+const ROUTINE = new Set([
+  "nextIndex",
+  "learners",
+  "placeholders",
+  "rejections",
+  "pre-votes",
+  "replies that promise nothing",
+  "restarts, which only allow more",
+  "settings in the header",
+  "requests without a result",
+  "commands that are logged once",
+  "the ids of reads and rejections",
+  "the end of an empty log",
+  "the term of an empty snapshot",
+  "the term of a late message",
+  "the entries of witnesses",
+  "whether a server follows or campaigns",
+  "votesGranted outside a campaign",
+  "matchIndex that no commit rests on",
+  "sends after the last line of their server",
+  // Of the traces of etcd's raft.
+  "the fields around an event",
+  "the name and other fields of an event",
+  "the type of a heartbeat",
+  "the voters of a follower",
+  "messages to oneself",
+  "lines that a crash has undone",
+]);
+
+/** A server may learn late what the spec knows, so a lower index is no fault. */
+const BELOW_LIMIT = " below its limit";
+
+/** @param kinds those of the unread values, the most frequent first */
+export function adviseOnUnread(kinds: readonly string[]): string {
+  const [first, ...others] = kinds.filter((it) => !ROUTINE.has(it) && !it.endsWith(BELOW_LIMIT));
+  if (first === undefined) return "no action needed";
+
+  const more = others.length > 0 ? ` and ${counted(others.length, "other kind")}` : "";
+  return `review "${first}"${more} (docs/verdict.md#unread-values)`;
+}
