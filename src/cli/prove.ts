@@ -54,7 +54,7 @@ const RUN_OPTIONS = {
 
 const WRITING_OPTIONS = {
   "only REGEX": "only the obligations whose LEMMA:ACTION matches",
-  "attempts N": `tries for each goal; the limit of steps doubles after every third
+  "attempts N": `how often z3 tries each goal; its limit of work doubles after every third try
     (${DEFAULT_ATTEMPTS}; ${ATTEMPTS_WITHOUT_RULE} with --forget)`,
   "cache FILE": "record proved obligations there, and skip those that it has",
   "dump FOLDER": "write the obligations there as SMT-LIB",
@@ -63,7 +63,7 @@ const WRITING_OPTIONS = {
 
 const CODE_OPTIONS = {
   "core FOLDER": "prove this copy of src/core",
-  record: "skip the functions that are proved on record, and renew the record",
+  record: "prove only what has changed since the last run with --record, and save the new result",
 };
 
 const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS, ...CODE_OPTIONS };

@@ -18,10 +18,10 @@ import { counted, withCommas } from "./progress.ts";
 import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
-  "engine compiled|tlc": `who takes the steps: the compiled spec (the default), or TLC as well, so
-    that Lockstep's compiler need not be trusted. TLC needs Java`,
-  "late-start":
-    "accept a certificate that assumes a past, as lockstep check --late-start writes it",
+  "engine compiled|tlc": `what checks the certificate's steps: the compiled spec (the default),
+    or TLC as well, so that Lockstep's compiler need not be trusted. TLC needs Java`,
+  "late-start": `accept a certificate for a trace that begins in a running cluster, as lockstep
+    check --late-start writes it`,
   verbose: "also list the unread values",
   json: "one JSON document: certified, engine, traces[]",
 };

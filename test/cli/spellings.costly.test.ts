@@ -39,15 +39,17 @@ test("each option for a time names its unit, and each common option exists", asy
   }
 });
 
+const OPTION = /^ {2}--([\w-]+)/gm;
+
 test.each(COMMANDS)(
   "the help of $name has each option once, the common ones first",
   async (listed) => {
     const { name, load, common = [] } = listed;
     const { stdout } = await lockstepAgain([name, "--help"]);
-    const shown = [...stdout.matchAll(/^ {2}--([\w-]+)/gm)].map(([, option]) => option);
+    const shown = [...stdout.matchAll(OPTION)].map(([, option]) => option);
 
-    const all = optionsIn((await load()).options).map((option) => option.name);
-    expect(shown.toSorted()).toEqual(all.toSorted());
+    const own = [...(await load()).help.matchAll(OPTION)].map(([, option]) => option);
+    expect(shown.toSorted()).toEqual([...new Set([...common, ...own])].toSorted());
     expect(shown.slice(0, common.length).toSorted()).toEqual(common.toSorted());
     expect(stdout, "a heading without options").not.toMatch(/:\n\n\S/);
   },

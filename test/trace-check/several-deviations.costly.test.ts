@@ -76,8 +76,8 @@ const CASES: readonly Case[] = [
         }),
     ),
     report: `
-  why not    VoteIsFree is false: A server must not grant a vote if votedFor names another candidate.
-             (Raft, section 5.2)
+  why not    VoteIsFree is false: A server must not grant a vote if votedFor names another candidate. (Raft,
+             section 5.2)
              s2 had voted for s2 in term 1.
              votedFor: The spec keeps s2, the trace says s1.
              role: The spec keeps Candidate, the trace says Follower.
@@ -149,10 +149,11 @@ const CASES: readonly Case[] = [
       }),
     ),
     report: `
-  why not    IsMajority is false: An election or a commit must have a majority of the full cluster. (Raft, section 5.2)
+  why not    IsMajority is false: An election or a commit must have a majority of the full cluster. (Raft,
+             section 5.2)
              Only s1 holds entry 1, as far as s1 knows: 1 of 3 servers, and it takes 2.
-             HoldersOf: A leader must count a server for an entry only if its matchIndex has reached that entry. (Raft, section
-             5.3)
+             HoldersOf: A leader must count a server for an entry only if its matchIndex has reached that
+             entry. (Raft, section 5.3)
              lastApplied: The spec would keep 0, the trace says 1.
   instead    It should not raise commitIndex until an entry of its own term is on a majority of the voters.
   looks like IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
@@ -175,7 +176,8 @@ const CASES: readonly Case[] = [
       }),
     ),
     report: `
-  why not    ConfirmersOf is false: A majority must answer the read's round of heartbeats, or a later one. (Raft, section 8)
+  why not    ConfirmersOf is false: A majority must answer the read's round of heartbeats, or a later one.
+             (Raft, section 8)
              Only s1 confirmed round 1, or a later one: 1 of 3 servers, and it takes 2.
              IsMajority: An election or a commit must have a majority of the full cluster. (Raft, section 5.2)
              commitIndex: The spec would keep 1, the trace says 2.
@@ -192,8 +194,8 @@ const CASES: readonly Case[] = [
     report: `
   why not    role is false: A server must not take this action in its present role. (Raft, section 5.1)
              s2 was a follower of term 1.
-             HasCommittedInTerm is false: A leader must commit an entry of its currentTerm before it serves reads. (Raft,
-             section 8)
+             HasCommittedInTerm is false: A leader must commit an entry of its currentTerm before it serves
+             reads. (Raft, section 8)
              s2 had committed nothing, and is in term 1.
   instead    It should take reads only as leader, once it has committed an entry of its term.
   looks like HasCommittedInTerm is missing: A leader reads before it has committed anything in its term. That

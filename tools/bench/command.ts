@@ -84,13 +84,16 @@ function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): string {
 
 const OPTIONS = {
   "runs N": `how often each is run (${DEFAULT_RUNS})`,
-  "commands N": "how many commands restart (1000000) and hour (10000000) execute",
-  "seconds SECONDS": `duration of hour (3600), of the traces that validation checks (60), and of what
-    members measures before it replaces a server (10)`,
-  "megabytes N": "the size of the state that members copies to the new server (1000, at most 4000)",
-  "samples FILE": "write the samples of hour, one every ten seconds, as CSV",
-  "curves FILE": "draw the curves of elections, as SVG",
-  "examples FOLDER": "a clone of github.com/tlaplus/Examples: explore takes five of its models too",
+  "commands N": `the number of commands in the benchmarks "restart" (1000000) and "hour"
+    (10000000)`,
+  "seconds SECONDS": `how long the benchmarks "hour" (3600) and "validation" (60) run, and how
+    long "members" runs before it replaces a server (10)`,
+  "megabytes N": `the size of the state that the benchmark "members" copies to the new server
+    (1000, at most 4000)`,
+  "samples FILE": `write the samples of the benchmark "hour", one every ten seconds, as CSV`,
+  "curves FILE": `draw the results of the benchmark "elections", as SVG`,
+  "examples FOLDER": `a clone of github.com/tlaplus/Examples: the benchmark "explore" then checks
+    five of its models too`,
   small: `a hundredth of the work of core, sim, check, explore, restart and elections, and a shorter
     load in cluster, tracing and validation. It shows that they run. The figures mean nothing`,
   list: "list the benchmarks, and run none",

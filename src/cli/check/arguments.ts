@@ -42,15 +42,15 @@ export const CHECK_OPTIONS = {
   "late-start": `the cluster may have run before the first line of a wire trace or a handler trace. A
     pass names the start that it assumes`,
   strict: "fail also where a handler trace differs safely from the paper",
-  "allow RULE...": `count where RULE is false in a wire trace or a handler trace, and continue. The
-    proof then does not cover the verdict. The invariant check always runs`,
+  "allow RULE...": `do not fail where a wire trace or a handler trace breaks RULE; only count it.
+    Such a trace is at best UNCERTIFIED. Harm, such as two leaders, still fails`,
   "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
     spelling is an error`,
   "write-mapping FILE": `guess which of your names mean Raft's term, prevLogIndex and so on, and
     save the guesses to a new FILE, for --mapping. If --mapping names the same
     file, add what it lacks`,
-  "read FIELD=PATH...": `one entry of a mapping: where a field is, or with TYPE=KIND what a type of
-    messages is`,
+  "read FIELD=PATH...": `say what one of your names means, as a line of --mapping does:
+    term=epoch for a field, or sync=AppendEntriesRequest for a type of message`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
   "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
@@ -68,14 +68,15 @@ export const CHECK_OPTIONS = {
   "report FORMAT=FILE...": "write another report to a file",
   open: `show the divergence in the browser: in the HTML report. If only one trace diverges and it
     is a step trace, it opens in the explorer`,
-  minimise: `write few events of each trace that still diverge in the same way: no single one of
-    them can go, unless the report says that the search gave up`,
+  minimise: `shrink each failing trace to the few events that still fail in the same way, and
+    write those to a file`,
   "out DIR": "the folder for --minimise (check-minimal)",
   "resume FILE": `remember the results in FILE; the next check continues there, and skips files that
     have not changed`,
   coverage: `also count how often each rule applied: its condition was true, or its value made a
     difference`,
-  "require-coverage": "fail if an action is in no trace, or a rule never applied or always applied",
+  "require-coverage": `fail unless the traces test the whole spec: each action must occur, and
+    each rule's condition must be both true and false somewhere`,
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
 };
 

@@ -11,7 +11,8 @@ export const RUN_OPTIONS = {
   chaos: "add faults",
   "clients N": "number of clients (8)",
   "pause MS": "mean pause of a client between two operations (20)",
-  "burst N": "N commands at once now and then, so that servers lag behind what is committed (0)",
+  "burst N": `send N commands at once now and then, so that servers lag behind what is committed
+    (0)`,
   "seed S": "the seed of the faults and the workload (random)",
   "out DIR": "a new or empty folder for everything (cluster-SEED)",
   "engine tlc|compiled|both": `what compares the steps with the spec: TLC; the spec compiled to

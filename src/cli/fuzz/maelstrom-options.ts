@@ -40,11 +40,13 @@ export const MAELSTROM_OPTIONS = {
   "maelstrom COMMAND": `run this node of Maelstrom's lin-kv in real time: by default for
     ${DEFAULT_SECONDS}s, one cluster at a time, with 3 and 5 servers in turn. All files are kept, in
     ${MAELSTROM_FOLDER} or in --out`,
-  "election-timeout MS": "the node's election timeout, which scales the faults (measured)",
+  "election-timeout MS": `the node's election timeout, which sets how long faults last (by
+    default it is measured)`,
   restarts: "also kill and restart nodes; they must store their state",
   "faults LIST": `only these of ${FAULTS.join(",")}`,
   "scenarios LIST": "play these fault scenarios in each run, in this order; or none (all, in turn)",
-  "read FIELD=PATH...": "correct how a field is read, or with TYPE=KIND a type of messages",
+  "read FIELD=PATH...": `say what one of your names means: term=epoch for a field, or
+    sync=AppendEntriesRequest for a type of message`,
   "mapping FILE": "the same corrections from a file, one on each line",
 };
 

@@ -46,18 +46,20 @@ const MAX_RUNS = 100_000_000;
 const SEARCH_OPTIONS = ["for", "workers", "corpus"];
 
 export const COMMON_OPTIONS = {
-  "runs N": "number of runs (200; 500 with --forget; up to 2000 with --exec, by its offers)",
+  "runs N": `number of runs (200; 500 with --forget; with --exec up to 2000, more for an adapter
+    with more features)`,
   "for DURATION": "search for this long, on all cores: 90s, 10m, 1h30m",
   "workers N": "processes that make runs (1; all cores with --for); the result is the same",
   "keep-going": `continue after a failure, and end with a table of the causes, the harmful ones
     first. --for then includes shrinking and the search for harm`,
-  "corpus DIR":
-    "begin with the schedules in this folder, and keep there those that reach something new",
+  "corpus DIR": `save the runs that reach new states in this folder, so that the next search
+    begins with them`,
   "seed S": "the seed of the first run; each further run has the next one (1)",
   "engine compiled|tlc|both": `what compares the steps with the spec: compiled (the default: during
     the run, which ends at the first wrong step), tlc (after the run), or both`,
   "servers 3,5": "sizes of clusters to choose from, each of 1 to 7 (all of them)",
-  "whole-servers": "run whole servers, with their files, connections and an operator",
+  "whole-servers": `test our whole server and not only its core, with simulated files,
+    connections and operator's tasks`,
   "forget RULE": "remove a rule of the spec from the servers, and see whether that is caught",
   "list-rules": "list the rules that can be removed",
   "replay FILE": "run the schedule of a failure again",
@@ -73,13 +75,15 @@ export const COMMON_OPTIONS = {
 
 export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
-  strict: "a safe difference from the paper fails too",
+  strict: "fail also where the Raft differs from the paper in a safe way",
   "allow RULE...":
-    "accept a broken rule, a named design or a missed demand of progress, and go on; the proof covers no run with a false rule",
-  "require-certificate": `exit with 1 if a run that was tried has no certificate; --exec tries every tenth
-    run, within a tenth of the time`,
-  "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
-  "timeout SECONDS": "seconds that an answer may take (5; six times as many for the first)",
+    "accept a failure that you know, by the name that its report gives: a rule, a safe design or a demand of progress. The proof covers no run that breaks a rule",
+  "require-certificate": `exit with 1 if a run is UNCERTIFIED. To save time, --exec looks for a
+    certificate only in every tenth run, and within a tenth of the time`,
+  "harm-moves N": `after a broken rule, try up to N more steps to cause harm, such as a lost
+    entry (100000; with --replay 0)`,
+  "timeout SECONDS": `seconds that your program may take to answer (5; six times as many for the
+    first)`,
   open: "play a failure in the browser",
 };
 

@@ -43,7 +43,8 @@ const UNFINISHED =
 export const GRADE_OPTIONS = {
   "out DIR": "where to write grades.csv and each results.json (grades)",
   one: "FOLDER is the work of one student, or a zip archive of it",
-  "packages DIR": "a TypeScript skeleton after its npm install",
+  "packages DIR": `take TypeScript's compiler from this lab folder, in which you have run npm
+    install`,
   "user NAME": "run the students' code as this user; needs root, on Linux",
 };
 

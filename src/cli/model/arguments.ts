@@ -32,24 +32,26 @@ export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
   "export FOLDER":
     "copy one model with all its modules into a flat folder, for TLC without Lockstep",
-  "accept FOLDER": `after an edit of spec/, prove that it is safe, and record that the copies of
-    its definitions are up to date`,
+  "accept FOLDER": `after an edit of spec/, run the proofs again. If they hold, record the edit
+    as accepted, so that traces can be certified again`,
   trust: "with --accept: also accept the edits of the checker that no proof covers, and list them",
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
     JavaScript, which does not support all of TLA+, and needs Java only to
     read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
-  "only-harm": `look for harm by the paper's Figure 3 alone: leave out the early signs, such as
-    MatchIndexIsTrue, which a safe design may break`,
+  "only-harm": `check only the safety properties of the paper's Figure 3. Leave out stricter
+    ones, such as MatchIndexIsTrue, which a safe design may break`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
-    model whose figures hold only at one worker)`,
+    model whose count of states depends on the workers)`,
   "memory MB": `the most memory for the compiled engine, which stops there and reports how far it got
     (85 % of the machine's)`,
   distributed: `TLC's distributed mode: a server, and --workers processes that work for it; for
     models that have only invariants: others are unsupported`,
-  "listen HOST": "the same, for workers on other machines too, which reach this one by HOST",
-  "join HOST": `run such a worker, with --workers threads, until the server is done; it waits for
-    the server. TLC's server has no authentication: use it only in a network that you trust`,
+  "listen HOST": `like --distributed, but for workers on other machines too, which reach this one
+    by HOST`,
+  "join HOST": `run a worker for the server of --listen, with --workers threads, until the server
+    is done; it waits for the server. TLC's server has no authentication: use it only in a
+    network that you trust`,
   "checkpoints FOLDER": "save the states found to FOLDER, for a long run that may be stopped",
   "every MINUTES": "how often they are saved (30)",
   "resume FOLDER": "continue the run that was saved in FOLDER",

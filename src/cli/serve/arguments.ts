@@ -92,7 +92,8 @@ export const SERVE_OPTIONS = {
     Needs --listen, but no --server. Has no effect after the first start [join]`,
   "no-founding": `never found a cluster with an empty folder. Use it in production: a server
     that has lost its folder then does not start [founding: false]`,
-  founding: "allow it anyway, for the first start of a new cluster",
+  founding: `allow an empty folder although the settings forbid it, for the first start of a new
+    cluster`,
   "listen HOST:PORT": "where to listen, if not at this server's address [listen]",
   "http NAME=HOST:PORT...": `where a server's HTTP API is: /kv/KEY, /status, /metrics; once for each
     server, so that this one can redirect to the leader [http: an object]`,
