@@ -119,6 +119,20 @@ test("a run that cannot be checked beyond an allowed step ends, and is counted",
   );
 });
 
+test("a cluster that commits nothing needs only that name, which hides no other stall", async () => {
+  const { replay } = await saveFailure("idleLeader");
+  const stuck = designsRaft(["neverCommits"]);
+  await expect(fuzzRaft(stuck, { replay })).rejects.toThrow(
+    /^LastEntryCommits.*allow: \["CommandsCommit"\]/s,
+  );
+
+  const allow = ["CommandsCommit"];
+  expect((await fuzzRaft(stuck, { replay, allow })).endedEarly).toMatchObject([{ runs: 1 }]);
+  await expect(fuzzRaft(designsRaft(["idleLeader"]), { replay, allow })).rejects.toThrow(
+    /^LastEntryCommits/,
+  );
+});
+
 test("a Raft that does nothing gets no pass by allowing that", async () => {
   const idle = () => ({ state: { currentTerm: 0, role: "Follower", log: [], commitIndex: 0 } });
   await expect(fuzzRaft(idle, { allow: ["LeaderIsElected"], runs: 10 })).rejects.toThrow(

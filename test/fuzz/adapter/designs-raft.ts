@@ -1,8 +1,8 @@
-/** A small Raft with one switch for each safe design, and for two known failures. */
+/** A small Raft with one switch for each safe design, and for some known failures. */
 import type { AdapterAnswer, AdapterRequest } from "../../../src/check.ts";
 import type { DesignName } from "../../../trace-check/search/calls/cases.ts";
 
-export type Switch = DesignName | "idleLeader" | "keepsConflictingTail";
+export type Switch = DesignName | "neverCommits" | "idleLeader" | "keepsConflictingTail";
 
 type Entry = { term: number; command: string | null };
 type Disk = Pick<Server, "term" | "vote" | "campaigned" | "log" | "snapshot" | "role"> & {
@@ -237,7 +237,7 @@ class Server {
     const resigns =
       this.term === 1 && (this.has("commitOutlivesTerm") || this.has("commitFromPreVote"));
     if (resigns) this.role = "Follower";
-    else this.commit = index;
+    else if (!this.has("neverCommits")) this.commit = index;
   }
 
   answerClients() {

@@ -30,6 +30,7 @@ import {
   listNeverDone,
   type RequestCounts,
 } from "./request-counts.ts";
+import { excuseByRoot } from "./root-stalls.ts";
 import { emptySchedule } from "./run.ts";
 import {
   adapterRunner,
@@ -258,6 +259,7 @@ async function replayOnce(
 ): Promise<FuzzReport> {
   const talking = { ...subject, keepsOutput: true };
   const world = await replay(talking, schedule);
+  await excuseByRoot(subject, world);
   const first = world.violation === null ? null : await counterexampleOf(world);
   // Only a broken rule of the specification has a first wrong step, and can lead to harm.
   const goesOn = first?.firstWrongStep && !subject.demands.paperDesign;
@@ -307,7 +309,7 @@ function noTotals({ allow }: Subject) {
 function describeAllowed(totals: ReturnType<typeof noTotals>): readonly string[] {
   const { allowedDemands = [] } = totals;
   return [
-    ...allowedDemands.map((name) => `${name} is allowed, so it was not demanded.`),
+    ...allowedDemands.map((name) => `${name} is allowed, so no run could fail by it.`),
     ...describeEarlyEnds(totals),
   ];
 }

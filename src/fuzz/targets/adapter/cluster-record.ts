@@ -110,8 +110,12 @@ export class ClusterRecord {
     this.violation ??= violation;
   }
 
-  /** Gives the last verdicts. A wrong move counts before all that followed it, which is dropped. */
-  finish(): void {
+  /**
+   * Gives the last verdicts. A wrong move counts before all that followed it, which is dropped.
+   *
+   * @param root another name by which the stall of this run may be allowed
+   */
+  finish(root?: string): void {
     const { trace, records } = this;
     const wrongMove = trace.catchUp();
     if (wrongMove !== null) {
@@ -122,7 +126,7 @@ export class ClusterRecord {
     this.violation = wrongMove ?? this.violation;
 
     // The lines before an allowed stall still get their last verdicts.
-    if (this.violation?.cause) this.#endIfAllowed(this.violation.property);
+    if (this.violation?.cause) this.#endIfAllowed(root ?? this.violation.property);
     this.violation ??= trace.finish();
     if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
   }

@@ -8,6 +8,7 @@ import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
+import { excuseByRoot } from "./root-stalls.ts";
 import { emptySchedule, endsWithSlowWrite, runPlan } from "./run.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
@@ -58,6 +59,8 @@ export function failureOf(
   // These checks cost more, so only a run that seems alike gets them.
   const otherRules = listOtherRules(first.trace);
   const compare = async (world: AdapterWorld, patience: Patience): Promise<Trial> => {
+    // A stall must not shrink to one that the user allows.
+    if (waitsForProgress) await excuseByRoot(subject, world);
     const trial = trialOf(world, patience);
     const failsAlike =
       trial.failsAlike &&

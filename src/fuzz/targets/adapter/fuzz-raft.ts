@@ -98,8 +98,14 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
       replay === undefined
         ? await searchRaft(subject, options)
         : await replayReport(subject, parseSchedule(replay), harmMoves, true);
-    if (report.failures.length === 0) await adapter.requireLastAnswer(signal);
-    return requirePass(report, options, deadline);
+    if (report.failures.length > 0) {
+      const writeOption = (names: readonly string[]) =>
+        `the option allow: ${JSON.stringify([...allow, ...names])}`;
+      const allowing = await adviseAllowing(subject, report.failures, writeOption);
+      throw new Error(describeFailures(report, options, deadline, allowing), { cause: report });
+    }
+    await adapter.requireLastAnswer(signal);
+    return requirePass(report, options);
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     signal?.throwIfAborted();
@@ -179,9 +185,7 @@ async function searchRaft(
 }
 
 /** @throws Error with the report as its `cause`, unless that is a pass */
-function requirePass(report: FuzzReport, options: FuzzRaftOptions, deadline: Deadline): FuzzReport {
-  if (report.failures.length > 0)
-    throw new Error(describeFailures(report, options, deadline), { cause: report });
+function requirePass(report: FuzzReport, options: FuzzRaftOptions): FuzzReport {
   options.signal?.throwIfAborted();
 
   const why = whyUncertified({ certificates: NONE_TRIED, ...report });
@@ -196,13 +200,10 @@ function describeFailures(
   report: FuzzReport,
   options: FuzzRaftOptions,
   deadline: Deadline,
+  allowing: readonly string[],
 ): string {
   const { failures, causes, runs, notes, reach } = report;
   const gaps = reach === undefined ? [] : gapLines(reach);
-  const allowing = adviseAllowing(
-    failures,
-    (names) => `the option allow: ${JSON.stringify([...(options.allow ?? []), ...names])}`,
-  );
   if (causes !== undefined)
     return [
       describeTotal(causes, runs),

@@ -12,6 +12,7 @@ import { identifyCause } from "./failure-cause.ts";
 import { AdapterError } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import type { RequestCounts } from "./request-counts.ts";
+import { excuseByRoot } from "./root-stalls.ts";
 import { runPlan } from "./run.ts";
 import { listRules } from "./skips.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
@@ -159,7 +160,9 @@ async function summarize(
 ): Promise<RunSummary> {
   const { keepsGoing } = plan;
   const subject = { ...raft, skips: keepsGoing?.skips };
-  const { world, ...run } = await runPlan(subject, plan);
+  const { world, ...made } = await runPlan(subject, plan);
+  await excuseByRoot(subject, world);
+  const run = { ...made, hasFailed: world.violation !== null };
   const { situations, hasDisk, progressExcuse, trace } = world;
   // Replays and shrinking need a deterministic adapter. Only one run of a search tests that.
   if (!run.hasFailed && plan.seed === repeatedSeed) {
