@@ -79,6 +79,9 @@ export function* checkCalls(
 
     isMerged: files.length > 1,
     mayHaveReads: sections.some((it) => it.mayHaveReads),
+    ignoredTypes: [...(first.mapping?.stated ?? [])].flatMap(({ field, right, selector }) =>
+      field === "kind" && right === "Other" && selector ? [selector.name] : [],
+    ),
     diagnose: diagnosisOf,
     listDesigns,
     recordsSteps: options.recordsSteps === true || certifier !== undefined,

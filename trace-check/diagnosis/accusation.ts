@@ -19,7 +19,7 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
   const unknowns =
     fault.kind === "violated"
       ? listAssumptions(fault.violation)
-      : [doubtSender(checker, failure, remedy), doubtIgnoredMessage(failure)];
+      : [doubtSender(checker, failure, remedy), doubtIgnoredMessage(checker, failure)];
   return {
     kind: fault.kind === "violated" ? "harm" : "rule",
     file: call.file,

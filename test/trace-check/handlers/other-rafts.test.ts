@@ -33,7 +33,7 @@ describe("a message whose name is not known", () => {
     "acknowledges nothing as %j",
     async (type) => {
       expect(verdictOf(await reportOn(renamed(type)))).toMatch(
-        /^IsMajority$|=AppendEntriesResponse/,
+        /that message is not read|=AppendEntriesResponse/,
       );
       const read = [`${type || "%"}=ignore`];
       expect(verdictOf(await reportOn(renamed(type), {}, { read }))).toBe("IsMajority");
@@ -57,7 +57,9 @@ describe("a message whose name is not known", () => {
   });
 
   test("neither commits an entry, nor accuses its sender", async () => {
-    expect(verdictOf(await checkTraces(path("unknown-type-counts-as-ack")))).toBe("IsMajority");
+    expect(verdictOf(await checkTraces(path("unknown-type-counts-as-ack")))).toContain(
+      "that message is not read",
+    );
     expect(verdictOf(await checkTraces(path("answer-to-timeout-now")))).toBe("passes");
   });
 });

@@ -49,6 +49,8 @@ export interface AnswerCheckOptions extends ClientOptions {
   readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** The safe designs that a failure fits. `--allow` takes their names too. */
   readonly listDesigns?: (checker: CallChecker, failure: Failure) => readonly string[];
+  /** The types of messages that mean nothing, as the user has said by `TYPE=ignore`. */
+  readonly ignoredTypes?: readonly string[];
   /** What the survey has learned from later lines. */
   readonly learned?: LearnedEntries | undefined;
   /** The numbering, if no empty log shows it. */
@@ -132,6 +134,11 @@ export class CallChecker {
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
     });
+  }
+
+  /** Whether the user has said that messages of this type mean nothing. */
+  isIgnoredByUser(type: string): boolean {
+    return this.#options.ignoredTypes?.includes(type) === true;
   }
 
   /** The calls that are kept for a report, in their order. */

@@ -2,7 +2,7 @@
 
 import type { Doubt, Reader } from "../../verdict/doubt.ts";
 import { Question } from "../../verdict/question.ts";
-import type { Failure } from "./checker.ts";
+import type { CallChecker, Failure } from "./checker.ts";
 
 /** By the step that is not enabled: what the message would need to explain it. */
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -13,14 +13,18 @@ const REMEDIES: Readonly<Record<string, string>> = {
 };
 
 /** For example, a follower gets `{"type":"Confirm","leaderCommit":3}`, and commits index 3. */
-export function doubtIgnoredMessage(failure: Failure): Doubt<Reader, Question> {
-  return { doubts: ["acknowledgements", "receivedCommit"], askAbout: () => ask(failure) };
+export function doubtIgnoredMessage(
+  checker: CallChecker,
+  failure: Failure,
+): Doubt<Reader, Question> {
+  return { doubts: ["acknowledgements", "receivedCommit"], askAbout: () => ask(checker, failure) };
 }
 
-function ask({ call, fault, before }: Failure): Question | null {
+function ask(checker: CallChecker, { call, fault, before }: Failure): Question | null {
   const message = call.otherReceived;
   if (message === undefined || message.commit !== undefined || fault.kind !== "notEnabled")
     return null;
+  if (checker.isIgnoredByUser(message.type)) return null;
 
   // No message shows that an entry is committed before the server has it.
   const { action, args } = fault.step;
