@@ -5,6 +5,7 @@ import { fuzzRaft } from "../../src/check.ts";
 import * as answers from "../../src/fuzz/targets/adapter/answer.ts";
 import { OFFERS, readOffers } from "../../src/fuzz/targets/adapter/offers.ts";
 import { AdapterError } from "../../src/fuzz/targets/adapter/protocol.ts";
+import { withoutShownMembers } from "../../src/fuzz/targets/adapter/shown-members.ts";
 import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/read/lenient/messages.ts";
 import { alone } from "../fuzz/adapter/alone.mjs";
 import { type Request, smallRaft } from "../fuzz/adapter/small-raft.ts";
@@ -124,7 +125,8 @@ function simulatorReading(line: unknown, before: answers.Summary | null): Readin
       .readMessages(answer.sent, SERVERS)
       .map(({ content }) => answers.withId(content, "a", 1));
     const answered = answer.answered ? answers.readAnswered(answer.answered) : [];
-    return checkerReading(HEADER, { server: "a", state, sent, applied, answered });
+    const logged = withoutShownMembers(state as answers.Fields);
+    return checkerReading(HEADER, { server: "a", state: logged, sent, applied, answered });
   } catch (error) {
     if (error instanceof AdapterError) return "rejects";
     throw error;

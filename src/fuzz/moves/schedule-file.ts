@@ -4,7 +4,7 @@ import { MAX_SERVERS } from "./cluster.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import { formatMove, type Move, parseMove, serversOf } from "./move.ts";
 import { faultFreeParameters, type SimulationParameters } from "./parameters.ts";
-import type { Schedule } from "./schedule.ts";
+import type { ClosingPhase, Schedule } from "./schedule.ts";
 
 const FORMAT = "lockstep-schedule";
 const VERSION = 1;
@@ -91,6 +91,7 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
         ...staysDown,
         ...(value.demandsFollowing === true && { demandsFollowing: true }),
         ...(value.demandsLastEntry === true && { demandsLastEntry: true }),
+        ...parseClosingPhase(value.closingPhase),
         ...parseSkips(value.skips),
       },
     };
@@ -98,6 +99,12 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
   throw new ScheduleFormatError(
     '"adapter": an object such as {"seed":1,"heals":false} is expected',
   );
+}
+
+function parseClosingPhase(value: unknown): { readonly closingPhase?: ClosingPhase } {
+  if (value === undefined) return {};
+  if (value === "reads" || value === "bareQuorum") return { closingPhase: value };
+  throw new ScheduleFormatError('"adapter.closingPhase": "reads" or "bareQuorum" is expected');
 }
 
 function parseSkips(value: unknown): { readonly skips?: readonly string[] } {

@@ -1,6 +1,9 @@
 import type { Move } from "./kinds.ts";
 import type { SimulationParameters } from "./parameters.ts";
 
+/** The last phase of an adapter's run has reads without a write. It may also have a bare quorum. */
+export type ClosingPhase = "reads" | "bareQuorum";
+
 /** An execution that needs no seed: the parameters of a cluster, and all its moves. */
 export interface Schedule {
   readonly parameters: SimulationParameters;
@@ -19,6 +22,8 @@ export interface Schedule {
     /** What is demanded then. `targets/adapter/demands.ts` translates these flags. */
     readonly demandsFollowing?: boolean;
     readonly demandsLastEntry?: boolean;
+    /** If the phase is the closing one of its run: which kind. */
+    readonly closingPhase?: ClosingPhase;
     /** Other failures of the Raft, which a replay must go past to reach its own. */
     readonly skips?: readonly string[];
   };

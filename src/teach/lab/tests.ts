@@ -86,6 +86,8 @@ const LAB_DEMANDS: Demands = {
   following: false,
   lastEntry: false,
   presentLeader: false,
+  closingPhase: false,
+  shownMembers: false,
   eachMinority: true,
   workingOffers: false,
   paperDesign: true,

@@ -26,6 +26,8 @@ export type Flaw =
   | "resends only with a command"
   | "commits only with entries"
   | "always finds its quorum lost"
+  | "forgets itself in its quorum"
+  | "counts learners in its quorum"
   | "needs s2 to commit";
 
 interface Entry {
@@ -92,6 +94,8 @@ class Server {
   #applied = 0;
   #ticksLeft = 0;
   #heartbeats = 0;
+  /** Who has sent a message since the leader last checked its quorum. */
+  readonly #heard = new Set<string>();
   #leader: string | null = null;
   #storageFails = false;
   #hasStopped = false;
@@ -268,9 +272,21 @@ class Server {
   #heartbeat(): void {
     this.#replicate();
     const checksQuorum = ++this.#heartbeats % (ELECTION_TICKS + 2) === 0;
-    if (checksQuorum && this.#flaws.has("always finds its quorum lost")) this.#role = "Follower";
+    if (checksQuorum && this.#findsQuorumLost()) this.#role = "Follower";
     if (!this.#flaws.has("resends only with a command")) return;
     for (const message of this.#sent) if ("entries" in message) message.entries = [];
+  }
+
+  #findsQuorumLost(): boolean {
+    const heard = [...this.#heard];
+    this.#heard.clear();
+    const isLost = (among: readonly string[], own: number) =>
+      2 * (own + heard.filter((id) => among.includes(id)).length) <= among.length;
+
+    if (this.#flaws.has("forgets itself in its quorum")) return isLost(this.#voters, 0);
+    if (this.#flaws.has("counts learners in its quorum"))
+      return isLost([...this.#voters, ...this.#learners], 1);
+    return this.#flaws.has("always finds its quorum lost");
   }
 
   #replicate(): void {
@@ -357,6 +373,7 @@ class Server {
   }
 
   #receive(m: Message): void {
+    this.#heard.add(m.from);
     if (m.term > this.#term) {
       [this.#term, this.#vote, this.#role] = [m.term, null, "Follower"];
       this.#write();

@@ -11,6 +11,11 @@ func showMembers(members pb.Membership) host.Members {
 	return host.NewMembers(idsOf(members.Addresses), idsOf(members.NonVotings), nil)
 }
 
+func (s *server) Members() (inUse, ofSnapshot host.Members) {
+	voters, learners := host.PrivateIDs(&s.peer, "raft", "remotes"), host.PrivateIDs(&s.peer, "raft", "nonVotings")
+	return host.NewMembers(voters, learners, nil), showMembers(s.disk.base.Membership)
+}
+
 func encodeMembers(members pb.Membership) string {
 	text, err := json.Marshal(showMembers(members))
 	check(err)

@@ -20,6 +20,8 @@ type Server interface {
 	// Process takes the library's output, and passes it to the Host. It returns false if there is none.
 	Process() bool
 	State() State
+	// Members gives the members that the library uses, and those of the stored snapshot.
+	Members() (inUse, ofSnapshot Members)
 	// EntryAt gives an entry of the log in memory, whether it is stored or not.
 	EntryAt(index uint64) Entry
 }
@@ -167,6 +169,7 @@ func (h *Host) handle(r request) answer {
 	a.Coverage = coverage
 	a.PendingWrites, a.PendingApplies = len(h.writes.work), len(h.applies.work)
 	// A library may loop over a map of its peers.
+	slices.Sort(a.Coverage)
 	slices.SortStableFunc(a.Sent, func(one, other Message) int {
 		return strings.Compare(one["to"].(string), other["to"].(string))
 	})

@@ -22,6 +22,9 @@ type shownState struct {
 	LastApplied   uint64 `json:"lastApplied"`
 	SnapshotIndex uint64 `json:"snapshotIndex"`
 	SnapshotTerm  uint64 `json:"snapshotTerm"`
+
+	Configuration         Members `json:"configuration"`
+	SnapshotConfiguration Members `json:"snapshotConfiguration"`
 }
 
 // shown is what the simulator already knows of a server.
@@ -58,9 +61,10 @@ func (h *Host) withState(a answer, isTick bool) answer {
 		entry := h.server.EntryAt(next())
 		entries, terms = append(entries, entry), append(terms, entry.Term)
 	}
+	inUse, ofSnapshot := h.server.Members()
 	a.State = &shownState{
 		now.Term, Name(now.Vote), now.Role, [2]any{from, entries},
-		now.Commit, h.Machine.Index, now.SnapshotIndex, now.SnapshotTerm,
+		now.Commit, h.Machine.Index, now.SnapshotIndex, now.SnapshotTerm, inUse, ofSnapshot,
 	}
 	if h.Machine.Index != old.applied {
 		a.Machine = &h.Machine.Hash
@@ -71,9 +75,22 @@ func (h *Host) withState(a answer, isTick bool) answer {
 
 // Private points to a field that a library does not export, such as the entries that it has not stored.
 func Private[T any](root any, path ...string) *T {
+	value := findField(root, path)
+	return reflect.NewAt(value.Type(), unsafe.Pointer(value.UnsafeAddr())).Interface().(*T)
+}
+
+// PrivateIDs gives the keys of such a field, which is a map by server.
+func PrivateIDs(root any, path ...string) (ids []uint64) {
+	for _, key := range findField(root, path).MapKeys() {
+		ids = append(ids, key.Uint())
+	}
+	return ids
+}
+
+func findField(root any, path []string) reflect.Value {
 	value := reflect.ValueOf(root)
 	for _, name := range path {
 		value = reflect.Indirect(value).FieldByName(name)
 	}
-	return reflect.NewAt(value.Type(), unsafe.Pointer(value.UnsafeAddr())).Interface().(*T)
+	return value
 }

@@ -76,7 +76,8 @@ const SENDER_FIELDS = ["from", "sender", "source", "src"];
 const MAX_MESSAGES = 1000;
 const normalizedNames = new Map<string, string>();
 
-function normalizeName(name: string): string {
+/** A name in lower case and without punctuation. */
+export function normalizeName(name: string): string {
   const known = normalizedNames.get(name);
   if (known !== undefined) return known;
   const normalized = name.toLowerCase().replace(/[^a-z0-9]/g, "");

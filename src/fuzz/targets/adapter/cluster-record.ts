@@ -25,8 +25,10 @@ import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
 import { PendingWork } from "./pending-work.ts";
 import { type AdapterOffers, type ClientAnswer, excerpt, LONG_EXCERPT } from "./protocol.ts";
+import { ReadService } from "./read-service.ts";
 import { RequestTally } from "./request-tally.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
+import { ShownMembers, withoutShownMembers } from "./shown-members.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
 import { listRules, Skips } from "./skips.ts";
 import type { Senders, Subject } from "./subject.ts";
@@ -43,6 +45,7 @@ export class ClusterRecord {
   readonly members: Members;
   readonly requests = new ClientRequests();
   readonly tally = new RequestTally();
+  readonly readService: ReadService;
   readonly pendingWork = new PendingWork();
   readonly messages: SentMessages<Packet>;
   /** By server: whether a call has reset its election timer. The reader clears the flag. */
@@ -54,6 +57,8 @@ export class ClusterRecord {
   violation: AdvisedViolation | null = null;
   /** After `finish`: the allowed name that has ended the run early. The run has not failed then. */
   endedBy: string | undefined;
+  /** What was not checked, or went wrong and was not counted as a failure. */
+  readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
   /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
   hasDisk = false;
   /** What the seed has chosen, as the adapter's first answer with `settings` has it. */
@@ -62,6 +67,7 @@ export class ClusterRecord {
   protected readonly servers: readonly string[];
   readonly #sent: Packet[] = [];
   readonly #machines = new StateMachines();
+  readonly #shownMembers: ShownMembers | null;
   readonly #observer: SituationObserver;
   readonly #senders: Senders | undefined;
   #reportsTimers = false;
@@ -81,9 +87,15 @@ export class ClusterRecord {
     this.firstVoters = voters;
     this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));
     this.members = new Members(voters, offers.members ?? "append");
+    this.readService = new ReadService(this.members);
     this.#observer = new SituationObserver(this.hosts, this.members);
     this.messages = new SentMessages(parameters.servers);
     this.timerReset = servers.map(() => false);
+    // Wrong members are no harm yet, so a search for harm goes past them.
+    const comparesMembers = this.demands.shownMembers && parameters.firstVoters > 0 && !seeksHarm;
+    this.#shownMembers = comparesMembers
+      ? new ShownMembers(this.members, servers, (kind, text) => this.noteProgress(kind, text))
+      : null;
     this.skips = new Skips(skips, allow);
     const waived = [...new Set([...listRules(allow), ...listRules(skips)])];
     const header = {
@@ -103,6 +115,12 @@ export class ClusterRecord {
   /** The messages that were sent since the last call of this method. */
   takeSent(): readonly Packet[] {
     return this.#sent.splice(0);
+  }
+
+  /** Keeps the first note of each kind. */
+  noteProgress(kind: string, text: string): void {
+    if (!this.progressNotes.some((each) => each.kind === kind))
+      this.progressNotes.push({ kind, text });
   }
 
   /** Ends the run. The first violation counts. */
@@ -192,7 +210,9 @@ export class ClusterRecord {
     const answered = answer.answered ? readAnswered(answer.answered) : [];
     this.requests.noteAnswers(answered);
     if (answered.length > 0) record.answered = concatenated(record.answered, answered);
-    this.#check(record, answer, sent, answered);
+    const shown = answer.state as Fields;
+    const logged = this.offers.members ? withoutShownMembers(shown) : shown;
+    this.#check(record, { state: logged, applied: answer.applied }, sent, answered);
     const { call } = this.trace;
     // There is no call if checking is off. A first start is held back until all servers have
     // started.
@@ -208,9 +228,11 @@ export class ClusterRecord {
       this.violation ??= this.#machines.compare(host, answer.machine);
     this.pendingWork.noteCounts(record, answer, { hasState: true });
     this.#takeStorage(record, answer);
+    if (call?.server === host.id && !record.hasStopped) this.#compareMembers(host, shown);
     this.#trackTimer(record, before, answer.timerReset);
     this.requests.noteCommits(host, before, record.asked);
     this.tally.afterAnswer(record, before);
+    this.readService.afterAnswer(record);
     this.#observer.afterMove(record, before, { pendingWrites, pendingApplies });
     return (
       sent.length + answered.length > 0 ||
@@ -272,6 +294,12 @@ export class ClusterRecord {
       appliesLater ? null : "appliesLater",
     );
     record.pendingWrites = host.pendingWrites;
+  }
+
+  #compareMembers(host: AdapterHost, state: Fields): void {
+    const { positions, progress } = this.trace.shifts;
+    const violation = this.#shownMembers?.compare(host, state, Math.max(positions, progress));
+    if (violation && !this.skips.skipCheck(violation.property)) this.fail(violation);
   }
 
   #trackMembers(host: AdapterHost, state: Call["state"]): void {

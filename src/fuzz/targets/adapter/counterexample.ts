@@ -136,7 +136,7 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
   const likely = world.extraChecker?.causeOf(violation?.property ?? "", records);
   // Where leaders resign, the elections that repeat are not the cause.
   const repeated =
-    violation?.cause?.kind === "leaderResigns"
+    violation?.cause?.kind === "leaderResigns" || violation?.cause?.kind === "quorumLosesLeader"
       ? []
       : (end?.loop.all ?? finalRepeatOf(records, moves));
   return {

@@ -9,6 +9,10 @@ export interface Demands {
   readonly lastEntry: boolean;
   /** `LeadersStay` needs a leader all the time. Otherwise it is enough that no election begins. */
   readonly presentLeader: boolean;
+  /** A run may end with `QuorumKeepsLeader` and `ReadsNeedNoWrite`. A schedule names that phase. */
+  readonly closingPhase: boolean;
+  /** `MembersMatchLog`, if a state shows its members. */
+  readonly shownMembers: boolean;
   /** A run must make progress without each minority in turn, and not only without a few. */
   readonly eachMinority: boolean;
   /** Each offer must work at least once in a search. */
@@ -22,6 +26,8 @@ export const SEARCH_DEMANDS: Demands = {
   following: true,
   lastEntry: true,
   presentLeader: true,
+  closingPhase: true,
+  shownMembers: true,
   eachMinority: false,
   workingOffers: true,
   paperDesign: false,

@@ -11,6 +11,7 @@ import type { Plan } from "../../moves/planner.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { SEPARATE_DEMANDS } from "./phase.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
+import { MEMBERS_MATCH_LOG } from "./shown-members.ts";
 import { IGNORES_FAILED_WRITE, nameStallCase } from "./skips.ts";
 
 /** A cause may end this share of the runs. Those runs may show another bug with its property. */
@@ -39,7 +40,7 @@ interface Obstacle {
 
 /** The narrowest name by which a run goes past a failure. See `skips.ts`. */
 function nameSkip(key: string, property: string): string | null {
-  if (SEPARATE_DEMANDS.includes(property)) return property;
+  if (SEPARATE_DEMANDS.includes(property) || property === MEMBERS_MATCH_LOG) return property;
   if (PROGRESS_PROPERTIES.includes(property)) return nameStallCase(property, key);
   return property === "NeverThrows" || key === IGNORES_FAILED_WRITE || isAllowable(key)
     ? key

@@ -35,6 +35,7 @@ export function failureOf(
   const lastProperty = first.violation?.property ?? "";
   const waitsForProgress = PROGRESS_PROPERTIES.includes(lastProperty);
   const hasDown = waitsForProgress ? first.hosts.some(({ isUp }) => !isUp) : null;
+  const closingPhase = waitsForProgress ? first.closingPhase : null;
   const symptoms = new Set(symptomsOf(first));
   const limits: Record<Patience, ProgressLimits> = {
     little: { timeouts: 4, calls: 1000, lastProperty },
@@ -89,7 +90,7 @@ export function failureOf(
     explore: async (plan, patience) => {
       const { parameters, adapter, moves } = plan.start;
       const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
-      const short = { hasDown, mayWriteSlowly, limits: limits[patience] };
+      const short = { hasDown, closingPhase, mayWriteSlowly, limits: limits[patience] };
       const run = runPlan(subject, { ...plan, start }, short);
       return await run.then(({ world }) => compare(world, patience), unlessOpen);
     },

@@ -5,6 +5,7 @@ import type { AdapterHost } from "./host.ts";
 /** The members from one entry on. The first configuration has index 0. */
 export interface Configuration {
   readonly index: number;
+  readonly term: number;
   /** One set, or two in a joint phase. A quorum needs a majority of each. */
   readonly voterSets: readonly (readonly string[])[];
   readonly learners: readonly string[];
@@ -24,6 +25,7 @@ export class Members {
   /** The highest commit index that any server has reported. */
   #commitIndex = 0;
   #hasSeenChange = false;
+  #knowsLogs = true;
   /** By server: the changes in its log above its own commit index, after its last call. */
   readonly #uncommitted: (readonly Configuration[])[] = [];
   /** By server: the term of each entry, by index. */
@@ -31,7 +33,7 @@ export class Members {
 
   constructor(voters: readonly string[], takesEffect: "append" | "apply") {
     this.#takesEffect = takesEffect;
-    this.#lastCommitted = { index: 0, voterSets: [voters], learners: [], members: voters };
+    this.#lastCommitted = { index: 0, term: 0, voterSets: [voters], learners: [], members: voters };
     this.#committed = [this.#lastCommitted];
   }
 
@@ -45,14 +47,21 @@ export class Members {
     return this.#committed;
   }
 
+  /** False if a log has grown without showing its entries. One of them may be a change. */
+  get knowsLogs(): boolean {
+    return this.#knowsLogs;
+  }
+
   /** Records the state that a call has logged. */
-  note(host: AdapterHost, { log, snapshotTerm }: Call["state"]): void {
+  note(host: AdapterHost, { log, snapshotTerm, lastLogIndex }: Call["state"]): void {
     const { serverIndex, state } = host;
     // The log is replaced from the index `from` on. Without `log`, it has not changed.
     const { from = Infinity, entries = [] } = log ?? {};
     const terms = this.#terms[serverIndex] ?? [];
     this.#terms[serverIndex] = terms;
     if (snapshotTerm !== undefined) terms[state.snapshotIndex] = snapshotTerm;
+    if (log === undefined && lastLogIndex && terms[lastLogIndex] === undefined)
+      this.#knowsLogs = false;
     // This call may have committed a change, and compacted it at once.
     const changes = (this.#uncommitted[serverIndex] ?? []).filter(({ index }) => index < from);
     const commitIndex = Math.max(state.commitIndex, state.snapshotIndex);
@@ -63,7 +72,7 @@ export class Members {
       const { voters, newVoters, learners = [] } = configuration;
       const voterSets = newVoters?.length ? [voters, newVoters] : [voters];
       const members = [...new Set([...voterSets.flat(), ...learners])];
-      changes.push({ index: from + offset, voterSets, learners, members });
+      changes.push({ index: from + offset, term, voterSets, learners, members });
     });
     for (const change of changes) {
       if (change.index <= this.#commitIndex || change.index > commitIndex) continue;
@@ -82,6 +91,29 @@ export class Members {
   /** The configuration by which a server counts votes. */
   inUse(host: AdapterHost): Configuration {
     return this.#takesEffect === "append" ? this.lastInLog(host) : this.#committedAt(host.applied);
+  }
+
+  /** The configurations that hold at some index from `first` to `last`. Both must be committed. */
+  listBetween(first: number, last: number): readonly Configuration[] {
+    const oldest = this.#committedAt(first).index;
+    // If a Raft counts from 0, its last committed entry is still among these.
+    const newest = this.#uncommitted.flat().filter(({ index }) => index > this.#commitIndex);
+    return [...this.#committed, ...newest].filter(({ index }) => oldest <= index && index <= last);
+  }
+
+  /**
+   * The configurations that a correct server may show: the one that it has applied, a later
+   * committed one, or one in its log. Rafts differ in when a change takes effect.
+   */
+  listUsable({ serverIndex, applied }: AdapterHost, shift: number): readonly Configuration[] {
+    const own = this.#uncommitted[serverIndex] ?? [];
+    return [...this.listBetween(applied, this.#commitIndex + shift), ...own];
+  }
+
+  /** A leader need not send to a server that it is still adding, or already removing. */
+  isServedBy(leader: AdapterHost, { id }: AdapterHost): boolean {
+    const all = [this.committed, this.inUse(leader), this.lastInLog(leader)];
+    return all.every(({ members }) => members.includes(id));
   }
 
   /** Whether a server's log has a change that it has not applied yet, or ends in a joint phase. */
@@ -142,6 +174,12 @@ export class Members {
     return [...this.#committed, ...uncommitted]
       .filter(({ index }) => index >= oldest)
       .flatMap(({ voterSets }) => voterSets);
+  }
+
+  /** Whether these servers are a majority of each of those sets. */
+  isQuorum(hosts: readonly AdapterHost[]): boolean {
+    const names = hosts.map(({ id }) => id);
+    return this.voterSetsOf(hosts).every((voters) => isMajority(names, voters));
   }
 
   /** Whether one of these servers knows that it is a voter, and could get a quorum of their votes. */

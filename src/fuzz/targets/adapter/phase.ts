@@ -30,6 +30,8 @@ export const SEPARATE_DEMANDS = [
   "ChangesComplete",
   "TransfersGoToVoters",
   "TransfersComplete",
+  "QuorumKeepsLeader",
+  "ReadsNeedNoWrite",
   "LeaderIsFollowed",
 ];
 /** After so many election timeouts, any other stall ends the phase if it is of a skipped kind. */
@@ -243,6 +245,11 @@ export class Phase {
           property,
           `${property} was missed, and is allowed. The later demands of that phase were left out`,
         );
+      return;
+    }
+    if (world.closingPhase !== null && !world.members.isQuorum(this.#upAtStart)) {
+      world.progressExcuse =
+        "a leader made a server a voter while that was down, and so lost its quorum";
       return;
     }
     // The first configuration has index 0. Without a change, a failed election has no excuse.

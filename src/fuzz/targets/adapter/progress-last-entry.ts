@@ -63,11 +63,6 @@ export async function expectLastEntry(phase: Phase): Promise<void> {
 function watchEntry(phase: Phase, leader: AdapterHost): () => Stall | null {
   const { members } = phase.world;
   const index = leader.lastEntry?.index ?? 0;
-  // A leader need not send to a server that it is still adding, or already removing.
-  const isServed = ({ id }: AdapterHost) =>
-    [members.committed, members.inUse(leader), members.lastInLog(leader)].every((each) =>
-      each.members.includes(id),
-    );
   let goal: number | undefined;
 
   return () => {
@@ -77,7 +72,7 @@ function watchEntry(phase: Phase, leader: AdapterHost): () => Stall | null {
     const committed = goal ?? leader.state.commitIndex;
     goal = committed;
     const behind = phase.run.running.find(
-      (host) => readCommitted(host) < committed && isServed(host),
+      (host) => readCommitted(host) < committed && members.isServedBy(leader, host),
     );
     return behind ? { kind: "commitNotLearned", server: behind.id, leader: leader.id } : null;
   };

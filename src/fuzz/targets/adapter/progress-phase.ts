@@ -3,6 +3,7 @@
 import { switchesIn } from "../../moves/scheduler/switches.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, Phase, type ProgressLimits } from "./phase.ts";
+import { expectClosing } from "./progress-closing.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";
 import { expectEachRead, expectReads } from "./progress-reads.ts";
 import { expectNoTransferToLearner, expectTransfers } from "./progress-transfers.ts";
@@ -14,7 +15,7 @@ const LONGEST_STORM = 5;
 /** Runs one phase without faults. It ends early if a server stops. */
 export async function checkPhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
   const phase = new Phase(world, limits);
-  await expectProgress(phase);
+  await (world.closingPhase === null ? expectProgress(phase) : expectClosing(phase));
   if (phase.run.stormSince === null) return;
   await expectCalm(phase, LONGEST_STORM * limits.calls);
   // Each further phase could cost as much as this one.

@@ -2,9 +2,9 @@
 
 import type { Minority } from "../../moves/scheduler/cluster.ts";
 import { switchesIn } from "../../moves/scheduler/switches.ts";
-import { isMajority } from "./members.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { canCheckProgress, type ProgressLimits } from "./phase.ts";
+import { QUORUM_KEEPS_LEADER, READS_NEED_NO_WRITE } from "./progress-closing.ts";
 import { LAST_ENTRY_COMMITS } from "./progress-last-entry.ts";
 import { checkPhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
@@ -34,6 +34,8 @@ export const PROGRESS_PROPERTIES = [
   "ChangesComplete",
   "LeadersStay",
   "TransfersComplete",
+  QUORUM_KEEPS_LEADER,
+  READS_NEED_NO_WRITE,
   "StormsEnd",
   LEADER_IS_FOLLOWED,
 ];
@@ -112,10 +114,14 @@ export async function checkProgressAsLeft(
   if (hasStopped && canCheckProgress(world)) await checkProgressWithout(world, down, limits);
 }
 
+/** The first stages of the lab have no crashes, since a student's Raft cannot restart yet. */
+export function canCrash({ hasDisk, parameters }: AdapterWorld): boolean {
+  return hasDisk && switchesIn(parameters).hasCrashes;
+}
+
 /** The largest sets of voters that can be down. */
 export function minoritiesOf(world: AdapterWorld): readonly Minority[] {
-  // The first stages of the lab have no crashes, since a student's Raft cannot restart yet.
-  if (!world.hasDisk || !switchesIn(world.parameters).hasCrashes) return [];
+  if (!canCrash(world)) return [];
   const voters = [...new Set(world.members.committed.voterSets.flat())].sort();
   for (let size = Math.floor((voters.length - 1) / 2); size > 0; size--) {
     const sets = subsetsOf(voters, size).filter((down) => canDoWithout(world, down));
@@ -135,9 +141,5 @@ export function subsetsOf<Item>(items: readonly Item[], size: number): Item[][] 
 /** Whether the others can elect a leader, and are a majority in every configuration that it may need. */
 function canDoWithout({ hosts, members }: AdapterWorld, down: readonly string[]): boolean {
   const up = hosts.filter(({ id }) => !down.includes(id));
-  const names = up.map(({ id }) => id);
-  return (
-    members.voterSetsOf(up).every((voters) => isMajority(names, voters)) &&
-    members.hasElectable(members.possibleMembers(up))
-  );
+  return members.isQuorum(up) && members.hasElectable(members.possibleMembers(up));
 }

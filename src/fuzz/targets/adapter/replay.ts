@@ -45,6 +45,7 @@ async function makeReplay(
     return world;
   }
   if (adapter.staysDown) {
+    world.closingPhase = adapter.closingPhase ?? null;
     await checkProgressAsLeft(world, limits);
     world.finish();
     return world;
@@ -100,6 +101,7 @@ export function scheduleOf({
   skips,
   trace,
   demands,
+  closingPhase,
 }: AdapterWorld): Schedule {
   // Any other violation is repeated by all its moves, even if it occurred in such a phase.
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
@@ -110,6 +112,7 @@ export function scheduleOf({
     seed,
     heals,
     ...(heals && { staysDown: true, ...storeDemands(demands, violation?.property) }),
+    ...(heals && closingPhase !== null && { closingPhase }),
     ...(used.length > 0 && { skips: used }),
   };
   return { parameters, forgotten: null, adapter, moves };

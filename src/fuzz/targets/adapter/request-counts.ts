@@ -13,7 +13,12 @@ export type RequestKind =
   | "addLearner"
   | "promote"
   | "demote"
-  | "remove";
+  | "remove"
+  | "demoteLeader"
+  | "removeLeader"
+  | "removeFollower"
+  | "removeLearner"
+  | "changeSeveral";
 
 /** The requests of one kind. */
 export interface RequestCount {
@@ -22,6 +27,10 @@ export interface RequestCount {
   readonly askedWhileStable: number;
   /** A Raft may also take a snapshot unasked, or make one change in several steps. */
   readonly done: number;
+  /** Of a change: the requests to a stable leader that would change only one server. */
+  readonly askedAlone?: number;
+  /** Of a change: how often it was done in a step that changed only one server. */
+  readonly doneAlone?: number;
 }
 
 /** The counts of each kind that was asked for or done. */
@@ -40,8 +49,21 @@ const TEXTS: Readonly<Record<RequestKind, string>> = {
   promote: "promote a learner",
   demote: "demote a voter",
   remove: "remove a server",
+  demoteLeader: "demote the leader",
+  removeLeader: "remove the leader",
+  removeFollower: "remove a voter that does not lead",
+  removeLearner: "remove a learner",
+  changeSeveral: "change several servers in one step",
 };
 const KINDS = Object.keys(TEXTS) as readonly RequestKind[];
+
+/** These cases also count as the wider kind. A Raft often has separate code for each. */
+const WIDER_KIND: Readonly<Partial<Record<RequestKind, RequestKind>>> = {
+  demoteLeader: "demote",
+  removeLeader: "remove",
+  removeFollower: "remove",
+  removeLearner: "remove",
+};
 
 /** The offers whose requests a Raft may reject. Commands and reads are demanded in each run. */
 const REJECTABLE: readonly {
@@ -73,15 +95,19 @@ const REJECTABLE: readonly {
 
 /** Faults may spoil a few requests to a stable leader, but not so many. */
 const ASKED_FOR_A_NOTE = 10;
+const ASKED_ALONE_FOR_A_NOTE = 5;
 const ASKED_FOR_A_QUESTION = 30;
 
 const NONE: RequestCount = { asked: 0, askedWhileStable: 0, done: 0 };
 
 function add(one = NONE, other = NONE): RequestCount {
+  const askedAlone = (one.askedAlone ?? 0) + (other.askedAlone ?? 0);
+  const doneAlone = (one.doneAlone ?? 0) + (other.doneAlone ?? 0);
   return {
     asked: one.asked + other.asked,
     askedWhileStable: one.askedWhileStable + other.askedWhileStable,
     done: one.done + other.done,
+    ...(askedAlone + doneAlone > 0 && { askedAlone, doneAlone }),
   };
 }
 
@@ -104,18 +130,30 @@ export function listNeverDone(counts: RequestCounts): { questions: string[]; not
     const sum = kinds.reduce((total, kind) => add(total, counts[kind]), NONE);
     if (sum.done > 0 || sum.askedWhileStable < ASKED_FOR_A_QUESTION) continue;
     questioned.push(...kinds);
+    if (offer === "members") questioned.push("changeSeveral");
     questions.push(
       `The adapter offers "${offer}", but ${missing} ${describeAsked(sum)}. Does your Raft reject them all? Check that ${check}. If it cannot do that yet, leave the offer out.`,
     );
   }
 
   const notes = KINDS.flatMap((kind) => {
-    const count = counts[kind] ?? NONE;
-    if (count.done > 0 || count.askedWhileStable < ASKED_FOR_A_NOTE || questioned.includes(kind))
-      return [];
-    return `Your Raft did not ${TEXTS[kind]} ${describeAsked(count)}. So that was not checked.`;
+    const wider = WIDER_KIND[kind];
+    const isSaid = questioned.includes(wider ?? kind) || (wider && writeNote(wider, counts[wider]));
+    return isSaid ? [] : (writeNote(kind, counts[kind]) ?? []);
   });
   return { questions, notes };
+}
+
+/** Null if the kind was done, or was rarely asked for. */
+function writeNote(kind: RequestKind, count = NONE): string | null {
+  const { done, askedWhileStable, askedAlone = 0, doneAlone = 0 } = count;
+  const isRejectedAlone = doneAlone === 0 && askedAlone >= ASKED_ALONE_FOR_A_NOTE;
+
+  if (done === 0 && (isRejectedAlone || askedWhileStable >= ASKED_FOR_A_NOTE))
+    return `Your Raft did not ${TEXTS[kind]} ${describeAsked(count)}. So that was not checked.`;
+  if (isRejectedAlone)
+    return `Your Raft did not ${TEXTS[kind]} in ${counted(askedAlone, "request")} that asked a stable leader for nothing else. It did so only together with another change.`;
+  return null;
 }
 
 function describeAsked({ asked, askedWhileStable }: RequestCount): string {

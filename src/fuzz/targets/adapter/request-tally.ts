@@ -29,12 +29,16 @@ export class RequestTally {
   readonly #ofClients = new Map<ClientRequest, RequestKind>();
   /** By target: the last transfer. */
   readonly #transfers = new Map<string, Transfer>();
+  /** By term. */
+  readonly #leaders = new Map<number, string>();
 
   beforeMove({ call, host, asked, move }: MoveRecord, cluster: Cluster): void {
-    const ask = (kind: RequestKind) => {
+    const ask = (kind: RequestKind, { isAlone = false } = {}) => {
       const count = findCount(this.#counts, kind);
       count.asked++;
-      if (isStableFor(host, cluster)) count.askedWhileStable++;
+      if (!isStableFor(host, cluster)) return;
+      count.askedWhileStable++;
+      if (isAlone) count.askedAlone++;
     };
 
     if (asked !== undefined) {
@@ -47,7 +51,8 @@ export class RequestTally {
     } else if (call?.do === "snapshot") ask("snapshot");
     else if (call?.do === "change") {
       const wanted = { voterSets: [call.voters], learners: call.learners };
-      listChanges(cluster.members.lastInLog(host), wanted).forEach(ask);
+      const kinds = listChanges(cluster.members.lastInLog(host), wanted, host.id);
+      for (const kind of kinds) ask(kind, { isAlone: !kinds.has("changeSeveral") });
     } else if (call?.do === "handover" && host.voters.includes(call.to)) {
       const kind = host.leads ? "transfer" : "followerTransfer";
       ask(kind);
@@ -67,6 +72,7 @@ export class RequestTally {
     const isNew = isReceipt ? host.state.snapshotIndex === 0 : hasCompacted;
     if (isNew) findCount(this.#counts, "snapshot").done++;
 
+    if (host.leads) this.#leaders.set(host.state.term, host.id);
     this.#followTransfer(record, before);
   }
 
@@ -92,15 +98,22 @@ export class RequestTally {
       if (isCommitted || answer?.index !== undefined) findCount(counts, kind).done++;
 
     const settled = history.filter(({ voterSets }) => voterSets.length === 1);
-    for (const [position, after] of settled.entries())
-      for (const kind of listChanges(settled[position - 1] ?? after, after))
+    for (const [position, after] of settled.entries()) {
+      const before = settled[position - 1] ?? after;
+      // Another leader may have ended a joint phase. The one that began it counts.
+      const { term } = history[history.indexOf(before) + 1] ?? after;
+      const kinds = listChanges(before, after, this.#leaders.get(term));
+      for (const kind of kinds) {
         findCount(counts, kind).done++;
+        if (!kinds.has("changeSeveral")) findCount(counts, kind).doneAlone++;
+      }
+    }
     return counts;
   }
 }
 
 function findCount(counts: Counts, kind: RequestKind) {
-  counts[kind] ??= { asked: 0, askedWhileStable: 0, done: 0 };
+  counts[kind] ??= { asked: 0, askedWhileStable: 0, done: 0, askedAlone: 0, doneAlone: 0 };
   return counts[kind];
 }
 
@@ -121,7 +134,11 @@ function isStableFor(
 type Membership = Pick<Configuration, "voterSets" | "learners">;
 
 /** The kinds of change between two configurations. */
-function listChanges(before: Membership, after: Membership): ReadonlySet<RequestKind> {
+function listChanges(
+  before: Membership,
+  after: Membership,
+  leader: string | undefined,
+): ReadonlySet<RequestKind> {
   const [oldVoters = [], newVoters = []] = [before.voterSets.at(-1), after.voterSets.at(-1)];
   const kinds = new Set<RequestKind>();
 
@@ -129,7 +146,18 @@ function listChanges(before: Membership, after: Membership): ReadonlySet<Request
     if (!oldVoters.includes(id)) kinds.add(before.learners.includes(id) ? "promote" : "addVoter");
   for (const id of after.learners)
     if (!before.learners.includes(id)) kinds.add(oldVoters.includes(id) ? "demote" : "addLearner");
-  for (const id of [...oldVoters, ...before.learners])
-    if (!newVoters.includes(id) && !after.learners.includes(id)) kinds.add("remove");
+  if (oldVoters.some((id) => id === leader && after.learners.includes(id)))
+    kinds.add("demoteLeader");
+
+  const isRemoved = (id: string) => !newVoters.includes(id) && !after.learners.includes(id);
+  for (const id of oldVoters.filter(isRemoved))
+    kinds.add("remove").add(id === leader ? "removeLeader" : "removeFollower");
+  if (before.learners.some(isRemoved)) kinds.add("remove").add("removeLearner");
+
+  const isChanged = (id: string) =>
+    oldVoters.includes(id) !== newVoters.includes(id) ||
+    before.learners.includes(id) !== after.learners.includes(id);
+  const all = new Set([...oldVoters, ...newVoters, ...before.learners, ...after.learners]);
+  if ([...all].filter(isChanged).length > 1) kinds.add("changeSeveral");
   return kinds;
 }

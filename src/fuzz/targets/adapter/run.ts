@@ -8,9 +8,10 @@ import type { FaultCounts } from "../../moves/faults.ts";
 import type { Move } from "../../moves/move.ts";
 import { faultFreeParameters, type SimulationParameters } from "../../moves/parameters.ts";
 import type { Plan, SearchedRun } from "../../moves/planner.ts";
-import type { Schedule } from "../../moves/schedule.ts";
+import type { ClosingPhase, Schedule } from "../../moves/schedule.ts";
 import { Scheduler } from "../../moves/scheduler/scheduler.ts";
 import { storedSwitches } from "../../moves/scheduler/switches.ts";
+import { chooseClosingPhase, closeRun } from "./closing-phase.ts";
 import { listHardMinorities } from "./hard-endings.ts";
 import { canCheckProgress } from "./phase.ts";
 import {
@@ -94,6 +95,8 @@ export interface AdapterRun extends SearchedRun {
 export interface ShortRun {
   /** Whether a minority is down in that phase; null for no phase. */
   readonly hasDown: boolean | null;
+  /** Makes that phase a closing one, which chooses its own servers. */
+  readonly closingPhase?: ClosingPhase | null;
   readonly limits: ProgressLimits;
   /** Whether a slow write may take the place of its faults. */
   readonly mayWriteSlowly?: boolean;
@@ -152,7 +155,7 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   const repeated = plan.newMoves === 0 ? outcome() : null;
   let searched = repeated;
   // A saved failure of progress may be in a corpus.
-  if (adapter?.staysDown) await checkProgressAsLeft(world);
+  if (adapter?.staysDown) await repeatSavedPhase(world, adapter.closingPhase);
   if (short === undefined) {
     await checkProgress(world, {
       // A plan without new moves gets no faults between its phases either.
@@ -164,14 +167,15 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
       ...(!isExhaustive && { maxPhases: random.pick(PHASES) }),
     });
 
-    // The slow write comes last, and the corpus does not get it. So it takes nothing from the
-    // scheduler's search, which makes the same runs with it and without it.
-    if (hasSlowWrite && !repeated && !subject.seeksHarm && canCheckProgress(world)) {
+    // The corpus does not get the rest of the run. So that takes nothing from the scheduler's
+    // search, which makes the same runs with it and without it.
+    if (!repeated && !subject.seeksHarm && canCheckProgress(world)) {
       searched = outcome();
       world.onMove = null;
-      await writeSlowly(world, forSlowWrite);
-      if (canCheckProgress(world)) await checkProgressWithout(world, [], AFTER_SLOW_WRITE);
+      await endRun(world, forSlowWrite, { hasSlowWrite });
     }
+  } else if (short.closingPhase && world.violation === null) {
+    await closeRun(world, short.closingPhase, random, short.limits);
   } else if (short.hasDown !== null && world.violation === null) {
     const down = short.hasDown ? minoritiesOf(world) : [];
     await checkProgressWithout(world, down.length > 0 ? random.pick(down) : [], short.limits);
@@ -183,6 +187,27 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
     ...(searched ?? outcome()),
     hasFailed: world.violation !== null,
   };
+}
+
+async function repeatSavedPhase(world: AdapterWorld, closingPhase?: ClosingPhase): Promise<void> {
+  world.closingPhase = closingPhase ?? null;
+  await checkProgressAsLeft(world);
+  if (world.violation === null) world.closingPhase = null;
+}
+
+/** Some runs end with a slow write, a closing phase, or both. */
+async function endRun(
+  world: AdapterWorld,
+  random: Random,
+  { hasSlowWrite }: { hasSlowWrite: boolean },
+): Promise<void> {
+  if (hasSlowWrite) {
+    await writeSlowly(world, random);
+    if (canCheckProgress(world)) await checkProgressWithout(world, [], AFTER_SLOW_WRITE);
+  }
+
+  const kind = chooseClosingPhase(world, random);
+  if (kind !== null && canCheckProgress(world)) await closeRun(world, kind, random);
 }
 
 async function writeSlowly(world: AdapterWorld, random: Random): Promise<void> {

@@ -43,6 +43,7 @@ export class Skips {
   readonly #names: readonly string[];
   readonly #allow: readonly string[];
   readonly #exceptions: string[] = [];
+  readonly #checks = new Set<string>();
   readonly #demands = new Set<string>();
 
   /** @param allow the user's names. No schedule stores them */
@@ -79,6 +80,12 @@ export class Skips {
     return this.has(property);
   }
 
+  /** Whether the run goes on although this check of a state has failed. */
+  skipCheck(property: string): boolean {
+    if (this.has(property)) this.#checks.add(property);
+    return this.has(property);
+  }
+
   /**
    * What a replay must skip to take the same course.
    *
@@ -97,6 +104,6 @@ export class Skips {
     const exceptions = this.#exceptions.map((each) =>
       nameMessage(each) === nameMessage(ending.failure) ? nameException(each) : nameMessage(each),
     );
-    return [...others, ...new Set(exceptions)];
+    return [...others, ...this.#checks, ...new Set(exceptions)];
   }
 }

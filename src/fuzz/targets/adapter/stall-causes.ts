@@ -8,6 +8,7 @@
 export type Stall =
   | { kind: "noLeader" }
   | { kind: "leaderResigns" }
+  | { kind: "quorumLosesLeader" }
   | { kind: "timersElapse" }
   | { kind: "leaderIgnored"; server: string; leader: string; term: number; requests: number }
   | { kind: "noCommit" }
@@ -18,6 +19,8 @@ export type Stall =
   | { kind: "noReadAtLeader" }
   | { kind: "noReadAtFollower" }
   | { kind: "noReadAtLearner" }
+  | { kind: "noIdleReadAtLeader"; leader: string }
+  | { kind: "noIdleReadAtMember" | "idleReadsRejected"; server: string; leader: string }
   | { kind: "readDropped"; leader: string; read: string }
   | { kind: "noChange" }
   | { kind: "transferWithoutElection" }
@@ -27,6 +30,7 @@ export type Stall =
   | { kind: "endlessStorm"; deliveries: number };
 
 const NO_COMMAND = "No client has sent a command in that time";
+const NO_WRITE = "A read must not wait for the next command";
 
 /** The end of a sentence such as "after 40 election timeouts without faults, …". */
 export function describeStall(stall: Stall): string {
@@ -35,6 +39,8 @@ export function describeStall(stall: Stall): string {
       return "no server leads";
     case "leaderResigns":
       return "no leader lasts for an election timeout. One has stepped down before any election began";
+    case "quorumLosesLeader":
+      return "no leader lasts for two election timeouts, although a majority of the voters is up. If a leader checks its quorum, it must count itself, and no learner";
     case "timersElapse":
       return "election timers still elapse. A leader must send heartbeats, and they must reset the timer";
     case "leaderIgnored":
@@ -55,6 +61,12 @@ export function describeStall(stall: Stall): string {
       return "a follower neither serves a read nor rejects it";
     case "noReadAtLearner":
       return "a learner neither serves a read nor rejects it";
+    case "noIdleReadAtLeader":
+      return `the leader ${stall.leader} serves no read. ${NO_WRITE}`;
+    case "noIdleReadAtMember":
+      return `${stall.server} neither serves its reads nor rejects them, although ${stall.leader} leads. ${NO_WRITE}`;
+    case "idleReadsRejected":
+      return `${stall.server} rejects its reads, although ${stall.leader} leads, and such a member has served a read in this run. ${NO_WRITE}`;
     case "readDropped":
       return `${stall.leader} still leads, but has neither served nor rejected the read ${stall.read}. No client has repeated it or written since`;
     case "noChange":

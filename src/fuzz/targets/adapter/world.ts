@@ -2,6 +2,7 @@ import { serverIndexOf } from "../../moves/cluster.ts";
 import { isOnlyFor } from "../../moves/kinds.ts";
 import type { Move } from "../../moves/move.ts";
 import type { SimulationParameters } from "../../moves/parameters.ts";
+import type { ClosingPhase } from "../../moves/schedule.ts";
 import { AnswerReader } from "./answer-reader.ts";
 import { type CallResult, Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
@@ -22,10 +23,10 @@ export type { MoveRecord, Packet, Subject };
 export class AdapterWorld extends ClusterRecord {
   /** How many moves there were when the last phase without faults began; null before the first. */
   healedAt: number | null = null;
+  /** The kind of that phase, if it is the closing one. */
+  closingPhase: ClosingPhase | null = null;
   /** Why progress could not be demanded in this run; null if it could. */
   progressExcuse: string | null = null;
-  /** What went wrong in a phase without faults, and was not counted as a failure. */
-  readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
   /** Each election against a working leader in a phase without faults, in words. */
   readonly needlessElections: string[] = [];
   /** Is called after each move. */
@@ -41,12 +42,6 @@ export class AdapterWorld extends ClusterRecord {
     this.#subject = subject;
     this.#clocks = this.hosts.map(() => 0);
     for (const host of this.hosts) this.#queue.push(newRecord(null, host, this.#startCall(host)));
-  }
-
-  /** Keeps the first note of each kind. */
-  noteProgress(kind: string, text: string): void {
-    if (!this.progressNotes.some((each) => each.kind === kind))
-      this.progressNotes.push({ kind, text });
   }
 
   get isIdle(): boolean {

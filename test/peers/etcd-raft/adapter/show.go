@@ -11,6 +11,10 @@ func showMembers(members confState) host.Members {
 	return host.NewMembers(members.Voters, slices.Concat(members.Learners, members.LearnersNext), members.VotersOutgoing)
 }
 
+func (s *server) Members() (inUse, ofSnapshot host.Members) {
+	return showMembers(s.tracker.ConfState()), showMembers(s.disk.snapshot.Metadata.ConfState)
+}
+
 func (s *server) showEntry(e entry) host.Entry {
 	if !isChange(e) {
 		return host.Entry{Term: get(e.Term), Command: string(e.Data)}
