@@ -12,7 +12,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "model",
     summary: "Run TLC on the spec. Begin with: model First.",
     use: SPEC,
-    common: ["new", "engine", "list"],
+    common: ["new", "engine", "size", "list"],
     load: async () => (await import("./model/model.ts")).modelCommand,
   },
   {

@@ -202,7 +202,7 @@ export interface RaftRulesOf<Server> {
   holdersOf(server: Server, index: Index, voters?: VoterSet): number;
 
   /**
-   * A leader must commit by counting replicas only an entry of its currentTerm (Figure 8).
+   * A leader must not commit an entry of an earlier term by counting its replicas (Figure 8).
    *
    * §5.4.2. If forgotten: An entry of an earlier term is committed by counting (Figure 8). That
    * violates `LeaderCompleteness`.
@@ -302,7 +302,7 @@ export interface SnapshotRulesOf<Server> {
   snapshotIsNews(server: Server, message: InstallSnapshotRequest): boolean;
 
   /**
-   * A follower must keep its log if it has the snapshot's last entry, and else discard it.
+   * A follower that installs a snapshot must keep its log if, and only if, the two agree.
    *
    * §7. If forgotten: A snapshot takes the place of any log. That violates `MatchIndexIsTrue`.
    */

@@ -50,7 +50,7 @@ export const snapshotRules: SnapshotRules = {
   /** A follower must not install a snapshot that ends at or below its commitIndex. */
   snapshotIsNews: (server, message) => message.lastIncludedIndex > server.commitIndex,
 
-  /** A follower must keep its log if it has the snapshot's last entry, and else discard it. */
+  /** A follower that installs a snapshot must keep its log if, and only if, the two agree. */
   // Only if `SnapshotIsNews` is forgotten: the snapshot ends before the server's own.
   snapshotMatchesLog: ({ log }, { lastIncludedIndex, lastIncludedTerm }) =>
     lastIncludedIndex <= log.lastIndex &&
@@ -228,7 +228,7 @@ export const raftRules: Rules = {
     return holders;
   },
 
-  /** A leader must commit by counting replicas only an entry of its currentTerm (Figure 8). */
+  /** A leader must not commit an entry of an earlier term by counting its replicas (Figure 8). */
   entryIsOfThisTerm: (server, index) => server.log.termAt(index) === server.currentTerm,
 
   /** A follower must not raise commitIndex above min(leaderCommit, index of last new entry). */

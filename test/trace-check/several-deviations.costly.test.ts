@@ -281,7 +281,7 @@ const CASES: readonly Case[] = [
   why not    role: The spec keeps Candidate, the trace says Leader.
   instead    It should leave role at "Candidate".
   or logged  The event is several steps of the spec in one: HandleRequestVoteResponse and then BecomeLeader.
-             Each is logged as an event of its own (spec/TRACE.md, The actions).`,
+             Each should be logged as an event of its own (spec/TRACE.md, The actions).`,
   },
   {
     what: "a commit beyond the log, behind which nothing can be compared",

@@ -125,7 +125,8 @@ function retryLines(
 function otherCauses({ faults, messages }: CheckedRun, isLab: boolean): string {
   const misread = 'Lockstep may have misread a field. Compare the lines "read" with your code.';
   const noDisk = "A node that does not store its state must not run with --restarts.";
-  const promise = "If a reply promises more than its request shows, add --read matchIndex=PATH.";
+  const promise =
+    "If a reply acknowledges more entries than its request has, add --read matchIndex=PATH.";
   const causes = [
     misread,
     ...(messages.rule === "IsCommitted" ? [promise] : []),

@@ -93,7 +93,7 @@ function reasonToSkip(entry: Dirent): string | null {
   if (!entry.isDirectory() && !isZip(entry.name))
     return "It is not a folder or a zip archive. If it is another archive, unpack it into a folder.";
   return NOT_OF_STUDENTS.test(entry.name)
-    ? "It is hidden, or of a tool. Rename a student's."
+    ? "Its name is that of a hidden folder, or of one that a tool makes. If a student has handed it in, rename it."
     : null;
 }
 

@@ -53,7 +53,7 @@ export const COMMON_OPTIONS = {
     is done; it waits for the server. TLC's server has no authentication: use it only in a
     network that you trust`,
   "checkpoints FOLDER": "save the states found to FOLDER, for a long run that may be stopped",
-  "every MINUTES": "how often they are saved (30)",
+  "every MINUTES": "with --checkpoints: how often the states are saved (30)",
   "resume FOLDER": "continue the run that was saved in FOLDER",
   list: "list the models, and run none",
   json: `one JSON document: models[] of name, expected, result, violated, distinctStates,

@@ -50,7 +50,7 @@ Usage: lockstep model [NAME...] [OPTIONS]
        lockstep model FILE.cfg [OPTIONS]
        lockstep model --new NAME
 
-NAME is a model of the manifest; without any, all models of the size. FILE.cfg is a model of your
+NAME is a model of the manifest; without any, all models of --size. FILE.cfg is a model of your
 own, with FILE.tla beside it; or name both files. It may extend the modules of the spec.
 
 Options of a model of your own:

@@ -57,9 +57,10 @@ export function reviewEdits(home: string): Review {
     const key = unit === undefined ? "" : keyOf(unit);
     if (file === STATEMENTS || stated.has(key)) return "It changes what a proof claims or assumes.";
     if (!proved.has(key)) return "No proof of safety has it in a step.";
-    if (!run.has(key)) return "The proof takes it, but the checker has its own version.";
+    if (!run.has(key))
+      return "The proof covers this definition, but the checker of traces uses its own version of it.";
     if (!bounding.has(key)) return null;
-    return "The proof has only the arguments that the next-state relation gives. The guards must reject all others.";
+    return "The proof covers this action only with the arguments that the next-state relation gives it. A trace may give others, so its guards must reject those.";
   };
   const uncovered = changed.filter((part) => findGap(part) !== null);
 

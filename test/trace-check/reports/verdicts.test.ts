@@ -63,7 +63,7 @@ describe("PASSED", () => {
     const { unread } = await checkTraces(file);
     expect(unread).toContainEqual({ kind: expect.stringContaining("weather"), count });
     expect((await check(file)).stdout).toMatch(
-      new RegExp(`^unread: .*weather.* \\(${count}\\).*; review "the field weather`, "m"),
+      new RegExp(`^unread: .*weather.* \\(${count}\\).*; no action needed, unless a field`, "m"),
     );
   });
 

@@ -19,7 +19,8 @@ export interface ReviewedProposal extends Proposal {
 }
 
 const HEADINGS = {
-  trial: "This proposal does not pass. The cause is a fault of your Raft, or a line below.",
+  trial:
+    "The traces do not pass with this mapping. The cause is a fault of your Raft, or a wrong line below.",
   stated: "From --read and from the header.",
   guessed:
     "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",

@@ -42,7 +42,7 @@ export function loggingAdvice(
       action === "Apply" &&
       has("index") &&
       index <= applied &&
-      `Did ${server} restart here? It had applied up to index ${applied} before. A server that begins anew after a crash logs a Restart first.`,
+      `Did ${server} restart here? It had applied up to index ${applied} before. After a crash, a server should log a Restart first.`,
     isGuard && has("NextIndexChoices") && !event.changed?.nextIndex && notLogged("nextIndex"),
     restart !== undefined &&
       `${sender} came back from a crash (#${restart.seq}). If its machine lost power then, and not only its process was killed, its file may lack what it had sent last, and has used the ids of that again: then the trace is at fault, and not the code (spec/TRACE.md, Crashes).`,
@@ -78,7 +78,7 @@ function severalStepsAdvice(trace: TraceToCheck, position: number): Advice {
   const actions = events.slice(origins.indexOf(position)).map(({ action }) => action);
   if (actions.length < 2 || checkLoadedTrace({ ...trace, events }).divergence !== null)
     return false;
-  return `The event is several steps of the spec in one: ${joined(actions, "and then")}. Each is logged as an event of its own (spec/TRACE.md, The actions).`;
+  return `The event is several steps of the spec in one: ${joined(actions, "and then")}. Each should be logged as an event of its own (spec/TRACE.md, The actions).`;
 }
 
 /** Advice if a differing value may be one that the logger left out, or logged too early. */
@@ -88,7 +88,7 @@ function valueAdvice(
   state: ServerState | null,
 ): Advice {
   if (name === "sent" && !sent?.length && list(expected).length > 0)
-    return "The event logs no message in sent. A message is logged also where it got lost on its way.";
+    return "The event logs no message in sent. The logger should log a message even if the network then loses it.";
   // These are fields of the event, and not variables.
   if (name === "sent" || name === "applied") return false;
   const logged: unknown = fieldsOf(changed)[name];
@@ -96,7 +96,7 @@ function valueAdvice(
   // The advice needs a logged value that is the old one, and is wrong. `!==` compares scalars only,
   // so a log never gets it.
   if (logged !== fieldsOf(state)[name] || logged === expected) return false;
-  return `The event logs ${name} as it was before the step. What changed is logged as it is after the step.`;
+  return `The event logs ${name} as it was before the step. The logger should write the value from after the step.`;
 }
 
 function notLogged(name: string): string {

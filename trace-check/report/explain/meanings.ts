@@ -47,7 +47,7 @@ const PROPERTIES = {
   CommittedOnMajority: ["5.3", "A committed entry must stay on a majority of the servers."],
   OnlyOwnTermIsCounted: [
     "5.4.2",
-    "A leader must commit by counting replicas only entries of its own term.",
+    "A leader must not commit an entry of an earlier term by counting its replicas.",
   ],
   CommitIndexGrows: ["5 (Figure 2)", "commitIndex must not go down, except at a restart."],
   LastAppliedGrows: ["5 (Figure 2)", "lastApplied must not go down, except at a restart."],
@@ -55,7 +55,7 @@ const PROPERTIES = {
   CommitIndexWithinLog: ["5.3", "commitIndex must not be past the end of the log."],
   MatchIndexIsTrue: [
     "5 (Figure 2)",
-    "A follower must have its leader's entries up to the leader's matchIndex for it.",
+    "A leader's matchIndex for a follower must not exceed what that follower has of its log.",
   ],
   MatchIndexGrows: ["5 (Figure 2)", "A leader should not lower matchIndex during its term."],
   NextIndexAboveMatchIndex: [

@@ -70,7 +70,7 @@ export const SAFE_DESIGNS = {
     design:
       "A server rejects a command whose entry it never sent, after it has lost or overwritten that entry.",
     safety:
-      "That is safe only if it never does so for an entry that it has sent, or that a restart can bring back.",
+      "That is safe only if it never rejects a command whose entry it has sent, or whose entry a restart can bring back.",
     rules: ["RefusedCannotCommit"],
   },
   commitOutlivesTerm: {

@@ -20,15 +20,16 @@ const HELP =
  * up, so a new kind must be added here.
  */
 const RULES = Object.entries({
-  notEnabled: "The spec does not allow the action where the event takes it.",
+  notEnabled: "The spec does not allow this action in the server's present state.",
   mismatch: "The spec gives this action a different result than the event reports.",
   violated: "The event is a step of the spec and breaks a property.",
   notSent: "The message that the event receives was sent by nobody before.",
   malformed: "The file is not a trace, or is incomplete.",
   allowed: "A rule is false, and was allowed. The proof does not cover the verdict.",
-  coverage: "The traces lack an action, or an answer of a rule, and coverage is required.",
+  coverage:
+    "Coverage is required, but an action never occurs, or a rule is always true or always false.",
   stopped: "An error has stopped the check.",
-  uncertified: "Nothing failed, but no certificate was found. It accuses nobody.",
+  uncertified: "Nothing failed, but no certificate was found. The Raft may be right or wrong.",
   certificate: "A trace has no certificate, and one is required.",
 }).map(([id, text]) => ({
   id,

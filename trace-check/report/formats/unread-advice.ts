@@ -37,11 +37,19 @@ const ROUTINE = new Set([
 /** A server may learn late what the spec knows, so a lower index is no fault. */
 const BELOW_LIMIT = " below its limit";
 
+/** A field or a type of message that the format does not have. Only its author knows what it means. */
+const OWN_NAME = /^(the field|messages of the type) /;
+
 /** @param kinds those of the unread values, the most frequent first */
 export function adviseOnUnread(kinds: readonly string[]): string {
-  const [first, ...others] = kinds.filter((it) => !ROUTINE.has(it) && !it.endsWith(BELOW_LIMIT));
-  if (first === undefined) return "no action needed";
+  const unusual = kinds.filter((kind) => !ROUTINE.has(kind) && !kind.endsWith(BELOW_LIMIT));
+  if (unusual.length === 0) return "no action needed";
 
-  const more = others.length > 0 ? ` and ${counted(others.length, "other kind")}` : "";
-  return `review "${first}"${more} (docs/verdict.md#unread-values)`;
+  const gap = unusual.find((kind) => !OWN_NAME.test(kind));
+  if (gap === undefined)
+    return "no action needed, unless a field or message of your own holds a term, a vote, entries or a commit index";
+
+  const more =
+    unusual.length > 1 ? ` and ${counted(unusual.length - 1, "other kind")} (see --verbose)` : "";
+  return `review "${gap}"${more}: a fault could hide there`;
 }

@@ -49,7 +49,7 @@ export function askToConfirm(proposal: TriedProposal, file: string | undefined):
     problem: describeProposal(proposal),
     remedy: `Compare ${file ?? "the entries in the command"} with your code`,
     options: file === undefined ? writeOptions(entries) : ["--mapping", file],
-    atStake: "A guess can neither fail a trace nor excuse it.",
+    atStake: "Lockstep has only guessed what these names mean, so it gives no verdict.",
   });
 }
 

@@ -144,7 +144,7 @@ export const WIRE_RULES = {
     reads: ["sentLog", "acknowledgements"],
     section: "6",
     sentence:
-      "A change without a joint phase must wait until its leader has committed an entry of its term.",
+      "A change that keeps none of the present voter sets must wait until its leader has committed an entry of its term.",
     instead: "A new leader should commit an empty entry first.",
     hint: MEMBERS,
   },
@@ -173,7 +173,7 @@ export const WIRE_RULES = {
   EntryIsOfThisTerm: {
     reads: ["sentLog", "acknowledgements"],
     section: "5.4.2",
-    sentence: "A leader must commit by counting replicas only an entry of its own term.",
+    sentence: "A leader must not commit an entry of an earlier term by counting its replicas.",
     instead:
       "It should wait until a majority has an entry of its currentTerm. That commits the earlier ones.",
     hint: REPLIES,

@@ -17,7 +17,7 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   IsCandidate: {
     section: "5.2",
     sentence:
-      "A server must be a candidate to ask for votes or to become leader, and only once in a term.",
+      "A server must be a candidate to ask for votes or to become leader. It must not begin two elections in one term.",
     form: "requires",
     facts: null,
   },
