@@ -73,7 +73,8 @@ function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, 
   const found: Reached[] = [];
   const isUnknown =
     (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
-  for (const indexing of isUnknown ? Indexing.listPossible() : [new Indexing(survey.fromZero)]) {
+  const fitting = [survey.fromZero, ...survey.rivals].map((it) => new Indexing(it));
+  for (const indexing of isUnknown ? Indexing.listPossible() : fitting) {
     const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;

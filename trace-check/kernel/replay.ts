@@ -368,7 +368,7 @@ export class Replay {
     for (const answered of line.answered) {
       if (this.#assumptions.hasPast && !this.#clients.knows(answered.id)) {
         this.#context.reader.leaveUnread("answers to requests from before the trace", answered);
-        this.#shownCommits?.claim(line.server, answered.index ?? 0);
+        this.#shownCommits?.takeAnswer(line.server, answered.index ?? 0);
         continue;
       }
       const servedBefore = served;

@@ -5,9 +5,10 @@
  */
 import type { Lines, Place } from "./lines.ts";
 import type { Line } from "./read-line.ts";
-import type { Message } from "./read-message.ts";
 import type { Spec } from "./spec.ts";
 import { LASTING, need } from "./verdict.ts";
+
+const IS_AHEAD = "this line takes more for committed than its leader shows";
 
 interface Term {
   /** The most that is committed, by the lines of its leader. Undefined until one shows that. */
@@ -26,10 +27,17 @@ export class ShownCommits {
   readonly #spec: Spec;
   /** The last entry that a made-up line has had. Later commits rest on logged acknowledgements. */
   #lastOld = 0;
+  /** The end of the longest log in the first state. */
+  readonly #lastAtStart: number;
+  /** The highest index that any line has logged as acknowledged or as committed. */
+  #supported = 0;
 
   constructor(lines: Lines, spec: Spec) {
     this.#lines = lines;
     this.#spec = spec;
+    this.#lastAtStart = Math.max(
+      ...[...lines.reader.servers.values()].map((it) => spec.lastIndex(it)),
+    );
   }
 
   /** Call it after the steps of a made-up line. */
@@ -39,7 +47,11 @@ export class ShownCommits {
 
   /** Call it after the steps of a logged line. */
   takeLogged(line: Line): void {
-    const { server, state, sent } = line;
+    const { server, state, received, sent } = line;
+    const end = this.#spec.lastIndex(server);
+    for (const { kind, index = end, leaderCommit = 0 } of [...received, ...sent])
+      this.#supported = Math.max(this.#supported, kind === "Ack" ? index : leaderCommit);
+
     if (this.#spec.of<string>("role", server) === "Leader")
       this.#led.set(server, this.#spec.of("currentTerm", server));
     const led = this.#led.get(server);
@@ -47,27 +59,29 @@ export class ShownCommits {
 
     const told = sent.map(({ leaderCommit }) => leaderCommit);
     for (const index of [state.commitIndex, state.lastApplied, state.snapshotIndex, ...told])
-      if (index !== undefined && index <= this.#lastOld) this.claim(server, index);
+      if (index !== undefined && index <= this.#lastOld) this.#claim(server, index);
+  }
+
+  /** The present line answers a request that no line has. No past can commit a new entry. */
+  takeAnswer(server: number, index: number): void {
+    const old = Math.max(this.#lastAtStart, this.#lastOld);
+    need(index <= Math.max(old, this.#supported, this.#spec.committed()), IS_AHEAD, LASTING);
+    this.#claim(server, index);
   }
 
   /** The present line takes an index for committed. */
-  claim(server: number, index: number): void {
+  #claim(server: number, index: number): void {
     const { limit = 0, ahead } = this.#getTerm(this.#spec.of("currentTerm", server));
     if (index > Math.max(limit, ahead.at(-1)?.index ?? 0))
       ahead.push({ ...this.#lines.place, index });
   }
 
   finish(): void {
-    for (const { limit, supported, ahead } of this.#terms.values()) {
-      // Without any limit, the behavior itself or an acknowledgement must reach that far.
-      const most = limit === undefined ? Math.max(supported, this.#spec.committed()) : 0;
-      const first = ahead.find(({ index }) => index > most);
+    for (const { limit, ahead } of this.#terms.values()) {
+      if (limit === undefined) continue;
+      const [first] = ahead;
       if (first) Object.assign(this.#lines.place, { file: first.file, line: first.line });
-      need(
-        first === undefined,
-        "this line takes more for committed than its leader shows",
-        LASTING,
-      );
+      need(first === undefined, IS_AHEAD, LASTING);
     }
   }
 
@@ -84,15 +98,11 @@ export class ShownCommits {
       ...sent.map(({ leaderCommit = 0 }) => leaderCommit),
     );
 
+    this.#supported = Math.max(this.#supported, term.supported);
+
     const limit = this.#findLimit(line, led);
     if (limit !== undefined) this.#raiseLimit(term, limit);
-    else if (term.limit !== undefined || sent.some((it) => this.#tellsCommit(it, led)))
-      this.#raiseLimit(term, term.supported);
-  }
-
-  /** A leader may cut leaderCommit down to the end of its request. A lower one is its commit index. */
-  #tellsCommit({ from, index = 0, count = 0, leaderCommit = 0 }: Message, term: number): boolean {
-    return leaderCommit < index + count && this.#spec.termAt(from, leaderCommit) === term;
+    else if (term.limit !== undefined) this.#raiseLimit(term, term.supported);
   }
 
   /**

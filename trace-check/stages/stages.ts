@@ -15,6 +15,7 @@ import { surveyJoinedRuns } from "../survey/joined-runs.ts";
 import { surveyLines } from "../survey/lines.ts";
 import { surveyNames } from "../survey/names/survey.ts";
 import type { Effort, Probe } from "../survey/names/trial.ts";
+import type { NumberingSurvey } from "../survey/numbering.ts";
 import { surveyOmissions } from "../survey/omissions.ts";
 import { decide } from "../verdict/decide.ts";
 import { isAccusation, weigh } from "../verdict/findings.ts";
@@ -88,7 +89,7 @@ export function* decideExecution(
 /** Surveys and checks canonical lines. */
 function* checkLines(
   sections: readonly Section[],
-  options: ChecksOptions & Effort,
+  options: ChecksOptions & Effort & Pick<NumberingSurvey, "rivals">,
   progress?: Progress,
 ): Work<Checked> {
   progress?.begin("surveying the lines");
@@ -114,13 +115,15 @@ function* checkLines(
   if (numbering.fromZero) {
     const again = yield* checkLines(
       sections,
-      { ...options, fromZero: numbering.fromZero },
+      { ...options, fromZero: numbering.fromZero, rivals: numbering.rivals ?? [] },
       progress,
     );
     // A pass names the numbering under `assumed`.
     if (again.part.counts.certifiedTraces) return again;
     return { ...again, notes: [...numbering.notes, ...again.notes] };
   }
+
+  if (survey !== null) survey.rivals = numbering.rivals ?? options.rivals ?? [];
 
   // Applied commands that the kernel has not compared are read again: another line may show that
   // one was wrong, or was rejected.

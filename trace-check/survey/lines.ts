@@ -28,6 +28,8 @@ export class LineSurvey {
   showsNumbering = false;
   /** The numbering, if only the stored entries show it. */
   fromZero: FromZero | undefined;
+  /** Other numberings that fit as well. */
+  rivals: readonly FromZero[] = [];
   /** Null unless all lines were surveyed. */
   omissions: Omissions | null = null;
   /** Null unless something is found, and some lists cannot be divided into their batches. */

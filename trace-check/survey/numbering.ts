@@ -19,6 +19,8 @@ const MARGIN = 20;
 export interface NumberingSurvey {
   /** Undefined if the usual reading stands. */
   readonly fromZero?: FromZero;
+  /** The other numberings that explain as many calls. Later harm must show in them too. */
+  readonly rivals?: readonly FromZero[];
   readonly notes: readonly string[];
   readonly unknowns: readonly Unknown[];
 }
@@ -47,7 +49,9 @@ export function* surveyNumbering(
   const zero = yield* findBest("positions", "progress");
   const mixed = yield* findBest("positions");
   const most = Math.max(zero.calls, mixed.calls);
-  if (most <= explained) return AS_USUAL;
+  const tied = [zero, mixed].filter(({ calls }) => calls > 0 && calls >= Math.max(most, explained));
+  const rivals = tied.map(({ fromZero }) => fromZero);
+  if (most <= explained) return { ...AS_USUAL, rivals };
   // The positions must show it. Otherwise the shift would only excuse a commit that is off by one.
   if ((yield* findBest("progress")).calls >= most) return AS_USUAL;
 
@@ -64,7 +68,12 @@ export function* surveyNumbering(
   }
   if (zero.calls + MARGIN >= mixed.calls) {
     const note = `${place.file}: its indexes fit the stored entries only if they count from 0, and were read in that way`;
-    return { fromZero: zero.fromZero, notes: [note], unknowns: [] };
+    return {
+      fromZero: zero.fromZero,
+      rivals: rivals.filter((it) => it !== zero.fromZero),
+      notes: [note],
+      unknowns: [],
+    };
   }
 
   const question = new Question(place, {

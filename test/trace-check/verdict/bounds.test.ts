@@ -57,20 +57,43 @@ describe.each(["wire", "handlers"])("the end of a log, in %s", (format) => {
   });
 });
 
-test.each([2, 3])(
-  "a leader that shows only the leaderCommit %i bounds an old answer",
-  async (commit) => {
-    const answer = (index: number) =>
-      decide([
-        begin("handlers", { lateStart: true }),
-        ...append("n2", 3, 3, commit),
-        { server: "n1", answered: [{ id: "old", index }] },
-      ]);
-    expect(await answer(commit)).toBe("PASSED");
-    expect(await answer(commit + 1)).toBe("UNCERTIFIED");
-    expect(await answer(40)).toBe("UNCERTIFIED");
-  },
-);
+describe("an answer to a request from before a trace without states", () => {
+  const answer = (index: number) => ({ server: "n1", answered: [{ id: "old", index }] });
+  const late = begin("handlers", { lateStart: true });
+
+  test("may name any old entry, because leaderCommit may lag", async () => {
+    expect(
+      await decide([late, ...append("n2", 3, 3, 2), answer(3), ...reply("n2", { matchIndex: 3 })]),
+    ).toBe("PASSED");
+    expect(
+      await decide([late, ...append("n2", 3, 3, 2), answer(40), ...reply("n2", { matchIndex: 3 })]),
+    ).toBe("UNCERTIFIED");
+  });
+
+  test("may name an entry of an earlier term", async () => {
+    const ask = deliver("n1", "n2", {
+      type: "RequestVote",
+      term: 3,
+      lastLogIndex: 3,
+      lastLogTerm: 1,
+    });
+    expect(await decide([late, ...ask, answer(3)])).toBe("PASSED");
+    const { why } = await findVerdict([{ lines: [late, answer(4), ...ask] }]);
+    expect(why).toContain("takes more for committed");
+  });
+
+  test("names a new entry only after its acknowledgement", async () => {
+    const before = [
+      late,
+      ...append("n2", 2, 2, 2),
+      ...reply("n2", { matchIndex: 2 }),
+      ...append("n2", 2, 3, 2),
+    ];
+    const ack = reply("n2", { matchIndex: 3 });
+    expect(await decide([...before, ...ack, answer(3)])).toBe("PASSED");
+    expect(await decide([...before, answer(3), ...ack])).toBe("UNCERTIFIED");
+  });
+});
 
 test.each(["wire", "handlers"])(
   "a pass of %s names the old acknowledgement that it needs",

@@ -166,3 +166,18 @@ test("a batch that is applied before any line shows it gets a question", async (
   expect((await check(sends, applies("a", "b"))).verdict).toBe("PASSED");
   expect((await check(sends, applies("b", "a"))).verdict).toBe("FAILED");
 });
+
+test("harm after a fault must show in each numbering that fits up to that fault", async () => {
+  const findHarm = async (command: string) => {
+    const lines = [
+      ...resume({ lastApplied: 1 }).slice(0, 4),
+      { server: "n3", state: { currentTerm: 0 } },
+      { server: "n1", applied: [command], state: { lastApplied: 2 } },
+    ];
+    const { divergences } = await checkTraces({ lines });
+    expect(divergences[0]?.line).toBe(5);
+    return divergences[0]?.harm;
+  };
+  expect(await findHarm("set x 3")).toBeNull();
+  expect(await findHarm("set x 9")).toMatchObject({ line: 6 });
+});

@@ -75,6 +75,9 @@ export function notesAtEnd(
   return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : []))];
 }
 
+export const NOTHING_TO_COMPARE =
+  "nothing in it can be compared: it has no vote, role, log, commit index or message of Raft";
+
 /**
  * Throws if a trace has no calls, or no variable or message of Raft. An execution must not pass
  * because nothing could be compared.
@@ -94,8 +97,7 @@ function requireEvidence(file: string, checker: CallChecker, notices: readonly s
     names.some((name) => shows(server, name)),
   );
   if (showsState || checker.messages > 0) return;
-  const nothing = "it has no vote, role, log, commit index or message of Raft";
-  lacks(`nothing in it can be compared: ${nothing}`, "Use the names of docs/trace-fields.md");
+  lacks(NOTHING_TO_COMPARE, "Use the names of docs/trace-fields.md");
 }
 
 const HEADER = recordShape(["dialect", "start"]);

@@ -122,23 +122,6 @@ const showsCommit = (commitIndex: number, snapshotIndex = 0) =>
 const answersOld = (run: Run, index: number) =>
   run.call(1, { answered: [{ id: "old", index }], state: (run.lines.at(-1) as Fields).state });
 
-/** n1 logs no state, and has committed entry 1. It sends a request, and answers before n2 has entry 2. */
-function answersEarly(end: number, leaderCommit: number, index: number): Run {
-  const send = (run: Run, last: number, commit: number) =>
-    run.call(1, { sent: { ...APPEND, entries: [A, A].slice(0, last), leaderCommit: commit } }, [
-      "SendEntries",
-      1,
-      2,
-      0,
-      last,
-      commit,
-    ]);
-  const told = send(lateHandlers().committed().call(1, {}, ["Propose", 1]), end, leaderCommit);
-  return send(answersOld(told, index), 2, 0)
-    .receives(2, { sent: { ...ACK, matchIndex: 2 } }, TAKE, ["Acknowledge", 2, 1, 2])
-    .receives(1, {});
-}
-
 /** Only n1 logs the reply to a request behind this index. */
 function repliesUnlogged(run: Run, index: number): Run {
   gets(run, index, {}, ["Acknowledge", 2, 1, 2]);
@@ -172,9 +155,8 @@ export const BOUNDS: readonly Case[] = [
   ["a commit of the past that its leader does not show", AHEAD, (ok) => showsCommit(1).call(1, { sent: { ...APPEND, entries: [], leaderCommit: 2 }, state: { commitIndex: ok ? 2 : 1 } }, ["SendEntries", 1, 2, 0, 0, 2])],
   ["the same for an answer, unless the leader knows only its snapshot", AHEAD, (ok) => answersOld(showsCommit(1, ok ? 1 : 0), 2)],
   ["an answer to an old request beyond the commit", AHEAD, (ok) => answersOld(showsCommit(1), ok ? 1 : 2).shows(1, { commitIndex: 2 })],
-  ["an answer beyond leaderCommit, unless its request ends there", AHEAD, (ok) => answersEarly(ok ? 1 : 2, 1, 2)],
-  ["the same, unless the leader has not committed in its term", AHEAD, (ok) => answersEarly(2, ok ? 0 : 1, 2)],
-  ["an answer beyond all that is acknowledged", AHEAD, (ok) => answersEarly(2, 0, ok ? 2 : 3)],
+  ["an answer beyond the old entries, without a logged commit", AHEAD, (ok) => answersOld(commitsTwo().shows(1, { role: "Leader" }), ok ? 2 : 3)],
+  ["an answer for a new entry, before its acknowledgement", AHEAD, (ok) => answersOld(lateHandlers().elected().sends(), ok ? 0 : 1).stores().commits()],
   ["an answer to an old request beyond the log of a new leader", AHEAD, (ok) => answersOld(showsCommit(0), ok ? 2 : 3)],
 
   ["a snapshot that no step has sent", "no earlier line sends", (ok) => beginLate().asks().call(2, { received: { ...SNAPSHOT, term: ok ? 0 : 1 } })],
