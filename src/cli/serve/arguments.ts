@@ -87,7 +87,7 @@ export const SERVE_OPTIONS = {
   "server NAME=HOST:PORT...": `a server of the cluster and where it is reached; once for each, this
     one included, the same for all [servers: an object]; else the environment's ${SERVERS_VARIABLE}:
     NAME=HOST:PORT,NAME=HOST:PORT,...`,
-  "folder DIR": "this server's folder; made at the first start [folder]",
+  "folder DIR": "this server's folder; made if it is missing [folder]",
   join: `join an existing cluster: wait until lockstep client add or replace names this server.
     Needs --listen, but no --server. Has no effect after the first start [join]`,
   "no-founding": `never found a cluster with an empty folder. Use it in production: a server

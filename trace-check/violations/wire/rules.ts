@@ -13,7 +13,7 @@ export interface WireRule extends Reader {
 
 const MEMBERS =
   'Name the first voters in the header ("voters"), and give each entry that changes them a "configuration". ' +
-  'If a change counts only when it is applied, write "goesByApplied":true in the header.';
+  'If a change of the voters counts only when it is applied, write "goesByApplied":true in the header.';
 const REPLIES = `Log each reply as received before the Raft gets it, with the id of its request. ${MEMBERS}`;
 const RESTARTS =
   "A server that restarts must have its disk. A server with an empty disk needs a new name.";
