@@ -128,6 +128,13 @@ test("a cluster that commits nothing needs only that name, which hides no other 
 
   const allow = ["CommandsCommit"];
   expect((await fuzzRaft(stuck, { replay, allow })).endedEarly).toMatchObject([{ runs: 1 }]);
+  const saved = JSON.parse(replay);
+  const closing = JSON.stringify({
+    ...saved,
+    moves: [],
+    adapter: { ...saved.adapter, closingPhase: "bareQuorum" },
+  });
+  expect((await fuzzRaft(stuck, { replay: closing, allow })).endedEarly).toHaveLength(1);
   await expect(fuzzRaft(designsRaft(["idleLeader"]), { replay, allow })).rejects.toThrow(
     /^LastEntryCommits/,
   );
@@ -135,13 +142,20 @@ test("a cluster that commits nothing needs only that name, which hides no other 
 
 test("a Raft that does nothing gets no pass by allowing that", async () => {
   const idle = () => ({ state: { currentTerm: 0, role: "Follower", log: [], commitIndex: 0 } });
-  await expect(fuzzRaft(idle, { allow: ["LeaderIsElected"], runs: 10 })).rejects.toThrow(
-    /no verdict.*\n10 of 10 runs ended early/,
+  await expect(fuzzRaft(idle, { allow: ["LeaderIsElected"], runs: 2 })).rejects.toThrow(
+    /no verdict.*\n2 of 2 runs ended early/,
   );
+});
+
+test("followers that never catch up get no pass by allowing that", async () => {
+  const options = { allow: ["FollowersCatchUp"], runs: 1, servers: [3] };
+  const raft = designsRaft(["neverTellsCommit"]);
+  await expect(fuzzRaft(raft, options)).rejects.toThrow("most runs ended early");
 });
 
 test("harm cannot be allowed, and a misspelled demand is corrected", async () => {
   const allowing = (name: string) => fuzzRaft(designsRaft([]), { allow: [name] });
   await expect(allowing("OneLeaderPerTerm")).rejects.toThrow("cannot be allowed");
+  await expect(allowing("MembersMatchLog")).rejects.toThrow("out of the state");
   await expect(allowing("LastEntryCommit")).rejects.toThrow("LastEntryCommits");
 });

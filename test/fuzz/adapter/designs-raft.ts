@@ -2,7 +2,12 @@
 import type { AdapterAnswer, AdapterRequest } from "../../../src/check.ts";
 import type { DesignName } from "../../../trace-check/search/calls/cases.ts";
 
-export type Switch = DesignName | "neverCommits" | "idleLeader" | "keepsConflictingTail";
+export type Switch =
+  | DesignName
+  | "neverCommits"
+  | "neverTellsCommit"
+  | "idleLeader"
+  | "keepsConflictingTail";
 
 type Entry = { term: number; command: string | null };
 type Disk = Pick<Server, "term" | "vote" | "campaigned" | "log" | "snapshot" | "role"> & {
@@ -216,7 +221,8 @@ class Server {
         continue;
       }
       const entries = this.log.slice(previous);
-      const leaderCommit = entries.length === 0 && this.has("idleLeader") ? 0 : this.commit;
+      const isIdle = entries.length === 0 && this.has("idleLeader");
+      const leaderCommit = isIdle || this.has("neverTellsCommit") ? 0 : this.commit;
       this.send(to, "AppendEntries", {
         prevLogIndex: previous,
         prevLogTerm: this.termAt(previous),

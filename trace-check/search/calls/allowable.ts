@@ -60,9 +60,15 @@ export function faultInAllowed(
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
     return [problem, "Correct the program or its logging"];
   }
+  if (rule === "MembersMatchLog")
+    return [
+      `${rule} cannot be allowed`,
+      'To do without that check, leave "configuration" and "snapshotConfiguration" out of the state',
+    ];
+  const orDemand = more.length > 0 ? ", or of a demand of progress" : "";
   const remedy = `${rule}`.includes("@")
     ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`
-    : "Use the name of a rule that a report calls false, or of a design that it advises";
+    : `Use the name of a rule that a report calls false, or of a design that it advises${orDemand}`;
   return [
     `${JSON.stringify(rule)} is not a rule${suggestion(rule, [...allowableNames(), ...more])}`,
     remedy,

@@ -185,11 +185,11 @@ export function adapterTarget(
 
       const neverDone = listNeverDone(subject.demands.workingOffers ? requests : {});
       const mayAsk = failures.length === 0 && totals.runs >= RUNS_FOR_A_QUESTION;
-      if (mayAsk && describeMostEnded(totals) !== null) {
+      if (failures.length === 0 && describeMostEnded(totals) !== null) {
         const lines = [
           "The search has no verdict, because most runs ended early.",
           ...describeEarlyEnds(totals),
-          "Nothing else went wrong. Correct that failure, or leave out the offer or the size of cluster that it needs.",
+          "Nothing else went wrong. If these are only a few runs, make more. Otherwise correct that failure, or leave out the offer or the size of cluster that it needs.",
         ];
         throw new OpenQuestion(lines.join("\n"));
       }

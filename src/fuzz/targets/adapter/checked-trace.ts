@@ -105,7 +105,7 @@ export class RunTrace {
    * applied.
    */
   finish(): Violation | null {
-    const failure = asAdapterError(() => this.#checker?.finish());
+    const failure = asAdapterError(() => this.#checker?.finish(), this.lines);
     return violationOf(this.#harmChecker ? this.#harmChecker.finish() : failure);
   }
 
@@ -181,13 +181,21 @@ function describeRemedy({ remedy, withoutOptions }: Question): string {
   ].join(". ");
 }
 
-function asAdapterError<Result>(read: () => Result): Result {
+/** @param lines for a question at the end of a run, when no call is under way */
+function asAdapterError<Result>(read: () => Result, lines: readonly object[] = []): Result {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
-    if (error instanceof Question)
-      throw new OpenQuestion(`The run has no verdict: ${error.problem}. ${describeRemedy(error)}`);
+    if (error instanceof Question) {
+      const line = lines[error.line - 1];
+      const place = line
+        ? `\nLine ${error.line} of its trace: ${excerpt(writeExactly(line), LONG_EXCERPT)}`
+        : "";
+      throw new OpenQuestion(
+        `The run has no verdict: ${error.problem}. ${describeRemedy(error)}${place}`,
+      );
+    }
     throw new AdapterError(
       `The answer cannot be read: ${error.message.replace(LOCATION_PREFIX, "")}`,
     );

@@ -136,7 +136,8 @@ export class Phase {
   async runUntil(property: string, missing: () => Stall | null, ask?: () => void) {
     const { run } = this;
     const { skips } = this.world;
-    if (SEPARATE_DEMANDS.includes(property) && skips.skipDemand(property)) return null;
+    const mayLeaveOut = SEPARATE_DEMANDS.includes(property) || skips.isAllowed(property);
+    if (mayLeaveOut && skips.skipDemand(property)) return null;
     let comparesAt =
       skips.has(property) || skips.hasStallOf(property)
         ? run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout
@@ -239,14 +240,7 @@ export class Phase {
   failLate(property: string, problem: Stall): void {
     const { world, run } = this;
     this.#hasMissedSkipped ||= this.#isSkipped(property, problem);
-    if (this.#hasMissedSkipped) {
-      if (world.skips.isAllowed(property))
-        world.noteProgress(
-          property,
-          `${property} was missed, and is allowed. The later demands of that phase were left out`,
-        );
-      return;
-    }
+    if (this.#hasMissedSkipped) return;
     if (world.closingPhase !== null && !world.members.isQuorum(this.#upAtStart)) {
       world.progressExcuse =
         "a leader made a server a voter while that was down, and so lost its quorum";

@@ -7,11 +7,9 @@ import type { Schedule } from "../../moves/schedule.ts";
 import { SEPARATE_DEMANDS } from "./phase.ts";
 import { PROGRESS_LIMITS } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
-import { listRules } from "./skips.ts";
+import { BASIC_DEMANDS, listRules } from "./skips.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
-/** In the order of a phase. */
-const ROOTS = ["LeaderIsElected", "CommandsCommit", "FollowersCatchUp"];
 const UP_TO_THE_ROOTS = { ...PROGRESS_LIMITS, lastProperty: "FollowersCatchUp" };
 
 /** Repeats a stall without its own demand. @returns the root that is missed then, if one is */
@@ -20,18 +18,20 @@ export async function findRoot(
   property: string,
   schedule: Schedule,
 ): Promise<string | undefined> {
-  if (!SEPARATE_DEMANDS.includes(property)) return undefined;
+  if (!SEPARATE_DEMANDS.includes(property) || schedule.adapter === undefined) return undefined;
 
+  // A closing phase lacks the basic demands, so an ordinary one takes its place.
+  const { closingPhase: _, ...adapter } = schedule.adapter;
   const allow = [...listRules(subject.allow), ...SEPARATE_DEMANDS];
-  const probing = { ...subject, allow, skips: schedule.adapter?.skips };
-  const { violation } = await replay(probing, schedule, undefined, UP_TO_THE_ROOTS);
-  return ROOTS.find((root) => root === violation?.property);
+  const probing = { ...subject, allow, skips: adapter.skips };
+  const { violation } = await replay(probing, { ...schedule, adapter }, undefined, UP_TO_THE_ROOTS);
+  return BASIC_DEMANDS.find((root) => root === violation?.property);
 }
 
 /** A finished run has not failed if the root of its stall is allowed. It has ended early. */
 export async function excuseByRoot(subject: Subject, world: AdapterWorld): Promise<void> {
   const { violation, skips } = world;
-  if (violation === null || !ROOTS.some((root) => skips.isAllowed(root))) return;
+  if (violation === null || !BASIC_DEMANDS.some((root) => skips.isAllowed(root))) return;
 
   const root = await findRoot(subject, violation.property, scheduleOf(world));
   if (root !== undefined) world.finish(root);

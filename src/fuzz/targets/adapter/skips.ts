@@ -20,8 +20,8 @@ const MAX_EXCEPTIONS = 20;
 /** The cause of a restart that loses something only after a fault of the storage. */
 export const IGNORES_FAILED_WRITE = "a failed write is ignored";
 
-/** Nothing can be checked without these. If one is allowed and missed, its run ends early. */
-const BASIC_DEMANDS = ["LeaderIsElected", "CommandsCommit"];
+/** The other demands build on these. If one is allowed and missed, its run ends early. */
+export const BASIC_DEMANDS = ["LeaderIsElected", "CommandsCommit", "FollowersCatchUp"];
 
 /** The name by which a run skips one kind of stall. */
 export function nameStallCase(property: string, stall: string): string {
