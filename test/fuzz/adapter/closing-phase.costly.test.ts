@@ -71,40 +71,37 @@ describe.each([
   });
 });
 
-test("a follower may reject its reads, unless another follower serves them", async () => {
-  /** Nobody writes, so these followers may serve a read from what they have applied. */
-  const servingAt = (...servers: string[]): Raft => {
+test("a follower may reject its reads, unless it has served one before", async () => {
+  /** Nobody writes, so a follower may serve a read from what it has applied. */
+  const serving = (isServed: (server: string, id: string) => boolean): Raft => {
     const raft = correct();
     return (call) => {
       const answer = raft(call);
       if (call.do === "start") return { ...answer, offers: { ...answer.offers, reads: "lease" } };
       const isRejected = answer.answered?.some(({ refused }) => refused);
-      if (call.do !== "read" || !isRejected || !servers.includes(call.server)) return answer;
+      if (call.do !== "read" || !isRejected || !isServed(call.server, call.id)) return answer;
       const { lastApplied } = answer.state as { lastApplied: number };
       return { ...answer, answered: [{ id: call.id, index: lastApplied }] };
     };
   };
+  const phase = { heals: true, staysDown: true, demandsLastEntry: true, closingPhase: "reads" };
   const replay = JSON.stringify({
     format: "lockstep-schedule",
     version: 1,
     forgotten: null,
     dials: {},
-    adapter: {
-      seed: 1,
-      heals: true,
-      staysDown: true,
-      demandsLastEntry: true,
-      closingPhase: "reads",
-    },
-    moves: [],
+    adapter: { seed: 1, ...phase },
+    moves: ["read c1 s1", "read c1 s2"],
   });
 
-  const outcomes = [];
-  for (const servers of [[], ["s1"], ["s2"], ["s1", "s2", "s3"]])
-    outcomes.push(await fuzzRaft(servingAt(...servers), { replay }).then(() => "holds", String));
-  expect([outcomes[0], outcomes[3]]).toEqual(["holds", "holds"]);
-  // At most one of s1 and s2 leads.
-  expect(outcomes.join()).toMatch(/ReadsNeedNoWrite.* rejects its reads/);
+  for (const witness of ["s1", "s2"]) {
+    const raft = serving((server) => server !== witness);
+    expect((await fuzzRaft(raft, { replay })).verdict).toBe("holds");
+  }
+  const onlyAtFirst = serving((_, id) => id === "r1" || id === "r2");
+  await expect(fuzzRaft(onlyAtFirst, { replay })).rejects.toThrow(
+    /^ReadsNeedNoWrite.* rejects its/,
+  );
 });
 
 test("a leader that never removes itself gets a note, although it removes others", async () => {

@@ -45,7 +45,7 @@ async function expectLeaderToLast(phase: Phase): Promise<void> {
   });
 }
 
-/** Each member is asked for reads until it has served one, unless its Raft serves none there. */
+/** Each member is asked for reads until it has served one, unless it never serves any. */
 async function expectReadsWithoutWrite(phase: Phase): Promise<void> {
   const { world, run } = phase;
   const reads = new Map<AdapterHost, readonly ClientRequest[]>();

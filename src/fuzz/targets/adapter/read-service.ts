@@ -10,16 +10,17 @@ export class ReadService {
   readonly #members: Members;
   /** By id: who got each read first, in which term and standing. */
   readonly #askedAt = new Map<string, string>();
-  readonly #serving = new Set<Standing>();
+  /** Such as "s2 learner". Servers may differ by design, as a witness does. */
+  readonly #serving = new Set<string>();
 
   constructor(members: Members) {
     this.#members = members;
   }
 
-  /** Whether a follower in the standing of this server has served a read in this run. */
+  /** Whether this server has served a read in this run, as the voter or learner that it is now. */
   isExpectedOf(host: AdapterHost): boolean {
     const standing = this.#findStanding(host);
-    return standing !== null && this.#serving.has(standing);
+    return standing !== null && this.#serving.has(`${host.id} ${standing}`);
   }
 
   /** A server that has led since the request shows nothing about followers. */
@@ -32,7 +33,7 @@ export class ReadService {
     const place = `${host.id} ${host.state.term} ${standing}`;
     if (isNewRead && asked) this.#askedAt.set(asked.id, place);
     if (answered.some(({ id, index }) => index !== undefined && this.#askedAt.get(id) === place))
-      this.#serving.add(standing);
+      this.#serving.add(`${host.id} ${standing}`);
   }
 
   /** Null for a server that is no member, or whose standing is just changing. */

@@ -31,6 +31,7 @@ export class RequestTally {
   readonly #transfers = new Map<string, Transfer>();
   /** By term. */
   readonly #leaders = new Map<number, string>();
+  #showsSnapshots = false;
 
   beforeMove({ call, host, asked, move }: MoveRecord, cluster: Cluster): void {
     const ask = (kind: RequestKind, { isAlone = false } = {}) => {
@@ -69,7 +70,8 @@ export class RequestTally {
     const isReceipt = lines?.[0]?.received?.type === "InstallSnapshotRequest";
     const hasCompacted = call?.do !== "start" && host.state.snapshotIndex > before.snapshotIndex;
     // An adapter that shows its whole log shows a snapshot only by sending it.
-    const isNew = isReceipt ? host.state.snapshotIndex === 0 : hasCompacted;
+    this.#showsSnapshots ||= host.state.snapshotIndex > 0;
+    const isNew = isReceipt ? !this.#showsSnapshots : hasCompacted;
     if (isNew) findCount(this.#counts, "snapshot").done++;
 
     if (host.leads) this.#leaders.set(host.state.term, host.id);

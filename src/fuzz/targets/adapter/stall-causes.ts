@@ -66,7 +66,7 @@ export function describeStall(stall: Stall): string {
     case "noIdleReadAtMember":
       return `${stall.server} neither serves its reads nor rejects them, although ${stall.leader} leads. ${NO_WRITE}`;
     case "idleReadsRejected":
-      return `${stall.server} rejects its reads, although ${stall.leader} leads, and such a member has served a read in this run. ${NO_WRITE}`;
+      return `${stall.server} rejects its reads while nobody writes, although ${stall.leader} leads. Earlier in this run, it has served one as a follower`;
     case "readDropped":
       return `${stall.leader} still leads, but has neither served nor rejected the read ${stall.read}. No client has repeated it or written since`;
     case "noChange":
