@@ -19,7 +19,7 @@ import type { AdapterWorld } from "./world.ts";
 const BARE_QUORUM_RATE = { withLearners: 750, without: 200 };
 /** In thousandths: those of the other runs that end with reads. */
 const READS_RATE = 600;
-/** In thousandths: how often each of the two last faults comes before the phase. */
+/** In thousandths: the chance of each last fault before the phase. */
 const FAULT_RATE = 500;
 /** A command takes so many steps: to the leader, to the followers, back, and out as committed. */
 const STEPS_OF_A_COMMAND = 4;
@@ -41,12 +41,9 @@ export async function closeRun(
   random: Random,
   limits: ProgressLimits = PROGRESS_LIMITS,
 ): Promise<void> {
-  // A read is hardest for a member that has missed a commit, or has forgotten it.
+  // A read is hardest for a member that has missed a commit, or has lost its leader.
   if (random.happens(FAULT_RATE)) await interruptCommand(world, random);
-  if (canCheckProgress(world) && canCrash(world) && random.happens(FAULT_RATE)) {
-    world.apply({ type: "restart", server: random.pick(world.hosts).serverIndex });
-    await world.flush();
-  }
+  if (canCheckProgress(world)) await disturbServer(world, random);
   if (!canCheckProgress(world)) return;
 
   world.closingPhase = kind;
@@ -64,6 +61,15 @@ async function interruptCommand(world: AdapterWorld, random: Random): Promise<vo
 
   world.propose(run.leader);
   for (let left = random.below(STEPS_OF_A_COMMAND); left >= 0; left--) await run.step();
+}
+
+/** One server may restart, or else its election timer may elapse. */
+async function disturbServer(world: AdapterWorld, random: Random): Promise<void> {
+  if (canCrash(world) && random.happens(FAULT_RATE))
+    world.apply({ type: "restart", server: random.pick(world.hosts).serverIndex });
+  else if (random.happens(FAULT_RATE))
+    world.apply({ type: "timeout", server: random.pick(world.hosts).serverIndex, held: false });
+  await world.flush();
 }
 
 /** All learners, and as many voters as the others can do without. */
