@@ -187,7 +187,7 @@ describe("an explanation", () => {
       ({ action, index }) => action === "Apply" && (index ?? 0) > 1,
       (event) => ({ ...event, index: 1, changed: { lastApplied: 1 } }),
     );
-    expect(explanation.hints.join()).toContain("logs a Restart first");
+    expect(explanation.hints.join()).toContain("should log a Restart first");
   });
 
   test("says which nextIndex a leader may choose", async () => {
