@@ -60,6 +60,10 @@ describe.each(["no-log", "no-state"] as const)("%s", (format) => {
     const long = lines.findLast(({ applied }) => applied?.length > 1);
     if (long === undefined) return;
     long.applied[1] = { op: "add", value: -1 };
-    expect((await check(lines)).verdict).toBe("FAILED");
+    const { verdict, why } = await check(lines);
+    // Without states, the check may be unable to divide a list after a snapshot. It asks for `log`.
+    const mayAsk = on.snapshots && format === "no-state";
+    if (mayAsk && verdict === "NO VERDICT") expect(why).toContain("Add `log` to the state");
+    else expect(verdict).toBe("FAILED");
   });
 });
