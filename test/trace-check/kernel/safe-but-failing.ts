@@ -4,4 +4,6 @@ export const COVERED_BY_THE_PROOF: Readonly<Record<string, string>> = {
     "The server may be in a later term. The verdict lists its vote as unread.",
   "test/trace-check/handlers/samples/variants/05-follower-commits-later.unsafe.ndjson":
     "The leader has heard from a majority, so the entries are committed. Its heartbeat does not log leaderCommit, and may have said so.",
+  "test/trace-check/verdict/samples/agree-whole-reply-never-sent.ndjson":
+    "The kernel assumes no order between servers, so n2 may take entry 2 and reply after its last line. `verify` fails it by WasSent.",
 };
