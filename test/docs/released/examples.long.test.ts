@@ -22,7 +22,7 @@ const NOT_RUN = {
   "searches or proves for long":
     /^(model|start|bench|cluster|compile)|^prove(?! AnySize)|\.cfg|^replay .*(MyModel|behaviours)/,
   "needs the reader's own work":
-    /^exercise|^lab (test|grade)|--(maelstrom|labrpc|replay|history|from|read|mapping) |\.\/adapter| (node1|run|all|etcd)\.|divergence\.svg/,
+    /^exercise|^lab (test|grade)|--(maelstrom|labrpc|replay|history|from|read|mapping) |\.\/adapter| (node1|run|all|etcd\*?)\.|divergence\.svg/,
   "needs a cluster": /^(serve|client|restore|recover)/,
   "depends on the machine, or opens a browser": /^doctor|--open|^explore(?!.* --out)/,
 };
