@@ -172,11 +172,10 @@ function* runPass(
     if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {
-      ...logged,
+      ...(batches?.keepKnown(logged) ?? logged),
       ...withoutLowIndexes,
-      ...(batches?.isAt(logged) && { applied: undefined }),
       ...(omissions?.lastApplied.isLow && { state: { ...logged.state, lastApplied: undefined } }),
-      asked: hasOtherRequests ? reads : logged.asked,
+      ...(hasOtherRequests && { asked: reads }),
     };
     return omissions?.restarts.isAt(call) ? { ...call, isRestart: true } : call;
   };

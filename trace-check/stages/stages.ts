@@ -144,8 +144,10 @@ function* checkLines(
 
   // An entry that no line shows may be a batch. Harm must then show without the lists that have it.
   const mayBeOfList = [...ofRules, ...harm].some(mayRestOnList);
-  if (survey?.commands.hasApplied && mayBeOfList)
-    survey.batches = yield* surveyBatches(sections, options.fromZero);
+  if (survey !== null && mayBeOfList) {
+    const { commands, fromZero } = survey;
+    survey.batches = yield* surveyBatches(sections, { hasLists: commands.hasApplied, fromZero });
+  }
   const batches = survey?.batches ? [survey.batches] : [];
   if (batches.length > 0 && harm.length > 0) harm = yield* checkHarm(sections, survey, checked);
 

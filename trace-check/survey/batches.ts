@@ -1,10 +1,10 @@
 /**
  * A program may list the commands of a batch one by one. If no line has shown an entry, nothing then
- * says how many commands it has. That happens after a late start, and on a single server.
+ * says how many commands it has. That happens after a late start.
  */
 import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
-import type { Call, LoggedEntry } from "../read/handlers/call.ts";
+import { type Call, type LoggedEntry, readHandlerHeader } from "../read/handlers/call.ts";
 import { batchOf } from "../read/handlers/entries.ts";
 import { type FromZero, Indexing } from "../read/handlers/indexing.ts";
 import { type Doubted, readsAny } from "../verdict/doubt.ts";
@@ -12,8 +12,15 @@ import { type Finding, isAccusation, type Unknown } from "../verdict/findings.ts
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import { readValidCalls } from "./entries.ts";
+import { UnsentBatches } from "./unsent-batches.ts";
 
 const DOUBTS: Doubted = ["appliedOrder", "appliedIndex", "appliedCommand"];
+
+/** Entries that may be batches. */
+export interface OpenBatches extends Unknown {
+  /** Leaves out of a call what depends on them. */
+  keepKnown(call: Call): Call;
+}
 
 /** What the lines of one server have shown. Only they have a sure order. */
 class Shown {
@@ -48,7 +55,7 @@ class Shown {
   }
 }
 
-export class UnshownBatches implements Unknown {
+class UnshownBatches implements OpenBatches {
   readonly doubts = DOUBTS;
   readonly #servers = new Map<string, Shown>();
   /** The commands of all batches, and those of all lists. */
@@ -61,8 +68,12 @@ export class UnshownBatches implements Unknown {
     return this.#first !== undefined && [...this.#items].some((json) => this.#applied.has(json));
   }
 
+  keepKnown(call: Call): Call {
+    return this.#isAt(call) ? { ...call, applied: undefined } : call;
+  }
+
   /** Whether the list of a call may have an entry that no earlier line of its server shows. */
-  isAt({ server, line }: Call): boolean {
+  #isAt({ server, line }: Call): boolean {
     return this.#servers.get(server)?.openLines.has(line) === true;
   }
 
@@ -75,7 +86,7 @@ export class UnshownBatches implements Unknown {
 
     shown.take(call);
     for (const { json } of applied) this.#applied.add(json);
-    if (this.isAt(call)) this.#first ??= call;
+    if (this.#isAt(call)) this.#first ??= call;
   }
 
   askAbout(): Question | null {
@@ -100,18 +111,25 @@ export class UnshownBatches implements Unknown {
 /** Whether a finding in a handler trace is worth the reading that `surveyBatches` takes. */
 export function mayRestOnList(finding: Finding): boolean {
   if (!isAccusation(finding) || finding.call === undefined) return false;
-  return finding.kind === "harm" || readsAny(finding, DOUBTS);
+  return finding.kind === "harm" || readsAny(finding, DOUBTS) || readsAny(finding, ["answer"]);
 }
 
-/** Reads all valid lines of a handler trace. Null if they leave no list open. */
+/** Reads all valid lines of a handler trace. Null if they leave no batch open. */
 export function* surveyBatches(
   sections: readonly Section[],
-  fromZero?: FromZero,
-): Work<UnshownBatches | null> {
-  const batches = new UnshownBatches();
+  { hasLists, fromZero }: { hasLists: boolean; fromZero: FromZero | undefined },
+): Work<OpenBatches | null> {
+  const isSingle = readHandlerHeader(sections[0]?.header.value).servers.length === 1;
+  const kinds = [
+    ...(isSingle ? [new UnsentBatches()] : []),
+    ...(hasLists ? [new UnshownBatches()] : []),
+  ];
+  if (kinds.length === 0) return null;
+
   const indexing = new Indexing(fromZero);
   for (const section of sections)
     for (const calls of readValidCalls(section, indexing))
-      for (const call of yield* receive(calls)) batches.take(indexing.fromOne(call));
-  return batches.isAny ? batches : null;
+      for (const call of yield* receive(calls))
+        for (const kind of kinds) kind.take(indexing.fromOne(call));
+  return kinds.find(({ isAny }) => isAny) ?? null;
 }

@@ -9,7 +9,7 @@ import { type FromZero, Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
-import type { UnshownBatches } from "./batches.ts";
+import type { OpenBatches } from "./batches.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
 import type { Omissions } from "./omissions.ts";
@@ -32,8 +32,8 @@ export class LineSurvey {
   rivals: readonly FromZero[] = [];
   /** Null unless all lines were surveyed. */
   omissions: Omissions | null = null;
-  /** Null unless something is found, and some lists cannot be divided into their batches. */
-  batches: UnshownBatches | null = null;
+  /** Null unless something is found, and some entries may be batches that no line shows. */
+  batches: OpenBatches | null = null;
 
   constructor(header: HandlerHeader) {
     this.start = new Start(header);

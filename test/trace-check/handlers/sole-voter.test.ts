@@ -12,3 +12,34 @@ test.each([
   const lines = [header, { server: "n1", state }];
   expect(verdictOf(await checkTraces({ lines }, { engine: "compiled" }))).toContain(verdict);
 });
+
+const X = { id: 1, command: "x" };
+const Y = { id: 2, command: "y" };
+const COMMITTED = { commitIndex: 1, lastApplied: 1 };
+const END = { lastLogIndex: 1, lastLogTerm: 1 };
+const BATCH = { asked: [X, Y], answered: [1, 2].map((id) => ({ id, index: 1 })) };
+const withLog = (command: unknown) => ({ ...COMMITTED, log: [{ term: 1, command }] });
+
+test.each([
+  ["commits without its log", [{ state: COMMITTED }], "appended as the sole voter"],
+  ["applies without its log", [{ applied: ["x"] }], "appended as the sole voter"],
+  ["commits up to its end", [{ state: { ...COMMITTED, ...END } }], "passes"],
+  ["commits behind its end", [{ state: { ...END, commitIndex: 2 } }], "IsCommitted"],
+  ["applies two commands as one entry", [{ applied: ["x", "y"], state: COMMITTED }], "is a batch"],
+  ["answers two at one index", [{ ...BATCH, state: { ...COMMITTED, ...END } }], "is a batch"],
+  ["shows that batch", [{ ...BATCH, state: withLog(["x", "y"]) }], "passes"],
+  ["shows one of them", [{ ...BATCH, state: withLog("x") }], "AnswerHoldsCommand"],
+  [
+    "answers a later request at an old index",
+    [
+      { asked: [X], answered: [{ id: 1, index: 1 }], state: { ...COMMITTED, ...END } },
+      { asked: [Y], answered: [{ id: 2, index: 1 }] },
+    ],
+    "AcknowledgedIsCommitted",
+  ],
+])("a sole leader that %s", async (_, calls, verdict) => {
+  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
+  const election = { state: { currentTerm: 1, votedFor: "n1", role: "Leader" } };
+  const lines = [header, ...[election, ...calls].map((it) => ({ server: "n1", ...it }))];
+  expect(verdictOf(await checkTraces({ lines }, { engine: "compiled" }))).toContain(verdict);
+});

@@ -99,12 +99,22 @@ function listGuesses(server: Server, call: Call): readonly Doubt<Reader, FormatE
       doubts: ["acknowledgements"],
       askAbout: () => (hearsNonVoter(server) ? askAboutAppended() : null),
     },
+    { doubts: ["acknowledgements"], askAbout: () => askAboutSoleVoter(server, call) },
     { doubts: ["logEnd", "claimedEntry"], askAbout: askAboutLog },
     // The first call that shows the real log seems to have changed it.
     { doubts: ["logChange"], askAbout: () => (showsLog ? askAboutLog() : null) },
     { doubts: ["role"], askAbout: () => askAboutRole(server, call) },
     { doubts: ["snapshotIndex"], askAbout: () => askAboutSnapshot(server, call) },
   ];
+}
+
+/** A sole voter commits entries that no message shows. */
+function askAboutSoleVoter(server: Server, { state }: Call): FormatError | null {
+  const voters = voterSets(server.configuration()).flat();
+  const isSole = voters.length === 1 && voters[0] === server.id;
+  const mayHaveLed = server.guesses.mayHaveAppended || (state.role ?? "Leader") === "Leader";
+  if (!isSole || !mayHaveLed || server.hasLoggedLog) return null;
+  return unknownLog(server, "appended as the sole voter");
 }
 
 function askAboutRole(server: Server, call: Call): FormatError | null {

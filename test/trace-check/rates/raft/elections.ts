@@ -18,6 +18,7 @@ export function campaign(server: Server, type: Ask["type"]): void {
   const lastLogIndex = state.log.length;
   for (const peer of server.peers)
     server.send(peer, { type, term, lastLogIndex, lastLogTerm: server.termAt(lastLogIndex) });
+  if (server.world.names.length === 1 && type === "RequestVote") lead(server);
 }
 
 export function answerPreVote(server: Server, ask: Message<Ask>): void {

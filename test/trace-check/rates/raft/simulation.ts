@@ -24,10 +24,9 @@ export function simulate(
   seed: number,
   on: Switches,
   bug: Bug | undefined,
-  { isRare }: { isRare: boolean },
+  { isRare, size = on.five ? 5 : on.evenQuorum ? 4 : 3 }: { isRare: boolean; size?: number },
 ): Run {
   const random = new Random(seed);
-  const size = on.five ? 5 : on.evenQuorum ? 4 : 3;
   const names = ["n1", "n2", "n3", "n4", "n5"].slice(0, size);
   const voters = on.members ? names.slice(0, 3) : names;
   const world: World = { on, random, names, voters, bug: undefined, now: 0, lastId: 0 };
