@@ -168,7 +168,8 @@ function* runPass(
     ...((omissions?.answered.areLow || omissions?.lastApplied.isLow) && { answered: undefined }),
   };
   const isAllKnown = !hasOtherRequests && !batches && Object.keys(withoutLowIndexes).length === 0;
-  const allowForOmissions = (logged: Call): Call => {
+  const allowForOmissions = (read: Call): Call => {
+    const logged = omissions?.snapshots.complete(read) ?? read;
     if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {

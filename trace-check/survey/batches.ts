@@ -119,9 +119,9 @@ export function* surveyBatches(
   sections: readonly Section[],
   { hasLists, fromZero }: { hasLists: boolean; fromZero: FromZero | undefined },
 ): Work<OpenBatches | null> {
-  const isSingle = readHandlerHeader(sections[0]?.header.value).servers.length === 1;
+  const { servers, voters = servers } = readHandlerHeader(sections[0]?.header.value);
   const kinds = [
-    ...(isSingle ? [new UnsentBatches()] : []),
+    ...(voters.length === 1 ? [new UnsentBatches(voters[0] as string)] : []),
     ...(hasLists ? [new UnshownBatches()] : []),
   ];
   if (kinds.length === 0) return null;

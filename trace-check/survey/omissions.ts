@@ -6,6 +6,7 @@ import { isWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { LowIndexes } from "./low-indexes.ts";
 import { LowLastApplied } from "./low-last-applied.ts";
+import { OmittedSnapshots } from "./omitted-snapshots.ts";
 import { RequestForms } from "./requests.ts";
 import { UnloggedHandlers } from "./unlogged-handlers.ts";
 import { UnloggedRestarts } from "./unlogged-restarts.ts";
@@ -17,6 +18,7 @@ export interface Omissions {
   readonly applied: LowIndexes;
   readonly answered: LowIndexes;
   readonly lastApplied: LowLastApplied;
+  readonly snapshots: OmittedSnapshots;
   readonly unknowns: readonly Unknown[];
 }
 
@@ -36,7 +38,8 @@ export function* surveyOmissions(
   const applied = new LowIndexes("applied", first?.mapping, isWire);
   const answered = new LowIndexes("answered", first?.mapping, isWire);
   const lastApplied = new LowLastApplied(first?.mapping);
-  const parts = { lastApplied, restarts, handlers, requests, applied, answered };
+  const snapshots = new OmittedSnapshots();
+  const parts = { lastApplied, snapshots, restarts, handlers, requests, applied, answered };
 
   for (const { file, read } of sections) {
     for (const batch of read(() => {})) {
@@ -51,6 +54,7 @@ export function* surveyOmissions(
           if (!isSimulated) handlers.takeCall(value as DecodedCall, place);
           answered.take(value as DecodedCall, place);
           lastApplied.takeCall(value as DecodedCall, place);
+          if (!isSimulated) snapshots.takeCall(value as DecodedCall, place);
           requests.takeCall(value as DecodedCall, place);
         }
       }

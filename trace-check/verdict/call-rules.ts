@@ -111,7 +111,7 @@ export const READS_OF_CALLS: Readonly<Record<string, readonly Value[]>> = {
   RefusedNeverRuns: ["log", "attempts"],
   ReadsAreFresh: ["log", "attempts"],
   AcknowledgedIsKept: ["log"],
-  ReadsAreApplied: ["log"],
+  ReadsAreApplied: ["log", "appliedIndex"],
   ConfirmationIsOfThisTerm: ["log"],
   ConfirmersOf: ["log"],
   EarlierTermsEndAt: ["log"],

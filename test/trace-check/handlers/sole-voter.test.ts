@@ -19,6 +19,11 @@ const COMMITTED = { commitIndex: 1, lastApplied: 1 };
 const END = { lastLogIndex: 1, lastLogTerm: 1 };
 const BATCH = { asked: [X, Y], answered: [1, 2].map((id) => ({ id, index: 1 })) };
 const withLog = (command: unknown) => ({ ...COMMITTED, log: [{ term: 1, command }] });
+const COMPACTS = [
+  { applied: ["x"], state: withLog("x") },
+  { state: { snapshotIndex: 1, snapshotTerm: 1, log: [] } },
+];
+const NEXT = [{ term: 1, command: "y" }];
 
 test.each([
   ["commits without its log", [{ state: COMMITTED }], "appended as the sole voter"],
@@ -37,8 +42,42 @@ test.each([
     ],
     "AcknowledgedIsCommitted",
   ],
+  [
+    "applies two without lastApplied",
+    [{ applied: ["x", "y"], state: { ...END, commitIndex: 1 } }],
+    "is a batch",
+  ],
+  [
+    "serves a stale read after a batch",
+    [
+      { ...BATCH, applied: ["x", "y"], state: { ...COMMITTED, ...END } },
+      { asked: [{ id: 3, read: true }], answered: [{ id: 3, index: 0 }] },
+    ],
+    "ReadsAreFresh",
+  ],
+  ["leaves out its snapshot", [...COMPACTS, { state: { log: NEXT } }], "Write snapshotIndex"],
+  ["repeats its snapshot", [...COMPACTS, { state: { log: NEXT, snapshotIndex: 1 } }], "passes"],
+  [
+    "leaves out its snapshot, and applies a wrong command",
+    [
+      ...COMPACTS,
+      { state: { log: NEXT } },
+      { applied: ["z"], state: { commitIndex: 2, lastApplied: 2 } },
+    ],
+    "AppliedInOrder",
+  ],
+  [
+    "loses its snapshot in a restart",
+    [...COMPACTS, { restarted: true, state: { role: "Follower", log: [] } }],
+    "RecoveredLog",
+  ],
 ])("a sole leader that %s", async (_, calls, verdict) => {
-  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
+  const header = {
+    format: "lockstep-raft-handlers",
+    version: 1,
+    servers: ["n1", "n2"],
+    voters: ["n1"],
+  };
   const election = { state: { currentTerm: 1, votedFor: "n1", role: "Leader" } };
   const lines = [header, ...[election, ...calls].map((it) => ({ server: "n1", ...it }))];
   expect(verdictOf(await checkTraces({ lines }, { engine: "compiled" }))).toContain(verdict);

@@ -21,9 +21,13 @@ const VARIED = [
   "resumed",
 ] as const;
 
+/** Without lastApplied, a batch makes a read look early. */
+const HARD_SEEDS = [83];
+
 /** The fields that a logger may leave out of each state. */
 const OMISSIONS = [
   [],
+  ["lastApplied"],
   ["lastLogIndex", "lastLogTerm"],
   ["lastLogIndex", "lastLogTerm", "commitIndex"],
   ["lastLogIndex", "lastLogTerm", "role"],
@@ -38,7 +42,7 @@ function omit(line: Line, fields: readonly string[]): Line {
 test("a correct run passes with its log, and is not accused without it", async () => {
   const accused: string[] = [];
   let runsWithCommits = 0;
-  const seeds = listSeeds({ daily: 10, long: 100, soak: 300 });
+  const seeds = [...new Set([...listSeeds({ daily: 6, long: 100, soak: 300 }), ...HARD_SEEDS])];
 
   for (const seed of seeds) {
     const random = new Random(seed);
