@@ -13,6 +13,7 @@ import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import { readValidCalls } from "./entries.ts";
 import { UnsentBatches } from "./unsent-batches.ts";
+import { WrappedParts } from "./wrapped-parts.ts";
 
 const DOUBTS: Doubted = ["appliedOrder", "appliedIndex", "appliedCommand"];
 
@@ -122,7 +123,7 @@ export function* surveyBatches(
   const { servers, voters = servers } = readHandlerHeader(sections[0]?.header.value);
   const kinds = [
     ...(voters.length === 1 ? [new UnsentBatches(voters[0] as string)] : []),
-    ...(hasLists ? [new UnshownBatches()] : []),
+    ...(hasLists ? [new WrappedParts(), new UnshownBatches()] : []),
   ];
   if (kinds.length === 0) return null;
 

@@ -12,20 +12,29 @@ import { obtain } from "../violations/wire/collections.ts";
 
 export class OmittedSnapshots implements Unknown {
   readonly doubts: Doubted = ALL_VALUES;
-  /** By server, the last snapshotIndex beside a whole log. */
-  readonly #last = new Map<unknown, number>();
+  /** By server, the snapshotIndex of its last whole log, and whether its log has no entry. */
+  readonly #last = new Map<unknown, { index: number; isEmpty: boolean }>();
+  #firstIndex = 1;
   /** By file and line, the index that is left out. */
   readonly #omitted = new Map<string, Map<number, number>>();
 
   /** Takes a canonical line of a handler trace. */
   takeCall({ server, state, restarted }: DecodedCall, { file, line }: FileLocation): void {
-    if (state?.log === undefined || typeof state.log[0] === "number") return;
+    const { log, snapshotIndex } = state ?? {};
+    const last = obtain(this.#last, server, () => ({ index: -1, isEmpty: true }));
+    if (snapshotIndex === -1) this.#firstIndex = 0;
+    if (log !== undefined) last.isEmpty = log.length === 0;
+
+    // A snapshot leaves an empty log as it is, so such a logger writes only the index.
+    const isWhole = log === undefined ? last.isEmpty : typeof log[0] !== "number";
+    if (!isWhole) return;
+    last.index = snapshotIndex ?? last.index;
+    if (log === undefined || snapshotIndex !== undefined) return;
 
     // Some encoders drop a 0. So a restart without the index may really have lost its snapshot.
-    const shown = state.snapshotIndex ?? (restarted ? 0 : undefined);
-    const last = this.#last.get(server) ?? 0;
-    if (shown !== undefined) this.#last.set(server, shown);
-    else if (last > 0) obtain(this.#omitted, file, () => new Map()).set(line, last);
+    if (restarted) last.index = -1;
+    if (last.index >= this.#firstIndex)
+      obtain(this.#omitted, file, () => new Map()).set(line, last.index);
   }
 
   /** The call with the index that it leaves out. Harm must show in that reading. */
@@ -41,7 +50,7 @@ export class OmittedSnapshots implements Unknown {
     if (index === undefined) return null;
     return new Question(accusation, {
       field: "state.snapshotIndex",
-      problem: `it is missing, so this log begins at the first entry, but an earlier log of this server begins after entry ${index}`,
+      problem: `it is missing, so this log begins at the first entry, but this server has a snapshot up to entry ${index}`,
       remedy: "Write snapshotIndex in each line that has the whole log",
     });
   }

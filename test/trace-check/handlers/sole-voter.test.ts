@@ -23,6 +23,14 @@ const COMPACTS = [
   { applied: ["x"], state: withLog("x") },
   { state: { snapshotIndex: 1, snapshotTerm: 1, log: [] } },
 ];
+const indexed = (command: unknown) => ({ index: 2, command });
+const appliesBatch = (applied: unknown[]) => [
+  { applied: ["w"], state: withLog("w") },
+  {
+    applied,
+    state: { commitIndex: 2, lastApplied: 2, log: [2, [{ term: 1, command: ["x", "y"] }]] },
+  },
+];
 const NEXT = [{ term: 1, command: "y" }];
 
 test.each([
@@ -56,6 +64,17 @@ test.each([
     "ReadsAreFresh",
   ],
   ["leaves out its snapshot", [...COMPACTS, { state: { log: NEXT } }], "Write snapshotIndex"],
+  [
+    "leaves out a snapshot that has not changed its empty log",
+    [
+      { state: { ...COMMITTED, ...END, snapshotIndex: 1, snapshotTerm: 1 } },
+      { state: { log: NEXT, commitIndex: 2 } },
+    ],
+    "Write snapshotIndex",
+  ],
+  ["lists a batch with its index", appliesBatch([indexed(["x", "y"])]), "passes"],
+  ["lists each command with it", appliesBatch(["x", "y"].map(indexed)), "commands alone"],
+  ["lists other commands with it", appliesBatch(["u", "v"].map(indexed)), /^applied$/],
   ["repeats its snapshot", [...COMPACTS, { state: { log: NEXT, snapshotIndex: 1 } }], "passes"],
   [
     "leaves out its snapshot, and applies a wrong command",
@@ -80,5 +99,5 @@ test.each([
   };
   const election = { state: { currentTerm: 1, votedFor: "n1", role: "Leader" } };
   const lines = [header, ...[election, ...calls].map((it) => ({ server: "n1", ...it }))];
-  expect(verdictOf(await checkTraces({ lines }, { engine: "compiled" }))).toContain(verdict);
+  expect(verdictOf(await checkTraces({ lines }, { engine: "compiled" }))).toMatch(verdict);
 });

@@ -156,7 +156,6 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a batch that is logged after its answers", () => answeredFirst(["x", "y", "x"], ["x", "y", "x"]), "certified"],
   ["such a batch that lacks a command", () => answeredFirst(["x", "z"], ["x", "y"]), "AnswerHoldsCommand"],
   ["such a batch that lacks a copy", () => answeredFirst(["x", "z"], ["x", "x"]), "AcknowledgedIsCommitted"],
-  ["such a batch that is never logged", () => answeredFirst(["x", "y"], ["x", "y"], false), "AcknowledgedIsCommitted"],
 ];
 
 test.each(CASES)("%s", async (_, run, outcome) => {
@@ -165,6 +164,10 @@ test.each(CASES)("%s", async (_, run, outcome) => {
 
   if (!/^uncertified [1-9]/.test(outcome)) return;
   expect(standingOf(await checkTraces(filesOf(lines)))).toMatch(/^uncertified [1-9]/);
+});
+
+test("a batch that is answered and never logged gets a question", async () => {
+  expect(await outcomeOf(answeredFirst(["x", "y"], ["x", "y"], false))).toContain("Add `log`");
 });
 
 test("behind an allowed rule, a log that the last lines leave out may have lost a write", async () => {
