@@ -34,6 +34,8 @@ export function enter(network: Network, kernel: Kernel): void {
   });
   // A killed server never disconnects its observer, which would keep the whole run in memory.
   Object.assign(hooks.PerformanceObserver.prototype, { observe: () => {} });
+  // A simulated server's warning is about the simulator's program. Its user cannot act on it.
+  Object.assign(process, { emitWarning: () => {} });
   syncBuiltinESMExports();
 }
 
