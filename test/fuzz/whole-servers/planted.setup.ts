@@ -46,7 +46,7 @@ async function simulatorWith(name: string, folder: string): Promise<Simulator> {
 }
 
 function subjectThatFinds(name: string): Subject {
-  if (name.startsWith("operations:")) return "operations";
+  if (/^operations:|same successor/.test(name)) return "operations";
   return /recover(?! does not notice)/.test(name) ? "recovery" : "any";
 }
 

@@ -136,20 +136,20 @@ async function delayElectionTimeouts(world: World, followers: readonly Computer[
   for (const computer of followers) computer.thaw();
 }
 
-/** The leader is lost while a hung follower may be the only one with the last entries. */
+/** The leader is lost while only hung followers have the last entries. */
 async function loseLeaderBesideHungAndLagging(operator: Operator): Promise<void> {
   const { world, members } = operator;
-  const [leader, victim = leader, ...healthy] = leaderFirst(operator);
-  const hangs = await hangApply(operator, [victim]);
-  const lagging = healthy.slice(0, Math.floor((members.length - 1) / 2));
+  const [leader, ...followers] = leaderFirst(operator);
+  const lagging = followers.slice(Math.floor(members.length / 2));
+  const hangs = await hangApply(operator, followers.slice(0, -lagging.length));
   for (const computer of lagging) computer.kill();
   world.narrate(`${lagging.map(({ id }) => id).join(", ")} miss some writes`);
   await operator.expectService([leader]);
   world.narrate(`${leader.id} is killed`);
   leader.kill();
   await Promise.all(lagging.map((computer) => computer.start()));
-  await world.retry("no leader is elected", async () => [victim, ...healthy].some(leads));
-  await operator.expectService(healthy);
+  await world.retry("no leader is elected", async () => followers.some(leads));
+  await operator.expectService(lagging);
   for (const hang of hangs) hang.end();
   await leader.start();
 }
