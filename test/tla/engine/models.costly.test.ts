@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 import { explore } from "../../../src/tla/engine/search.ts";
 import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { thinned } from "../../sample.ts";
@@ -41,6 +41,13 @@ function modelOf(entry: Entry) {
     libraries: specFolders(),
   };
 }
+
+test("each model has a depth to compare, also one that only the soak explores", () => {
+  const compared = chosen.filter(
+    ({ kind, expected }) => kind !== "liveness" || expected === "pass",
+  );
+  expect(compared.filter(({ depth }) => depth === undefined)).toEqual([]);
+});
 
 thinned(
   chosen,
