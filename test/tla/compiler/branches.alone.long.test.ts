@@ -70,7 +70,8 @@ test("the generated tests reach the branches of the compiler", { timeout: 600_00
   // What is left throws, or serves the options of our own specs: shapes, alternatives, foreign
   // definitions and typed output. test/trace-check compares those with TLC. Some branches of the
   // cached code are left too: test/tla/engine compares that code with the plain code on whole
-  // specs. So are those that only name the steps of a counterexample.
+  // specs. So are those that only name the steps of a counterexample, and `reachDefinitions`, which
+  // generates no code.
   // For a new line, add a text to constructs.ts.
   await expect(`${unreached.sort().join("\n")}\n`).toMatchFileSnapshot("unreached.txt");
 });
