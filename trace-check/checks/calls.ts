@@ -29,6 +29,7 @@ const SHARED_OPTIONS = [
   "commitQuorum",
   "reads",
   "lateStart",
+  "firstIndex",
 ] as const;
 
 /** Decodes the calls of a section. @throws TraceFormatError */
@@ -126,7 +127,7 @@ export function* checkCalls(
 /** Reads the files of one execution, and notes where each message is received last. */
 export function* surveyReceipts(sections: readonly Section[], isEtcd: boolean): Work<Receipts> {
   const receipts = new Receipts();
-  const indexing = new Indexing();
+  const indexing = Indexing.of(sections);
   const files = isEtcd
     ? [(yield* decodeEtcd(sections)).calls]
     : sections.map((it) => handlerCalls(it, indexing));

@@ -73,7 +73,7 @@ function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, 
   const found: Reached[] = [];
   const isUnknown =
     (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
-  const fitting = [survey.fromZero, ...survey.rivals].map((it) => new Indexing(it));
+  const fitting = [survey.fromZero, ...survey.rivals].map((it) => Indexing.of(sections, it));
   for (const indexing of isUnknown ? Indexing.listPossible() : fitting) {
     const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.

@@ -17,6 +17,16 @@ const serverList =
     return names;
   };
 
+const firstIndex: form.Form<0 | 1> = (value) => {
+  const text = nameOf(value);
+  if (text === "0" || text === "1") return text === "0" ? 0 : 1;
+  return malformed(
+    "",
+    `it is ${canonical(value)}`,
+    "Write the index of a new log's first entry: 0 or 1",
+  );
+};
+
 const headerForm = form.objectOf(
   "the header",
   {
@@ -32,6 +42,7 @@ const headerForm = form.objectOf(
       'Write "lease" if reads rest on clocks, and otherwise "quorum"',
     ),
     allow: form.listOf("the rules", String),
+    firstIndex,
     startIndex: form.integerFrom(-1),
     lateStart: form.boolean,
     votersChange: form.boolean,

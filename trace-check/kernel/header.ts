@@ -49,14 +49,17 @@ export function readHeader(
     need(!reader.servers.has(name), `the server ${name} is listed twice`);
     reader.addServer(name);
   }
+  reader.declare(first.firstIndex);
   const shared = all.map(({ server, execution, group, replay, allow, ...others }) =>
     canonical(others),
   );
   need(new Set(shared).size === 1, "the headers of the execution differ");
   // No step confirms a setting. A read needs evidence whatever `reads` is, `execution` only joins
   // the files, and the other settings decide which steps the spec allows.
-  for (const { format, version, servers, server, startIndex, lateStart, ...settings } of all)
+  for (const { format, version, servers, server, ...others } of all) {
+    const { firstIndex, startIndex, lateStart, ...settings } = others;
     reader.leaveUnread("settings in the header", settings);
+  }
 
   const isEtcd = first.format === undefined;
   const isWire = first.format === WIRE_FORMAT;

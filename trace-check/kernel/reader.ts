@@ -22,6 +22,7 @@ export class Reader {
   readonly servers = new Map<string, number>();
   /** Whether a new name is a further server, which is not a voter. */
   addsServers = false;
+  firstIndex: 0 | 1 | undefined;
   readonly numbering: Numbering;
   readonly omitted: Omitted;
   readonly logEnds: LogEndReader;
@@ -95,6 +96,12 @@ export class Reader {
     return this.servers.set(name, this.servers.size + 1).size;
   }
 
+  /** The header's `firstIndex`. With 0, it says as much as a -1 in each kind of index. */
+  declare(firstIndex: 0 | 1 | undefined): void {
+    this.firstIndex = firstIndex;
+    if (firstIndex === 0) this.#hasMinusOne.positions = this.#hasMinusOne.progress = true;
+  }
+
   get hasMinusOne(): boolean {
     return this.#hasMinusOne.positions || this.#hasMinusOne.progress;
   }
@@ -105,8 +112,9 @@ export class Reader {
     return value === -1 ? 0 : this.#shift(value, this.numbering.positions);
   }
 
-  /** How many entries are committed or applied. A -1 means that the trace counts from 0. */
+  /** How many entries are committed or applied. A -1 means that the trace counts from 0, unless its header denies that. */
   progress(value: number | undefined): number | undefined {
+    if (value === -1 && this.firstIndex === 1) return 0;
     if (value === -1) this.#hasMinusOne.progress = true;
     return this.#shift(value, this.numbering.progress);
   }
@@ -121,6 +129,10 @@ export class Reader {
    */
   finish({ mayHideNumbering }: { mayHideNumbering: boolean }): void {
     need(!this.mapping.isFull, `the trace has more than ${MAX_NAMES} unknown names`);
+    need(
+      this.firstIndex === undefined || this.firstIndex + this.numbering.positions === 1,
+      "the certificate does not count from the header's firstIndex",
+    );
     if (mayHideNumbering && this.numbering.positions === this.numbering.progress) return;
     for (const kind of ["positions", "progress"] as const)
       need(

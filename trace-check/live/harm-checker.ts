@@ -18,7 +18,7 @@ export class HarmChecker {
   call: Call | null = null;
   failure: LineFailure | null = null;
   readonly #name: string;
-  readonly #indexing = new Indexing();
+  readonly #indexing: Indexing;
   readonly #lines: CanonicalLines;
   readonly #reader: CallReader;
   readonly #outcome: InvariantChecker;
@@ -29,6 +29,7 @@ export class HarmChecker {
     this.#lines = new CanonicalLines({ file: name, header: { value: header, line: HEADER_LINE } });
     const read = readHandlerHeader(this.#lines.header.value);
     this.#name = name;
+    this.#indexing = new Indexing(read.firstIndex);
     this.#reader = new CallReader(name, this.#indexing);
     this.#outcome = new InvariantChecker(read, this.#indexing);
   }

@@ -127,7 +127,7 @@ export function* surveyBatches(
   ];
   if (kinds.length === 0) return null;
 
-  const indexing = new Indexing(fromZero);
+  const indexing = Indexing.of(sections, fromZero);
   for (const section of sections)
     for (const calls of readValidCalls(section, indexing))
       for (const call of yield* receive(calls))

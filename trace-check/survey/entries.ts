@@ -17,7 +17,7 @@ export function* surveyEntries(sections: readonly Section[]): Work<LearnedEntrie
   const learned = new LearnedEntries();
   if (isWireHeader(sections[0]?.header.value)) return learned;
   let logsEntries = false;
-  const indexing = new Indexing();
+  const indexing = Indexing.of(sections);
   const isResumed = sections.some(({ initial }) => initial.length > 0);
 
   for (const section of sections) {

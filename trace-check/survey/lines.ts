@@ -60,7 +60,7 @@ export function* surveyLines(sections: readonly Section[], fromZero?: FromZero):
   const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
   const survey = new LineSurvey(header);
-  const indexing = new Indexing(fromZero);
+  const indexing = Indexing.of(sections, fromZero);
   survey.fromZero = fromZero;
 
   const { commands, start } = survey;

@@ -191,6 +191,8 @@ export interface HandlerHeader {
   readonly reads?: "quorum" | "lease";
   /** Whether the cluster may have run before the first line. */
   readonly lateStart?: boolean;
+  /** The index of a new log's first entry. Without it, the lines must show that. */
+  readonly firstIndex?: 0 | 1 | undefined;
   /** Rules that may be false. They are counted, and the proof does not cover the verdict. */
   readonly allow?: readonly string[];
   /** The server whose file this is; null if the lines name it. */
@@ -217,6 +219,7 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
     voters,
     ...(witnesses.length > 0 && { witnesses }),
     ...(header.lateStart && { lateStart: true }),
+    ...(header.firstIndex !== undefined && { firstIndex: header.firstIndex }),
     goesByApplied: header.goesByApplied ?? false,
     commitQuorum: header.commitQuorum ?? null,
     reads: header.reads ?? "quorum",

@@ -3,7 +3,9 @@
  * give it index 0, and write -1 for "no entry". Others begin with a placeholder: an entry of term
  * 0.
  */
+import type { Section } from "../files/sections.ts";
 import type { Call, LoggedLog, LoggedMessage, LoggedState } from "./call.ts";
+import { readHandlerHeader } from "./call.ts";
 
 /** Fields for positions in the log. A program may number them differently from PROGRESS_FIELDS. */
 const POSITION_FIELDS = [
@@ -40,13 +42,25 @@ export class Indexing {
   /** A call is converted once, by the numbering that is known then. */
   readonly #converted = new WeakMap<Call, Call>();
 
-  constructor(fromZero?: FromZero) {
+  /** The header's, unless `fix` has overruled it. */
+  #firstIndex: 0 | 1 | undefined;
+  /** Whether the first commit index was 0 although the log was empty. Null before the first one. */
+  #countsCommitted: boolean | null = null;
+
+  constructor(firstIndex?: 0 | 1, fromZero?: FromZero) {
+    this.#firstIndex = firstIndex;
+    this.#needsConverting = firstIndex === 0;
     if (fromZero) this.fix(fromZero);
+  }
+
+  /** For canonical sections. */
+  static of([first]: readonly Section[], fromZero?: FromZero): Indexing {
+    return new Indexing(readHandlerHeader(first?.header.value).firstIndex, fromZero);
   }
 
   /** The numberings that a trace may have if it does not show its empty logs. Each is fixed. */
   static listPossible(): readonly Indexing[] {
-    const fix = (...fromZero: FromZero) => new Indexing(fromZero);
+    const fix = (...fromZero: FromZero) => new Indexing(undefined, fromZero);
     return [
       fix(),
       fix("positions", "progress", "from"),
@@ -59,6 +73,7 @@ export class Indexing {
 
   /** Sets the numbering, whatever the lines show. */
   fix(fromZero: FromZero): void {
+    this.#firstIndex = undefined;
     this.#isFixed = true;
     this.#needsConverting = true;
     this.#hasMinusOne = fromZero.includes("positions");
@@ -94,6 +109,8 @@ export class Indexing {
     // This also holds after the numbering is fixed, so it comes before the return.
     this.#needsConverting ||= log?.from === 0;
     if (this.#isFixed) return;
+    if (this.#firstIndex === 0)
+      this.#countsCommitted ??= countsCommitted(state, [received, ...sent]);
     if (log !== undefined) {
       const isPlaceholder = log.from <= 1 && log.entries[0]?.term === 0;
       this.#hasLogFromZero ||= log.from === 0;
@@ -117,6 +134,7 @@ export class Indexing {
 
   /** What is added to a position, so that the first entry has index 1. */
   get shift(): number {
+    if (this.#firstIndex !== undefined) return 1 - this.#firstIndex;
     if (this.#isPlaceholderAtOne) return -1;
     return this.#hasMinusOne && !this.#hasPositionsFromOne ? 1 : 0;
   }
@@ -129,6 +147,8 @@ export class Indexing {
   }
 
   get #progressShift(): number {
+    if (this.#firstIndex === 1) return 0;
+    if (this.#firstIndex === 0) return Number(this.#hasMinusOneProgress || !this.#countsCommitted);
     return this.#isPlaceholderAtOne ? -1 : Number(this.#hasMinusOneProgress);
   }
 
@@ -193,4 +213,14 @@ export class Indexing {
     }
     return own as Shape;
   }
+}
+
+/** Whether a line has the commit index 0 before any entry. Null if it has no commit index. */
+function countsCommitted(state: LoggedState, messages: readonly (LoggedMessage | null)[]) {
+  const { commitIndex, log, lastLogIndex, snapshotIndex = -1 } = state;
+  const isEmpty = log?.entries.length === 0 && log.from <= 1 && snapshotIndex < 0;
+  if (commitIndex !== undefined) return commitIndex === 0 && (isEmpty || lastLogIndex === -1);
+
+  const request = messages.find((it) => it?.leaderCommit !== undefined);
+  return request ? request.leaderCommit === 0 && request.prevLogIndex === -1 : null;
 }

@@ -68,6 +68,7 @@ export class WireReader {
       "witnesses",
       "goesByApplied",
       "commitQuorum",
+      "firstIndex",
       "startIndex",
       "lateStart",
       "votersChange",

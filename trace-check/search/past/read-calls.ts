@@ -39,7 +39,7 @@ export function placeLine(section: number, line: number): number {
 /** @throws TraceFormatError, or Rejection if the kernel cannot read a line */
 export function* readCallOpening(sections: readonly Section[]): Work<CallOpening> {
   const { file } = sections[0] as Section;
-  const indexing = new Indexing();
+  const indexing = Indexing.of(sections);
   const calls = new CallReader(file, indexing);
   const named = new NamedIndexes();
   yield* readAll(sections, ANY_NUMBERING, (line, _, parsed) => {

@@ -242,7 +242,7 @@ export class Cluster {
   readonly spec: SafeSpec;
   readonly allowed: Allowed;
   readonly commands = new Commands();
-  readonly indexing = new Indexing();
+  readonly indexing: Indexing;
   readonly notes = new Notes();
   readonly servers: Server[] = [];
   /** How many elections were won. A leader at the start counts as one. See `#isStartFixed`. */
@@ -278,6 +278,7 @@ export class Cluster {
       commitQuorum ?? 0,
     ]);
     this.header = header;
+    this.indexing = new Indexing(header.firstIndex);
     this.allowed = new Allowed(header.allow ?? []);
     this.spec = new SafeSpec(dialect, recordsSteps, this.allowed);
     this.start = new Start(header, voters, this.commands);

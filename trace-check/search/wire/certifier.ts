@@ -100,8 +100,11 @@ export class WireCertifier {
 
   #listNumberings({ uncounted = [], start = 0 }: RulesReading): readonly Numbering[] {
     // A log that counts from 0 is empty at -1.
-    const hasMinusOne = this.#kernel.lines?.reader.hasMinusOne;
-    const shifts = hasMinusOne ? [shiftBy(1, 1), shiftBy(1, 0), FROM_ONE] : [FROM_ONE];
+    const { hasMinusOne, firstIndex } = this.#kernel.lines?.reader ?? {};
+    const shifts = [
+      ...(hasMinusOne && firstIndex !== 1 ? [shiftBy(1, 1), shiftBy(1, 0)] : []),
+      ...(firstIndex === 0 ? [] : [FROM_ONE]),
+    ];
     const omitted = this.#findOmitted(start);
     return shifts.map((each) => {
       const shifted = uncounted.map((index) => shorten(index, omitted) + each.positions);

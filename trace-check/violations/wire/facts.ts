@@ -212,7 +212,7 @@ export class Facts {
   readonly findings = new Findings();
   readonly logs = new Logs(this.findings);
   readonly lineOrder = new LineOrder();
-  readonly numbering = new Numbering();
+  readonly numbering: Numbering;
   readonly servers = new Map<string, WireServer>();
   /** Whether a receipt would break WasSent, if no lines of its sender were missing. */
   hasExcusedReceipt = false;
@@ -241,6 +241,7 @@ export class Facts {
 
   constructor(header: WireHeader) {
     this.header = header;
+    this.numbering = new Numbering(header.firstIndex);
     for (const name of header.servers) this.server(name);
   }
 

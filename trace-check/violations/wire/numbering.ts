@@ -16,6 +16,13 @@ export class Numbering {
   /** The lowest index of an entry that a leader of the trace has written. */
   #lowestWritten = Number.POSITIVE_INFINITY;
 
+  readonly #firstIndex: number | undefined;
+
+  /** @param firstIndex that of the header */
+  constructor(firstIndex: number | undefined) {
+    this.#firstIndex = firstIndex;
+  }
+
   /** A leader's request has the term 0 at this index. Above 1, that is a term which it left out. */
   sawEmpty(index: number): void {
     if (index <= 1) this.#empty = Math.max(this.#empty, index);
@@ -45,7 +52,8 @@ export class Numbering {
 
   /** The index of the empty log. */
   get empty(): number {
-    return this.possibleStart(this.#hasMinusOne ? this.#empty : Math.max(0, this.#empty));
+    const isFromZero = this.#hasMinusOne || this.#firstIndex === 0;
+    return this.possibleStart(isFromZero ? this.#empty : Math.max(0, this.#empty));
   }
 
   /** What is added to a lastLogIndex, so that it is numbered as prevLogIndex. */

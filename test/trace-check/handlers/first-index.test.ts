@@ -1,0 +1,71 @@
+/** A header that says how the log is numbered. */
+import { expect, test } from "vitest";
+import { findVerdict } from "../rates/verdict.ts";
+
+const X = { term: 1, command: "x" };
+const LEADS = { currentTerm: 1, votedFor: "n1", role: "Leader" };
+
+function check(firstIndex: unknown, ...lines: readonly object[]) {
+  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"], firstIndex };
+  return findVerdict([{ lines: [header, ...lines.map((it) => ({ server: "n1", ...it }))] }]);
+}
+
+const answerAt = (index: number) => ({
+  asked: [{ id: "w", command: "x" }],
+  answered: [{ id: "w", index }],
+  state: { ...LEADS, log: [X] },
+});
+
+test.each([
+  [0, 0, "PASSED"],
+  [1, 1, "PASSED"],
+  [0, 1, "FAILED"],
+  [1, 0, "FAILED"],
+])("with firstIndex %i, the answer %i for the only entry is %s", async (first, index, verdict) => {
+  const empty = { state: { ...LEADS, log: [] } };
+  expect(await check(first, empty, answerAt(index))).toMatchObject({ verdict });
+});
+
+test("with firstIndex 0, a commitIndex that begins at 0 counts the entries", async () => {
+  const states = [
+    { ...LEADS, log: [], commitIndex: 0 },
+    { ...LEADS, log: [X], lastLogIndex: 0, commitIndex: 1 },
+  ];
+  expect(await check(0, ...states.map((state) => ({ state })))).toMatchObject({
+    verdict: "PASSED",
+  });
+});
+
+test("with firstIndex 1, a -1 only means none", async () => {
+  const states = [
+    { ...LEADS, log: [], snapshotIndex: -1, commitIndex: -1 },
+    { ...LEADS, log: [X], snapshotIndex: -1, lastLogIndex: 1, commitIndex: 1 },
+  ];
+  expect(await check(1, ...states.map((state) => ({ state })))).toMatchObject({
+    verdict: "PASSED",
+  });
+});
+
+test("any other firstIndex is invalid", async () => {
+  const { why } = await check(2, answerAt(2));
+  expect(why).toMatch(/firstIndex: it is 2.*0 or 1/);
+});
+
+test.each([0, 1])("a wire trace with firstIndex %i is certified", async (firstIndex) => {
+  const header = { format: "lockstep-raft-wire", version: 1, servers: ["a", "b"], firstIndex };
+  const [term, none] = [1, firstIndex - 1];
+  const pass = (from: string, to: string, message: object) => [
+    { server: from, sent: { ...message, term, to } },
+    { server: to, received: { ...message, term, from } },
+  ];
+  const request = { prevLogIndex: none, prevLogTerm: 0, entries: [X], leaderCommit: none };
+  const lines = [
+    header,
+    ...pass("a", "b", { type: "RequestVoteRequest", lastLogIndex: none, lastLogTerm: 0 }),
+    ...pass("b", "a", { type: "RequestVoteResponse", voteGranted: true }),
+    ...pass("a", "b", { type: "AppendEntriesRequest", ...request }),
+    ...pass("b", "a", { type: "AppendEntriesResponse", success: true, matchIndex: firstIndex }),
+    { server: "a", applied: { index: firstIndex, command: "x" } },
+  ];
+  expect(await findVerdict([{ lines }])).toMatchObject({ verdict: "PASSED" });
+});
