@@ -201,7 +201,6 @@ public final class FaultyNetwork implements AutoCloseable {
     private void post(String to, Object message, Map<String, Object> marks, Runnable giveUp, BiConsumer<Endpoint, Map<String, Object>> arrive) {
       Map<String, Object> fields = new TreeMap<>();
       boolean isSent = log(() -> {
-        wire.life(to); // It throws for an unknown server.
         fields.putAll(marks.containsKey("id") ? RaftTrace.to(to, message, marks.get("id")) : RaftTrace.to(to, message));
         fields.putAll(marks);
         fields.put("from", server);

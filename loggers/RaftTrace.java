@@ -1,15 +1,20 @@
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,11 +32,13 @@ import java.util.RandomAccess;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -61,6 +68,7 @@ import java.util.regex.Pattern;
  * A protobuf message is logged with all fields of its schema. If a message does not name its other
  * end, wrap it with {@link #from} or {@link #to}. A call does not compare the whole log: see LoggedLog
  * and {@link #beforeCompaction}. Call {@link #close} when the servers have stopped.
+ * In a test, {@link #record} and {@link Wire#record} open a file with the test's name.
  * Copy this file; it needs nothing but Java 11.
  */
 public final class RaftTrace implements AutoCloseable {
@@ -79,7 +87,16 @@ public final class RaftTrace implements AutoCloseable {
 
   private static final boolean IGNORES_TYPES = "ignore".equals(System.getenv("LOCKSTEP_TYPES"));
 
+  private static final Pattern SERVER_OF_LINE = Pattern.compile("\"server\":\"((?:[^\"\\\\]++|\\\\.)*+)\",");
+
   private final FileOutputStream file;
+  private final File path;
+  /** Whether its test has ended. A cluster may outlive its test, so a later line opens the file again. */
+  private boolean isReleased;
+  /** Whether the lines since the header may still turn out to be a set-up. */
+  private boolean isInSetUp;
+  private long headerStart;
+  private long headerEnd;
   private final Map<String, Object> header;
   private final List<?> servers;
   private final Map<String, LoggedLog> logs = new HashMap<>();
@@ -90,6 +107,7 @@ public final class RaftTrace implements AutoCloseable {
   /**
    * Opens a file. In one that is there a new run begins, or the same execution continues.
    *
+   * @param servers the first voters are enough
    * @param execution names the run; may be null. It joins the files of all servers, where each writes
    *     its own, and a process that comes back after a crash continues it. Give each run another one.
    */
@@ -97,7 +115,7 @@ public final class RaftTrace implements AutoCloseable {
     this(path, servers, execution, Map.of());
   }
 
-  /** The same with more fields in the header, such as voters. */
+  /** The same with more fields in the header, such as {@code Map.of("firstIndex", 0)}. */
   public RaftTrace(String path, List<?> servers, String execution, Map<String, ?> more)
       throws IOException {
     this("lockstep-raft-handlers", path, servers, execution, more);
@@ -108,18 +126,212 @@ public final class RaftTrace implements AutoCloseable {
     this.servers = servers;
     String lines = wholeLines(path);
     file = new FileOutputStream(path, true);
+    this.path = new File(path).getAbsoluteFile();
     header = new LinkedHashMap<>(more);
     header.put("format", format);
     header.put("version", 1);
     header.put("servers", servers);
     if (execution != null) header.put("execution", execution);
     int start = lines.indexOf(json(header) + "\n");
-    if (start >= 0 && execution != null) {
-      for (Object server : servers) {
-        String name = String.valueOf(server);
-        if (lines.indexOf("\"server\":" + text(name) + ",", start) >= 0) restarted.add(name);
+    isInSetUp = start < 0 || execution == null;
+    if (isInSetUp) writeHeader();
+    else {
+      Matcher names = SERVER_OF_LINE.matcher(lines).region(start, lines.length());
+      while (names.find()) restarted.add(names.group(1).replaceAll("\\\\(.)", "$1"));
+    }
+  }
+
+  /** Opens a new file for one cluster of the current test, as {@link Wire#record} does. */
+  public static RaftTrace record(Collection<?> voters) {
+    return record(voters, Map.of());
+  }
+
+  /** The same with more fields in the header. */
+  public static RaftTrace record(Collection<?> voters, Map<String, ?> more) {
+    RunningTest test = RunningTest.find();
+    try {
+      RaftTrace trace = new RaftTrace(test.createFile(), names(voters), null, more);
+      test.atEnd(trace::release, true);
+      return trace;
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  /**
+   * An extension of JUnit 5, which tells {@link Wire#record} the name and the end of each test. Write
+   * {@code @RegisterExtension static Object traces = RaftTrace.eachTest();} in a test class, or in its base.
+   */
+  public static Object eachTest() {
+    return RunningTest.extension();
+  }
+
+  /** Says that the test's set-up is over, as {@link Wire#endSetUp()} does. */
+  public void endSetUp() {
+    endSetUp(null);
+  }
+
+  /** The same, if the set-up has changed the voters. */
+  public synchronized void endSetUp(Collection<?> voters) {
+    try {
+      if (!isInSetUp) logLateChanges();
+      logs.clear();
+      if (!isInSetUp && path.length() > headerEnd) beginFurther(voters);
+      else {
+        cut(headerStart);
+        beginLate(voters);
       }
-    } else write(header);
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  /** Begins another trace behind the lines so far. */
+  private void beginFurther(Collection<?> voters) throws IOException {
+    header.computeIfPresent("execution", (key, name) -> name + "+");
+    beginLate(voters);
+  }
+
+  private void beginLate(Collection<?> voters) throws IOException {
+    if (voters != null) {
+      List<String> all = names((Collection<?>) header.get("servers"));
+      for (String voter : names(voters)) if (!all.contains(voter)) all.add(voter);
+      header.put("servers", all);
+      header.put("voters", names(voters));
+    }
+    header.put("lateStart", true);
+    isInSetUp = false;
+    writeHeader();
+  }
+
+  private void writeHeader() throws IOException {
+    headerStart = path.length();
+    write(header);
+    headerEnd = path.length();
+  }
+
+  private void cut(long size) throws IOException {
+    if (!isReleased && !file.getFD().valid()) throw new IOException("The trace is closed.");
+    try (RandomAccessFile whole = new RandomAccessFile(path, "rw")) {
+      whole.setLength(size);
+    }
+  }
+
+  private static List<String> names(Collection<?> servers) {
+    List<String> names = new ArrayList<>();
+    for (Object server : servers) names.add(String.valueOf(server));
+    return names;
+  }
+
+  /** The test that calls {@link #record}. */
+  private static final class RunningTest {
+    private static final ThreadLocal<RunningTest> CURRENT = new InheritableThreadLocal<>();
+    /** By the path without its ending: the number of the last file. */
+    private static final Map<Path, Integer> NUMBERS = new ConcurrentHashMap<>();
+
+    private final Class<?> type;
+    private final String name;
+    /** What the test's end closes. Null if that end is not known, or has come. */
+    private List<AutoCloseable> traces;
+
+    RunningTest(Class<?> type, String name, List<AutoCloseable> traces) {
+      this.type = type;
+      this.name = name;
+      this.traces = traces;
+    }
+
+    /** Without the extension, it is the outermost caller that JUnit has called. */
+    static RunningTest find() {
+      RunningTest current = CURRENT.get();
+      if (current != null && current.isRunning()) return current;
+      RunningTest[] found = {new RunningTest(RaftTrace.class, "cluster", null)};
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).forEach(frame -> {
+        if (isCalledByJunit(frame)) found[0] = new RunningTest(frame.getDeclaringClass(), frame.getMethodName(), null);
+      });
+      return found[0];
+    }
+
+    private static boolean isCalledByJunit(StackWalker.StackFrame frame) {
+      if (frame.getClassName().matches("(java|jdk|org\\.(junit|gradle|apache\\.maven))\\..*")) return false;
+      for (Method method : frame.getDeclaringClass().getDeclaredMethods()) {
+        if (!method.getName().equals(frame.getMethodName())) continue;
+        for (Annotation each : method.getAnnotations()) if (each.annotationType().getName().startsWith("org.junit.")) return true;
+      }
+      return false;
+    }
+
+    /** A proxy, because this file does not import JUnit. */
+    static Object extension() {
+      InvocationHandler handler = (proxy, method, arguments) -> {
+        switch (method.getName()) {
+          case "beforeEach": CURRENT.set(ofContext(method.getParameterTypes()[0], arguments[0])); return null;
+          case "afterEach": if (CURRENT.get() != null) CURRENT.get().end(); return null;
+          case "equals": return proxy == arguments[0];
+          case "hashCode": return System.identityHashCode(proxy);
+          case "toString": return "RaftTrace.eachTest()";
+          default: throw new UnsupportedOperationException(method.toString());
+        }
+      };
+      ClassLoader loader = Thread.currentThread().getContextClassLoader();
+      try {
+        String api = "org.junit.jupiter.api.extension.";
+        Class<?>[] callbacks = {loader.loadClass(api + "BeforeEachCallback"), loader.loadClass(api + "AfterEachCallback")};
+        return Proxy.newProxyInstance(loader, callbacks, handler);
+      } catch (ClassNotFoundException error) {
+        throw new IllegalStateException("eachTest needs JUnit 5. Without that, call only record.", error);
+      }
+    }
+
+    private static RunningTest ofContext(Class<?> api, Object context) throws ReflectiveOperationException {
+      String name = ((Method) api.getMethod("getRequiredTestMethod").invoke(context)).getName();
+      // A repeated or parameterized test has the number of its invocation there.
+      Matcher number = Pattern.compile("#(\\d+)]$").matcher((String) api.getMethod("getUniqueId").invoke(context));
+      Class<?> type = (Class<?>) api.getMethod("getRequiredTestClass").invoke(context);
+      return new RunningTest(type, number.find() ? name + "_" + number.group(1) : name, new ArrayList<>());
+    }
+
+    private synchronized boolean isRunning() {
+      return traces != null;
+    }
+
+    /** @param isNeeded whether the end of the JVM must do it otherwise. The collector closes a file by itself. */
+    synchronized void atEnd(AutoCloseable action, boolean isNeeded) {
+      if (traces != null) traces.add(action);
+      else if (isNeeded) Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAll(List.of(action))));
+    }
+
+    private synchronized void end() {
+      List<AutoCloseable> open = traces;
+      traces = null;
+      if (open != null) closeAll(open);
+    }
+
+    private static void closeAll(List<AutoCloseable> actions) {
+      try {
+        for (AutoCloseable each : actions) each.close();
+      } catch (Exception error) {
+        throw new IllegalStateException("A trace cannot be closed.", error);
+      }
+    }
+
+    /** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
+    String createFile() throws IOException {
+      String traces = System.getenv().getOrDefault("LOCKSTEP_TRACES", "");
+      String className = type.getName().substring(type.getName().lastIndexOf('.') + 1);
+      Path folder = Files.createDirectories(Path.of(traces.isEmpty() ? "traces" : traces, fileName(className)));
+      Path stem = folder.resolve(fileName(name)).toAbsolutePath();
+      while (true) {
+        int number = NUMBERS.merge(stem, 1, Integer::sum);
+        File file = new File(stem + (number > 1 ? "-" + number : "") + ".ndjson");
+        if (file.createNewFile()) return file.getPath();
+      }
+    }
+
+    /** Only ASCII, because the JVM may be unable to write other letters in a path. */
+    private static String fileName(String name) {
+      String plain = name.replaceAll("\\W+", "_");
+      return plain.substring(0, Math.min(plain.length(), 200));
+    }
   }
 
   /** Logs a server's first state. After a restart of the process it logs nothing. */
@@ -274,8 +486,20 @@ public final class RaftTrace implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     try (file) {
-      for (Map.Entry<String, LoggedLog> each : logs.entrySet()) writeChange(each.getKey(), each.getValue()::lateChange);
+      logLateChanges();
+    } finally {
+      isReleased = false;
     }
+  }
+
+  private void logLateChanges() throws IOException {
+    for (Map.Entry<String, LoggedLog> each : logs.entrySet()) writeChange(each.getKey(), each.getValue()::lateChange);
+  }
+
+  private synchronized void release() throws IOException {
+    if (!file.getFD().valid()) return;
+    close();
+    isReleased = true;
   }
 
   /**
@@ -296,7 +520,6 @@ public final class RaftTrace implements AutoCloseable {
     private final RaftTrace trace;
     private final Map<String, Life> lives = new LinkedHashMap<>();
     private boolean isClosed;
-    private final String path;
     /** The size of the file before a forced step, or 0. */
     private long pausedAt;
 
@@ -305,16 +528,54 @@ public final class RaftTrace implements AutoCloseable {
       this(path, servers, execution, Map.of());
     }
 
-    /** The same with more fields in the header, such as voters. */
+    /** The same with more fields in the header, such as {@code Map.of("firstIndex", 0)}. */
     public Wire(String path, List<?> servers, String execution, Map<String, ?> more) throws IOException {
-      List<String> names = new ArrayList<>();
-      for (Object server : servers) names.add(String.valueOf(server));
-      this.path = path;
+      List<String> names = names(servers);
       trace = new RaftTrace("lockstep-raft-wire", path, names, execution, more);
       for (String name : names) lives.put(name, new Life(name, 0));
     }
 
-    /** The names in the header. */
+    /**
+     * Opens a new file for one cluster of the current test. It has the test's name, and is in the folder that
+     * LOCKSTEP_TRACES names, or else in "traces". With {@link RaftTrace#eachTest}, it is closed when the test
+     * ends, and has that name also in a {@code @BeforeEach} method.
+     */
+    public static Wire record(Collection<?> voters) {
+      return record(voters, Map.of());
+    }
+
+    /** The same with more fields in the header. */
+    public static Wire record(Collection<?> voters, Map<String, ?> more) {
+      RunningTest test = RunningTest.find();
+      try {
+        Wire wire = new Wire(test.createFile(), names(voters), null, more);
+        test.atEnd(wire::release, false);
+        return wire;
+      } catch (IOException error) {
+        throw new UncheckedIOException(error);
+      }
+    }
+
+    private synchronized void release() throws IOException {
+      trace.release();
+    }
+
+    /**
+     * Says that the test's set-up is over, which may have seeded logs or appointed a leader. It removes the
+     * lines so far, and the trace gets a late start. A second call removes nothing: it begins a further trace.
+     */
+    public void endSetUp() {
+      endSetUp(null);
+    }
+
+    /** The same, if the set-up has changed the voters. */
+    public synchronized void endSetUp(Collection<?> voters) {
+      if (pausedAt > 0) throw new IllegalStateException("A forced step has begun. Call endForced first.");
+      trace.endSetUp(voters);
+      for (Life life : lives.values()) life.seq = 0;
+    }
+
+    /** The names in the header, and those that have appeared since. */
     public synchronized List<String> servers() {
       return List.copyOf(lives.keySet());
     }
@@ -354,29 +615,20 @@ public final class RaftTrace implements AutoCloseable {
 
     /** The server from its last start to its next restart. Take it when you create the server. */
     public synchronized Life life(Object server) {
-      Life life = lives.get(String.valueOf(server));
-      if (life != null) return life;
-      throw new IllegalArgumentException(server + " is not one of the servers " + lives.keySet() + ". Name it when you open the trace.");
+      return lives.computeIfAbsent(String.valueOf(server), name -> new Life(name, 0));
     }
 
     /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
     public synchronized void beginForced() throws IOException {
-      if (pausedAt == 0) pausedAt = new java.io.File(path).length();
+      if (pausedAt == 0) pausedAt = trace.path.length();
       // The check rejects this line, so that a step without its end cannot hide the rest of a test.
       trace.write(Map.of("server", "a forced step has begun, and has no end"));
     }
 
     /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
     public synchronized void endForced(List<?> voters) throws IOException {
-      List<String> names = new ArrayList<>();
-      for (Object voter : voters) names.add(String.valueOf(voter));
-      trace.header.put("voters", names);
-      trace.header.put("lateStart", true);
-      trace.header.computeIfPresent("execution", (key, name) -> name + "+");
-      try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
-        if (pausedAt > 0) file.setLength(pausedAt);
-      }
-      trace.write(trace.header);
+      if (pausedAt > 0) trace.cut(pausedAt);
+      trace.beginFurther(voters);
       for (Life life : lives.values()) life.seq = 0;
       pausedAt = 0;
     }
@@ -444,7 +696,7 @@ public final class RaftTrace implements AutoCloseable {
         if (pausedAt > 0) return;
         String line = "{\"server\":" + text(server) + ",\"seq\":" + ++seq + ",\"" + field + "\":" + json + "}\n";
         try {
-          trace.file.write(line.getBytes(StandardCharsets.UTF_8));
+          trace.append(line);
         } catch (IOException error) {
           throw new UncheckedIOException(error);
         }
@@ -660,7 +912,16 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private void write(Object line) throws IOException {
-    file.write((json(line) + "\n").getBytes(StandardCharsets.UTF_8));
+    append(json(line) + "\n");
+  }
+
+  private void append(String line) throws IOException {
+    if (!isReleased) file.write(line.getBytes(StandardCharsets.UTF_8));
+    else {
+      try (FileOutputStream again = new FileOutputStream(path, true)) {
+        again.write(line.getBytes(StandardCharsets.UTF_8));
+      }
+    }
   }
 
   /** Text that is JSON already. */
@@ -699,6 +960,8 @@ public final class RaftTrace implements AutoCloseable {
         || value instanceof Path || value instanceof URI || value.getClass().getName().startsWith("java.time.");
   }
 
+  private static final Pattern OF_ENTRIES = Pattern.compile("(log|entry)?term(id|number)?|epoch");
+  private static final Pattern OF_MESSAGES = Pattern.compile(".*entries|(prev|last)log.*|success|.*granted");
   private static final Set<String> ZEROS = Set.of("null", "0", "false", "\"\"", "[]", "{}");
   /** The check knows a leader's empty entry by this word. */
   private static final Pattern NO_OP = Pattern.compile("no.?op", Pattern.CASE_INSENSITIVE);
@@ -739,10 +1002,21 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private String plainField(String name, Object value, int depth) {
-    if (plainName(name).equals("command")) return command(value, depth);
-    Object entries = plainName(name).equals("entries") ? unwrapped(value) : null;
-    if (!(entries instanceof Iterable) || isJsonTree(entries)) return plain(value, depth);
-    return list(items((Iterable<?>) entries, depth, (entry, inner) -> entry(entry, inner, false)));
+    String key = plainName(name);
+    if (key.equals("command")) return command(value, depth);
+    Object content = unwrapped(value);
+    if (key.endsWith("entry") && isEntry(content)) return entry(content, depth, false);
+    if (!(content instanceof Iterable) || isJsonTree(content) || isText(content)) return plain(content, depth);
+    // A command has one form, whatever the list of its entry is called.
+    return list(items((Iterable<?>) content, depth,
+        (item, inner) -> key.equals("entries") || isEntry(item) ? entry(item, inner, false) : plain(item, inner)));
+  }
+
+  /** A message has a term too, and may be in the list of an envelope. */
+  private static boolean isEntry(Object value) {
+    if (!hasFields(value)) return false;
+    Set<String> names = byPlainName(fieldsOf(unwrapped(value), true)).keySet();
+    return names.stream().anyMatch(OF_ENTRIES.asMatchPredicate()) && names.stream().noneMatch(OF_MESSAGES.asMatchPredicate());
   }
 
   /** An entry of a log or of a message. */

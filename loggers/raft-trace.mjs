@@ -27,17 +27,21 @@
 //
 // If you cannot log the state after each handler, log only the messages: see WireTrace.
 //
+// In a test, RaftTrace.record(voters) and WireTrace.record(voters) open a file with the test's name.
+//
 // Copy this file; it needs nothing but Node.js.
 import {
   closeSync,
   existsSync,
+  fstatSync,
+  mkdirSync,
   openSync,
   readFileSync,
   realpathSync,
-  statSync,
   truncateSync,
   writeSync,
 } from "node:fs";
+import { basename, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
 const END_OF_LOG = ["lastLogIndex", "lastLogTerm"];
@@ -61,7 +65,8 @@ const DEEPEST = 500;
 
 /** @typedef {readonly (string | number)[]} Path */
 /** @typedef {Map<string, unknown> | null} Kinds */
-/** @typedef {{ servers: readonly unknown[], execution?: string | undefined, [more: string]: unknown }} Options */
+/** @typedef {{ servers: readonly unknown[], execution?: string | undefined, firstIndex?: 0 | 1, [more: string]: unknown }} Options */
+/** @typedef {{ test?: object, firstIndex?: 0 | 1, [more: string]: unknown }} RecordOptions */
 /** @typedef {{ readonly server: string | number, readonly restarts: number }} Life */
 
 /** A received message that does not name its sender. A reply has the `id` of its request. */
@@ -106,14 +111,32 @@ export class RaftTrace {
    * Opens a file. In one that is there a new run begins, or the same execution continues.
    * `execution` names the run. It joins the files of all servers, where each writes its own, and a
    * process that comes back after a crash continues it. Give each run another one. Other options,
-   * such as `voters`, go into the header.
+   * such as `firstIndex`, go into the header. `servers` needs only the first voters.
    */
   constructor(/** @type {string} */ path, /** @type {Options} */ options) {
-    const { file, restarted } = openTrace(path, "lockstep-raft-handlers", options);
-    this.#file = file;
-    this.#restarted = restarted;
+    this.#file = new TraceFile(path, "lockstep-raft-handlers", options);
+    this.#restarted = this.#file.restarted;
     this.#servers = options.servers.map(String);
     atExit.set(this, () => this.#logLateChanges());
+  }
+
+  /** Opens a new file for one cluster of the current test, as WireTrace.record does. */
+  static record(/** @type {Iterable<unknown>} */ voters, /** @type {RecordOptions} */ options = {}) {
+    const { test, ...more } = options;
+    const current = findTest(test);
+    const trace = new RaftTrace(createFile(current), { ...more, servers: [...voters] });
+    current.atEnd(() => {
+      if (atExit.delete(trace)) trace.#logLateChanges();
+      trace.#file.release();
+    });
+    return trace;
+  }
+
+  /** Says that the test's set-up is over, as in a WireTrace. */
+  endSetUp(/** @type {Iterable<unknown> | undefined} */ voters = undefined) {
+    if (!this.#file.isInSetUp) this.#logLateChanges();
+    this.#file.endSetUp(voters);
+    this.#logs.clear();
   }
 
   /** Logs a server's first state. After a restart of the process it logs nothing. */
@@ -164,7 +187,7 @@ export class RaftTrace {
   close() {
     this.#logLateChanges();
     atExit.delete(this);
-    closeSync(this.#file);
+    this.#file.close();
   }
 
   #logLateChanges() {
@@ -235,7 +258,7 @@ export class RaftTrace {
   }
 
   #write(/** @type {object} */ line) {
-    writeSync(this.#file, `${jsonOf(line)}\n`);
+    this.#file.append(jsonOf(line));
   }
 }
 
@@ -253,13 +276,10 @@ export class RaftTrace {
  * Worker threads share no objects. Let the thread of each server open its own file, with the same execution.
  */
 export class WireTrace {
-  #options;
-  #path;
   /** The size of the file before a forced step, or 0. */
   #pausedAt = 0;
   #file;
   #restarted;
-  #isClosed = false;
   /** @type {Map<string, number>} */
   #lines = new Map();
   /** @type {Map<string, number>} */
@@ -267,11 +287,34 @@ export class WireTrace {
 
   /** Opens a file, as RaftTrace does. */
   constructor(/** @type {string} */ path, /** @type {Options} */ options) {
-    const { file, restarted } = openTrace(path, "lockstep-raft-wire", options);
-    this.#path = realpathSync(path);
-    this.#options = { ...options };
-    this.#file = file;
-    this.#restarted = restarted;
+    this.#file = new TraceFile(path, "lockstep-raft-wire", options);
+    this.#restarted = this.#file.restarted;
+  }
+
+  /**
+   * Opens a new file for one cluster of the current test, and closes it when the test ends. It has the
+   * test's name, and is in the folder that LOCKSTEP_TRACES names, or else in "traces".
+   *
+   * With node:test, and in a concurrent test of Vitest, give the test's context: `{ test: t }`.
+   * Other options go into the header.
+   */
+  static record(/** @type {Iterable<unknown>} */ voters, /** @type {RecordOptions} */ options = {}) {
+    const { test, ...more } = options;
+    const current = findTest(test);
+    const trace = new WireTrace(createFile(current), { ...more, servers: [...voters] });
+    current.atEnd(() => trace.#file.release());
+    return trace;
+  }
+
+  /**
+   * Says that the test's set-up is over, which may have seeded logs or appointed a leader. It removes the
+   * lines so far, and the trace gets a late start. Name the voters if the set-up has changed them.
+   * A second call removes nothing: it begins a further trace.
+   */
+  endSetUp(/** @type {Iterable<unknown> | undefined} */ voters = undefined) {
+    if (this.#pausedAt > 0) throw new Error("A forced step has begun. Call endForced first.");
+    this.#file.endSetUp(voters);
+    this.#lines.clear();
   }
 
   /** Logs a message. Call it before the message leaves. */
@@ -321,25 +364,22 @@ export class WireTrace {
 
   /** Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on. */
   beginForced() {
-    this.#pausedAt ||= statSync(this.#path).size;
+    this.#pausedAt ||= this.#file.size;
     // The check rejects this line, so that a step without its end cannot hide the rest of a test.
-    this.#append('{"server":"a forced step has begun, and has no end"}');
+    this.#file.append('{"server":"a forced step has begun, and has no end"}');
   }
 
   /** Begins a trace with a late start after that step, in the same file. Name the voters that it has. */
   endForced(/** @type {readonly (string | number)[]} */ voters) {
-    if (this.#options.execution !== undefined) this.#options.execution += "+";
-    const header = { format: "lockstep-raft-wire", version: 1, ...this.#options };
-    if (this.#pausedAt > 0) truncateSync(this.#path, this.#pausedAt);
-    this.#append(jsonOf({ ...header, voters, lateStart: true }));
+    if (this.#pausedAt > 0) this.#file.cut(this.#pausedAt);
+    this.#file.beginFurther(voters);
     this.#lines.clear();
     this.#pausedAt = 0;
   }
 
   /** No more calls come. */
   close() {
-    if (!this.#isClosed) closeSync(this.#file);
-    this.#isClosed = true;
+    this.#file.close();
   }
 
   #log(
@@ -368,32 +408,167 @@ export class WireTrace {
     if (this.#pausedAt > 0) return;
     const seq = (this.#lines.get(String(server)) ?? 0) + 1;
     this.#lines.set(String(server), seq);
-    this.#append(JSON.stringify({ server, seq, [event]: value }));
-  }
-
-  #append(/** @type {string} */ line) {
-    // Another file may have the same descriptor by now.
-    if (this.#isClosed)
-      throw new Error("The trace is closed. Stop the servers before you close it.");
-    writeSync(this.#file, `${line}\n`);
+    this.#file.append(JSON.stringify({ server, seq, [event]: value }));
   }
 }
 
-/** Opens a file for appending. `restarted` has the servers with lines of this execution in it. */
-function openTrace(
-  /** @type {string} */ path,
-  /** @type {string} */ format,
-  /** @type {Options} */ options,
-) {
-  const { servers, execution, ...more } = options;
-  const header = `${jsonOf({ format, version: 1, servers, execution, ...more })}\n`;
-  const lines = wholeLines(path);
-  const start = execution === undefined ? -1 : lines.indexOf(header);
-  const file = openSync(path, "a");
-  if (start < 0) writeSync(file, header);
-  const hasLines = (/** @type {string} */ server) =>
-    [server, jsonOf(server)].some((name) => lines.includes(`{"server":${name},`, start));
-  return { file, restarted: new Set(start < 0 ? [] : servers.map(String).filter(hasLines)) };
+/** The file of a trace, and its latest header. */
+class TraceFile {
+  /** The servers with lines of this execution that an earlier process has written. */
+  restarted = new Set();
+  /** Whether the lines since the header may still turn out to be a set-up. */
+  isInSetUp;
+  #header;
+  #path;
+  /** @type {number | undefined} */
+  #descriptor;
+  #isClosed = false;
+  /** Where the latest header begins and ends. */
+  #start = 0;
+  #end = 0;
+
+  constructor(
+    /** @type {string} */ path,
+    /** @type {string} */ format,
+    /** @type {Options} */ options,
+  ) {
+    const { servers, execution, ...more } = options;
+    this.#header = /** @type {Options} */ ({ format, version: 1, servers, execution, ...more });
+    const lines = wholeLines(path);
+    const start = execution === undefined ? -1 : lines.indexOf(`${jsonOf(this.#header)}\n`);
+    this.#descriptor = openSync(path, "a");
+    this.#path = realpathSync(path);
+    this.isInSetUp = start < 0;
+    if (start < 0) this.#writeHeader();
+    for (let at = start; at >= 0; at = lines.indexOf('\n{"server":', at + 1)) {
+      const line = lines.toString("utf8", at + 1, lines.indexOf("\n", at + 1));
+      const name = /^\{"server":("(?:[^"\\]|\\.)*"|\d+),/.exec(line)?.[1];
+      if (name !== undefined) this.restarted.add(String(JSON.parse(name)));
+    }
+  }
+
+  get size() {
+    return this.#use((descriptor) => fstatSync(descriptor).size);
+  }
+
+  append(/** @type {string} */ line) {
+    this.#use((descriptor) => writeSync(descriptor, `${line}\n`));
+  }
+
+  cut(/** @type {number} */ size) {
+    this.#use(() => truncateSync(this.#path, size));
+  }
+
+  endSetUp(/** @type {Iterable<unknown> | undefined} */ voters) {
+    if (!this.isInSetUp && this.size > this.#end) return this.beginFurther(voters);
+    this.cut(this.#start);
+    this.#beginLate(voters);
+  }
+
+  /** Begins another trace behind the lines so far. */
+  beginFurther(/** @type {Iterable<unknown> | undefined} */ voters) {
+    if (this.#header.execution !== undefined) this.#header.execution += "+";
+    this.#beginLate(voters);
+  }
+
+  /** Frees the descriptor. A cluster may outlive its test, so a later line opens the file again. */
+  release() {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+  }
+
+  close() {
+    this.release();
+    this.#isClosed = true;
+  }
+
+  #beginLate(/** @type {Iterable<unknown> | undefined} */ voters) {
+    const header = this.#header;
+    if (voters !== undefined) {
+      const names = [...voters];
+      const listed = header.servers.map(String);
+      header.servers = [...header.servers, ...names.filter((it) => !listed.includes(String(it)))];
+      header.voters = names;
+    }
+    header.lateStart = true;
+    this.isInSetUp = false;
+    this.#writeHeader();
+  }
+
+  #writeHeader() {
+    this.#start = this.size;
+    this.append(jsonOf(this.#header));
+    this.#end = this.size;
+  }
+
+  /** @template Result */
+  #use(/** @type {(descriptor: number) => Result} */ action) {
+    if (this.#descriptor !== undefined) return action(this.#descriptor);
+    if (this.#isClosed)
+      throw new Error("The trace is closed. Stop the servers before you close it.");
+    const descriptor = openSync(this.#path, "a");
+    try {
+      return action(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+  }
+}
+
+/** @typedef {{ file: string, name: string, atEnd: (action: () => void) => void }} Test */
+
+/**
+ * The test of a context, or else the one that Vitest runs. Outside a test, the file gives the name.
+ *
+ * @returns {Test}
+ */
+function findTest(/** @type {any} */ context) {
+  const vitest = Reflect.get(globalThis, "__vitest_worker__");
+  const file = context?.filePath ?? vitest?.filepath ?? process.argv[1] ?? "test";
+  if (typeof context?.after === "function") {
+    // It comes last, so that the test's own hooks can stop the servers first.
+    const atEnd = (/** @type {() => void} */ action) =>
+      context.signal.addEventListener("abort", action, { once: true });
+    return { file, name: context.fullName ?? context.name, atEnd };
+  }
+  if (context !== undefined && context?.task === undefined)
+    throw new TypeError("The option `test` needs the context of a test of Vitest or node:test.");
+  // Among concurrent tests, the current one is only the one that has begun last.
+  const task = context?.task ?? (vitest?.current?.concurrent ? undefined : vitest?.current);
+  const names = [];
+  for (let each = task; each && each.filepath === undefined; each = each.suite)
+    names.unshift(each.name);
+  const atEnd = (/** @type {() => void} */ action) => task?.context?.onTestFinished?.(action);
+  return { file, name: names.join(" ") || "cluster", atEnd };
+}
+
+/** By the path without its ending: the number of the last file. */
+const lastNumbers = new Map();
+
+/** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
+function createFile(/** @type {Test} */ { file, name }) {
+  const folder = resolve(
+    process.env.LOCKSTEP_TRACES || "traces",
+    toFileName(basename(file).replace(/(\.(test|spec))?\.\w+$/, "")),
+  );
+  mkdirSync(folder, { recursive: true });
+  const stem = resolve(folder, toFileName(name));
+  for (let number = (lastNumbers.get(stem) ?? 0) + 1; ; number++) {
+    const path = `${stem}${number > 1 ? `-${number}` : ""}.ndjson`;
+    try {
+      closeSync(openSync(path, "wx"));
+      lastNumbers.set(stem, number);
+      return path;
+    } catch (error) {
+      if (Reflect.get(/** @type {Error} */ (error), "code") !== "EEXIST") throw error;
+    }
+  }
+}
+
+function toFileName(/** @type {string} */ name) {
+  const letters = [...name.replace(/[^\p{L}\p{N}_]+/gu, "_").replace(/^_+|_+$/g, "")];
+  while (Buffer.byteLength(letters.join("")) > 200) letters.length = Math.min(letters.length - 1, 200);
+  return letters.join("") || "test";
 }
 
 /**

@@ -16,11 +16,13 @@
 //! entries for a snapshot, and `finish` when a server stops.
 //! A command is text, so give each one a text of its own: all its fields, and the name of its variant.
 //! If you cannot log under the server's lock, log only its messages: see `WireTrace`.
+//! In a test, `RaftTrace::record` and `WireTrace::record` open a file with the test's name.
 //! Copy this file; it needs nothing but Rust's library.
 
 use std::collections::{HashMap, HashSet};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Write};
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
 /// A log entry; without a command it is a leader's empty one.
@@ -92,9 +94,78 @@ pub enum Client {
     Refused { id: String },
 }
 
+/// The first line of a trace, such as `Header::new([1, 2, 3]).first_index(0)`.
+#[derive(Clone, Debug, Default)]
+pub struct Header {
+    servers: Vec<String>,
+    execution: Option<String>,
+    voters: Option<Vec<String>>,
+    voters_change: bool,
+    first_index: Option<u64>,
+    is_late: bool,
+}
+
+impl Header {
+    /// The first voters are enough. Any other server appears with its first line.
+    pub fn new(servers: impl IntoIterator<Item = impl ToString>) -> Header {
+        Header { servers: servers.into_iter().map(|name| name.to_string()).collect(), ..Header::default() }
+    }
+
+    /// Names the run: see `RaftTrace::open`.
+    pub fn execution(self, name: &str) -> Header {
+        Header { execution: Some(name.to_string()), ..self }
+    }
+
+    /// Names the first voters, if not all the servers vote.
+    pub fn voters(mut self, voters: impl IntoIterator<Item = impl ToString>) -> Header {
+        let voters = Header::new(voters).servers;
+        let joined: Vec<String> = voters.iter().filter(|name| !self.servers.contains(name)).cloned().collect();
+        self.servers.extend(joined);
+        Header { voters: Some(voters), ..self }
+    }
+
+    /// Says that the test changes the voters, which makes the check of a wire trace weaker.
+    pub fn voters_change(self) -> Header {
+        Header { voters_change: true, ..self }
+    }
+
+    /// The index of the log's first entry: 0 or 1.
+    pub fn first_index(self, index: u64) -> Header {
+        Header { first_index: Some(index), ..self }
+    }
+
+    /// Says that the cluster may have run before the first line.
+    pub fn late_start(self) -> Header {
+        Header { is_late: true, ..self }
+    }
+
+    fn line(&self, format: &str) -> String {
+        let names = |names: &[String]| list(names.iter().map(|name| text(name)));
+        let fields = [
+            ("execution", self.execution.as_deref().map(text)),
+            ("voters", self.voters.as_deref().map(names)),
+            ("votersChange", self.voters_change.then(|| "true".into())),
+            ("firstIndex", self.first_index.map(|index| index.to_string())),
+            ("lateStart", self.is_late.then(|| "true".into())),
+        ];
+        let more: String = fields.iter().filter_map(|(name, json)| Some(format!(",\"{name}\":{}", json.as_ref()?))).collect();
+        format!("{{\"format\":\"{format}\",\"version\":1,\"servers\":{}{more}}}\n", names(&self.servers))
+    }
+}
+
+/// A list of the first voters is a header.
+impl<Names: IntoIterator> From<Names> for Header
+where
+    Names::Item: ToString,
+{
+    fn from(voters: Names) -> Header {
+        Header::new(voters)
+    }
+}
+
 /// The file that calls are logged to.
 pub struct RaftTrace {
-    file: File,
+    file: TraceFile,
     logs: HashMap<String, LoggedLog>,
     restarted: HashSet<String>,
     left_out: HashSet<String>,
@@ -109,7 +180,29 @@ impl RaftTrace {
     /// `execution` names the run. It joins the files of all servers, where each writes its own, and a
     /// process that comes back after a crash continues it. Give each run another one.
     pub fn open(path: &str, servers: &[&str], execution: Option<&str>) -> io::Result<RaftTrace> {
-        let (file, restarted) = open_trace(path, "lockstep-raft-handlers", servers, execution, "")?;
+        RaftTrace::open_with(path, Header { execution: execution.map(String::from), ..Header::new(servers) })
+    }
+
+    /// Opens a new file for one cluster of the current test, as `WireTrace::record` does.
+    pub fn record(header: impl Into<Header>) -> io::Result<RaftTrace> {
+        RaftTrace::open_with(create_file()?, header.into())
+    }
+
+    /// Says that the test's set-up is over, as in a `WireTrace`.
+    pub fn end_set_up(&mut self) -> io::Result<()> {
+        self.logs.clear();
+        self.file.end_set_up(None)
+    }
+
+    /// The same, if the set-up has changed the voters.
+    pub fn end_set_up_with_voters(&mut self, voters: &[&str]) -> io::Result<()> {
+        self.logs.clear();
+        self.file.end_set_up(Some(voters))
+    }
+
+    /// Opens a file as `open` does, with any header.
+    pub fn open_with(path: impl AsRef<Path>, header: Header) -> io::Result<RaftTrace> {
+        let (file, restarted) = TraceFile::open(path.as_ref(), "lockstep-raft-handlers", header)?;
         Ok(RaftTrace { file, logs: HashMap::new(), restarted, left_out: HashSet::new(), ends: HashMap::new(), digests: HashMap::new() })
     }
 
@@ -277,13 +370,9 @@ impl RaftTrace {
 pub struct WireTrace(Mutex<WireFile>);
 
 struct WireFile {
-    /// The fields of the header that stay after a forced step.
-    kept: String,
-    execution: Option<String>,
-    path: String,
     /// The size of the file before a forced step.
     paused_at: Option<u64>,
-    file: File,
+    file: TraceFile,
     restarted: HashSet<String>,
     lines: HashMap<String, u64>,
     restarts: HashMap<String, u64>,
@@ -371,22 +460,38 @@ impl WireTrace {
 
     /// The same, if only some of the servers vote at first.
     pub fn open_with_voters(path: &str, servers: &[&str], execution: Option<&str>, voters: &[&str]) -> io::Result<WireTrace> {
-        let more = if voters == servers { String::new() } else { format!(",\"voters\":{}", names_json(voters)) };
-        WireTrace::open_with_header(path, servers, execution, &more)
+        let header = Header { execution: execution.map(String::from), ..Header::new(servers) };
+        WireTrace::open_with(path, if voters == servers { header } else { header.voters(voters) })
     }
 
     /// The same, if the test changes the voters. It writes `votersChange`, which makes the check weaker.
     pub fn open_with_changing_voters(path: &str, servers: &[&str], execution: Option<&str>, voters: &[&str]) -> io::Result<WireTrace> {
-        let more = format!(",\"voters\":{},\"votersChange\":true", names_json(voters));
-        WireTrace::open_with_header(path, servers, execution, &more)
+        let header = Header { execution: execution.map(String::from), ..Header::new(servers) };
+        WireTrace::open_with(path, header.voters(voters).voters_change())
     }
 
-    fn open_with_header(path: &str, servers: &[&str], execution: Option<&str>, more: &str) -> io::Result<WireTrace> {
-        let (file, restarted) = open_trace(path, "lockstep-raft-wire", servers, execution, more)?;
-        let changes = if more.ends_with("\"votersChange\":true") { ",\"votersChange\":true" } else { "" };
-        let kept = format!("\"format\":\"lockstep-raft-wire\",\"version\":1,\"servers\":{}{changes}", names_json(servers));
-        let execution = execution.map(String::from);
-        Ok(WireTrace(Mutex::new(WireFile { kept, execution, path: path.to_string(), paused_at: None, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
+    /// The same, with any header.
+    pub fn open_with(path: impl AsRef<Path>, header: Header) -> io::Result<WireTrace> {
+        let (file, restarted) = TraceFile::open(path.as_ref(), "lockstep-raft-wire", header)?;
+        Ok(WireTrace(Mutex::new(WireFile { paused_at: None, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
+    }
+
+    /// Opens a new file for one cluster of the current test. Give it the first voters, or a `Header`.
+    /// Call it in the test's own thread, whose name the file gets. The file is in the folder that
+    /// LOCKSTEP_TRACES names, or else in "traces". It is closed when the trace is dropped, also in a panic.
+    pub fn record(header: impl Into<Header>) -> io::Result<WireTrace> {
+        WireTrace::open_with(create_file()?, header.into())
+    }
+
+    /// Says that the test's set-up is over, which may have seeded logs or appointed a leader. It removes the
+    /// lines so far, and the trace gets a late start. A second call removes nothing: it begins a further trace.
+    pub fn end_set_up(&self) -> io::Result<()> {
+        self.locked().end_set_up(None)
+    }
+
+    /// The same, if the set-up has changed the voters.
+    pub fn end_set_up_with_voters(&self, voters: &[&str]) -> io::Result<()> {
+        self.locked().end_set_up(Some(voters))
     }
 
     /// Logs a message. Call it before the message leaves.
@@ -429,7 +534,7 @@ impl WireTrace {
     /// Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on.
     pub fn begin_forced(&self) -> io::Result<()> {
         let mut wire = self.locked();
-        wire.paused_at = wire.paused_at.or(Some(wire.file.metadata()?.len()));
+        wire.paused_at = wire.paused_at.or(Some(wire.file.size()?));
         // The check rejects this line, so that a step without its end cannot hide the rest of a test.
         wire.file.write_all(b"{\"server\":\"a forced step has begun, and has no end\"}\n")
     }
@@ -437,14 +542,11 @@ impl WireTrace {
     /// Begins a trace with a late start after that step, in the same file. Name the voters that it has.
     pub fn end_forced(&self, voters: &[&str]) -> io::Result<()> {
         let mut wire = self.locked();
-        wire.execution = wire.execution.take().map(|name| name + "+");
-        let run = wire.execution.as_ref().map_or(String::new(), |name| format!(",\"execution\":{}", text(name)));
-        let header = format!("{{{}{run},\"voters\":{},\"lateStart\":true}}\n", wire.kept, names_json(voters));
         wire.lines.clear();
         if let Some(size) = wire.paused_at.take() {
-            OpenOptions::new().write(true).open(&wire.path)?.set_len(size)?;
+            wire.file.cut(size)?;
         }
-        wire.file.write_all(header.as_bytes())
+        wire.file.begin_further(Some(voters))
     }
 
     fn log(&self, Life { server, restarts }: Life, event: &str, json: &str) -> io::Result<bool> {
@@ -464,6 +566,14 @@ impl WireTrace {
 }
 
 impl WireFile {
+    fn end_set_up(&mut self, voters: Option<&[&str]>) -> io::Result<()> {
+        if self.paused_at.is_some() {
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, "a forced step has begun: call end_forced first"));
+        }
+        self.lines.clear();
+        self.file.end_set_up(voters)
+    }
+
     fn life(&self, server: &str) -> Life {
         Life { server: server.to_string(), restarts: Some(self.restarts.get(server).copied().unwrap_or(0)) }
     }
@@ -478,19 +588,119 @@ impl WireFile {
     }
 }
 
-/// Opens a file for appending, and gives the servers with lines of this execution in it. `more` ends the header.
-fn open_trace(path: &str, format: &str, servers: &[&str], execution: Option<&str>, more: &str) -> io::Result<(File, HashSet<String>)> {
-    let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
-    let run = execution.map_or(String::new(), |name| format!(",\"execution\":{}", text(name)));
-    let header = format!("{{\"format\":\"{format}\",\"version\":1,\"servers\":{}{run}{more}}}\n", names_json(servers));
-    let lines = whole_lines(&mut file, path)?;
-    let lines = String::from_utf8_lossy(&lines);
-    if let Some((_, calls)) = execution.and(lines.split_once(&header)) {
-        let has_calls = |server: &String| calls.contains(&format!("{{\"server\":{},", text(server)));
-        return Ok((file, servers.iter().map(|server| server.to_string()).filter(has_calls).collect()));
+/// The file of a trace, and its latest header.
+struct TraceFile {
+    file: File,
+    path: PathBuf,
+    format: &'static str,
+    header: Header,
+    /// Where that header begins and ends.
+    start: u64,
+    end: u64,
+    /// Whether the lines since the header may still turn out to be a set-up.
+    is_in_set_up: bool,
+}
+
+impl TraceFile {
+    /// Opens a file for appending, and gives the servers with lines of this execution in it.
+    fn open(path: &Path, format: &'static str, header: Header) -> io::Result<(TraceFile, HashSet<String>)> {
+        let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
+        let lines = whole_lines(&mut file, path)?;
+        let lines = String::from_utf8_lossy(&lines);
+        let calls = header.execution.as_ref().and(lines.split_once(&header.line(format))).map(|(_, calls)| calls);
+        // A test may change its folder.
+        let path = path.canonicalize().unwrap_or_else(|_| path.to_path_buf());
+        let mut opened = TraceFile { file, path, format, header, start: 0, end: 0, is_in_set_up: calls.is_none() };
+        if calls.is_none() {
+            opened.write_header()?;
+        }
+        Ok((opened, calls.unwrap_or("").lines().filter_map(parse_server).collect()))
     }
-    file.write_all(header.as_bytes())?;
-    Ok((file, HashSet::new()))
+
+    fn write_all(&mut self, line: &[u8]) -> io::Result<()> {
+        self.file.write_all(line)
+    }
+
+    fn size(&self) -> io::Result<u64> {
+        Ok(self.file.metadata()?.len())
+    }
+
+    fn cut(&self, size: u64) -> io::Result<()> {
+        // On Windows a file that is open for appending cannot be cut.
+        OpenOptions::new().write(true).open(&self.path)?.set_len(size)
+    }
+
+    fn end_set_up(&mut self, voters: Option<&[&str]>) -> io::Result<()> {
+        if !self.is_in_set_up && self.size()? > self.end {
+            return self.begin_further(voters);
+        }
+        self.cut(self.start)?;
+        self.begin_late(voters)
+    }
+
+    /// Begins another trace behind the lines so far.
+    fn begin_further(&mut self, voters: Option<&[&str]>) -> io::Result<()> {
+        self.header.execution = self.header.execution.take().map(|name| name + "+");
+        self.begin_late(voters)
+    }
+
+    fn begin_late(&mut self, voters: Option<&[&str]>) -> io::Result<()> {
+        if let Some(voters) = voters {
+            self.header = self.header.clone().voters(voters);
+        }
+        self.header.is_late = true;
+        self.is_in_set_up = false;
+        self.write_header()
+    }
+
+    fn write_header(&mut self) -> io::Result<()> {
+        self.start = self.size()?;
+        self.file.write_all(self.header.line(self.format).as_bytes())?;
+        self.end = self.size()?;
+        Ok(())
+    }
+}
+
+/// The server of a line that this logger has written.
+fn parse_server(line: &str) -> Option<String> {
+    let mut letters = line.strip_prefix("{\"server\":\"")?.chars();
+    let mut name = String::new();
+    loop {
+        match letters.next()? {
+            '"' => return Some(name),
+            '\\' => name.push(letters.next()?),
+            letter => name.push(letter),
+        }
+    }
+}
+
+/// Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test.
+fn create_file() -> io::Result<PathBuf> {
+    let program = std::env::current_exe()?;
+    let program = program.file_stem().unwrap_or_default().to_string_lossy();
+    // Cargo ends the name of a test's program with a hash.
+    let program = program.rsplit_once('-').filter(|(_, hash)| hash.len() == 16).map_or(&*program, |(name, _)| name);
+    let folder = std::env::var_os("LOCKSTEP_TRACES").filter(|name| !name.is_empty()).unwrap_or_else(|| "traces".into());
+    let folder = Path::new(&folder).join(file_name(program));
+    std::fs::create_dir_all(&folder)?;
+    let name = file_name(std::thread::current().name().unwrap_or("cluster"));
+    let mut number = 1;
+    loop {
+        let path = folder.join(if number > 1 { format!("{name}-{number}.ndjson") } else { format!("{name}.ndjson") });
+        match OpenOptions::new().write(true).create_new(true).open(&path) {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
+            result => return result.map(|_| path),
+        }
+    }
+}
+
+fn file_name(name: &str) -> String {
+    let words: Vec<&str> = name.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !word.is_empty()).collect();
+    let mut name = words.join("_");
+    while name.len() > 200 {
+        name.pop();
+    }
+    name
 }
 
 fn names_json(names: &[&str]) -> String {
@@ -638,7 +848,7 @@ fn text(value: &str) -> String {
 }
 
 /// What is in a file, without a last line that a killed process did not finish: that is removed.
-fn whole_lines(file: &mut File, path: &str) -> io::Result<Vec<u8>> {
+fn whole_lines(file: &mut File, path: &Path) -> io::Result<Vec<u8>> {
     let mut lines = Vec::new();
     file.read_to_end(&mut lines)?;
     let end = lines.iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1);

@@ -13,7 +13,9 @@ import (
 	"io"
 	"io/ioutil"
 	"reflect"
+	"sort"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -22,22 +24,53 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// NewRaft is raft.NewRaft on the network of Record(test). It takes the first voters from a bootstrapped log.
+// NewRaft is raft.NewRaft on the network of Record(test). It finds the first voters in the log, and tells a
+// restart from another cluster by the stores and the addresses. If it cannot, it says so in the test's log,
+// and the trace gets no verdict. It never fails the test for that.
 func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, inner raft.Transport) (*raft.Raft, error) {
-	network := Record(test)
-	var first raft.Log
-	if network.started(string(config.LocalID)) == nil && logs.GetLog(1, &first) == nil {
-		voters, _ := splitMembers(membersOf(&first))
-		network.Voters(voters...)
+	members := readFirstMembers(logs)
+	roster := rosterOf(findNetwork(test, func(r *roster) bool { return r.hasCluster(originOf(members)) }))
+	var address raft.ServerAddress
+	if inner != nil {
+		address = inner.LocalAddr()
 	}
-	node := network.Start(config.LocalID)
-	return raft.NewRaft(config, node.FSM(fsm), logs, stable, snapshots, node.Transport(inner))
+	own := &incarnation{logs: logs, stable: stable}
+	roster.start(string(config.LocalID), address, members, own, snapshots)
+	started, err := raft.NewRaft(config, own.node.wrapFSM(fsm, own), logs, stable, snapshots, own.node.wrapTransport(inner, own))
+	roster.mutex.Lock()
+	defer roster.mutex.Unlock()
+	own.raft, own.isStarting = started, false
+	return started, err
 }
 
-// Forced marks a call of Restore or RecoverCluster in the network of Record(test): see Network.Forced.
+// Forced marks a call of Restore or RecoverCluster in the network of NewRaft: see Network.Forced.
 func Forced(test testing.TB, step func() error, members ...raft.Server) error {
-	voters, _ := splitMembers(members)
-	return Record(test).Forced(step, voters...)
+	network, voters := findVoters(test, members)
+	return network.force(step, voters)
+}
+
+// EndSetUp says that the test's set-up is over, in the network of NewRaft: see Network.EndSetUp.
+func EndSetUp(test testing.TB, members ...raft.Server) {
+	network, voters := findVoters(test, members)
+	network.endSetUp(voters)
+}
+
+// findVoters gives keys, because the test may have several clusters with these names.
+func findVoters(test testing.TB, members []raft.Server) (network *Network, voters []string) {
+	network = findNetwork(test, func(r *roster) bool { return r.hasCluster("") })
+	r := rosterOf(network)
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for _, member := range members {
+		key := network.keyOf(string(member.ID))
+		for _, each := range filter(r.byName[string(member.ID)], func(s *server) bool { return s.isAt(member.Address) }) {
+			key = each.key
+		}
+		if member.Suffrage == raft.Voter {
+			voters = append(voters, network.register(key).life.server)
+		}
+	}
+	return network, voters
 }
 
 // Unwrap gives the transport or the state machine inside a wrapper, for a type assertion. Any other value
@@ -57,9 +90,13 @@ func (m stateMachine) Underlying() raft.FSM { return m.FSM }
 
 // Transport gives a transport whose calls are logged and disturbed.
 func (node *Node) Transport(inner raft.Transport) raft.Transport {
+	return node.wrapTransport(inner, nil)
+}
+
+func (node *Node) wrapTransport(inner raft.Transport, own *incarnation) raft.Transport {
 	// A test may restart a server with the parts of its last incarnation.
 	inner, _ = Unwrap(inner).(raft.Transport)
-	wrapped := &transport{inner, node}
+	wrapped := &transport{inner, node, own}
 	if preVotes, hasThem := inner.(raft.WithPreVote); hasThem {
 		return preVotingTransport{wrapped, preVotes}
 	}
@@ -67,9 +104,11 @@ func (node *Node) Transport(inner raft.Transport) raft.Transport {
 }
 
 // FSM gives a state machine that logs each command before it applies it.
-func (node *Node) FSM(inner raft.FSM) raft.FSM {
+func (node *Node) FSM(inner raft.FSM) raft.FSM { return node.wrapFSM(inner, nil) }
+
+func (node *Node) wrapFSM(inner raft.FSM, own *incarnation) raft.FSM {
 	inner, _ = Unwrap(inner).(raft.FSM)
-	wrapped := stateMachine{inner, node}
+	wrapped := stateMachine{inner, node, own}
 	// The library acts on the optional interfaces, so the wrapper has exactly those of `inner`.
 	batches, takesBatches := inner.(raft.BatchingFSM)
 	store, storesMembers := inner.(memberStore)
@@ -187,30 +226,47 @@ func splitMembers(members []raft.Server) (voters, learners []string) {
 type transport struct {
 	raft.Transport
 	node *Node
+	own  *incarnation // nil without NewRaft
+}
+
+// findPeer gives the key of a server, or "" if the call must pass without a line.
+func (t *transport) findPeer(id raft.ServerID, to raft.ServerAddress) string {
+	if t.own == nil {
+		return string(id)
+	}
+	return t.own.findPeer(string(id), to)
 }
 
 // call gives `send` the request or a copy of it, and a fresh response.
-func (t *transport) call(id raft.ServerID, request, response interface{}, send func(request, response interface{}) error) error {
-	return t.node.exchange(string(id), hashicorpFields(request), request, response, func(request, fresh interface{}) (encoded, error) {
+func (t *transport) call(id raft.ServerID, to raft.ServerAddress, request, response interface{}, send func(request, response interface{}) error) error {
+	peer := t.findPeer(id, to)
+	if peer == "" && t.own != nil {
+		err := send(request, response)
+		if err == nil {
+			t.own.noteUnlogged()
+		}
+		return err
+	}
+	return t.node.exchange(peer, hashicorpFields(request), request, response, func(request, fresh interface{}) (encoded, error) {
 		err := send(request, fresh)
 		return hashicorpFields(fresh), err
 	})
 }
 
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	return t.call(id, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp interface{}) error {
 		return t.Transport.AppendEntries(id, to, args.(*raft.AppendEntriesRequest), resp.(*raft.AppendEntriesResponse))
 	})
 }
 
 func (t *transport) RequestVote(id raft.ServerID, to raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	return t.call(id, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp interface{}) error {
 		return t.Transport.RequestVote(id, to, args.(*raft.RequestVoteRequest), resp.(*raft.RequestVoteResponse))
 	})
 }
 
 func (t *transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	return t.call(id, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp interface{}) error {
 		return t.Transport.TimeoutNow(id, to, args.(*raft.TimeoutNowRequest), resp.(*raft.TimeoutNowResponse))
 	})
 }
@@ -221,7 +277,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, arg
 	if err != nil {
 		return err
 	}
-	return t.call(id, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp interface{}) error {
 		return t.Transport.InstallSnapshot(id, to, args.(*raft.InstallSnapshotRequest), resp.(*raft.InstallSnapshotResponse), bytes.NewReader(content))
 	})
 }
@@ -239,7 +295,7 @@ type preVotingTransport struct {
 }
 
 func (t preVotingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	return t.call(id, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp interface{}) error {
 		return t.inner.RequestPreVote(id, to, args.(*raft.RequestPreVoteRequest), resp.(*raft.RequestPreVoteResponse))
 	})
 }
@@ -340,6 +396,7 @@ type loggedPipeline struct {
 	inner    raft.AppendPipeline
 	node     *Node
 	peer     string
+	findPeer func() string
 	underWay sync.Map // by each request, its receipt
 	ended    chan raft.AppendFuture
 	closed   chan struct{}
@@ -356,17 +413,21 @@ func (t *transport) openLoggedPipeline(id raft.ServerID, to raft.ServerAddress) 
 	if err != nil {
 		return nil, err
 	}
-	p := &loggedPipeline{inner: inner, node: t.node, peer: string(id), ended: make(chan raft.AppendFuture, pipelineLength), closed: make(chan struct{})}
+	p := &loggedPipeline{inner: inner, node: t.node, ended: make(chan raft.AppendFuture, pipelineLength), closed: make(chan struct{})}
+	p.findPeer = func() string { return t.findPeer(id, to) }
+	if p.peer = p.findPeer(); p.peer == "" && t.own != nil {
+		return inner, nil
+	}
 	go p.passReplies()
 	return p, nil
 }
 
-// AppendEntries fails once faults have begun. The library then opens a new pipeline, which has them.
+// AppendEntries fails once faults have begun, or the peer is another. The library then opens a new pipeline.
 func (p *loggedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	n, from, request := p.node.network, p.node.life.server, hashicorpFields(args)
 	id, _, _ := n.plan(from, request)
 	text, receiver := n.textOf(request, from, p.peer, id), n.register(p.peer)
-	if n.hasFaults() || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
+	if n.hasFaults() || p.findPeer() != p.peer || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
 		return nil, raft.ErrPipelineShutdown
 	}
 	p.underWay.Store(args, receipt{id, receiver})
@@ -415,9 +476,13 @@ func (p *loggedPipeline) Close() error {
 type stateMachine struct {
 	raft.FSM
 	node *Node
+	own  *incarnation // nil without NewRaft
 }
 
 func (m stateMachine) log(entries ...*raft.Log) {
+	if m.own != nil {
+		m.own.takeFirstStep()
+	}
 	for _, entry := range entries {
 		if entry.Type == raft.LogCommand {
 			m.node.logText("applied", m.node.life.server, appendCommand(make([]byte, 0, 64), entry, "index", entry.Index))
@@ -443,4 +508,351 @@ type batchingStateMachine struct {
 func (m batchingStateMachine) ApplyBatch(entries []*raft.Log) []interface{} {
 	m.log(entries...)
 	return m.inner.ApplyBatch(entries)
+}
+
+// The rest of this file works out the clusters of a test that calls NewRaft.
+
+// server is a name with a store. Two clusters may each have one with the same name.
+type server struct {
+	key, name string
+	// Its transport may have another address than the one by which others have called it first.
+	address, calledAt raft.ServerAddress
+	origin            string       // the first configuration of its cluster, if that is known
+	current           *incarnation // nil while others only know of it
+	isOver            bool         // its whole cluster has stopped, and a new one has taken its names
+}
+
+// incarnation is one call of NewRaft. The mutex of the roster guards its fields.
+type incarnation struct {
+	roster     *roster
+	server     *server
+	node       *Node
+	logs       raft.LogStore
+	stable     raft.StableStore
+	raft       *raft.Raft
+	isStarting bool
+	isReplaced bool // it still ran when its server started again
+	firstStep  sync.Once
+}
+
+// roster has the servers of one network. Servers that call each other are a cluster.
+type roster struct {
+	mutex      sync.Mutex
+	network    *Network
+	byName     map[string][]*server
+	clusters   part
+	hasGivenUp bool
+}
+
+func rosterOf(network *Network) (found *roster) {
+	network.changeRecording("NewRaft", func(r *recording) {
+		if r.roster == nil {
+			r.roster = &roster{network: network, byName: map[string][]*server{}, clusters: part{links: map[string]string{}}}
+		}
+		found = r.roster.(*roster)
+	})
+	return found
+}
+
+// findNetwork gives that of an enclosing test if a subtest continues its cluster, and otherwise the test's own.
+func findNetwork(test testing.TB, continues func(*roster) bool) *Network {
+	var enclosing []*Network
+	recorded.Lock()
+	_, hasOwn := recorded.byTest[test]
+	for other, network := range recorded.byTest {
+		if strings.HasPrefix(test.Name(), other.Name()+"/") && !network.isClosed() {
+			enclosing = append(enclosing, network)
+		}
+	}
+	recorded.Unlock()
+	for _, network := range enclosing {
+		if !hasOwn && continues(rosterOf(network)) {
+			return network
+		}
+	}
+	return Record(test)
+}
+
+// hasCluster says whether a server with this first configuration may belong here.
+func (r *roster) hasCluster(origin string) bool {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return len(r.filterAll(func(s *server) bool { return s.current != nil && s.fits(origin) })) > 0
+}
+
+func (s *server) fits(origin string) bool {
+	return origin == "" || s.origin == "" || s.origin == origin
+}
+func (s *server) hasStopped() bool { return s.current != nil && !s.isRunning() }
+
+func (s *server) isAt(address raft.ServerAddress) bool {
+	return s.address == address || s.calledAt == address
+}
+
+func (s *server) isRunning() bool {
+	return s.current != nil && s.current.isAlive() && !s.current.node.hasStopped()
+}
+
+func (i *incarnation) isAlive() bool {
+	return i.isStarting || i.raft != nil && i.raft.State() != raft.Shutdown
+}
+
+func filter(servers []*server, keep func(*server) bool) (kept []*server) {
+	for _, each := range servers {
+		if keep(each) {
+			kept = append(kept, each)
+		}
+	}
+	return kept
+}
+
+// prefer keeps all if none is preferred.
+func prefer(servers []*server, isBetter func(*server) bool) []*server {
+	if len(servers) > 1 {
+		if better := filter(servers, isBetter); len(better) > 0 {
+			return better
+		}
+	}
+	return servers
+}
+
+func (r *roster) filterAll(keep func(*server) bool) (kept []*server) {
+	for _, servers := range r.byName {
+		kept = append(kept, filter(servers, keep)...)
+	}
+	return kept
+}
+
+func (r *roster) areTogether(one, other *server) bool {
+	return r.clusters.root(one.key) == r.clusters.root(other.key)
+}
+
+func (r *roster) add(name string, address raft.ServerAddress) *server {
+	added := &server{key: name, name: name, address: address, calledAt: address}
+	if count := len(r.byName[name]); count > 0 {
+		added.key += keyMark + strconv.Itoa(count)
+	}
+	r.byName[name] = append(r.byName[name], added)
+	r.network.register(added.key)
+	return added
+}
+
+// giveUp ends the recording. From now on, all calls go straight to the test's transport.
+func (r *roster) giveUp(reason string) {
+	r.hasGivenUp = true
+	r.network.changeRecording("NewRaft", func(recording *recording) { recording.giveUp(reason) })
+}
+
+// readFirstMembers gives nil unless the log begins with a configuration.
+func readFirstMembers(logs raft.LogStore) []raft.Server {
+	var first raft.Log
+	if logs.GetLog(1, &first) != nil {
+		return nil
+	}
+	return membersOf(&first)
+}
+
+func originOf(members []raft.Server) string {
+	var texts []string
+	for _, member := range members {
+		texts = append(texts, string(member.ID)+keyMark+string(member.Address))
+	}
+	sort.Strings(texts)
+	return strings.Join(texts, keyMark)
+}
+
+// isNew says that a store has at most what BootstrapCluster writes.
+func isNew(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) bool {
+	last, _ := logs.LastIndex()
+	term, _ := stable.GetUint64([]byte("CurrentTerm"))
+	saved, _ := snapshots.List()
+	return last <= 1 && term <= 1 && len(saved) == 0
+}
+
+func isSameObject(one, other interface{}) bool {
+	return reflect.ValueOf(one).Kind() == reflect.Ptr && one == other
+}
+
+// start finds out which server starts, and logs the restart if it has run before.
+func (r *roster) start(name string, address raft.ServerAddress, members []raft.Server, next *incarnation, snapshots raft.SnapshotStore) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	origin := originOf(members)
+	earlier := filter(r.byName[name], func(s *server) bool { return s.current != nil })
+	same := filter(earlier, func(s *server) bool {
+		return isSameObject(s.current.logs, next.logs) || isSameObject(s.current.stable, next.stable)
+	})
+	// A store that was opened again, or copied, is another object with the old content.
+	if len(same) == 0 && len(earlier) > 0 && !isNew(next.logs, next.stable, snapshots) {
+		same = filter(earlier, func(s *server) bool { return s.isAt(address) || !s.isRunning() && s.fits(origin) })
+		same = prefer(prefer(same, func(s *server) bool { return !s.isOver }), func(s *server) bool { return s.isAt(address) })
+	}
+	if len(same) > 1 {
+		r.giveUp(name + " starts with a store that fits several earlier servers")
+	}
+
+	var starting *server
+	if len(same) > 0 {
+		starting = same[0]
+		r.restart(starting)
+	} else {
+		starting = r.startFirst(name, address, origin)
+	}
+	if starting.address != address && starting.current != nil {
+		starting.calledAt = address
+	}
+	starting.address, starting.current = address, next
+	next.roster, next.server, next.isStarting = r, starting, true
+	next.node = r.network.start(starting.key)
+	r.network.mutex.Lock()
+	r.network.latest[name] = starting.key
+	r.network.mutex.Unlock()
+	if len(same) == 0 && len(members) > 0 {
+		next.firstStep.Do(func() {})
+		r.noteFirstMembers(starting, members)
+	}
+}
+
+func (r *roster) restart(starting *server) {
+	starting.current.isReplaced = starting.isRunning()
+	if starting.isOver {
+		for _, each := range r.filterAll(func(s *server) bool { return r.areTogether(s, starting) }) {
+			each.isOver = false
+		}
+	}
+	// It has not been replaced after all.
+	r.network.changeRecording("NewRaft", func(recording *recording) {
+		for later, earlier := range recording.follows {
+			if earlier == starting.key {
+				delete(recording.follows, later)
+			}
+		}
+	})
+}
+
+// startFirst gives the server for a store that has not run yet. If it takes the place of a stopped server, only
+// its calls show whether that one has lost its disk, or whether this is another cluster.
+func (r *roster) startFirst(name string, address raft.ServerAddress, origin string) *server {
+	isAtAddress := func(s *server) bool { return s.isAt(address) }
+	if len(filter(r.byName[name], func(s *server) bool { return s.isRunning() && s.address == address })) > 0 {
+		r.giveUp("two running servers have the name " + name + " and the same address")
+	}
+	stopped := prefer(filter(r.byName[name], func(s *server) bool { return s.hasStopped() && !s.isOver }), isAtAddress)
+	for _, old := range stopped {
+		cluster := r.filterAll(func(s *server) bool { return r.areTogether(s, old) })
+		isOver := len(filter(cluster, (*server).isRunning)) == 0
+		for _, each := range cluster {
+			each.isOver = isOver
+		}
+	}
+
+	var starting *server
+	awaited := filter(r.byName[name], func(s *server) bool { return s.current == nil && !s.isOver && (s.isAt(address) || s.fits(origin)) })
+	if awaited = prefer(awaited, isAtAddress); len(awaited) == 1 {
+		starting = awaited[0]
+	} else {
+		starting = r.add(name, address)
+	}
+	if len(stopped) > 0 {
+		old := stopped[len(stopped)-1]
+		old.current.node.stop()
+		r.network.changeRecording("NewRaft", func(recording *recording) { recording.follows[starting.key] = old.key })
+	}
+	return starting
+}
+
+func (r *roster) noteFirstMembers(own *server, members []raft.Server) {
+	own.origin = originOf(members)
+	keys := []string{own.key}
+	for _, member := range members {
+		name := string(member.ID)
+		if member.Suffrage != raft.Voter || name == own.name {
+			continue
+		}
+		// Any other may not have started yet. The first call will show it.
+		if len(r.byName[name]) == 0 {
+			r.add(name, member.Address)
+		}
+		if found := r.listMeant(own, name, member.Address); len(found) == 1 && !found[0].hasStopped() {
+			keys = append(keys, r.join(own, found[0]))
+		}
+	}
+	voters, _ := splitMembers(members)
+	r.network.changeRecording("NewRaft", func(recording *recording) {
+		recording.firstVoters[own.key] = voters
+		recording.together = append(recording.together, keys)
+		if !recording.last().hasVoterAmong(keys) {
+			recording.last().joinAll(keys)
+		}
+	})
+}
+
+func (r *roster) join(caller, peer *server) string {
+	r.clusters.join(caller.key, peer.key)
+	if peer.origin == "" {
+		peer.origin = caller.origin
+	}
+	return peer.key
+}
+
+// listMeant gives the servers that a caller may mean. An address may also lead to a server by a proxy.
+func (r *roster) listMeant(caller *server, name string, address raft.ServerAddress) []*server {
+	all := filter(r.byName[name], func(s *server) bool { return !s.isOver })
+	meant := filter(all, func(s *server) bool { return s.isAt(address) && (s.isRunning() || s.fits(caller.origin)) })
+	if len(meant) == 0 {
+		meant = filter(all, func(s *server) bool { return s.fits(caller.origin) })
+	}
+	meant = prefer(meant, func(s *server) bool { return !s.hasStopped() })
+	if len(filter(meant, (*server).hasStopped)) > 1 {
+		return meant[len(meant)-1:]
+	}
+	return prefer(meant, func(s *server) bool { return r.areTogether(s, caller) })
+}
+
+// takeFirstStep reads the first voters of a server that was bootstrapped after its start.
+func (i *incarnation) takeFirstStep() {
+	i.firstStep.Do(func() {
+		members := readFirstMembers(i.logs)
+		i.roster.mutex.Lock()
+		defer i.roster.mutex.Unlock()
+		if len(members) > 0 {
+			i.roster.noteFirstMembers(i.server, members)
+		}
+	})
+}
+
+// findPeer gives the key of the server that is called, or "" if the call must pass without a line.
+func (i *incarnation) findPeer(name string, address raft.ServerAddress) string {
+	i.takeFirstStep()
+	r := i.roster
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if r.hasGivenUp || i.isReplaced && i.isAlive() {
+		return ""
+	}
+	all := r.byName[name]
+	if i.server.isOver {
+		// Its cluster has ended, so this late call is lost.
+		i.node.stop()
+		return name
+	}
+	if len(all) == 1 && !all[0].isOver && (all[0].isAt(address) || len(r.byName[i.server.name]) == 1) {
+		return r.join(i.server, all[0])
+	}
+	switch meant := r.listMeant(i.server, name, address); len(meant) {
+	case 0:
+		return r.join(i.server, r.add(name, address))
+	case 1:
+		return r.join(i.server, meant[0])
+	}
+	r.giveUp("several servers have the name " + name + ", and the address " + string(address) + " does not tell them apart")
+	return ""
+}
+
+// noteUnlogged is for a call that has got its reply without a line. A test may also leave a server running
+// that it has cut off, which does no harm.
+func (i *incarnation) noteUnlogged() {
+	i.roster.mutex.Lock()
+	defer i.roster.mutex.Unlock()
+	i.roster.giveUp(i.server.name + " has started again with its store, while the earlier one still runs and gets replies")
 }

@@ -118,13 +118,17 @@ type Trace struct {
 	leftOut   map[string]bool
 	ends      map[string]map[string]interface{} // further fields, for the next line of each server
 	encoder   encoder
+
+	header                 Header // the latest one
+	headerStart, headerEnd int64
+	isInSetUp              bool // whether the lines since the header may still turn out to be a set-up
 }
 
-// Header has more fields for the first line, such as "voters".
+// Header has more fields for the first line, such as Header{"firstIndex": 0}.
 type Header map[string]interface{}
 
 // Open opens a file. In one that is there a new run begins, or the same execution continues.
-// The execution names the run; it may be empty. It joins the files of all servers, where each
+// As servers, the first voters are enough. The execution names the run; it may be empty. It joins the files of all servers, where each
 // writes its own, and a process that comes back after a crash continues it. Give each run another one.
 func Open(path string, servers []string, execution string, more ...Header) (*Trace, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
@@ -153,14 +157,88 @@ func Open(path string, servers []string, execution string, more ...Header) (*Tra
 		return nil, err
 	}
 	start := bytes.Index(lines, append(line, '\n'))
-	if execution == "" || start < 0 {
-		return trace, trace.write(header)
+	trace.header, trace.isInSetUp = header, execution == "" || start < 0
+	if trace.isInSetUp {
+		return trace, trace.writeHeader()
 	}
-	for _, server := range servers {
-		name, _ := json.Marshal(server)
-		trace.restarted[server] = bytes.Contains(lines[start:], []byte(`"server":`+string(name)+","))
+	for _, match := range serverOfLine.FindAllSubmatch(lines[start:], -1) {
+		var name string
+		if json.Unmarshal(match[1], &name) == nil {
+			trace.restarted[name] = true
+		}
 	}
 	return trace, nil
+}
+
+var serverOfLine = regexp.MustCompile(`"server":("(?:[^"\\]|\\.)*"),`)
+
+// EndSetUp says that the test's set-up is over, which may have seeded logs or appointed a leader. It removes
+// the lines so far, and the trace gets a late start. Name the voters if the set-up has changed them.
+// A second call removes nothing: it begins a further trace.
+func (t *Trace) EndSetUp(voters ...string) error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return t.endSetUp(voters)
+}
+
+func (t *Trace) endSetUp(voters []string) error {
+	t.logs = map[string]*loggedLog{}
+	if !t.isInSetUp && t.size() > t.headerEnd {
+		return t.beginFurther(voters)
+	}
+	if err := t.cut(t.headerStart); err != nil {
+		return err
+	}
+	return t.beginLate(voters)
+}
+
+// beginFurther begins another trace behind the lines so far.
+func (t *Trace) beginFurther(voters []string) error {
+	if execution, isNamed := t.header["execution"]; isNamed {
+		t.header["execution"] = fmt.Sprint(execution, "+")
+	}
+	return t.beginLate(voters)
+}
+
+func (t *Trace) beginLate(voters []string) error {
+	if len(voters) > 0 {
+		listed, _ := t.header["servers"].([]string)
+		t.header["servers"], t.header["voters"] = union(listed, voters), voters
+	}
+	t.header["lateStart"], t.isInSetUp = true, false
+	return t.writeHeader()
+}
+
+func (t *Trace) writeHeader() error {
+	t.headerStart = t.size()
+	err := t.write(t.header)
+	t.headerEnd = t.size()
+	return err
+}
+
+// size gives 0 for a closed file. The next write reports that.
+func (t *Trace) size() int64 {
+	size, _ := t.file.Seek(0, io.SeekEnd)
+	return size
+}
+
+func (t *Trace) cut(size int64) error {
+	if _, err := t.file.Stat(); err != nil || t.file.Truncate(size) == nil {
+		return err
+	}
+	// On Windows a file that is open for appending cannot be cut.
+	return os.Truncate(t.file.Name(), size)
+}
+
+func union(one, other []string) []string {
+	var all []string
+	isListed := map[string]bool{}
+	for _, name := range append(one[:len(one):len(one)], other...) {
+		if !isListed[name] {
+			isListed[name], all = true, append(all, name)
+		}
+	}
+	return all
 }
 
 // Initial logs a server's first state. After a restart of the process it logs nothing.
@@ -340,6 +418,8 @@ type WireTrace struct {
 	lives map[string]int
 	out   io.Writer // it gets one line in each call
 	line  []byte
+
+	pausedAt int64 // the size of the file before a forced step, or 0
 }
 
 // Life is an incarnation: a server between two restarts.
@@ -406,6 +486,42 @@ func (w *WireTrace) Restarted(server interface{}) (Life, error) {
 	return Life{name, w.lives[name]}, w.write(name, "restarted", true)
 }
 
+// EndSetUp says that the test's set-up is over, as in a Trace.
+func (w *WireTrace) EndSetUp(voters ...string) error {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	if w.pausedAt > 0 {
+		return errors.New("a forced step has begun: call EndForced first")
+	}
+	w.lines = map[string]int{}
+	return w.trace.endSetUp(voters)
+}
+
+// BeginForced ends the trace before a step outside the protocol, such as a forced restore. Lines are left
+// out from now on.
+func (w *WireTrace) BeginForced() error {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	if w.pausedAt == 0 {
+		w.pausedAt = w.trace.size()
+	}
+	// The check rejects this line, so that a step without its end cannot hide the rest of a test.
+	return w.trace.write(map[string]string{"server": "a forced step has begun, and has no end"})
+}
+
+// EndForced begins a trace with a late start after that step, in the same file. Name the voters that it has.
+func (w *WireTrace) EndForced(voters ...string) error {
+	w.trace.mutex.Lock()
+	defer w.trace.mutex.Unlock()
+	if w.pausedAt > 0 {
+		if err := w.trace.cut(w.pausedAt); err != nil {
+			return err
+		}
+	}
+	w.lines, w.pausedAt = map[string]int{}, 0
+	return w.trace.beginFurther(voters)
+}
+
 // Close ends the file. Later calls return an error.
 func (w *WireTrace) Close() error { return w.trace.Close() }
 
@@ -436,6 +552,9 @@ func (w *WireTrace) log(server interface{}, event string, encode func() (interfa
 }
 
 func (w *WireTrace) write(server, event string, value interface{}) error {
+	if w.pausedAt > 0 {
+		return nil
+	}
 	w.lines[server]++
 	line := appendString(append(w.line[:0], `{"server":`...), server)
 	line = strconv.AppendInt(append(line, `,"seq":`...), int64(w.lines[server]), 10)
@@ -504,7 +623,7 @@ func (w *WireTrace) fieldsOf(message Message, end string) (map[string]interface{
 func (w *WireTrace) encode(content interface{}) (map[string]interface{}, error) {
 	encoder, value := &w.trace.encoder, target(reflect.ValueOf(content))
 	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
-		if field := value.Type().Field(i); plainName(nameOf(field)) == "entries" {
+		if field := value.Type().Field(i); holdsEntries(plainName(nameOf(field)), value.Field(i)) {
 			encoder.learnFrom(reflect.Zero(field.Type).Interface())
 		}
 	}
@@ -1066,16 +1185,70 @@ func innermost(outer reflect.Type) reflect.Type {
 // plain writes a value of Raft itself, such as a message, a term or a configuration.
 func (e *encoder) plain(value reflect.Value, depth int) (interface{}, error) {
 	return content(value, depth, e.plain, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
-		switch plainName(name) {
-		case "entries":
-			if kind := target(each).Kind(); kind == reflect.Slice || kind == reflect.Array {
-				return content(each, depth, e.sentEntry, nil, nil)
-			}
-		case "command":
+		key := plainName(name)
+		switch kind := target(each).Kind(); {
+		case key == "command":
 			return e.command(each, depth)
+		case !holdsEntries(key, each):
+		case kind == reflect.Slice || kind == reflect.Array:
+			return content(each, depth, e.sentEntry, nil, nil)
+		case kind == reflect.Struct && key != "entries":
+			return e.sentEntry(each, depth)
 		}
 		return e.plain(each, depth)
 	})
+}
+
+// holdsEntries says whether a field of a message has entries. A command has one form, whatever that is called.
+func holdsEntries(name string, value reflect.Value) bool {
+	if name == "entries" {
+		return true
+	}
+	switch value = target(value); value.Kind() {
+	case reflect.Struct:
+		return strings.HasSuffix(name, "entry") && isEntry(value)
+	case reflect.Slice, reflect.Array:
+		return value.Len() > 0 && isEntry(target(value.Index(0)))
+	}
+	return false
+}
+
+var (
+	ofEntries  = regexp.MustCompile(`^((log|entry)?term(id|number)?|epoch)$`)
+	ofMessages = regexp.MustCompile(`entries$|^(prev|last)log|^success$|granted$`)
+	entryTypes sync.Map // by the type of a struct: whether it is an entry
+)
+
+// isEntry looks at the names. A message has a term too, and may be in the list of an envelope.
+func isEntry(value reflect.Value) bool {
+	var names []string
+	switch value.Kind() {
+	case reflect.Map:
+		for _, key := range value.MapKeys() {
+			names = append(names, fmt.Sprint(key))
+		}
+		return areOfEntry(names)
+	case reflect.Struct:
+		known, isKnown := entryTypes.Load(value.Type())
+		if !isKnown {
+			for i := 0; i < value.NumField(); i++ {
+				names = append(names, nameOf(value.Type().Field(i)))
+			}
+			known, _ = entryTypes.LoadOrStore(value.Type(), areOfEntry(names))
+		}
+		return known.(bool)
+	}
+	return false
+}
+
+func areOfEntry(names []string) (hasTerm bool) {
+	for _, name := range names {
+		if ofMessages.MatchString(plainName(name)) {
+			return false
+		}
+		hasTerm = hasTerm || ofEntries.MatchString(plainName(name))
+	}
+	return hasTerm
 }
 
 func textOfKey(key reflect.Value, _ int) (interface{}, error) { return fmt.Sprint(key), nil }

@@ -57,6 +57,8 @@ type Network struct {
 	firstID int64
 	calls   int64
 	failure error
+	// By a name that several servers have: the key of the one that has started last.
+	latest map[string]string
 
 	random     *rand.Rand // nil while there are no faults
 	timeout    time.Duration
@@ -79,7 +81,7 @@ type Node struct {
 
 // NewNetwork makes a network without faults, which logs to a trace.
 func NewNetwork(trace *WireTrace) *Network {
-	network := &Network{trace: trace, closed: make(chan struct{}), nodes: map[string]*Node{}}
+	network := &Network{trace: trace, closed: make(chan struct{}), nodes: map[string]*Node{}, latest: map[string]string{}}
 	network.servers = trace.trace.servers
 	// If the trace continues an execution, the ids must be new. The file is longer than it has ids.
 	if file, err := trace.trace.file.Stat(); err == nil && len(trace.trace.restarted) > 0 {
@@ -166,7 +168,10 @@ func (n *Network) EndFaults() {
 // Start begins an incarnation of a server. If the server has run before, it logs a restart. The old
 // server must no longer be reachable through your transport.
 func (n *Network) Start(server interface{}) *Node {
-	name := fmt.Sprint(server)
+	return n.start(n.keyOf(fmt.Sprint(server)))
+}
+
+func (n *Network) start(name string) *Node {
 	node := n.register(name)
 	n.mutex.Lock()
 	hasRun := node.hasStarted
@@ -176,7 +181,7 @@ func (n *Network) Start(server interface{}) *Node {
 		return node
 	}
 
-	n.Stop(name)
+	node.stop()
 	life, err := n.trace.Restarted(name)
 	n.note(err)
 	n.mutex.Lock()
@@ -198,14 +203,51 @@ func (n *Network) register(server string) *Node {
 	return n.nodes[server]
 }
 
+// Two clusters of one test may have the same names. So a server has a key: its name, and perhaps this mark
+// with a number. Only names are in the finished file.
+const keyMark = "\x00"
+
+func nameOfKey(key string) string {
+	if end := strings.Index(key, keyMark); end >= 0 {
+		return key[:end]
+	}
+	return key
+}
+
+func (n *Network) keyOf(name string) string {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if key, isShared := n.latest[name]; isShared {
+		return key
+	}
+	return name
+}
+
+func (n *Network) registerAll(names []string) (keys []string) {
+	for _, name := range names {
+		keys = append(keys, n.register(n.keyOf(name)).life.server)
+	}
+	return keys
+}
+
 // Stop cuts a server off until its next Start. Call it before you copy the storage of a server that still
 // runs. Otherwise the trace may have messages that the copy knows nothing of.
 func (n *Network) Stop(server interface{}) {
-	if node := n.started(fmt.Sprint(server)); node != nil {
-		node.mutex.Lock()
-		defer node.mutex.Unlock()
-		node.isStopped = true
+	if node := n.started(n.keyOf(fmt.Sprint(server))); node != nil {
+		node.stop()
 	}
+}
+
+func (node *Node) stop() {
+	node.mutex.Lock()
+	defer node.mutex.Unlock()
+	node.isStopped = true
+}
+
+func (node *Node) hasStopped() bool {
+	node.mutex.RLock()
+	defer node.mutex.RUnlock()
+	return node.isStopped
 }
 
 // Close ends the trace, and returns the first error of logging. Later calls between the servers fail.
@@ -356,8 +398,8 @@ func (node *Node) exchange(peer string, request encoded, args, reply interface{}
 // textOf writes a message once for both its ends, and names these. Otherwise the check would take a field
 // such as LeaderId for its sender, although that may be unset, or name another server.
 func (n *Network) textOf(message encoded, from, to string, id int64) jsonText {
-	setField(message, "from", from)
-	setField(message, "to", to)
+	setField(message, "from", nameOfKey(from))
+	setField(message, "to", nameOfKey(to))
 	setField(message, "id", uint64(id))
 	text, err := appendJSON(make([]byte, 0, 256), message)
 	if err != nil {
@@ -628,6 +670,9 @@ func Record(test NetworkTest, more ...Header) *Network {
 		if err := network.Close(); err != nil {
 			test.Fatalf("rafttrace: %v", err)
 		}
+		if log, canLog := test.(interface{ Logf(string, ...interface{}) }); canLog && network.recording.doubt != "" {
+			log.Logf("rafttrace: %s", network.recording.doubt)
+		}
 	})
 	return network
 }
@@ -654,6 +699,7 @@ func startRecording(test NetworkTest, more []Header) (*Network, error) {
 	network := NewNetwork(trace)
 	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, recordingBuffer), more: more}
 	network.recording.parts = []*part{{links: map[string]string{}}}
+	network.recording.firstVoters, network.recording.follows = map[string][]string{}, map[string]string{}
 	trace.out = network.recording
 	// The headers come last. If the process dies first, the check asks about this file.
 	return network, file.Truncate(0)
@@ -684,27 +730,42 @@ func createFile(folder, name string) (string, error) {
 
 // Voters names the first voters of one cluster of Record. Without it, all servers of the cluster vote.
 func (n *Network) Voters(voters ...string) {
-	for _, voter := range voters {
-		n.register(voter)
+	keys := n.registerAll(voters)
+	n.changeRecording("Voters", func(r *recording) { r.last().addVoters(keys) })
+}
+
+// EndSetUp says that the test's set-up is over: see Trace.EndSetUp. It holds for all clusters of the network.
+func (n *Network) EndSetUp(voters ...string) {
+	if n.recording == nil {
+		n.note(n.trace.EndSetUp(voters...))
+		return
 	}
-	n.changeRecording("Voters", func(r *recording) { r.last().addVoters(voters) })
+	n.endSetUp(n.registerAll(voters))
+}
+
+func (n *Network) endSetUp(keys []string) {
+	n.changeRecording("EndSetUp", func(r *recording) {
+		setUp := r.last()
+		setUp.isDropped = len(r.parts) == 1 || setUp.size == 0
+		r.beginPart(keys)
+		for one, other := range setUp.links {
+			r.last().join(one, other)
+		}
+		n.trace.lines = map[string]int{}
+	})
 }
 
 // Forced marks a step outside the protocol, such as a forced restore or recovery, in a network of Record.
 // It ends the trace, runs the step without logging, and begins a trace with a late start. The step may be
 // nil while the servers are stopped. Name the voters after it, unless they are still the first ones.
 func (n *Network) Forced(step func() error, voters ...string) error {
-	for _, voter := range voters {
-		n.register(voter)
-	}
+	return n.force(step, n.registerAll(voters))
+}
+
+func (n *Network) force(step func() error, keys []string) error {
 	n.changeRecording("Forced", func(r *recording) { r.pauses++ })
 	defer n.changeRecording("Forced", func(r *recording) {
-		next := &part{start: r.last().start + r.last().size, links: map[string]string{}}
-		next.addVoters(voters)
-		for _, earlier := range r.last().voterSets {
-			next.addVoters(earlier)
-		}
-		r.parts = append(r.parts, next)
+		r.beginPart(keys)
 		r.pauses--
 		n.trace.lines = map[string]int{}
 	})
@@ -743,6 +804,13 @@ type recording struct {
 	more   []Header
 	parts  []*part
 	pauses int // lines are left out while it is positive
+
+	// A wrapper that knows its library fills the rest.
+	roster      interface{}         // its own record of the servers
+	firstVoters map[string][]string // by a server's key: the names that its first configuration has
+	together    [][]string          // the keys of each first configuration, as far as they are known
+	follows     map[string]string   // from a server with a new store to the stopped one that had its name
+	doubt       string              // why the test cannot be recorded
 }
 
 // part is what lies between two forced steps.
@@ -750,6 +818,22 @@ type part struct {
 	start, size int64             // of its lines in the file
 	links       map[string]string // from each server of a cluster, they lead to the same one
 	voterSets   [][]string
+	isDropped   bool // it is a set-up
+}
+
+// beginPart keeps the voters of the clusters that get no new ones.
+func (r *recording) beginPart(voters []string) {
+	next := &part{start: r.last().start + r.last().size, links: map[string]string{}}
+	next.addVoters(voters)
+	for _, earlier := range r.last().voterSets {
+		next.addVoters(earlier)
+	}
+	for _, keys := range r.together {
+		if !next.hasVoterAmong(keys) {
+			next.joinAll(keys)
+		}
+	}
+	r.parts = append(r.parts, next)
 }
 
 func (r *recording) last() *part { return r.parts[len(r.parts)-1] }
@@ -770,11 +854,24 @@ func (r *recording) finish(servers []string) error {
 	}
 	out := bufio.NewWriterSize(whole, 1<<16)
 	failures := []error{r.buffer.Flush()}
+	for _, part := range r.parts {
+		for _, cluster := range part.clusters(servers) {
+			r.requireOwnNames(cluster)
+		}
+	}
 	for number, part := range r.parts {
+		if part.isDropped || r.doubt != "" {
+			continue
+		}
 		for _, cluster := range part.clusters(servers) {
 			lines := io.NewSectionReader(r.file, part.start, part.size)
-			failures = append(failures, json.NewEncoder(out).Encode(r.header(number, cluster)), copyLines(out, lines, cluster))
+			failures = append(failures, json.NewEncoder(out).Encode(r.header(number, cluster)), r.copyLines(out, lines, cluster))
 		}
+	}
+	if r.doubt != "" {
+		// The check rejects this line, so that the test does not count as checked.
+		line := map[string]string{"server": nameOfKey(servers[0]), "sent": "rafttrace: " + r.doubt}
+		failures = append(failures, json.NewEncoder(out).Encode(r.header(0, servers)), json.NewEncoder(out).Encode(line))
 	}
 	for _, err := range append(failures, out.Flush(), whole.Close(), r.file.Close()) {
 		if err != nil {
@@ -787,8 +884,49 @@ func (r *recording) finish(servers []string) error {
 	return os.Remove(r.file.Name())
 }
 
+// requireOwnNames lets two servers of a cluster have one name only if one has replaced the other.
+func (r *recording) requireOwnNames(cluster []string) {
+	last := map[string]string{}
+	for _, key := range cluster {
+		name := nameOfKey(key)
+		if earlier, isTaken := last[name]; isTaken && r.follows[key] != earlier {
+			r.giveUp("two servers have the name " + name + ", and seem to be in one cluster")
+		}
+		last[name] = key
+	}
+}
+
+func (r *recording) giveUp(reason string) {
+	if r.doubt == "" {
+		r.doubt = "this test is not recorded, because " + reason + ". Give each cluster its own names, and shut a server down before it starts again."
+		r.pauses++
+	}
+}
+
+func namesOfKeys(keys []string) (names []string) {
+	for _, key := range keys {
+		names = append(names, nameOfKey(key))
+	}
+	return union(names, nil)
+}
+
+func (r *recording) findVoters(number int, cluster []string) []string {
+	for _, voters := range r.parts[number].voterSets {
+		if contains(cluster, voters[0]) {
+			return namesOfKeys(voters)
+		}
+	}
+	for _, key := range cluster {
+		if voters := r.firstVoters[key]; len(voters) > 0 {
+			return voters
+		}
+	}
+	return nil
+}
+
 func (r *recording) header(number int, cluster []string) Header {
-	header := Header{"format": "lockstep-raft-wire", "version": 1, "servers": cluster}
+	voters := r.findVoters(number, cluster)
+	header := Header{"format": "lockstep-raft-wire", "version": 1, "servers": union(namesOfKeys(cluster), voters)}
 	for _, fields := range r.more {
 		for name, value := range fields {
 			header[name] = value
@@ -797,27 +935,34 @@ func (r *recording) header(number int, cluster []string) Header {
 	if number > 0 {
 		header["lateStart"] = true
 	}
-	for _, voters := range r.parts[number].voterSets {
-		if contains(cluster, voters[0]) {
-			header["voters"] = voters
-			break
-		}
+	if voters != nil {
+		header["voters"] = voters
 	}
 	return header
 }
 
-func copyLines(out io.Writer, lines io.Reader, cluster []string) error {
-	var prefixes [][]byte
-	for _, server := range cluster {
-		prefix := appendString([]byte(`{"server":`), server)
-		prefixes = append(prefixes, prefix)
+// copyLines copies those of a cluster, with names in place of keys.
+func (r *recording) copyLines(out *bufio.Writer, lines io.Reader, cluster []string) error {
+	var keys, names [][]byte
+	var isRestart []bool
+	for _, key := range cluster {
+		keys = append(keys, appendString([]byte(`{"server":`), key))
+		names = append(names, appendString([]byte(`{"server":`), nameOfKey(key)))
+		isRestart = append(isRestart, r.follows[key] != "" && contains(cluster, r.follows[key]))
 	}
 	for in := bufio.NewReaderSize(lines, 1<<16); ; {
 		line, err := in.ReadBytes('\n')
-		for _, prefix := range prefixes {
-			if err == nil && bytes.HasPrefix(line, prefix) {
-				_, err = out.Write(line)
+		for i, key := range keys {
+			if err != nil || !bytes.HasPrefix(line, key) {
+				continue
 			}
+			// The writer keeps its first error for Flush.
+			if isRestart[i] {
+				fmt.Fprintf(out, "%s,\"seq\":0,\"restarted\":true}\n", names[i])
+				isRestart[i] = false
+			}
+			out.Write(names[i])
+			out.Write(line[len(key):])
 		}
 		if err == io.EOF {
 			return nil
@@ -829,18 +974,26 @@ func copyLines(out io.Writer, lines io.Reader, cluster []string) error {
 
 // addVoters does nothing if one of them is a voter already.
 func (p *part) addVoters(voters []string) {
+	if len(voters) > 0 && !p.hasVoterAmong(voters) {
+		p.voterSets = append(p.voterSets, append([]string{}, voters...))
+		p.joinAll(voters)
+	}
+}
+
+func (p *part) hasVoterAmong(servers []string) bool {
 	for _, known := range p.voterSets {
-		for _, voter := range voters {
-			if contains(known, voter) {
-				return
+		for _, server := range servers {
+			if contains(known, server) {
+				return true
 			}
 		}
 	}
-	if len(voters) > 0 {
-		p.voterSets = append(p.voterSets, append([]string{}, voters...))
-	}
-	for _, voter := range voters {
-		p.join(voters[0], voter)
+	return false
+}
+
+func (p *part) joinAll(servers []string) {
+	for _, server := range servers {
+		p.join(servers[0], server)
 	}
 }
 

@@ -11,7 +11,7 @@ const serverList =
   (name: form.Form<string>): form.Form<readonly string[]> =>
   (value, servers) => {
     const names = form.listOf("the servers", name)(value, servers);
-    if (names.length === 0) malformed("", "the list is empty", "List all servers");
+    if (names.length === 0) malformed("", "the list is empty", "List the first voters");
     if (new Set(names).size < names.length)
       malformed("", "a server is listed twice", "List each once");
     return names;
@@ -46,7 +46,7 @@ const headerForm = form.objectOf(
     startIndex: form.integerFrom(-1),
     lateStart: form.boolean,
     votersChange: form.boolean,
-    server: form.member,
+    server: form.server,
     execution: String,
     replay: String,
   },

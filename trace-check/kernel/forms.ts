@@ -79,11 +79,26 @@ export const termAtIndex: Form<number> = (value) => (value === -1 ? 0 : count(va
 
 const isName = (value: unknown) => typeof value === "string" || typeof value === "number";
 
+/**
+ * Any address is a name. It needs a letter or a digit, because a program may write `*` for all
+ * servers, and a number needs no sign, because it may write -1 for none.
+ */
+const NAME = /^(?!-\d+$)(?=.*[\p{L}\p{N}])[^\p{C}\p{Zl}\p{Zp}]{1,255}$/u;
+
+/** The loggers write this as a server, so that the line is invalid. They remove it when the step ends. */
+export const UNENDED_STEP = "a forced step has begun, and has no end";
+
+/** The second cannot be the key of a plain object. The third is any object of JavaScript, as text. */
+const NO_NAMES = [UNENDED_STEP, "__proto__", "[object Object]"];
+
+export const isServerName = (value: unknown): boolean =>
+  isName(value) && NAME.test(nameOf(value)) && !NO_NAMES.includes(nameOf(value));
+
 export const server: Form<string> = (value, servers) => {
   if (servers?.includes(value as string)) return value as string;
-  if (isName(value) && /^[a-z\d][\w.:@/-]{0,63}$/i.test(nameOf(value))) return nameOf(value);
+  if (isServerName(value)) return nameOf(value);
   if (servers !== undefined && (value ?? null) === null) return member(undefined, servers);
-  const remedy = "Write 1 to 64 letters, digits and . _ : @ / -, beginning with a letter or digit";
+  const remedy = "Write its name or address: 1 to 255 printable characters, with a letter or digit";
   return malformed("", describeFault(value, "not the name of a server"), remedy);
 };
 

@@ -2,6 +2,7 @@
 
 import { truncate } from "../../src/support/text.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
+import { UNENDED_STEP } from "../kernel/forms.ts";
 import { parseRecord, TRACE_FILTER } from "../read/files/logs.ts";
 import type { Section } from "../read/files/sections.ts";
 import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
@@ -13,7 +14,7 @@ const MAX_LINE_LENGTH = 300;
 
 /** The loggers write this problem as a line, and remove it when the step ends. */
 const UNENDED = {
-  problem: "a forced step has begun, and has no end",
+  problem: UNENDED_STEP,
   remedy: "The rest of the test is not logged. End the step, also if it fails",
 };
 

@@ -157,7 +157,7 @@ public final class WireCases {
     network.heal();
     FaultyNetwork.Endpoint n1 = network.start("n1");
     network.start("n2");
-    expectError("n9 is not one of the servers", () -> network.start("n9"));
+    network.start("n9"); // The header need not list it.
     expectError("sent.dice: A java.util.Random", () -> {
       FaultyNetwork other = new FaultyNetwork(open("not-whole-request.ndjson"), 1, 10_000);
       other.start("n1").send("n2", Map.of("type", "Ping", "dice", new Random()), () -> {});

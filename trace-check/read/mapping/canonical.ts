@@ -2,7 +2,6 @@
 
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { callsWithoutHeader } from "../../../src/trace/header.ts";
-import { decodeLine } from "../../kernel/decode.ts";
 import { type DecodedHeader, decodeHeader } from "../../kernel/decode-header.ts";
 import { decodeAt, listOf } from "../../kernel/forms.ts";
 import { Interpreter } from "../../kernel/interpreter.ts";
@@ -16,6 +15,7 @@ import { mapBatches, receive, type Work } from "../files/work.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import { isWireHeader } from "../wire/format.ts";
 import { findFaultInEntry } from "./entries.ts";
+import { SeenServers } from "./seen-servers.ts";
 import { KnownSpellings, type SpellingOptions } from "./spellings.ts";
 
 /** A mapping that grows by the known spellings. */
@@ -57,6 +57,7 @@ export class CanonicalLines {
   readonly #file: string;
   readonly #mapping: Mapping;
   readonly #interpreter: Interpreter;
+  readonly #seen = new SeenServers();
 
   /** @param mapping by default that of the header and the known spellings */
   constructor({ file, header }: WithHeader, mapping?: Mapping) {
@@ -73,7 +74,7 @@ export class CanonicalLines {
       if (isHeader && fieldsOf(logged.value).format === undefined) throw callsWithoutHeader();
       const value = isHeader
         ? decodeHeader(interpreter.readObject("header", fieldsOf(logged.value)))
-        : decodeLine(interpreter.readLine(logged.value), this.header.value as DecodedHeader);
+        : this.#seen.decode(interpreter.readLine(logged.value), this.header.value as DecodedHeader);
       return value === logged.value
         ? logged
         : { value, line, values, ignored: interpreter.ignored };

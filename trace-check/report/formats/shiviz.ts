@@ -22,16 +22,18 @@ export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<s
   const clocks = new Map<string, ClockByName>();
   const sent = new Map<string, ClockByName>();
   for (const [position, event] of trace.events.slice(0, verdict.eventsChecked).entries()) {
+    // ShiViz ends a host's name at a blank, and finds a clock by its braces.
+    const host = event.server.replace(/[\s{}]/g, encodeURIComponent);
     // A copy, because the messages that this server has sent share its earlier clocks.
-    const clock = { ...clocks.get(event.server) };
+    const clock = { ...clocks.get(host) };
     for (const [server, count] of Object.entries(sent.get(event.received ?? "") ?? {}))
       clock[server] = Math.max(clock[server] ?? 0, count);
-    clock[event.server] = (clock[event.server] ?? 0) + 1;
-    clocks.set(event.server, clock);
+    clock[host] = (clock[host] ?? 0) + 1;
+    clocks.set(host, clock);
     for (const { id } of event.sent ?? []) sent.set(id, clock);
     const mark =
       position === verdict.divergence?.event ? `DIVERGES (${verdict.divergence.kind})  ` : "";
-    yield `${event.server} ${JSON.stringify(clock)}`;
+    yield `${host} ${JSON.stringify(clock)}`;
     const summary = trace.isWire ? trace.summaries?.[position] : undefined;
     yield `${mark}${summary ?? describeEvent(event)}`;
   }

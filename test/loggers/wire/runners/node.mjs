@@ -1,0 +1,34 @@
+// Tests of node:test. runners.costly.test.ts describes them.
+import { readdirSync, readlinkSync } from "node:fs";
+import { test } from "node:test";
+import { WireTrace } from "./raft-trace.mjs";
+
+const record = (test, server) => {
+  const trace = WireTrace.record([server], { test });
+  trace.restarted(server);
+  return trace;
+};
+
+let outliving;
+test("two clusters", (t) => {
+  record(t, "a");
+  outliving = record(t, "b");
+});
+
+test("fails", (t) => {
+  record(t, "a");
+  throw new Error("as planned");
+});
+
+test("has closed", () => {
+  outliving.restarted("b");
+  const open = process.platform === "linux" ? readdirSync("/proc/self/fd") : [];
+  const isTrace = (number) => {
+    try {
+      return readlinkSync(`/proc/self/fd/${number}`).endsWith(".ndjson");
+    } catch {
+      return false;
+    }
+  };
+  if (!open.some(isTrace)) console.log("all closed");
+});
