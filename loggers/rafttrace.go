@@ -1193,6 +1193,10 @@ func (e *encoder) plain(value reflect.Value, depth int) (interface{}, error) {
 		case kind == reflect.Slice || kind == reflect.Array:
 			return content(each, depth, e.sentEntry, nil, nil)
 		case kind == reflect.Struct && key != "entries":
+			// The empty interface of a message's map does not say that entries have several types.
+			if each.Type().NumMethod() == 0 {
+				each = target(each)
+			}
 			return e.sentEntry(each, depth)
 		}
 		return e.plain(each, depth)

@@ -3,7 +3,9 @@
  * a trace.
  */
 
+import { LATE_START } from "../read/late-start.ts";
 import type { RowCause } from "../report/explain/explain.ts";
+import { adviseSetUp, failsAtFirstLeader } from "../report/explain/set-up.ts";
 import { quoteWord } from "../report/explain/text.ts";
 import { type CheckResult, requireCertificate, requireCoverage } from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
@@ -28,7 +30,7 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
   return isOneFile && !options.expectations
     ? result
-    : applyExpectations(adviseMapping(result, options.paths), options);
+    : applyExpectations(suspectSetUp(adviseMapping(result, options.paths)), options);
 }
 
 /** Such a question needs its answer, and no expectation. */
@@ -43,6 +45,15 @@ function adviseMapping(result: CheckResult, paths: readonly string[]): CheckResu
     ...result,
     notes: [`to settle the names of all traces at once, run ${command}`, ...result.notes],
   };
+}
+
+function suspectSetUp(result: CheckResult): CheckResult {
+  const total = result.rows.filter(({ verdict }) => verdict !== "NOTHING TO CHECK").length;
+  const count =
+    result.divergences.filter(failsAtFirstLeader).length +
+    result.malformed.filter(({ remedy }) => remedy?.includes(LATE_START.remedy)).length;
+  if (count < 2 || 2 * count <= total) return result;
+  return { ...result, notes: [adviseSetUp(count, total), ...result.notes] };
 }
 
 /** A quiet trace is a fault of the input only if the run has nothing else. */

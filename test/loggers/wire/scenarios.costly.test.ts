@@ -63,11 +63,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ["wire", file, V6, "run"],
       ...replicate(V6, PIPE, 1, 1),
       ["wire", file, V6, "run"],
-      ["applied", PIPE, 1, "x"],
+      ...replicate(V6, PIPE, 2, 1),
     ],
     outline: [
       { servers: [V6], execution: "run" },
-      `${V6}1 ${PIPE}1 ${PIPE}2 ${V6}2 ${PIPE}1 ${PIPE}2`,
+      `${V6}1 ${PIPE}1 ${PIPE}2 ${V6}2 ${V6}1 ${V6}2 ${PIPE}1 ${PIPE}2 ${PIPE}3 ${V6}3`,
     ],
     verdicts: ["PASSED"],
   },

@@ -5,6 +5,7 @@ import { eventsOf, type Facts, type Tenure } from "../../violations/wire/facts.t
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import type { Explanation, RowCause } from "./explain.ts";
 import { describeKnownFinding, nameKnownFinding, REPLACED_LEADER } from "./known-findings.ts";
+import { APPOINTED_LEADER } from "./set-up.ts";
 import type { Background } from "./wire-background.ts";
 
 const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/ci.md.`;
@@ -31,11 +32,14 @@ export function suspectTest(
       `${sets} never send to each other. If they are separate clusters, give each its own trace.`,
     ];
   }
+  const isFirstLeader = [...facts.leaders.keys()].every((term) => term >= (finding.term ?? 0));
+  const hasRestarted = facts.server(failing.server).restarts.some((at) => at < failing.at);
+  if (finding.rule === "IsMajority" && isFirstLeader && !hasRestarted && !facts.header.lateStart)
+    return [APPOINTED_LEADER];
   const sendsSnapshot =
     failing.kind === "sent" && failing.message.type === "InstallSnapshotRequest";
   if (finding.rule === "IsCommitted" && sendsSnapshot)
     return [`A forced restore of a snapshot would look the same. ${MARK_IT}`];
-  const hasRestarted = facts.server(failing.server).restarts.some((at) => at < failing.at);
   if (finding.lacksMajority && hasRestarted)
     return [
       `A forced recovery with other voters, at the restart of ${failing.server}, would look the same. ${MARK_IT}`,

@@ -216,7 +216,7 @@ function findUnknownChange(ended: Ended, term: number): Lack | null {
   if (unlisted.length > 0 && !members.mayChange)
     return {
       problem: `neither the header nor a configuration names ${unlisted.join(", ")}`,
-      remedy: 'List all servers, and give each entry that changes the voters a "configuration"',
+      remedy: 'List all first voters, and give each entry that changes them a "configuration"',
     };
 
   const unmarked = unmarkedChange(ended, term);
