@@ -121,7 +121,10 @@ export class RaftTrace {
   }
 
   /** Opens a new file for one cluster of the current test, as WireTrace.record does. */
-  static record(/** @type {Iterable<unknown>} */ voters, /** @type {RecordOptions} */ options = {}) {
+  static record(
+    /** @type {Iterable<unknown>} */ voters,
+    /** @type {RecordOptions} */ options = {},
+  ) {
     const { test, ...more } = options;
     const current = findTest(test);
     const trace = new RaftTrace(createFile(current), { ...more, servers: [...voters] });
@@ -298,7 +301,10 @@ export class WireTrace {
    * With node:test, and in a concurrent test of Vitest, give the test's context: `{ test: t }`.
    * Other options go into the header.
    */
-  static record(/** @type {Iterable<unknown>} */ voters, /** @type {RecordOptions} */ options = {}) {
+  static record(
+    /** @type {Iterable<unknown>} */ voters,
+    /** @type {RecordOptions} */ options = {},
+  ) {
     const { test, ...more } = options;
     const current = findTest(test);
     const trace = new WireTrace(createFile(current), { ...more, servers: [...voters] });
@@ -567,7 +573,8 @@ function createFile(/** @type {Test} */ { file, name }) {
 
 function toFileName(/** @type {string} */ name) {
   const letters = [...name.replace(/[^\p{L}\p{N}_]+/gu, "_").replace(/^_+|_+$/g, "")];
-  while (Buffer.byteLength(letters.join("")) > 200) letters.length = Math.min(letters.length - 1, 200);
+  while (Buffer.byteLength(letters.join("")) > 200)
+    letters.length = Math.min(letters.length - 1, 200);
   return letters.join("") || "test";
 }
 

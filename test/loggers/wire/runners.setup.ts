@@ -27,21 +27,21 @@ interface Runner {
 }
 
 export function expectOwnFiles({ build = [], command, files, more, closesByItself }: Runner): void {
-    const folder = withLoggers("runners");
-    for (const each of build) expect(run(each, folder)).toMatchObject({ status: 0 });
-    for (const _ of [1, 2]) {
-      const { output } = run(command, folder, { LOCKSTEP_TRACES: "" });
-      expect(output).toContain("as planned");
-      if (!closesByItself) expect(output).toContain("all closed");
-    }
-    const [two, fails] = files;
-    expect(readFolder(join(folder, "traces"))).toEqual({
-      [`${two}`]: "a",
-      [`${two}-2`]: "bb",
-      [`${two}-3`]: "a",
-      [`${two}-4`]: "bb",
-      [`${fails}`]: "a",
-      [`${fails}-2`]: "a",
-      ...more,
-    });
+  const folder = withLoggers("runners");
+  for (const each of build) expect(run(each, folder)).toMatchObject({ status: 0 });
+  for (const _ of [1, 2]) {
+    const { output } = run(command, folder, { LOCKSTEP_TRACES: "" });
+    expect(output).toContain("as planned");
+    if (!closesByItself) expect(output).toContain("all closed");
+  }
+  const [two, fails] = files;
+  expect(readFolder(join(folder, "traces"))).toEqual({
+    [`${two}`]: "a",
+    [`${two}-2`]: "bb",
+    [`${two}-3`]: "a",
+    [`${two}-4`]: "bb",
+    [`${fails}`]: "a",
+    [`${fails}-2`]: "a",
+    ...more,
+  });
 }

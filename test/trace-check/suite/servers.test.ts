@@ -16,7 +16,7 @@ async function findVerdict(text: string) {
 test.each(["::1:8180", "/tmp/raft.sock", "('127.0.0.1', 80)", "fe80::1%eth0", "узел", "_a"])(
   "%s is a name",
   async (name) => {
-    expect(await findVerdict(rename(toText(good().elect(3, "1", 2, [1, 1])), name))).toBe("PASSED");
+    expect(await findVerdict(rename(toText(good().elect(2, "3", 2, [1, 1])), name))).toBe("PASSED");
     expect(await findVerdict(rename(toText(voteTwice()), name))).toBe("FAILED");
   },
 );
@@ -30,7 +30,7 @@ test("a name stays text in each report", async () => {
   const folder = saveFiles({ "a.ndjson": rename(toText(voteTwice()), name) });
   const formats = ["html", "junit", "markdown", "sarif", "json", "itf", "shiviz"];
   const options = formats.flatMap((it) => ["--report", `${it}=${join(folder, it)}`]);
-  const { stdout } = await check([...options, join(folder, "a.ndjson")]);
+  const { stdout } = await check(...options, join(folder, "a.ndjson"));
   const read = (format: string) => readFileSync(join(folder, format), "utf8");
 
   expect(stdout).toContain(`${name} votes for`);
@@ -39,7 +39,9 @@ test("a name stays text in each report", async () => {
     expect(read(format)).toContain("&lt;b id");
   }
   expect(read("markdown").replace(/^(`{3,}).*?^\1/gms, "")).not.toMatch(/(?<!\\)<b id/);
-  for (const format of ["sarif", "json", "itf"])
+  // SARIF has braces for its placeholders.
+  expect(read("sarif")).toContain("$& {{1}}</b>");
+  for (const format of ["json", "itf"])
     expect(JSON.stringify(JSON.parse(read(format)))).toContain(JSON.stringify(name).slice(1, -1));
   expect(read("shiviz")).toMatch(/^<b%20id="x">\$&%20%7B1%7D<\/b> \{/m);
 });

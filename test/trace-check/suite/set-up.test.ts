@@ -13,11 +13,16 @@ function withoutVotes(script: Script, term: number): string {
 }
 const promoted = () => withoutVotes(good(), 1);
 const laterLeader = () =>
-  withoutVotes(good().elect(2, "3", 2, [1, 1]).copy(2, "3", 2, [1, 1], [entry(2)]), 2);
+  withoutVotes(
+    good()
+      .elect(2, "3", 2, [1, 1])
+      .copy(2, "3", 2, [1, 1], [entry(2)]),
+    2,
+  );
 
 async function checkFolder(...traces: readonly (Script | string)[]) {
   const files = Object.fromEntries(traces.map((it, at) => [`${at}.ndjson`, it]));
-  return (await check([saveFiles(files)])).stdout.replace(/\s+/g, " ");
+  return (await check(saveFiles(files))).stdout.replace(/\s+/g, " ");
 }
 
 test("a folder's report names endSetUp if most traces stop at their first leader", async () => {

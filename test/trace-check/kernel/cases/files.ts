@@ -68,7 +68,7 @@ export const FILES: readonly Case[] = [
 
   ["a server that is listed twice", "a server is listed twice", (ok) => idle(ok ? {} : { servers: ["n1", "n2", "n2", "n3"] })],
   ["a further server that the header has", "the server n2 is listed twice", (ok) => idle().with({ otherServers: ok ? [] : ["n2"] })],
-  ["a name with a space", "is not the name of a server", (ok) => wire().asks().line({ server: ok ? "n3" : "n 3" })],
+  ["a name without a letter or digit", "is not the name of a server", (ok) => wire().asks().line({ server: ok ? "n3" : "*" })],
   ["an object for an id", "an object is not an id", (ok) => idle().call(2, { asked: [{ id: ok ? 1 : {}, read: true }] })],
   ["no voters", "the list is empty", (ok) => idle({ voters: ok ? ["n1"] : [] })],
   ["a commit quorum above the voters", "there are only 3 voters", (ok) => idle({ commitQuorum: ok ? 3 : 4 })],
