@@ -424,6 +424,7 @@ class TraceFile {
   restarted = new Set();
   /** Whether the lines since the header may still turn out to be a set-up. */
   isInSetUp;
+  /** @type {Options} */
   #header;
   #path;
   /** @type {number | undefined} */
@@ -439,7 +440,7 @@ class TraceFile {
     /** @type {Options} */ options,
   ) {
     const { servers, execution, ...more } = options;
-    this.#header = /** @type {Options} */ ({ format, version: 1, servers, execution, ...more });
+    this.#header = { format, version: 1, servers, execution, ...more };
     const lines = wholeLines(path);
     const start = execution === undefined ? -1 : lines.indexOf(`${jsonOf(this.#header)}\n`);
     this.#descriptor = openSync(path, "a");
@@ -462,7 +463,8 @@ class TraceFile {
   }
 
   cut(/** @type {number} */ size) {
-    this.#use(() => truncateSync(this.#path, size));
+    // The size is asked for, because that throws for a closed trace.
+    if (size < this.size) truncateSync(this.#path, size);
   }
 
   endSetUp(/** @type {Iterable<unknown> | undefined} */ voters) {
@@ -507,8 +509,7 @@ class TraceFile {
     this.#end = this.size;
   }
 
-  /** @template Result */
-  #use(/** @type {(descriptor: number) => Result} */ action) {
+  #use(/** @type {(descriptor: number) => number} */ action) {
     if (this.#descriptor !== undefined) return action(this.#descriptor);
     if (this.#isClosed)
       throw new Error("The trace is closed. Stop the servers before you close it.");
@@ -523,11 +524,7 @@ class TraceFile {
 
 /** @typedef {{ file: string, name: string, atEnd: (action: () => void) => void }} Test */
 
-/**
- * The test of a context, or else the one that Vitest runs. Outside a test, the file gives the name.
- *
- * @returns {Test}
- */
+/** The test of a context, or else the one that Vitest runs. Outside a test, the file gives the name. */
 function findTest(/** @type {any} */ context) {
   const vitest = Reflect.get(globalThis, "__vitest_worker__");
   const file = context?.filePath ?? vitest?.filepath ?? process.argv[1] ?? "test";
@@ -552,7 +549,8 @@ function findTest(/** @type {any} */ context) {
 const lastNumbers = new Map();
 
 /** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
-function createFile(/** @type {Test} */ { file, name }) {
+function createFile(/** @type {Test} */ test) {
+  const { file, name } = test;
   const folder = resolve(
     process.env.LOCKSTEP_TRACES || "traces",
     toFileName(basename(file).replace(/(\.(test|spec))?\.\w+$/, "")),
@@ -566,7 +564,7 @@ function createFile(/** @type {Test} */ { file, name }) {
       lastNumbers.set(stem, number);
       return path;
     } catch (error) {
-      if (Reflect.get(/** @type {Error} */ (error), "code") !== "EEXIST") throw error;
+      if (!existsSync(path)) throw error;
     }
   }
 }

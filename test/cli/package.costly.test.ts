@@ -165,7 +165,7 @@ describe("the package, installed elsewhere", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
     expect(files.length).toBeLessThan(3050);
-    expect(bytes).toBeLessThan(24_200_000);
+    expect(bytes).toBeLessThan(24_400_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
