@@ -3,6 +3,7 @@ import { execSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
 import { checkTraces } from "../../../trace-check/index.ts";
 import { good, saveFiles, toText, voteTwice } from "./traces.ts";
 
@@ -19,6 +20,7 @@ test.for([
   ["raft-1.log.gz", gzipSync(WHOLE)],
   ["TestCluster.test_vote", WHOLE],
   ["trace.json", WHOLE],
+  ["TestCluster.test_pre_vote_off", WHOLE],
   ["A.NDJSON", WHOLE],
   ["a.ndjson.zst", Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0xff)],
   ["a.ndjson.gz", Uint8Array.of(0x1f, 0x8b, 0xff, 0xff, 0xff)],
@@ -47,6 +49,53 @@ test("other logs, copies and source code do not change the verdict", async () =>
     "logger.py": `HEADER = ${WHOLE}`,
   });
   expect(await checkTraces(folder)).toMatchObject({ certified: true, traces: 1 });
+});
+
+const LINE = NEWER.split("\n", 1).join();
+const XZ = Uint8Array.of(0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00);
+
+test.for([
+  ["server.log", '{"time":1,"msg":"elected","server":"n1","state":{"term":1,"role":"leader"}}\n'],
+  ["server.log", '{"time":1,"server":"n1","applied":{"index":1}}\n'],
+  ["status.json", '{"server":"n1","state":{"term":1,"leader":"n2"}}'],
+  ["raft.log", Buffer.from("started caf\xe9\n", "latin1")],
+  ["raft.log", `${"x".repeat(MAX_LINE_BYTES + 300_000)}\n`],
+  ["raft.tar.gz", gzipSync(Uint8Array.of(0xc3, 0x28, 0x0a))],
+  [
+    "lockstep.log",
+    `NO VERDICT\n  to do  Begin the file with ${WHOLE.split("\n", 1)}.\n  then run\n`,
+  ],
+  ["test.log", `    raft_test.go:12: wrote ${LINE}\n`],
+  ["other-cluster.log", NEWER.replaceAll(/"n(\d)"/g, '"node$1"')],
+  ["build.log.xz", XZ],
+  ["raft.log.xz", XZ],
+  ["faulty.ndjson.disabled", WHOLE],
+  ["faulty.ndjson.old", WHOLE],
+  ["faulty.skip", WHOLE],
+] as const)("%s beside a whole trace is not read (%#)", async ([name, content]) => {
+  const report = await checkTraces(saveFiles({ "raft.ndjson": OLDER, [name]: content }));
+  expect(report).toMatchObject({ certified: true, traces: 1, malformed: [] });
+  expect(report.notes.join().includes(name)).toBe(!name.endsWith(".json"));
+});
+
+test.for([
+  ["a packed part", { "raft.log": OLDER, "raft.log-20270101.xz": XZ }],
+  ["a part behind one that is named as old", { "raft.log.old": OLDER, "raft.log": NEWER }],
+  ["a part that is named as old", { "raft.log": OLDER, "raft.log.old": NEWER }],
+  ["a part in another folder", { "old/raft.log.1": OLDER, "rest.log": NEWER }],
+  ["a part in UTF-16", { "a.ndjson": OLDER, "b.log": Buffer.from(`\ufeff${NEWER}`, "utf16le") }],
+  ["a part behind bytes", { "a.ndjson": OLDER, "b.log": Buffer.from(`\xe9\n${NEWER}`, "latin1") }],
+  ["a part with a new kind of line", { "a.log.1": OLDER, "a.log": '{"who":"n1","ran":"x"}\n' }],
+] as const)("%s gets a question", async ([, files]) => {
+  expect((await checkTraces(saveFiles(files))).malformed).not.toEqual([]);
+});
+
+test.for(["wire", "handlers"])("a %s header with too many servers is refused", async (kind) => {
+  const servers = Array.from({ length: 100_000 }, (_, number) => `s${number}`);
+  const lines = [{ format: `lockstep-raft-${kind}`, version: 1, servers }, { server: "s1" }];
+  expect((await checkTraces(saveFiles({ "a.ndjson": toText({ lines }) }))).malformed).toMatchObject(
+    [{ line: 1, problem: "there are more than 1000 servers" }],
+  );
 });
 
 const wrap = (write: (line: string) => unknown) =>

@@ -1,7 +1,7 @@
 /** The traces of a small test suite. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 
@@ -32,7 +32,9 @@ export const toText = ({ lines }: { lines: readonly unknown[] }) =>
 export function saveFiles(files: Record<string, Script | string | Uint8Array>): string {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-suite-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  for (const [name, content] of Object.entries(files))
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content instanceof Script ? toText(content) : content);
+  }
   return folder;
 }

@@ -5,8 +5,9 @@ import { join, relative, resolve } from "node:path";
 import { counted } from "../../../src/support/counted.ts";
 import { statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
-import { isWorthNoting, mayHavePart } from "./parts.ts";
-import { isTrace, isTraceInFolder } from "./recognize.ts";
+import { isWorthNoting } from "./names.ts";
+import { beginsWithHeader, PartFinder } from "./parts.ts";
+import { hasTraceExtension, isTrace, isTraceInFolder } from "./recognize.ts";
 import type { Source } from "./source.ts";
 import type { MalformedTrace } from "./traces.ts";
 import { WHOLE_FILE } from "./traces.ts";
@@ -41,15 +42,6 @@ export async function listTraces(paths: readonly (string | Source)[]) {
   return { sources: [...sources.values()], malformed: lister.malformed, notes: lister.notes };
 }
 
-/**
- * The files below a folder. `skipped` are those whose names look like traces, and that are not
- * read.
- */
-interface FilesFound {
-  readonly traces: string[];
-  readonly skipped: string[];
-}
-
 /** Finds trace files, and collects what it has to report about the paths. */
 class FileLister {
   readonly malformed: MalformedTrace[] = [];
@@ -61,42 +53,23 @@ class FileLister {
     const stats = this.#tryReading(path, () => statSync(path));
     if (stats === undefined) return [];
     if (!stats.isDirectory()) return [path];
-    const found: FilesFound = { traces: [], skipped: [] };
-    await this.#walk(path, found);
-    if (found.traces.length === 0 && this.malformed.length === faults)
+    const { traces, skipped } = await sortOut([...this.#walk(path)]);
+    if (traces.length === 0 && this.malformed.length === faults)
       this.#report(path, "no trace (*.ndjson) is below this folder. Name one that has some.");
-    if (found.skipped.length > 0) this.notes.push(skippedNote(path, found.skipped));
-    return found.traces;
+    if (skipped.length > 0) this.notes.push(skippedNote(path, skipped));
+    return traces;
   }
 
-  /**
-   * Adds the files below a folder, by name. Links to folders are not followed: they may form a
-   * cycle.
-   */
-  async #walk(folder: string, found: FilesFound): Promise<void> {
+  /** The files below a folder, by name. Links to folders are not followed: they may form a cycle. */
+  *#walk(folder: string): Generator<string> {
     const entries =
       this.#tryReading(folder, () => readdirSync(folder, { withFileTypes: true })) ?? [];
-    const traces = new Set<string>();
-    for (const entry of entries) {
-      const file = join(folder, entry.name);
-      if (!entry.isDirectory() && (await isTraceFile(file))) traces.add(file);
-    }
-    // A later part may be known only by a part that has an unusual name itself.
-    const others = entries
-      .map(({ name }) => join(folder, name))
-      .filter((file) => !traces.has(file));
-    const headed = [...traces];
-    for (const file of others)
-      if (isWorthNoting(file) && statsOf(file)?.isFile() && (await isTrace({ file })))
-        headed.push(file);
-
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = join(folder, entry.name);
-      if (entry.isDirectory()) await this.#walk(file, found);
+      if (entry.isDirectory()) yield* this.#walk(file);
       else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
         this.notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
-      else if (traces.has(file) || (await mayHavePart(file, headed))) found.traces.push(file);
-      else if (isWorthNoting(file)) found.skipped.push(file);
+      else yield file;
     }
   }
 
@@ -115,6 +88,34 @@ class FileLister {
   #report(file: string, problem: string): void {
     this.malformed.push({ file, line: WHOLE_FILE, field: "", message: `${file}: ${problem}` });
   }
+}
+
+/** The files to check, and those that a note names. */
+async function sortOut(files: readonly string[]) {
+  const certain = new Set<string>();
+  // A later part may be known only by a part that has an unusual name itself.
+  const headed: string[] = [];
+  for (const file of files) {
+    if (await isTraceFile(file)) certain.add(file);
+    if (certain.has(file) || (await hasUnusualHeader(file))) headed.push(file);
+  }
+
+  const parts = new PartFinder(headed);
+  const traces: string[] = [];
+  const skipped: string[] = [];
+  for (const file of files) {
+    if (certain.has(file) || (await parts.mayHavePart(file))) traces.push(file);
+    else if (isWorthNoting(file)) skipped.push(file);
+  }
+  return { traces, skipped };
+}
+
+/** Whether a file begins with a header, although its name does not make it a trace. */
+async function hasUnusualHeader(file: string): Promise<boolean> {
+  // `isTraceFile` has read those, except for a compressed one beside its original.
+  if (hasTraceExtension(file) && !file.endsWith(".gz")) return false;
+  if (!statsOf(file)?.isFile()) return false;
+  return isWorthNoting(file) ? await isTrace({ file }) : await beginsWithHeader(file);
 }
 
 function skippedNote(folder: string, files: readonly string[]): string {

@@ -5,7 +5,7 @@ import type { Source } from "./source.ts";
 import { NeedsUnpacking } from "./traces.ts";
 
 /** The format's name in a header, also inside a quoted string. */
-export const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
+const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
 
 /** It keeps the header and the lines of a trace, in any format. */
 export const TRACE_FILTER = `grep -hiE 'lockstep-raft-|"(sent|received|applied|restarted|state|action|asked|answered)" *:'`;
@@ -20,13 +20,8 @@ export function parseRecord(text: string): Readonly<Record<string, unknown>> | n
   }
 }
 
-/** Whether a record, or one of its values, is a line of a trace. `"state":"leader"` is not enough. */
-export function hasTraceLine(record: Readonly<Record<string, unknown>>): boolean {
-  const inner = Object.values(record).map((it) => (typeof it === "string" ? parseRecord(it) : it));
-  return [record, ...inner].some(isTraceLine);
-}
-
-function isTraceLine(value: unknown): boolean {
+/** Whether it is a line in the format's own names. `"state":"leader"` is not enough. */
+export function isTraceLine(value: unknown): boolean {
   if (!isObject(value)) return false;
   const fields = Object.fromEntries(
     Object.entries(value).map(([key, it]) => [key.toLowerCase(), it]),

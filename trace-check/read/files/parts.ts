@@ -1,54 +1,112 @@
 /**
  * Looks into a file before a check of its folder leaves it out. It may have a part of a trace, and
- * that part may have the fault.
+ * that part may have the fault. But most such files are a program's own logs, so a question needs
+ * evidence.
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { bytesOf } from "./bytes.ts";
-import { linesOf } from "./lines.ts";
-import { HEADER_TEXT, hasTraceLine, parseRecord } from "./logs.ts";
+import { isTraceLine, parseRecord } from "./logs.ts";
+import {
+  isEditorsFile,
+  isLogName,
+  isPutAside,
+  mayHavePrefix,
+  nameFamily,
+  nameUnpacked,
+} from "./names.ts";
+import { type LoggedRecord, listRecords, readAnyLines } from "./records.ts";
+import { Shape } from "./shape.ts";
 
-/** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
-const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
-const PACKED_NAME = /\.(gz|zstd?|xz|bz2|lz4|zip)$/i;
-/** An editor or `patch` has left such a copy. It is no part of this run. */
-const BACKUP_NAME = /(\.(bak|orig)|~)$/i;
-/** Other names that people give to a trace. In any further file, a prefix may be source code. */
-const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
+/** So many lines at the beginning of a trace show its shape. */
+const SAMPLED_LINES = 200;
 
-/** Whether a note names the file if it is left out. */
-export function isWorthNoting(file: string): boolean {
-  return LOG_NAME.test(file) || PACKED_NAME.test(file);
+/** Decides for the other files below one folder. It reads each trace at most once. */
+export class PartFinder {
+  readonly #traces: ReadonlySet<string>;
+  readonly #families: ReadonlySet<string>;
+  #shape: Promise<Shape> | undefined;
+
+  /** @param traces the files that begin with a header */
+  constructor(traces: readonly string[]) {
+    this.#traces = new Set(traces);
+    this.#families = new Set(traces.map(nameFamily));
+  }
+
+  /** Whether the file has a trace, or may continue one. */
+  async mayHavePart(file: string): Promise<boolean> {
+    if (isEditorsFile(file) || !statsOf(file)?.isFile()) return false;
+    try {
+      if (await this.#isPackedCopy(file)) return false;
+      return this.#traces.has(file) ? !isPutAside(file) : await this.#hasLineOfTrace(file);
+    } catch (error) {
+      if (!(error instanceof TraceFormatError)) throw error;
+      return this.#isNamedLikePart(file);
+    }
+  }
+
+  /** That is all the evidence for what cannot be read. */
+  #isNamedLikePart(file: string): boolean {
+    if (!isLogName(file)) return false;
+    const isNamedLikeTrace = /\.ndjson/i.test(basename(file)) || this.#traces.size === 0;
+    return isNamedLikeTrace || this.#families.has(nameFamily(file));
+  }
+
+  async #isPackedCopy(file: string): Promise<boolean> {
+    const original = nameUnpacked(file);
+    if (original === file || !this.#traces.has(original)) return false;
+    return (await digest(file)) === (await digest(original));
+  }
+
+  async #hasLineOfTrace(file: string): Promise<boolean> {
+    const isRotated = isLogName(file) && this.#families.has(nameFamily(file));
+    const allowsPrefix = mayHavePrefix(file);
+    // A report may quote a header. In a trace, lines of its servers follow.
+    let quoted: Shape | undefined;
+
+    for await (const lines of readAnyLines(file)) {
+      for (const text of lines) {
+        if (text === null && this.#isNamedLikePart(file)) return true;
+        if (!text?.trim()) continue;
+        const records = allowsPrefix || text.startsWith("{") ? listRecords(text) : [];
+        const header = records.find(isHeader);
+        if (header !== undefined) {
+          quoted ??= new Shape();
+          quoted.addHeader(header);
+          continue;
+        }
+
+        if (records.some(({ fields }) => quoted?.namesServer(fields))) return true;
+        if (records.length > 0 && (await this.#continuesTrace(records, { isRotated }))) return true;
+        // Of a file that is no log, only the first line is read.
+        if (quoted === undefined && !isLogName(file)) return false;
+      }
+    }
+    return false;
+  }
+
+  async #continuesTrace(records: readonly LoggedRecord[], { isRotated = false }): Promise<boolean> {
+    this.#shape ??= sampleShape(this.#traces);
+    const shape = await this.#shape;
+    if (records.some((record) => shape.fits(record))) return true;
+    if (!shape.hasLines && records.some(({ fields }) => isTraceLine(fields))) return true;
+    // A short last part may have only kinds of lines that the sample lacks.
+    return isRotated && records.some(({ fields }) => shape.namesServer(fields));
+  }
 }
 
-/** @param traces the files beside it that begin with a header */
-export async function mayHavePart(file: string, traces: readonly string[]): Promise<boolean> {
-  const isLog = LOG_NAME.test(file);
-  if (!statsOf(file)?.isFile()) return false;
-  // An editor's own files, such as .raft.ndjson.swp.
-  if (basename(file).startsWith(".") || BACKUP_NAME.test(file)) return false;
+/** Whether the first line of a file that is no log is a header. */
+export async function beginsWithHeader(file: string): Promise<boolean> {
+  const [text] = await readFirstLines(file, 1);
+  if (text === undefined || !(text.startsWith("{") || mayHavePrefix(file))) return false;
+  const [record] = listRecords(text);
+  return record !== undefined && isHeader(record);
+}
 
-  try {
-    const original = file.replace(PACKED_NAME, "");
-    if (
-      original !== file &&
-      traces.includes(original) &&
-      (await digest(file)) === (await digest(original))
-    )
-      return false;
-    return isLog ? await hasLinesOfTrace(file, traces) : await beginsLikeTrace(file);
-  } catch (error) {
-    if (!(error instanceof TraceFormatError)) throw error;
-    // Nothing shows that it has no trace. A program's other log may have any bytes in a line.
-    return (
-      isLog &&
-      (error.line === 0 ||
-        /\.ndjson/i.test(basename(file)) ||
-        listRelatives(file, traces).length > 0)
-    );
-  }
+function isHeader({ fields }: LoggedRecord): boolean {
+  return typeof fields.format === "string" && fields.format.startsWith("lockstep-raft-");
 }
 
 async function digest(file: string): Promise<string> {
@@ -57,49 +115,30 @@ async function digest(file: string): Promise<string> {
   return hash.digest("hex");
 }
 
-async function beginsLikeTrace(file: string): Promise<boolean> {
-  for await (const [first] of linesOf({ file })) {
-    if (!first?.text.startsWith("{") && !TEXT_NAME.test(basename(file))) return false;
-    const record = first && parseRecord(first.text);
-    return !!record && (HEADER_TEXT.test(first.text) || hasTraceLine(record));
-  }
-  return false;
-}
-
-async function hasLinesOfTrace(file: string, traces: readonly string[]): Promise<boolean> {
-  const shapes = await sampleShapes(listRelatives(file, traces));
-  for await (const lines of linesOf({ file })) {
-    for (const { text } of lines) {
-      if (HEADER_TEXT.test(text)) return true;
-      const record = shapes.size > 0 || /(server|nid)\\*"/i.test(text) ? parseRecord(text) : null;
-      if (record && (hasTraceLine(record) || shapes.has(toShape(record)))) return true;
-    }
-  }
-  return false;
-}
-
-const MAX_RELATIVES = 3;
-
-/** The traces whose names differ only in a number, a time or the ending. */
-function listRelatives(file: string, traces: readonly string[]): readonly string[] {
-  const toStem = (path: string) => basename(path).replace(/([-_]?\d|\.).*/, "");
-  const stem = toStem(file);
-  return traces.filter((trace) => toStem(trace) === stem).slice(0, MAX_RELATIVES);
-}
-
-/** A trace may have its program's own names. Its later parts then have the keys of its first lines. */
-async function sampleShapes(traces: readonly string[]): Promise<ReadonlySet<string>> {
-  const shapes = new Set<string>();
+async function sampleShape(traces: Iterable<string>): Promise<Shape> {
+  const shape = new Shape();
   for (const file of traces) {
-    for await (const lines of linesOf({ file })) {
-      for (const record of lines.map(({ text }) => parseRecord(text)))
-        if (record !== null) shapes.add(toShape(record));
-      break;
+    for (const text of await readFirstLines(file, SAMPLED_LINES)) {
+      const fields = parseRecord(text);
+      if (fields === null) continue;
+      const record = { fields, hasPrefix: !text.startsWith("{") };
+      if (isHeader(record)) shape.addHeader(record);
+      else shape.addLine(record);
     }
   }
-  return shapes;
+  return shape;
 }
 
-function toShape(record: object): string {
-  return Object.keys(record).sort().join();
+async function readFirstLines(file: string, count: number): Promise<readonly string[]> {
+  const found: string[] = [];
+  try {
+    for await (const lines of readAnyLines(file)) {
+      for (const text of lines) if (text !== "") found.push(text ?? "");
+      if (found.length >= count) break;
+    }
+  } catch (error) {
+    // The check of that trace reports it.
+    if (!(error instanceof TraceFormatError)) throw error;
+  }
+  return found.slice(0, count);
 }

@@ -1,0 +1,51 @@
+/** What the name of a file in a folder of traces says about it. */
+import { basename } from "node:path";
+
+/** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
+const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
+const PACKED_NAME = /\.(gz|zstd?|xz|bz2|lz4|zip)$/i;
+/** An editor or `patch` has left such a copy. It is no part of this run. */
+const BACKUP_NAME = /(\.(bak|orig)|~)$/i;
+/** How people take a whole trace out of a check. */
+const PUT_ASIDE_NAME =
+  /\.((ndjson|jsonl|log)[_-])?(disabled?|skip(ped)?|ignored?|off|old|backup|saved?|broken|unused|xfail)$/i;
+/** Other names that people give to a trace. In any further file, a prefix may be source code. */
+const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
+
+/** Whether the whole file is searched for lines of a trace. */
+export function isLogName(file: string): boolean {
+  return LOG_NAME.test(file);
+}
+
+/** The name before the file was packed. */
+export function nameUnpacked(file: string): string {
+  return file.replace(PACKED_NAME, "");
+}
+
+/** Whether a note names the file if it is left out. */
+export function isWorthNoting(file: string): boolean {
+  return LOG_NAME.test(file) || PACKED_NAME.test(file) || isPutAside(file);
+}
+
+/** Whether the name says that the user has taken this file out of the check. */
+export function isPutAside(file: string): boolean {
+  return PUT_ASIDE_NAME.test(file);
+}
+
+/** Whether an editor may have written the file, such as .raft.ndjson.swp. */
+export function isEditorsFile(file: string): boolean {
+  return basename(file).startsWith(".") || BACKUP_NAME.test(file);
+}
+
+/** Whether a file with this name can be a trace that has text before its lines. */
+export function mayHavePrefix(file: string): boolean {
+  return LOG_NAME.test(file) || TEXT_NAME.test(basename(file));
+}
+
+/** The name without what a rotation adds: raft-2027-01-02T10.log.1.gz is of the family raft.log. */
+export function nameFamily(file: string): string {
+  return basename(file)
+    .replace(PACKED_NAME, "")
+    .replace(/(\.(?:ndjson|jsonl|log))[._-].*/i, "$1")
+    .replace(/[-_.]?\d([\d_.:TZ-]*\d)?Z?/g, "");
+}

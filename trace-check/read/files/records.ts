@@ -1,0 +1,67 @@
+/** Reads the JSON objects of a file that may be anything: a trace, a program's log, or an archive. */
+import { encodingOf } from "../../../src/support/typed-text.ts";
+import { isObject } from "../../../src/support/unknown.ts";
+import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
+import { bytesOf } from "./bytes.ts";
+import { parseRecord } from "./logs.ts";
+import { requireUnpacked } from "./source.ts";
+
+/** A JSON object that ends a line, or a field of a line. */
+export interface LoggedRecord {
+  readonly fields: Readonly<Record<string, unknown>>;
+  /** Whether text comes before it, such as a logger's time or the words of a test. */
+  readonly hasPrefix: boolean;
+}
+
+/** Loggers put a message at most this deep into their own record. */
+const MAX_WRAPPING = 3;
+
+/** A value of logfmt that has JSON in it. */
+const QUOTED_JSON = /(?<==)"[^"{]*\{(?:\\.|[^"\\])*"/;
+
+/**
+ * The lines of a file, in batches. Unlike the reader of a trace, it goes past any bytes. A line
+ * that is too long for a trace is null.
+ *
+ * @throws TraceFormatError if the file cannot be opened or unpacked
+ */
+export async function* readAnyLines(file: string): AsyncGenerator<readonly (string | null)[]> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let rest: string | null = "";
+  for await (const bytes of bytesOf({ file })) {
+    if (decoder === undefined) requireUnpacked(file, bytes);
+    decoder ??= new TextDecoder(encodingOf(bytes));
+    const text = decoder.decode(bytes, { stream: true }).replaceAll("\0", "");
+    const [first = "", ...others] = text.split(/[\r\n]/);
+    const joined: string | null = rest === null ? null : rest + first;
+    const lines: (string | null)[] = [joined, ...others];
+    const last: string | null = lines.pop() ?? null;
+    rest = last !== null && last.length > MAX_LINE_BYTES ? null : last;
+    yield lines;
+  }
+  yield [rest];
+}
+
+/** The record of a line, and those in its fields, as Docker, journald and logfmt write them. */
+export function listRecords(text: string): readonly LoggedRecord[] {
+  if (!text.includes("{")) return [];
+  const records: LoggedRecord[] = [];
+  const add = (value: unknown, depth: number): void => {
+    const fields = typeof value === "string" ? parseRecord(value) : value;
+    if (!isObject(fields)) return;
+    records.push({ fields, hasPrefix: typeof value === "string" && !value.startsWith("{") });
+    if (depth < MAX_WRAPPING) for (const inner of Object.values(fields)) add(inner, depth + 1);
+  };
+
+  add(text, 0);
+  if (records.length === 0) add(unquote(text), 1);
+  return records;
+}
+
+function unquote(text: string): unknown {
+  try {
+    return JSON.parse(QUOTED_JSON.exec(text)?.[0] ?? "null");
+  } catch {
+    return null;
+  }
+}
