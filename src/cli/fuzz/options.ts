@@ -6,9 +6,9 @@ import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS } from "../../fuzz/maelstrom/network.ts";
 import { MAX_SERVERS } from "../../fuzz/moves/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
+import { ALLOWABLE_DEMANDS } from "../../fuzz/targets/adapter/allowing.ts";
 import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/campaign.ts";
 import { HARM_MOVES } from "../../fuzz/targets/adapter/harm.ts";
-import { PROGRESS_PROPERTIES } from "../../fuzz/targets/adapter/progress.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";
@@ -96,7 +96,7 @@ export const FUZZ_OPTIONS = {
 
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
-  const rules = { forget: RULE_NAMES, allow: [...allowableNames(), ...PROGRESS_PROPERTIES] };
+  const rules = { forget: RULE_NAMES, allow: [...allowableNames(), ...ALLOWABLE_DEMANDS] };
   const scenarios = [...SCENARIO_NAMES, "none"];
   return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS, scenarios } };
 }
@@ -180,7 +180,7 @@ export function parseOptions(args: readonly string[]) {
       (values.replay === undefined ? HARM_MOVES : 0),
     keepsGoing: values["keep-going"],
     isStrict: values.strict,
-    allow: allowOption(values.allow, values.exec === undefined ? [] : PROGRESS_PROPERTIES),
+    allow: allowOption(values.allow, values.exec === undefined ? [] : ALLOWABLE_DEMANDS),
     requiresCertificate: values["require-certificate"],
     opens: values.open,
     ...reportOptions(values, EXEC_FORMATS),

@@ -8,6 +8,7 @@ import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { RefusedError } from "../engine/errors.ts";
 import { ACCEPTED_FILE, COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
+import { findNamesakes } from "./namesakes.ts";
 import { digestWithout, type Unit } from "./outline.ts";
 import { hasParameters, type Modules, Uses } from "./uses.ts";
 
@@ -70,6 +71,7 @@ class Comparison {
   readonly #check: Check;
   readonly #uses: Uses;
   readonly #files: ReturnType<typeof readHome>;
+  readonly #namesakes: ReadonlySet<string>;
   /** What the configuration puts in the place of a definition. */
   readonly #replaced = new Map<Unit, readonly Unit[]>();
   readonly evaluated: ReadonlySet<Unit>;
@@ -82,6 +84,7 @@ class Comparison {
     this.#check = check;
     this.#uses = uses;
     this.#files = readHome(modules);
+    this.#namesakes = findNamesakes(modules, this.#files.home);
     for (const unit of uses.find(root, [...(constants?.keys() ?? [])]))
       this.#replaced.set(unit, []);
     const values: Unit[] = [];
@@ -355,7 +358,8 @@ class Comparison {
   }
 
   #findCopy({ module, name }: Unit): Copy | undefined {
-    return this.#files.copies[`${module}.${name}`];
+    const copy = this.#files.copies[`${module}.${name}`];
+    return this.#namesakes.has(module) ? undefined : copy;
   }
 
   #readField(copy: Unit, field: keyof Copy): Unit[] {

@@ -1,5 +1,7 @@
 /** Finds and reads the modules that a root module needs, without Java. */
 import { readFileSync } from "node:fs";
+import { encodingOf } from "../../support/typed-text.ts";
+import { RefusedError } from "../engine/errors.ts";
 import { findFile } from "./spec-folders.ts";
 
 /** A module as it was read. */
@@ -36,12 +38,23 @@ export function readModules(root: string, folders: readonly string[]): Map<strin
     const file = findFile(`${module}.tla`, folders);
     if (file === undefined || modules.has(module)) return;
     const bytes = readFileSync(file);
+    requireUtf8(file, bytes);
     const text = bytes.toString("utf8").replace(/\r\n?/g, "\n");
     modules.set(module, { file, bytes, text });
     for (const name of listImports(text)) visit(name);
   };
   visit(root);
   return modules;
+}
+
+/**
+ * TLC and TLAPS read no UTF-16. PowerShell's `>` writes it.
+ *
+ * @throws RefusedError
+ */
+export function requireUtf8(file: string, bytes: Uint8Array): void {
+  if (encodingOf(bytes) !== "utf-8" || bytes.subarray(0, 2).includes(0))
+    throw new RefusedError(`${file} is in UTF-16. Save it as UTF-8.`);
 }
 
 /** The modules that a module's text extends or instantiates. */

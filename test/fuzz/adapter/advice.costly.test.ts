@@ -156,6 +156,5 @@ test("followers that never catch up get no pass by allowing that", async () => {
 test("harm cannot be allowed, and a misspelled demand is corrected", async () => {
   const allowing = (name: string) => fuzzRaft(designsRaft([]), { allow: [name] });
   await expect(allowing("OneLeaderPerTerm")).rejects.toThrow("cannot be allowed");
-  await expect(allowing("MembersMatchLog")).rejects.toThrow("out of the state");
   await expect(allowing("LastEntryCommit")).rejects.toThrow("LastEntryCommits");
 });

@@ -65,18 +65,32 @@ test.each([
   expect(compare(fields, wrong)).toBe("MembersMatchLog");
 });
 
-test("a run compares an adapter's members, and notes those that it cannot read", async () => {
-  const run = (configuration: unknown) => {
-    const raft = smallRaft([], false);
-    const showing: Raft = (call) => {
-      const answer = raft(call);
-      return answer.state ? { ...answer, state: { ...answer.state, configuration } } : answer;
-    };
-    return play(showing, ["timeout s1"], false, { firstVoters: 2 });
+function runShowing(show: (server: string) => unknown) {
+  const raft = smallRaft([], false);
+  const showing: Raft = (call) => {
+    const answer = raft(call);
+    const configuration = show(call.server);
+    return answer.state ? { ...answer, state: { ...answer.state, configuration } } : answer;
   };
+  return play(showing, ["timeout s1", "timeout s2"], false, { firstVoters: 2 });
+}
+
+test("voters that are only the peers get a note, unless another state has listed its server", async () => {
+  const listPeers = (server: string) => ({ voters: FIRST.voters.filter((id) => id !== server) });
+  expect((await runShowing(listPeers)).notes.join()).toContain("The voters of s1 leave out s1");
+  await expect(runShowing((id) => (id === "s1" ? FIRST : listPeers(id)))).rejects.toThrow(
+    "s2 uses the voters {s1}",
+  );
+});
+
+test("a run compares an adapter's members, and notes those that it cannot read", async () => {
+  const run = (configuration: unknown) => runShowing(() => configuration);
 
   expect((await run({ voters: ["s2", "s1"] })).notes).toEqual([]);
   expect((await run({ voters: [1, 2] })).notes.join()).toContain("was not compared");
+  expect((await run({ voters: ["s1"], votersOutgoing: ["s2"] })).notes.join()).toContain(
+    "was not compared",
+  );
   await expect(run({ voters: ["s1"] })).rejects.toThrow(
     "s1 uses the voters {s1}, but its log gives the voters {s1, s2}",
   );

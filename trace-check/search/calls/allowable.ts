@@ -60,11 +60,6 @@ export function faultInAllowed(
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
     return [problem, "Correct the program or its logging"];
   }
-  if (rule === "MembersMatchLog")
-    return [
-      `${rule} cannot be allowed`,
-      'To do without that check, leave "configuration" and "snapshotConfiguration" out of the state',
-    ];
   const orDemand = more.length > 0 ? ", or of a demand of progress" : "";
   const remedy = `${rule}`.includes("@")
     ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`

@@ -6,11 +6,15 @@ import type { Counterexample } from "./counterexample.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
 import { findRoot } from "./root-stalls.ts";
+import { MEMBERS_MATCH_LOG } from "./shown-members.ts";
 import type { Subject } from "./subject.ts";
 
-/** The demands of progress among the allowed names. */
+/** What `--allow` takes in a search, besides the rules and the safe designs. */
+export const ALLOWABLE_DEMANDS: readonly string[] = [...PROGRESS_PROPERTIES, MEMBERS_MATCH_LOG];
+
+/** The demands among the allowed names. */
 export function listAllowedDemands(allow: readonly string[] = []): readonly string[] {
-  return allow.filter((name) => PROGRESS_PROPERTIES.includes(name));
+  return allow.filter((name) => ALLOWABLE_DEMANDS.includes(name));
 }
 
 /**
@@ -55,6 +59,7 @@ function nameRule({
   movesWithoutHarm,
 }: Counterexample): string | undefined {
   if (harm !== null || isHarm(property)) return undefined;
+  if (property === MEMBERS_MATCH_LOG) return property;
   if (firstWrongStep?.safeDesign) return firstWrongStep.safeDesign.name;
   // Without a search, this would invite the reader to allow a rule that hides harm.
   return movesWithoutHarm && isAllowable(property) ? property : undefined;

@@ -10,7 +10,7 @@ import { describeTotal, formatTable, summarize } from "../../engine/table.ts";
 import { MAX_SERVERS } from "../../moves/cluster.ts";
 import { formatCompactly, parseSchedule } from "../../moves/schedule-file.ts";
 import { explain } from "../../moves/shrink/explain.ts";
-import { adviseAllowing } from "./allowing.ts";
+import { ALLOWABLE_DEMANDS, adviseAllowing } from "./allowing.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
@@ -27,7 +27,6 @@ import { adaptFunction } from "./function-adapter.ts";
 import { HARM_MOVES } from "./harm.ts";
 import { groupFailures, SkippingTarget } from "./keep-going.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
-import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "./protocol.ts";
 import { gapLines } from "./reach.ts";
 import { adapterParameters } from "./run.ts";
@@ -249,7 +248,7 @@ function checkOptions(options: FuzzRaftOptions): void {
   checkRange("timeLimit", [timeLimit], 1, 2 ** 31 - 1);
 
   const { allow = [], signal, onFailure, keepGoing, replay } = options;
-  requireAllowable(allow, PROGRESS_PROPERTIES);
+  requireAllowable(allow, ALLOWABLE_DEMANDS);
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
     throw new TypeError("signal: expected an AbortSignal.");
   if (onFailure !== undefined && typeof onFailure !== "function")

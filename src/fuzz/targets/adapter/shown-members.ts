@@ -46,6 +46,8 @@ export class ShownMembers {
   readonly #note: (kind: string, text: string) => void;
   /** The highest index that each server has applied, in any incarnation. */
   readonly #everApplied = new Map<AdapterHost, number>();
+  /** Whether a state's voters include its own server. A Raft may list only the peers. */
+  #listsItself: boolean | "unknown" = "unknown";
 
   /** @param note gets the reason why a field was not compared */
   constructor(
@@ -79,6 +81,7 @@ export class ShownMembers {
         field === "configuration"
           ? this.#members.listUsable(host, shift)
           : this.#members.listBetween(snapshotIndex, everApplied + shift);
+      if (this.#listsOnlyPeers(host, shown, possible)) continue;
       if (possible.some((each) => fits(shown, each))) continue;
       if (field === "configuration" && mayBeUnaware(host, shown, possible)) continue;
 
@@ -95,10 +98,30 @@ export class ShownMembers {
 
     const remedy =
       shown === null
-        ? `It is ${excerpt(writeExactly(value))}. Give the names of servers, as in {"voters":["s1","s2"],"learners":[]}`
+        ? `It is ${excerpt(writeExactly(value))}. Give only lists with the names of servers, as in {"voters":["s1","s2"],"learners":[]}`
         : 'Give "log" in place of "lastLogIndex"';
-    this.#note(field, `A state's "${field}" was not compared with the log. ${remedy}`);
+    this.#noteUnread(field, remedy);
     return null;
+  }
+
+  /** The first voter that shows its members decides this for the run. */
+  #listsOnlyPeers({ id }: AdapterHost, shown: Shown, possible: readonly Configuration[]): boolean {
+    if (this.#listsItself !== "unknown") return !this.#listsItself;
+    if (shown.voterSets.flat().includes(id)) this.#listsItself = true;
+
+    const fitsPeers = ({ voterSets }: Configuration) =>
+      voterSets.flat().includes(id) &&
+      nameSet(shown.voterSets.flat()) === nameSet(voterSets.flat().filter((each) => each !== id));
+    if (shown.voterSets.length === 0 || !possible.some(fitsPeers)) return false;
+
+    this.#listsItself = false;
+    const remedy = `The voters of ${id} leave out ${id}. List each voter, also the server itself`;
+    this.#noteUnread("configuration", remedy);
+    return true;
+  }
+
+  #noteUnread(field: Field, remedy: string): void {
+    this.#note(field, `A state's "${field}" was not compared with the log. ${remedy}`);
   }
 
   #explain(field: Field, host: AdapterHost, shown: Shown, possible: readonly Configuration[]) {
@@ -112,8 +135,10 @@ export class ShownMembers {
 /** Null if the value is not a configuration of these servers. */
 function readShown(value: unknown, servers: readonly string[]): Shown | null {
   if (!isObject(value)) return null;
-  const { voters, newvoters, votersets, learners } = withNormalizedNames(value);
+  const { voters, newvoters, votersets, learners, ...rest } = withNormalizedNames(value);
   if (voters === undefined && votersets === undefined) return null;
+  // Another key may change what these mean, as `votersOutgoing` does in etcd's ConfState.
+  if (Object.keys(rest).length > 0) return null;
 
   const isNames = (list: unknown): list is readonly string[] =>
     Array.isArray(list) && list.every((id) => servers.includes(id));

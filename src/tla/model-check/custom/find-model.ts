@@ -5,6 +5,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { RefusedError } from "../../engine/errors.ts";
+import { requireUtf8 } from "../../setup/read-modules.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { describeMissingModule, ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
@@ -133,7 +134,9 @@ function missingFileError(file: string, named: readonly string[]): NoModelError 
 
 function readConfiguration(file: string): Configuration {
   try {
-    return parseConfiguration(readFileSync(file, "utf8"));
+    const bytes = readFileSync(file);
+    requireUtf8("it", bytes);
+    return parseConfiguration(bytes.toString("utf8"));
   } catch (error) {
     throw error instanceof Error ? new NoModelError(`${file}: ${error.message}`) : error;
   }
