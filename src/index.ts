@@ -6,6 +6,7 @@ export { type RecoverOptions, recoverCluster } from "./server/backup/recover.ts"
 export { type Restored, type RestoreOptions, restoreBackup } from "./server/backup/restore.ts";
 export {
   type AnswerTo,
+  type BytesCursorStateMachine,
   BytesMachine,
   type BytesStateMachine,
   type Data,
@@ -66,6 +67,7 @@ export {
   type AnyStateMachine,
   type AsyncStateMachine,
   type CommandContext,
+  type CursorStateMachine,
   KeyValueMachine,
   type ReplicatedStateMachine,
   type SessionLimits,

@@ -31,6 +31,11 @@ export interface BytesStateMachine {
   readonly isReusable?: boolean;
 }
 
+/** The same, with a snapshot that is read as that of a CursorStateMachine is. */
+export interface BytesCursorStateMachine extends Omit<BytesStateMachine, "snapshot"> {
+  snapshot(): AsyncIterable<Uint8Array> | Promise<AsyncIterable<Uint8Array>>;
+}
+
 /**
  * Runs a state machine of bytes: `startServer({ machine: new BytesMachine(mine), ... })`. Send it
  * commands and queries as `Uint8Array`. The log and the traces have them as base64.
@@ -38,16 +43,16 @@ export interface BytesStateMachine {
  * Send it no strings: they are taken for base64.
  */
 export class BytesMachine implements AsyncStateMachine {
-  readonly #machine: BytesStateMachine;
+  readonly #machine: BytesStateMachine | BytesCursorStateMachine;
   readonly snapshotIsCopy: boolean;
   readonly snapshotWrappers: readonly ("SessionMachine" | "BytesMachine")[] = ["BytesMachine"];
   readonly timestamps: boolean;
 
   /** Throws a SettingError for a state machine that `startServer` would reject. */
-  constructor(machine: BytesStateMachine) {
+  constructor(machine: BytesStateMachine | BytesCursorStateMachine) {
     checkMachine(machine, "in the BytesMachine");
     this.#machine = machine;
-    noteWrapped(this, machine);
+    noteWrapped(this, machine, BYTES);
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
   }

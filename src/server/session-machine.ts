@@ -20,7 +20,12 @@ import {
   FORGOTTEN,
 } from "./state-machine/remembered-answers.ts";
 import { readLimit, type Session, Sessions } from "./state-machine/sessions.ts";
-import type { AnyStateMachine, CommandContext, SessionLimits } from "./state-machine.ts";
+import type {
+  AnyStateMachine,
+  CommandContext,
+  CursorStateMachine,
+  SessionLimits,
+} from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
 
 interface Answered {
@@ -51,7 +56,7 @@ const MARK = MARKS.SessionMachine;
  * `isAwaited` is true on all servers, because each of them remembers the answer.
  */
 export class SessionMachine implements AnyStateMachine {
-  readonly #machine: AnyStateMachine;
+  readonly #machine: AnyStateMachine | CursorStateMachine;
   readonly #sessions: Sessions<Remembered>;
   /** A long answer must not push out a key, or that command could run again. */
   readonly #answered = new AnsweredKeys<Remembered>(() => 0);
@@ -66,13 +71,14 @@ export class SessionMachine implements AnyStateMachine {
   /**
    * @throws SettingError for an invalid option, or a state machine that `startServer` would reject
    */
-  constructor(machine: AnyStateMachine, options: StoreOptions = {}) {
+  constructor(machine: AnyStateMachine | CursorStateMachine, options: StoreOptions = {}) {
     checkSettings(SETTINGS, options);
     checkMachine(machine, "in the SessionMachine");
     this.#machine = machine;
     noteWrapped(
       this,
       machine,
+      TEXTS,
       () => this.#sessions.list().length + this.#answered.list().length > 0,
     );
     const maxSessions = options.maxSessions ?? DEFAULT_MAX_SESSIONS;

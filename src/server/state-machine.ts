@@ -39,7 +39,8 @@ export interface SessionLimits {
  * - `snapshot`: when the log has grown by `limits.snapshotBytes`, and for `takeSnapshot`, a backup,
  *   the repair of a file, or a server that joins a log of a release before 0.8.0.
  * - `snapshot`, to notice a used object: before the log's first command, and for a used one also
- *   at the start and after the replay. It may throw there. `isReusable` turns these calls off.
+ *   at the start and after the replay. It may throw there, or return nothing. A result of a wrong
+ *   type stops the server. `isReusable` turns these calls off.
  * - `query` and `snapshot`, to find a hidden wrapper: see `snapshotWrappers`.
  */
 export interface ReplicatedStateMachine {
@@ -139,8 +140,20 @@ export interface AsyncStateMachine {
   restoreParts?(parts: AsyncIterable<string>): Promise<void>;
 }
 
+/**
+ * An AsyncStateMachine whose `snapshot` is an async generator, or returns a cursor or a stream. The
+ * server reads all pieces into memory before any other call, also with `snapshotIsCopy`. Commands
+ * and reads wait meanwhile; heartbeats do not.
+ */
+export interface CursorStateMachine extends Omit<AsyncStateMachine, "snapshot"> {
+  snapshot(): AsyncIterable<string> | Promise<AsyncIterable<string>>;
+}
+
 /** A state machine, with or without async methods: every ReplicatedStateMachine is one. */
 export type AnyStateMachine = AsyncStateMachine;
+
+/** What a server runs. */
+export type ServedMachine = AnyStateMachine | CursorStateMachine;
 
 const SETTINGS: SettingsOf<StoreOptions> = { maxSessions: POSITIVE_INTEGER };
 

@@ -10,7 +10,7 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
 /** Converts the result of a state machine: at once, or when it is there if it is a thenable. */
 export function mapResult<Value, Mapped>(
   result: Value | PromiseLike<Value>,
-  map: (value: Value) => Mapped,
+  map: (value: Value) => MaybePromise<Mapped>,
 ): MaybePromise<Mapped> {
   if (!isThenable(result)) return map(result);
   return Promise.resolve(result as PromiseLike<Value>).then(map);

@@ -3,7 +3,7 @@ import { readOnce } from "../backup/read-once.ts";
 import type { Abort } from "../client/abort.ts";
 import { dropRest } from "../machine/read-snapshot.ts";
 import type { StubWatch } from "../machine/stub-watch.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
 
@@ -19,7 +19,7 @@ export interface Backup {
 
 interface BackupsOptions {
   readonly core: Server;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly turns: MachineTurns;
   readonly stubs: StubWatch;
 }

@@ -10,7 +10,7 @@ import { dropRest } from "../machine/read-snapshot.ts";
 import { StubWatch } from "../machine/stub-watch.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { isFull } from "../storage/files.ts";
 import {
   SnapshotDamage,
@@ -32,7 +32,7 @@ export interface CompactionOptions {
   readonly storage: Pick<Storage, "compact">;
   readonly snapshots: Snapshots;
   readonly heard: Pick<HeardPeers, "hears">;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly turns: MachineTurns;
   readonly log: Log;
   readonly trace: Pick<TraceLog, "bytesOf" | "sync"> | null;

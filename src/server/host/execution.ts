@@ -14,7 +14,7 @@ import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import { findOpened } from "../meaning/session-limit.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { baseOf, type Snapshots } from "../storage/snapshots.ts";
 import type { Backlog } from "./backlog.ts";
 import type { Compaction } from "./compaction.ts";
@@ -25,7 +25,7 @@ import { timeOf } from "./timestamps.ts";
 
 export interface ExecutionOptions {
   readonly core: Server;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly snapshots: Pick<Snapshots, "textOf">;
   readonly turns: MachineTurns;
   readonly wrappers: OwnWrappers;

@@ -5,7 +5,7 @@ import type { Traceable } from "../members/gate.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { ServerEvent } from "../running-server.ts";
 import type { HostLimits, Timing } from "../settings/options.ts";
-import type { AnyStateMachine, SessionLimits } from "../state-machine.ts";
+import type { ServedMachine, SessionLimits } from "../state-machine.ts";
 import type { DiskClock } from "../storage/disk-clock.ts";
 import type { Snapshots } from "../storage/snapshots.ts";
 import type { Storage } from "../storage/storage.ts";
@@ -17,7 +17,7 @@ export interface HostOptions {
   readonly core: Server;
   readonly storage: Storage;
   readonly snapshots: Snapshots;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly trace: TraceLog | null;
   readonly timing: Timing;
   readonly limits: HostLimits;

@@ -8,7 +8,7 @@ import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
 import { readSnapshot, type Skipping, SnapshotPieces } from "../machine/read-snapshot.ts";
 import { SealInState, withSeal } from "../machine/snapshot-marks.ts";
 import { quoteValue } from "../settings/settings.ts";
-import type { AnyStateMachine, CommandContext } from "../state-machine.ts";
+import type { CommandContext, ServedMachine } from "../state-machine.ts";
 import { SnapshotDamage } from "../storage/snapshots.ts";
 import { LogDamage } from "../storage/storage.ts";
 import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
@@ -44,7 +44,7 @@ export class StateMachineFault extends Error {
  * @throws StateMachineFault
  */
 export function applyTo(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   command: Command,
   index: Index,
   isAwaited: boolean,
@@ -64,7 +64,7 @@ export function applyTo(
 
 /** Answers a query, or returns the fault. A query changes nothing, so the server can continue. */
 export function answerOf(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   query: string,
   executed: Index,
 ): string | StateMachineFault {
@@ -84,7 +84,7 @@ export function answerOf(
  * @throws StateMachineFault, also while the pieces are read
  */
 export function snapshotOf(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   index: Index,
   skipping: Skipping = new Set(),
   onRead: () => void = () => {},
@@ -115,7 +115,7 @@ export function snapshotOf(
  * @internal
  */
 export async function restoreTo(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   text: SnapshotText,
   index: Index,
   beforePart: (characters: number) => Promise<void> = async () => {},

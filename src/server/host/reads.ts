@@ -1,6 +1,6 @@
 import type { Index, Read, Server, ServerId } from "../../core/index.ts";
 import type { HostLimits } from "../settings/options.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { calls } from "./core-calls.ts";
 import { answerOf, type TurnBudget } from "./machine-calls.ts";
 import type { Done } from "./proposals.ts";
@@ -98,7 +98,7 @@ export class Reads {
    * @param executed the last index that the state machine has
    * @returns whether some wait for another turn
    */
-  answer(executed: Index, machine: AnyStateMachine, budget: TurnBudget): boolean {
+  answer(executed: Index, machine: ServedMachine, budget: TurnBudget): boolean {
     this.#makeReady(executed);
     const ready = this.#ready;
     let taken = 0;

@@ -3,7 +3,7 @@
  * only decide between an error and no error. The text for `restore` never depends on them.
  */
 import type { Index } from "../../core/index.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { TEXTS } from "./checks.ts";
 import { inspectSnapshot } from "./read-snapshot.ts";
 import {
@@ -28,13 +28,13 @@ export class MissingWrapper extends Error {
 }
 
 /** Calls `restore`. Rejects with a MissingWrapper if the text is not for this state machine. */
-export function restoreWhole(machine: AnyStateMachine, text: string, index: Index): Promise<void> {
+export function restoreWhole(machine: ServedMachine, text: string, index: Index): Promise<void> {
   return restoreChecked(machine, readBeginning(text, index), (own) => machine.restore(own));
 }
 
 /** The same for `restoreParts`. */
 export async function restoreInParts(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   parts: AsyncGenerator<string>,
   index: Index,
 ): Promise<void> {
@@ -60,16 +60,13 @@ async function* joined(first: string, rest: AsyncIterable<string>): AsyncGenerat
 }
 
 /** A hidden wrapper shows in every snapshot. The mark of bytes may follow the line of the sessions. */
-export async function showsWrapper(machine: AnyStateMachine, wrapper: Wrapper): Promise<boolean> {
+export async function showsWrapper(machine: ServedMachine, wrapper: Wrapper): Promise<boolean> {
   const at = await findMark(machine, wrapper);
   return typeof at === "number" && (at === 0 || wrapper === "BytesMachine");
 }
 
 /** Rejects with a MissingWrapper unless the state machine declares or shows each of these. */
-async function assertWrappers(
-  machine: AnyStateMachine,
-  wrappers: readonly Wrapper[],
-): Promise<void> {
+async function assertWrappers(machine: ServedMachine, wrappers: readonly Wrapper[]): Promise<void> {
   for (const wrapper of wrappers) {
     if (machine.snapshotWrappers?.includes(wrapper)) continue;
     if (await showsWrapper(machine, wrapper)) continue;
@@ -79,7 +76,7 @@ async function assertWrappers(
 }
 
 async function restoreChecked(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   { text, sealed, marked }: Beginning,
   restore: (text: string) => unknown,
 ): Promise<void> {
@@ -98,7 +95,7 @@ async function restoreChecked(
  * or gives no text: an object that keeps a snapshot ready may have none before its first command.
  */
 async function findMark(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   wrapper: Wrapper,
 ): Promise<number | "absent" | "unknown"> {
   const mark = MARKS[wrapper];

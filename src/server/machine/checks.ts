@@ -39,8 +39,9 @@ export function checkMachine(machine: Unchecked | null | undefined, where: strin
       `has ${quoteValue(limits)} as sessionLimits: an object such as { SessionMachine: 1000 } or { KeyValueMachine: 1000 } is expected`,
     );
   }
-  const isGenerator =
-    Object.prototype.toString.call(machine?.snapshot) === "[object GeneratorFunction]";
+  const isGenerator = Object.prototype.toString
+    .call(machine?.snapshot)
+    .endsWith("GeneratorFunction]");
   if (machine?.snapshotIsCopy !== true || !isGenerator) return;
   throw fault(
     "has snapshotIsCopy, and its snapshot is a generator, which copies nothing when it is called: copy the state in snapshot, and return a generator of the copy's pieces",
@@ -84,6 +85,8 @@ export class WrongResult extends TypeError {
   readonly what: string;
   /** Such as `a text is expected`. */
   readonly expected: string;
+  /** Whether the result is empty, as that of a stub is. */
+  readonly isNothing: boolean;
 
   constructor(verb: "returned" | "gave", result: unknown, expected: string) {
     const what = `${verb} ${quoteValue(result)}`;
@@ -91,6 +94,7 @@ export class WrongResult extends TypeError {
     super(`the state machine ${what}: ${wanted}`);
     this.what = what;
     this.expected = wanted;
+    this.isNothing = (result ?? "") === "";
     // An unhandled rejection would end the process.
     if (isThenable(result)) Promise.resolve(result).catch(() => {});
   }

@@ -2,12 +2,12 @@ import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
 import type { MachineTurns } from "../host/machine-turns.ts";
 import type { Log } from "../monitoring/log.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { OBJECT_IS_USED, warnOfStub } from "./stub-warning.ts";
 import { beginUse, noteRestored, showsState } from "./used-machines.ts";
 
 interface FirstUseOptions {
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly turns: MachineTurns;
   readonly log: Log;
   isRunning(): boolean;

@@ -5,7 +5,7 @@
 import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type MaybePromise, mapResult } from "../thenable.ts";
-import { checkedPieces, type Form } from "./checks.ts";
+import { checkedPieces, type Form, WrongResult } from "./checks.ts";
 import { countCommands, watchPieces } from "./shown-states.ts";
 
 /** A state machine of text or of bytes. */
@@ -26,19 +26,44 @@ export function readSnapshot<Piece extends string | Uint8Array>(
   machine: HasSnapshot,
   form: Form<Piece>,
 ): MaybePromise<Iterable<Piece>> {
-  return mapResult(machine.snapshot(), (result) =>
-    watchPieces(machine, checkedPieces(result, form), countCommands(machine)),
-  );
+  return mapResult(machine.snapshot(), (result) => {
+    const commands = countCommands(machine);
+    const watch = (pieces: unknown) => watchPieces(machine, checkedPieces(pieces, form), commands);
+    return isOnlyAsyncIterable(result) ? collect(result).then(watch) : watch(result);
+  });
+}
+
+function isOnlyAsyncIterable(result: unknown): result is AsyncIterable<unknown> {
+  const isObject = typeof result === "object" && result !== null;
+  return isObject && Symbol.asyncIterator in result && !(Symbol.iterator in result);
+}
+
+/** To the server, reading a cursor is one async call. So no command comes between its pieces. */
+async function collect(cursor: AsyncIterable<unknown>): Promise<unknown[]> {
+  const pieces: unknown[] = [];
+  let turnBeganAt = performance.now();
+  for await (const piece of cursor) {
+    // A cursor may fill the same buffer again.
+    pieces.push(piece instanceof Uint8Array ? Buffer.from(piece) : piece);
+    // A cursor that never waits for I/O would keep the thread.
+    if (performance.now() - turnBeganAt < TURN_MILLISECONDS) continue;
+    await nextTurn();
+    turnBeganAt = performance.now();
+  }
+  return pieces;
 }
 
 /**
  * Gives each piece of a snapshot to `take`. Resolves to false if `snapshot` fails: an object that
  * keeps a snapshot ready may have none before its first command.
+ *
+ * @param onWrong gets a result of a wrong type, unless that is nothing at all
  */
 export async function inspectSnapshot<Piece extends string | Uint8Array>(
   machine: HasSnapshot,
   form: Form<Piece>,
   take: (piece: Piece) => void,
+  onWrong: (wrong: WrongResult) => void = () => {},
 ): Promise<boolean> {
   // Other code of the program must not run inside a generator that reads the state itself.
   const read = async (pieces: Iterable<Piece>): Promise<void> => {
@@ -48,7 +73,8 @@ export async function inspectSnapshot<Piece extends string | Uint8Array>(
   try {
     await mapResult(readSnapshot(machine, form), read);
     return true;
-  } catch {
+  } catch (error) {
+    if (error instanceof WrongResult && !error.isNothing) onWrong(error);
     return false;
   }
 }

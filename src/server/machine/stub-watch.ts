@@ -1,6 +1,6 @@
 import { type Command, isOfMembers } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import { mayGiveStub, noteCommand } from "./shown-states.ts";
 import { BACKUP_IS_EMPTY, LOG_IS_REPLACED, warnOfStub } from "./stub-warning.ts";
 import { findInnermost } from "./used-machines.ts";
@@ -15,7 +15,7 @@ export class StubWatch {
   #hasCommands = false;
   #hasWarned = false;
 
-  constructor(machine: AnyStateMachine, log: Log) {
+  constructor(machine: ServedMachine, log: Log) {
     this.#machine = findInnermost(machine);
     this.#log = log;
   }

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { StateMachineFault } from "../host/machine-calls.ts";
-import { TEXTS_OR_BYTES } from "./checks.ts";
+import { type Form, TEXTS, TEXTS_OR_BYTES, type WrongResult } from "./checks.ts";
 import { type HasSnapshot, inspectSnapshot } from "./read-snapshot.ts";
 import { hasShownChange, mayGiveStub } from "./shown-states.ts";
 
@@ -15,6 +15,9 @@ type Machine = HasSnapshot & { readonly isReusable?: boolean };
 
 /** The state machine inside each wrapper. A new wrapper does not make a used object new. */
 const wrapped = new WeakMap<Machine, Machine>();
+
+/** What each wrapped object must give. Any other gives texts. */
+const forms = new WeakMap<Machine, Form<string | Uint8Array>>();
 
 /** For each SessionMachine: whether it has sessions or keys. */
 const remembers = new WeakMap<Machine, () => boolean>();
@@ -29,8 +32,14 @@ const initial = new WeakMap<Machine, string | null>();
 const running = new WeakMap<Machine, () => boolean>();
 
 /** Called by each wrapper. Only one that remembers answers gives `hasAnswers`. */
-export function noteWrapped(wrapper: Machine, machine: Machine, hasAnswers?: () => boolean): void {
+export function noteWrapped(
+  wrapper: Machine,
+  machine: Machine,
+  form: Form<string | Uint8Array>,
+  hasAnswers?: () => boolean,
+): void {
   wrapped.set(wrapper, machine);
+  forms.set(machine, form);
   if (hasAnswers !== undefined) remembers.set(wrapper, hasAnswers);
 }
 
@@ -54,11 +63,19 @@ function hasSessions(machine: Machine): boolean {
   return listLayers(machine).some((layer) => remembers.get(layer)?.());
 }
 
-/** Null if `snapshot` fails. */
+/** Null if `snapshot` fails. Rejects with a StateMachineFault if its result has a wrong type. */
 async function takeDigest(machine: Machine): Promise<string | null> {
   const hash = createHash("sha256");
-  const isWhole = await inspectSnapshot(machine, TEXTS_OR_BYTES, (piece) => hash.update(piece));
+  const form = forms.get(machine) ?? TEXTS;
+  const isWhole = await inspectSnapshot(machine, form, (piece) => hash.update(piece), rejectType);
   return isWhole ? hash.digest("hex") : null;
+}
+
+/** The first real snapshot would stop the server, and that may be long after the deployment. */
+function rejectType({ what, expected }: WrongResult): never {
+  throw new StateMachineFault(
+    `the state machine's snapshot ${what} before the first command: ${expected}. Nothing is lost. Correct it, and start the server again`,
+  );
 }
 
 /** False if `snapshot` may be a stub: it fails, is empty, or shows nothing of the commands so far. */

@@ -2,7 +2,7 @@ import { answerOf } from "../host/machine-calls.ts";
 import { showsWrapper } from "../machine/checked-restore.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
 import { PROBE } from "../session-commands.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 
 /**
  * What a server knows of its own wrappers. An object of the user's may hide one without declaring
@@ -11,12 +11,12 @@ import type { AnyStateMachine } from "../state-machine.ts";
 export class OwnWrappers {
   /** Whether a command of the log has needed the SessionMachine. */
   areSessionsInUse = false;
-  readonly #machine: AnyStateMachine;
+  readonly #machine: ServedMachine;
   /** The result of each search. */
   readonly #shown = new Map<Wrapper, boolean>();
   #hasOpenedSession = false;
 
-  constructor(machine: AnyStateMachine) {
+  constructor(machine: ServedMachine) {
     this.#machine = machine;
   }
 

@@ -4,7 +4,7 @@ import { beginsLikeTime, timeOf, withTime } from "../host/timestamps.ts";
 import type { Wrapper } from "../machine/snapshot-marks.ts";
 import { hasMajority } from "../majority.ts";
 import { beginsLikeSession, isSessionCommand } from "../session-commands.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import type { PeerState } from "../transport/transport.ts";
 import type { OwnWrappers } from "./own-wrappers.ts";
 import { readOpening, writeLimit } from "./session-limit.ts";
@@ -13,7 +13,7 @@ import { hasBase64Payload, readPayload, writeRecord } from "./wrapper-record.ts"
 
 interface RecorderOptions {
   readonly core: Server;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly own: OwnWrappers;
   findPeer(id: string): PeerState | null;
 }

@@ -5,7 +5,7 @@ import { timeOf } from "../host/timestamps.ts";
 import { assertUnused } from "../machine/used-machines.ts";
 import { type Log, silentLog } from "../monitoring/log.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
-import type { AnyStateMachine, SessionLimits } from "../state-machine.ts";
+import type { ServedMachine, SessionLimits } from "../state-machine.ts";
 import { MeaningCheck } from "./meaning-check.ts";
 import { OwnWrappers } from "./own-wrappers.ts";
 import { readPayload, readRecord } from "./wrapper-record.ts";
@@ -25,7 +25,7 @@ export interface StoredLog {
  * @returns the `maxSessions` that later starts must keep
  */
 export async function verifyLog(
-  machine: AnyStateMachine,
+  machine: ServedMachine,
   { entries, base, keptLimits }: StoredLog,
   log: Log,
 ): Promise<SessionLimits> {

@@ -2,7 +2,7 @@ import type { Index, Server, ServerId } from "../../core/index.ts";
 import type { MachineTurns } from "../host/machine-turns.ts";
 import { showsState } from "../machine/used-machines.ts";
 import type { Log } from "../monitoring/log.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { ServedMachine } from "../state-machine.ts";
 import type { UnrecordedLimits } from "./unrecorded-limits.ts";
 
 interface UpgradeSnapshotOptions {
@@ -10,7 +10,7 @@ interface UpgradeSnapshotOptions {
   readonly limits: UnrecordedLimits;
   readonly execution: { readonly executed: Index };
   readonly log: Log;
-  readonly machine: AnyStateMachine;
+  readonly machine: ServedMachine;
   readonly turns: MachineTurns;
   takeSnapshot(): Promise<Index>;
 }

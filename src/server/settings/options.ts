@@ -1,7 +1,7 @@
 import type { Message, Rules, ServerId } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { ServerEvent } from "../running-server.ts";
-import type { AnyStateMachine } from "../state-machine.ts";
+import type { AnyStateMachine, CursorStateMachine } from "../state-machine.ts";
 import type { Files } from "../storage/files.ts";
 import type { OpenedStorage, StorageOptions } from "../storage/storage.ts";
 import {
@@ -31,7 +31,7 @@ export interface NodeServerOptions {
   /** This server's own folder. The first start makes it. */
   readonly folder: string;
   /** The replicated state machine, in its state before the first command. */
-  readonly machine: AnyStateMachine;
+  readonly machine: AnyStateMachine | CursorStateMachine;
   /** `HOST:PORT` to listen on, if it differs from the address in `servers`. */
   readonly listen?: string;
   /** Required unless all addresses are loopback. */
