@@ -67,9 +67,9 @@ export class PreVote {
     counters.preVotes++;
     this.#votes = new Set([core.id]);
     for (const peer of core.peers) {
-      // Release 0.1.0 cannot be asked. Assume that it would vote.
-      if (this.#transport.peer?.(peer)?.followsChanges === false) this.#votes?.add(peer);
-      else this.#ask(peer);
+      // Release 0.1.0 cannot be asked. Assume that it would vote, if its vote can arrive.
+      if (this.#transport.peer?.(peer)?.followsChanges !== false) this.#ask(peer);
+      else if (this.#transport.isDialledBy?.(peer) !== false) this.#votes?.add(peer);
     }
     this.#count();
   }

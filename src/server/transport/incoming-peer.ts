@@ -46,6 +46,9 @@ export interface IncomingPeerOptions {
 /** The limit of buffered responses for a peer that does not read them. */
 const MAX_ANSWER_BYTES = 64 * 1024;
 
+/** A peer pings once a second. After a longer silence, its connection may be dead. */
+export const ALIVE_MILLISECONDS = 1500;
+
 /** The connection that a peer has dialled: its messages come here. */
 export class IncomingPeer {
   readonly #options: IncomingPeerOptions;
@@ -59,6 +62,8 @@ export class IncomingPeer {
   /** Resolves when all received fragments of a snapshot are stored. */
   #storing: Promise<void> = Promise.resolve();
   #heardAt = performance.now();
+  /** Waits for the next sign of life. */
+  #onAlive: (() => void) | null = null;
   #isEnded = false;
   /**
    * Whether the peer has this server's history; `unknown` until its first frame. Rejection is final
@@ -80,6 +85,9 @@ export class IncomingPeer {
     this.#socket.on("data", (piece) => {
       this.#options.accepted.reader.push(piece);
       this.#readFrames();
+      const onAlive = this.#onAlive;
+      this.#onAlive = null;
+      if (!this.#isEnded) onAlive?.();
     });
     this.#socket.on("close", () => this.end(null));
     if (this.#options.admission === undefined) this.#checkAdmission();
@@ -92,6 +100,13 @@ export class IncomingPeer {
    */
   get announced(): string | null {
     return announcedIn(this.#options.accepted.hello);
+  }
+
+  /** Acts at once if the peer was just heard, and otherwise when it is. A later call replaces this. */
+  whenAlive(act: () => void): void {
+    const isAlive = performance.now() - this.#heardAt <= ALIVE_MILLISECONDS;
+    this.#onAlive = isAlive ? null : act;
+    if (isAlive) act();
   }
 
   /** This server's history has changed: the peer may no longer belong to it. */

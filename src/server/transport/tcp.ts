@@ -133,6 +133,11 @@ export class TcpTransport implements Transport {
     this.#connections.links.get(message.to)?.sendPreVote(message);
   }
 
+  /** @internal */
+  isDialledBy(server: ServerId): boolean {
+    return this.#connections.isDialledBy(server);
+  }
+
   tellFitness(): void {
     this.#connections.tellFitness();
   }
@@ -206,6 +211,10 @@ class Connections {
     for (const link of this.links.values()) link.introduce();
   }
 
+  isDialledBy(server: ServerId): boolean {
+    return this.#incoming.has(server);
+  }
+
   tellFitness(): void {
     for (const peer of this.#incoming.values()) peer.tellFitness();
   }
@@ -262,7 +271,9 @@ class Connections {
         limits,
         log,
         admission,
-        onVoteAnswer: (answer) => this.#options.onPreVote?.(answer),
+        onVoteAnswer: (answer) =>
+          // The vote itself will come on the connection that the peer has dialled.
+          this.#incoming.get(peer)?.whenAlive(() => this.#options.onPreVote?.(answer)),
       }),
     );
   }

@@ -69,6 +69,9 @@ export function certificatesIn(pem: string): readonly string[] {
 
 /** Describes a failed connection. OpenSSL's own messages have memory addresses and source files. */
 export function connectionFault(error: NodeJS.ErrnoException): string {
+  // Node tries each address of a name, and gives their errors together, without a message.
+  if ("errors" in error && Array.isArray(error.errors) && error.errors.length > 0)
+    return error.errors.map(connectionFault).join("; ");
   const isTlsError = error.code?.startsWith("ERR_SSL_") === true;
   return isTlsError ? `TLS failed (${error.code})` : error.message || String(error);
 }

@@ -46,6 +46,12 @@ export interface Transport {
    * @internal
    */
   tellFitness?(): void;
+  /**
+   * Whether a server has a connection on which its vote can arrive.
+   *
+   * @internal
+   */
+  isDialledBy?(server: ServerId): boolean;
 }
 
 /** The last entry of a log, which decides a server's vote (§5.4.1). */

@@ -10,6 +10,12 @@ export const at = (file: string, find: string, by: string): Replacement => ({
 
 const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 
+const COUNTS_EACH_YES = at(
+  "transport/tcp",
+  "this.#incoming.get(peer)?.whenAlive(() => this.#options.onPreVote?.(answer))",
+  "this.#options.onPreVote?.(answer)",
+);
+
 /** A local setting decides what a command does. */
 const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
   "settings: a leader does not record maxSessions": [
@@ -107,6 +113,18 @@ const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
   "pre-votes: a granted pre-vote returns on the connection of its question": [
     at("host/host", "readsPreVotes: true", "readsPreVotes: false"),
     at("transport/tcp", "canReach() && ", ""),
+    COUNTS_EACH_YES,
+  ],
+  "pre-votes: the yes of an earlier release counts, although its vote cannot arrive": [
+    COUNTS_EACH_YES,
+  ],
+  "timers: each late timeout is thrown away": [
+    at("host/election-timer", " && !this.#isExtended", ""),
+    at(
+      "host/election-timer",
+      "HEARTBEATS_AFTER_PAUSE * this.#timing.heartbeatMs",
+      "this.#timing.electionTimeoutMs * (1 + Math.random())",
+    ),
   ],
   "pre-votes: a late yes counts": [at("host/pre-vote", " && round === this.#round", "")],
   "pre-votes: a follower says yes while it hears its leader": [

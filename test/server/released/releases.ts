@@ -18,6 +18,7 @@ export const RELEASES = [
   "ff6dbd6",
   "b74dcc1",
   "452cb2d",
+  "c1faeb9",
 ];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;

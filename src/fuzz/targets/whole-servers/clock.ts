@@ -11,6 +11,8 @@ export class Process {
   isAlive = true;
   /** Null unless it is frozen, as by SIGSTOP. Then it has the events that have become due. */
   held: (() => void)[] | null = null;
+  /** Each timer that it sets fires this many milliseconds late. */
+  timerDelay = 0;
 
   constructor(name: string) {
     this.name = name;

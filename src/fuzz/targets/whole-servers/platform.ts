@@ -44,7 +44,7 @@ function replaceTime(clock: Clock): void {
     ({ isRepeated }: { isRepeated: boolean }) =>
     (act: () => void, milliseconds: number) => {
       const arm = (): ScheduledEvent =>
-        clock.after(Math.max(1, milliseconds), () => {
+        clock.after(Math.max(1, milliseconds) + clock.current.timerDelay, () => {
           if (isRepeated) handle.due = arm();
           act();
         });

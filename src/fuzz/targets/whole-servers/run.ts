@@ -7,6 +7,7 @@ import { Operator } from "./operator.ts";
 import { enter } from "./platform.ts";
 import { chooseSubject, type Subject } from "./subject.ts";
 import { BAD_DISKS } from "./tasks/bad-disks.ts";
+import { BUSY_THREADS } from "./tasks/busy-threads.ts";
 import { CONNECTIONS } from "./tasks/connections.ts";
 import { DAMAGED_FILES } from "./tasks/damaged-files.ts";
 import { DISASTERS, RECOVERY } from "./tasks/disasters.ts";
@@ -69,7 +70,14 @@ const DISK_TASKS = [
   ...Array.from({ length: 6 }, () => DAMAGED_FILES),
 ];
 /** What a run ends with, by its seed. So even a short search has each of these. */
-export const LAST_TASKS = [null, ONE_WAY, OWN_PROGRAM, null, JOIN_UPGRADED_LOG, SLOW_LEADER];
+export const LAST_TASKS = [
+  null,
+  ONE_WAY,
+  OWN_PROGRAM,
+  BUSY_THREADS,
+  JOIN_UPGRADED_LOG,
+  SLOW_LEADER,
+];
 const TASKS_PER_RUN = 4;
 const MAX_RUN_MILLISECONDS = 600_000;
 

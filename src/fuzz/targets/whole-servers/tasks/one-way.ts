@@ -1,6 +1,7 @@
 /** Faults of single connections, between servers with unequal election timeouts. */
 import { FRAME } from "../../../../server/codec/index.ts";
 import { DEFAULT_TIMING } from "../../../../server/settings/options.ts";
+import { ALIVE_MILLISECONDS } from "../../../../server/transport/incoming-peer.ts";
 import type { Computer } from "../computer.ts";
 import { mapFrames } from "../frames.ts";
 import { PORT_FAULTS, type PortFault } from "../network.ts";
@@ -48,16 +49,16 @@ async function closePorts(operator: Operator, hasEarlierFrames: boolean): Promis
     }),
   );
 
-  // An earlier release learns of a silent port only when its connection times out.
-  const mayWinPreVote = ofAll === null || (hasEarlierFrames && ofAll === "drops packets");
-  const brokenAt = clock.now;
+  // The yes of an earlier release counts until that server's ping is overdue.
+  const isSilent = hasEarlierFrames && ofAll === "drops packets";
+  const noticedAt = clock.now + network.delay + (isSilent ? ALIVE_MILLISECONDS : 0);
   await clock.sleep(2 * LAP_MILLISECONDS + (hasEarlierFrames ? 6000 : 0));
   for (const deadline = clock.now + LAPS_TO_ELECT * LAP_MILLISECONDS; !members.some(leads); ) {
     if (clock.now > deadline) world.fail("ServesAgain", "a connected majority has no leader");
     await clock.sleep(100);
   }
-  for (const { id, process } of mayWinPreVote ? [] : minority) {
-    if (process !== null && world.elections.findLast(process) > brokenAt + network.delay)
+  for (const { id, process } of ofAll === null ? [] : minority) {
+    if (process !== null && world.elections.findLast(process) > noticedAt)
       world.fail("NoNeedlessElections", `${id} begins an election, but no vote can reach it`);
   }
   await operator.expectService([]);
