@@ -15,7 +15,7 @@ const FIELDS = new Map(Object.entries(PLACES).map(([place, names]) => [place, ne
 
 /** A trace may have any number of names, and a report cannot list them all. */
 const MAX_KINDS = 100;
-const MAX_SERVERS = 1000;
+export const MAX_SERVERS = 1000;
 
 export class Reader {
   /** The number of each server, from 1. */

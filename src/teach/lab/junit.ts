@@ -18,7 +18,7 @@ export function labJunit(results: readonly LabResult[]): string {
       return `    <testcase classname="${stage}" name="${escapeXml(name)}">${status === "passed" ? "" : failure}</testcase>`;
     });
     return [
-      `  <testsuite name="${stage}" tests="${tests.length}" failures="${failures}">`,
+      `  <testsuite name="${stage}" tests="${tests.length}" failures="${failures}" errors="0">`,
       ...cases,
       "  </testsuite>",
     ];

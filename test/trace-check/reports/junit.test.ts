@@ -67,6 +67,7 @@ describe("lockstep check --format junit", () => {
     expect(suite?.attributes).toMatchObject({
       name: "lockstep check",
       tests: String(cases.length),
+      errors: "0",
       failures: String(cases.filter(({ children }) => children.length > 0).length),
     });
     for (const each of cases) {

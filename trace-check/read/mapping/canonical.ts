@@ -7,6 +7,7 @@ import { decodeAt, listOf } from "../../kernel/forms.ts";
 import { Interpreter } from "../../kernel/interpreter.ts";
 import { Mapping } from "../../kernel/mapping.ts";
 import type { Rule } from "../../kernel/notation.ts";
+import { MAX_SERVERS } from "../../kernel/reader.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
@@ -51,6 +52,16 @@ export function readHeaderEntries(sections: readonly WithHeader[]): readonly str
   return [...new Set(all)];
 }
 
+/** The work on a header grows faster than its servers, so this comes first. @throws FormatError */
+function requireFewServers(header: unknown): void {
+  const count = Math.max(
+    ...["servers", "voters"].map((name) => [fieldNamed(fieldsOf(header), name)].flat().length),
+  );
+  if (count <= MAX_SERVERS) return;
+  const problem = `there are more than ${MAX_SERVERS} servers`;
+  throw new FormatError("servers", problem, "Trace a smaller cluster");
+}
+
 /** Gives the canonical lines of one file, in their order. Its methods throw a TraceFormatError. */
 export class CanonicalLines {
   readonly header: ParsedLine;
@@ -61,6 +72,7 @@ export class CanonicalLines {
 
   /** @param mapping by default that of the header and the known spellings */
   constructor({ file, header }: WithHeader, mapping?: Mapping) {
+    atLine(file, header.line, () => requireFewServers(header.value));
     this.#file = file;
     this.#mapping = mapping ?? openMapping(header.value, readHeaderEntries([{ file, header }]));
     this.#interpreter = new Interpreter(this.#mapping, isWireHeader(header.value));

@@ -11,7 +11,7 @@ export function junitReport(outline: Outline): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     "<testsuites>",
-    `  <testsuite name="${command}" tests="${cases.length}" failures="${failures.length}"${skipped}>`,
+    `  <testsuite name="${command}" tests="${cases.length}" failures="${failures.length}" errors="0"${skipped}>`,
     ...cases.map((each) => writeCase(command, each)),
     `    <system-out>${escapeXml(notes.join("\n"))}</system-out>`,
     "  </testsuite>",

@@ -22,7 +22,7 @@ import { Start } from "./start.ts";
 import { configurationOf, type Message, ServerView, termOf } from "./state.ts";
 
 /**
- * The most servers in one execution of a handler trace.
+ * The most servers in one execution of a handler trace, and in the header of a wire trace.
  * @limit traces
  */
 export const MAX_TRACED_SERVERS = 1000;
