@@ -1,6 +1,8 @@
 /** The shape of one command of `lockstep`. */
+
 import { EnvironmentError } from "../support/environment-error.ts";
 import { remedyOf } from "../support/system-error.ts";
+import { EncodingError } from "../support/typed-text.ts";
 import type { OptionTable } from "./option-table.ts";
 
 /** Exit codes of every command. */
@@ -86,6 +88,7 @@ export class CommandError extends Error {
 /** The message for a user. An unexpected error is reported as a bug in Lockstep. */
 export function messageOf(error: unknown): string {
   if (error instanceof CommandError || error instanceof EnvironmentError) return error.message;
+  if (error instanceof EncodingError) return error.message;
   if (!(error instanceof Error)) return String(error);
   // Node's errors of the operating system have these two fields. They are not bugs.
   if ("syscall" in error && "code" in error) {
@@ -97,6 +100,7 @@ export function messageOf(error: unknown): string {
 
 /** The exit code of a command that an error has stopped. */
 export function exitCodeOf(error: unknown): ExitCode {
+  if (error instanceof EncodingError) return EXIT.badInput;
   return error instanceof CommandError ? error.exitCode : EXIT.environment;
 }
 

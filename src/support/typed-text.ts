@@ -9,6 +9,9 @@ export function encodingOf(first: Uint8Array): "utf-8" | "utf-16le" | "utf-16be"
   return beginsWith(0xfe, 0xff) || beginsWith(0x00, BRACE) ? "utf-16be" : "utf-8";
 }
 
+/** A file is in an encoding that its reader does not take. The message says what to do. */
+export class EncodingError extends Error {}
+
 /** The text of a file in UTF-8 or UTF-16, without its byte-order mark. */
 export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes);

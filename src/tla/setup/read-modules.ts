@@ -1,7 +1,6 @@
 /** Finds and reads the modules that a root module needs, without Java. */
 import { readFileSync } from "node:fs";
-import { encodingOf } from "../../support/typed-text.ts";
-import { RefusedError } from "../engine/errors.ts";
+import { EncodingError, encodingOf } from "../../support/typed-text.ts";
 import { findFile } from "./spec-folders.ts";
 
 /** A module as it was read. */
@@ -50,11 +49,11 @@ export function readModules(root: string, folders: readonly string[]): Map<strin
 /**
  * TLC and TLAPS read no UTF-16. PowerShell's `>` writes it.
  *
- * @throws RefusedError
+ * @throws EncodingError
  */
 export function requireUtf8(file: string, bytes: Uint8Array): void {
   if (encodingOf(bytes) !== "utf-8" || bytes.subarray(0, 2).includes(0))
-    throw new RefusedError(`${file} is in UTF-16. Save it as UTF-8.`);
+    throw new EncodingError(`${file} is in UTF-16. Save it as UTF-8.`);
 }
 
 /** The modules that a module's text extends or instantiates. */
