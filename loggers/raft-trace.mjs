@@ -459,7 +459,8 @@ class TraceFile {
   }
 
   append(/** @type {string} */ line) {
-    this.#use((descriptor) => writeSync(descriptor, `${line}\n`));
+    if (this.#descriptor !== undefined) writeSync(this.#descriptor, `${line}\n`);
+    else this.#use((descriptor) => writeSync(descriptor, `${line}\n`));
   }
 
   cut(/** @type {number} */ size) {
@@ -869,6 +870,10 @@ function primitive(
 
 /** What an object holds: an array, a plain object or a text. Its parts are not yet converted. */
 function contentOf(/** @type {any} */ value, /** @type {Path} */ path, /** @type {Kinds} */ kinds) {
+  // Most values are plain, and have no type to note.
+  const prototype = Object.getPrototypeOf(value);
+  const isUsual = prototype === Object.prototype || prototype === Array.prototype;
+  if (kinds === null && isUsual && value.toJSON === undefined) return value;
   const name = value.constructor?.name;
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
     note(
