@@ -12,7 +12,8 @@
 (*                                                                         *)
 (* This model copies and overrides nothing of Raft.tla.  But its calm      *)
 (* steps call the actions by name.  If you change Next by more than a new  *)
-(* action, add PROPERTY EachStepIsOfNext to the .cfg.                      *)
+(* action, add CONSTANT CalmStepIsAllowed <- NextAllowsStep to the .cfg.   *)
+(* For snapshots, reads and changes of members, run MCFirstComplete.       *)
 (*                                                                         *)
 (* A pass is no proof.  The model cannot see a mistake that needs:         *)
 (*   - more than one of the Budgets allows.  Raise the last number, the    *)
@@ -55,6 +56,10 @@ IsFree      == UNCHANGED <<left, isIdeal>>
 \* The new messages of this step.
 Sent == messages' \ messages
 
+\* A guard that only Next has must hold in calm steps too.  To test that takes time.
+CalmStepIsAllowed == TRUE
+NextAllowsStep    == IF Next THEN TRUE ELSE FALSE
+
 \* In place of SYMMETRY: servers that have done nothing are alike, so they join in this order.
 Order == <<s1, s2, s3>>
 InTurn(s) == \A i \in 2 .. Len(Order) : s = Order[i] => currentTerm[Order[i - 1]] > 0
@@ -69,17 +74,21 @@ Reaction(s) ==
   \/ \E index \in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)
   \/ Apply(s, commitIndex[s])
 
-\* What is in flight is then delayed, so a server may miss an election.  A reaction that
-\* changes nothing does not count: it would keep all else waiting for ever.
-React == (\E s \in Server : Reaction(s)) /\ vars' # vars /\ inFlight' = Sent /\ IsFree
-
-\* Second, messages arrive: a response before the next request.
 Responses == {m \in inFlight : m.type \notin RequestTypes}
 
+\* The requests in flight are then delayed, so a server may miss an election.  The responses
+\* are not: a follower that applies an entry must not lose its acknowledgement.  A reaction
+\* that changes nothing does not count: it would keep all else waiting for ever.
+React ==
+  /\ \E s \in Server : Reaction(s)
+  /\ vars' # vars /\ CalmStepIsAllowed
+  /\ inFlight' = Responses \cup Sent /\ IsFree
+
+\* Second, messages arrive: a response before the next request.
 Arrival ==
   \E m \in IF Responses # {} THEN Responses ELSE inFlight :
     /\ InTurn(m.to)
-    /\ Receive(m.to, m)
+    /\ Receive(m.to, m) /\ CalmStepIsAllowed
     /\ inFlight' = (inFlight \ {m}) \cup Sent
 
 Deliver == inFlight # {} /\ ~ENABLED React /\ Arrival /\ IsFree
@@ -91,20 +100,30 @@ MayCampaign(s) == InTurn(s)
 
 Campaign ==
   /\ Spend("timeouts") /\ IsQuiet
-  /\ \E s \in Server : MayCampaign(s) /\ Timeout(s)
+  /\ \E s \in Server : MayCampaign(s) /\ Timeout(s) /\ CalmStepIsAllowed
   /\ inFlight' = Sent
 
 TakeCommand ==
   /\ Spend("commands") /\ IsQuiet
-  /\ \E s \in Server, command \in Command : ClientRequest(s, command)
+  /\ \E s \in Server, command \in Command : ClientRequest(s, command) /\ CalmStepIsAllowed
   /\ inFlight' = Sent
 
-\* A leader sends its whole log to one server.  The ideal run wastes no request.
+LOCAL SendsSlice(s, p, previous, last) ==
+  SendAppendEntries(s, p, previous, last - previous) /\ CalmStepIsAllowed
+
+\* A leader sends its whole log.  If your edit forbids that, it sends any part that it may.
+LOCAL SendsMostOfLog(s, p) ==
+  \/ SendsSlice(s, p, 0, LastIndex(s))
+  \/ /\ role[s] = Leader /\ p # s /\ ~ENABLED SendsSlice(s, p, 0, LastIndex(s))
+     /\ \E previous \in 0 .. LastIndex(s) :
+          \E last \in Min(previous + 1, LastIndex(s)) .. LastIndex(s) : SendsSlice(s, p, previous, last)
+
+\* The ideal run wastes no request.
 Replicate ==
   /\ Spend("replications") /\ IsQuiet
-  /\ \E s, p \in Server : /\ SendAppendEntries(s, p, 0, LastIndex(s))
-                          /\ InTurn(p)
+  /\ \E s, p \in Server : /\ InTurn(p)
                           /\ isIdeal => left.commands = 0 /\ log[p] # log[s]
+                          /\ SendsMostOfLog(s, p)
   /\ inFlight' = Sent
 
 \* At any moment, anything that Raft allows.  What is in flight is delayed.
@@ -119,11 +138,14 @@ FirstInit ==
 FirstNext == React \/ Deliver \/ Campaign \/ TakeCommand \/ Replicate \/ Surprise
 FirstSpec == FirstInit /\ [][FirstNext]_<<vars, left, inFlight, isIdeal>>
 
-\* After the last surprise, a message of a past term neither arrives nor is sent again.
-\* If you add a variable to Raft.tla, put it into one of these three groups there.
-View ==
-  <<persistentVars, volatileVars, historyVars, left, inFlight, isIdeal,
-    {m \in messages : left.surprises > 0 \/ m.term = currentTerm[m.from]}>>
+LOCAL HasTypeOfRaft(m) == m.type \in RequestTypes \cup {RequestVoteResponse, AppendEntriesResponse}
+
+\* After the last surprise, a message of a past term neither arrives nor is sent again.  So
+\* the view is `vars` without those messages.  It has any variable that you add to `vars`.
+WithoutPastMessages == INSTANCE Raft WITH messages <-
+  {m \in messages : left.surprises > 0 \/ ~HasTypeOfRaft(m) \/ m.term = currentTerm[m.from]}
+
+View == <<WithoutPastMessages!vars, left, inFlight, isIdeal>>
 
 -----------------------------------------------------------------------------
 (* Properties, beside those of RaftProperties.tla *)
@@ -139,6 +161,18 @@ EachStepIsOfNext == [][Next]_vars
 
 \* A log that keeps an old tail behind new entries breaks this, long before Log Matching.
 LogTermsGrow == \A s \in Server : \A i \in 2 .. Len(log[s]) : log[s][i - 1].term <= log[s][i].term
+
+\* Unlike TypeInvariant, this allows new fields, new types of messages, and new roles.
+KnownFieldsAreTyped ==
+  /\ \A m \in inFlight : HasTypeOfRaft(m) =>
+       /\ m.from \in Server /\ m.to \in Server
+       /\ \A field \in DOMAIN m \cap {"term", "lastLogIndex", "lastLogTerm", "prevLogIndex",
+                                     "prevLogTerm", "leaderCommit", "matchIndex"} : m[field] \in Nat
+  /\ \A s \in Server :
+       /\ currentTerm[s] \in Nat /\ commitIndex[s] \in Nat /\ lastApplied[s] \in Nat
+       /\ votedFor[s] \in Server \cup {Nil} /\ votesGranted[s] \subseteq Server
+       /\ \A p \in Server : nextIndex[s][p] \in Nat /\ matchIndex[s][p] \in Nat
+       /\ \A i \in 1 .. Len(log[s]) : log[s][i].term > 0 /\ log[s][i].command \in Command \cup {NoOp}
 
 NoTermIsWonTwice == [][role' # role => ElectionSafetyStep]_role
 
