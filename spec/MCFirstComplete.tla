@@ -111,8 +111,11 @@ Reaction(s) ==
   \/ \E read \in reads[s] : DoAnswerRead(s, read)
 
 \* The requests in flight are then delayed.  The responses are not: a follower that applies an
-\* entry must not lose its acknowledgement.
-React == left' = left /\ waiting' = Responses /\ (\E s \in Server : Reaction(s)) /\ EndsCalmly
+\* entry must not lose its acknowledgement.  A reaction that changes nothing does not count.
+React ==
+  /\ left' = left /\ waiting' = Responses
+  /\ \E s \in Server : Reaction(s)
+  /\ completeVars' # completeVars /\ EndsCalmly
 
 \* Second, messages arrive: a response before the next request.  In the opening, the servers
 \* hear in their order.

@@ -34,6 +34,14 @@ LeaderMissesServer ==
 
 EntryIsCommitted == \E s \in Server : LeaderCommits(s)
 
+\* The ordinary life of a leader: it commits, takes a command, and commits that too.
+LeaderCommitsAgain ==
+  \E s \in Server : LeaderCommits(s) /\ TermAt(log[s], commitIndex[s]) = currentTerm[s]
+
+\* A follower has applied an entry, and the leader then counts its acknowledgement of a later one.
+AcknowledgementOutlivesApply ==
+  \E s, p \in Server : lastApplied[p] > 0 /\ matchIndex'[s][p] > Max(matchIndex[s][p], lastApplied[p])
+
 FollowerCommits == \E s \in Server : role'[s] = Follower /\ commitIndex'[s] > commitIndex[s]
 
 EntryIsReplaced == \E s \in Server : Erases(s)

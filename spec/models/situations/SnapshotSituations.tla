@@ -8,6 +8,10 @@ SnapshotIsInstalled == \E s \in Server : snapshotIndex'[s] > commitIndex[s]
 
 SnapshotReplacesEntry == \E s \in Server : snapshotIndex'[s] > snapshotIndex[s] /\ Erases(s)
 
+\* The log conflicts with the snapshot, and goes on after it.
+SnapshotCutsLongerLog ==
+  \E s \in Server : snapshotIndex'[s] > commitIndex[s] /\ LastIndex(s) > Len(log'[s])
+
 SnapshotIsStale == \E m \in messages : m.type = InstallSnapshotRequest /\ TermIsStale(m.to, m)
 
 RestartWithSnapshot ==

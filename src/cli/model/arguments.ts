@@ -40,6 +40,7 @@ export const COMMON_OPTIONS = {
     read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
   "only-harm": `check only the safety properties of the paper's Figure 3. Leave out stricter
     ones, such as MatchIndexIsTrue, which a safe design may break`,
+  "allow PROPERTY...": "leave out just this stricter property. First prints the ones to name",
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose count of states depends on the workers)`,
@@ -57,7 +58,8 @@ export const COMMON_OPTIONS = {
   "resume FOLDER": "continue the run that was saved in FOLDER",
   list: "list the models, and run none",
   json: `one JSON document: models[] of name, expected, result, violated, distinctStates,
-    generatedStates, depth, seconds, ok; of the compiled engine also leftOut[] of name, why`,
+    generatedStates, depth, seconds, ok; of the compiled engine also leftOut[] of name, why;
+    of First also answer, broken[] and unchecked[]`,
 };
 
 export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
@@ -86,9 +88,9 @@ export function parseModelArguments(args: readonly string[]) {
   } else {
     requireNone(["memory"], "needs --engine compiled: TLC keeps its states on disk");
   }
-  if (values["only-harm"]) {
-    requireNone([...LONG_RUN_OPTIONS, "list", "new"], "does not go with --only-harm");
-    if (positionals.length === 0) throw badInput("--only-harm needs a model, such as First.");
+  for (const name of given(values, ["only-harm", "allow"])) {
+    requireNone([...LONG_RUN_OPTIONS, "list", "new"], `does not go with --${name}`);
+    if (positionals.length === 0) throw badInput(`--${name} needs a model, such as First.`);
   }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
@@ -131,6 +133,8 @@ export function parseModelArguments(args: readonly string[]) {
     checkpoints: checkpointsOf(values),
     engine,
     looksOnlyForHarm: values["only-harm"] === true,
+    /** The stricter properties that are not checked. */
+    allowed: values.allow ?? [],
     ...expectationOf(values.expect ?? []),
     /** Folders and jars with modules. */
     libraries: values.library ?? [],

@@ -121,6 +121,11 @@ export async function confirmPass(
       return doubt(
         `The compiled engine finds no violation, but ${report.distinctStates} distinct states.`,
       );
+    if (report.isVacuous) {
+      const text = "The compiled engine has repeated the search, and has found no fair behavior.";
+      const result = conclude("safety", text, []);
+      return { ...result, report: { ...result.report, isVacuous: true } };
+    }
     if (whyNotLive === null)
       return conclude("all", "The compiled engine confirms this pass.", report.warnings ?? []);
     const text = `The compiled engine confirms this pass, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`;

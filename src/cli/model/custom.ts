@@ -26,7 +26,7 @@ import {
   warnOfEarlierText,
   warnOfSlowSearch,
 } from "./earlier-release.ts";
-import { dropEarlySigns, NO_HARM_FOUND } from "./early-signs.ts";
+import { dropAllowed, dropsProperties, NO_HARM_FOUND } from "./early-signs.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
 import {
   type SearchResult,
@@ -40,14 +40,19 @@ import { searchWithoutOverrides } from "./without-overrides.ts";
 /** @throws CommandError if the files are not a model, or the engine does not support it */
 export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const given = withSimulation(modelFromFiles(options.names, options.libraries), options);
-  if (!options.looksOnlyForHarm) return await checkAndReport(given, options, io);
+  if (!dropsProperties(options)) return await checkAndReport(given, options, io);
 
   return await withScratchFolder("lockstep-harm-", async (scratch) => {
-    const model = dropEarlySigns(given.model, given.folder, scratch);
+    const model = dropAllowed(given, options, scratch);
     const configuration = readConfiguration(model, given.folder);
-    const flags = [...given.flags, "--only-harm"];
+    const flags = [
+      ...given.flags,
+      ...(options.looksOnlyForHarm ? ["--only-harm"] : []),
+      ...options.allowed.flatMap((name) => ["--allow", name]),
+    ];
     const code = await checkAndReport({ ...given, model, configuration, flags }, options, io);
-    if (code === EXIT.holds && options.expected === null) io.stderr(NO_HARM_FOUND);
+    if (code === EXIT.holds && options.looksOnlyForHarm && options.expected === null)
+      io.stderr(NO_HARM_FOUND);
     return code;
   });
 }

@@ -1,76 +1,70 @@
-/** `lockstep model --only-harm`, and the advice that leads to it. */
-import { readFileSync, writeFileSync } from "node:fs";
-import { basename, join, relative, resolve } from "node:path";
+/** `lockstep model --only-harm` and `--allow`, and the advice that leads to them. */
+import { closestName } from "../../support/suggest.ts";
+import {
+  EARLY_SIGNS,
+  FIGURE_3,
+  isStricter,
+  reconfigure,
+} from "../../tla/model-check/first/properties.ts";
 import type { Model } from "../../tla/model-check/manifest.ts";
 import { type ModelVerdict, readConfiguration } from "../../tla/model-check/verdict.ts";
 import { badInput } from "../command.ts";
-
-const FIGURE_3 = [
-  "ElectionSafety",
-  "LeaderAppendOnly",
-  "LogMatching",
-  "LeaderCompleteness",
-  "StateMachineSafety",
-];
-
-/** Raft keeps these, and most mistakes break one before they do harm. A safe design may too. */
-const EARLY_SIGNS = [
-  "AppliedIsCommitted",
-  "AppliedWasCommitted",
-  "CommitIndexGrows",
-  "CommitIndexWithinLog",
-  "CommittedOnMajority",
-  "FollowersIssueNoRequests",
-  "LastAppliedGrows",
-  "LeaderVotedForItself",
-  "LogTermsGrow",
-  "MatchIndexGrows",
-  "MatchIndexIsTrue",
-  "NextIndexAboveMatchIndex",
-  "OneVoteATerm",
-  "OnlyOwnTermIsCounted",
-  "TermGrows",
-  "TermsBeginWithElections",
-  "TypeInvariant",
-  "TypeOK",
-];
+import type { ModelArguments } from "./arguments.ts";
 
 /** What a pass with `--only-harm` does not say. */
 export const NO_HARM_FOUND =
   "No harm was found within these bounds. That does not make an edit safe: harm often needs more steps than its early sign. Raise the bounds, such as Budgets in spec/MCFirst.tla.\n";
 
-/**
- * The model with a copy of its `.cfg` that lacks the early signs.
- *
- * @param folder that of its module
- * @throws CommandError if the model would then look for no harm
- */
-export function dropEarlySigns(model: Model, folder: string, scratch: string): Model {
-  const { invariants, properties } = readConfiguration(model, folder);
-  if (model.expected !== "pass")
-    throw badInput(
-      `--only-harm: ${model.name} fails on purpose. Name a model that passes, such as First.`,
-    );
-  if (!checksFigure3([...invariants, ...properties]))
-    throw badInput(
-      `--only-harm: ${model.config} has no property of Figure 3. Add them: ${FIGURE_3.join(", ")}.`,
-    );
-
-  // A name beside `<-` or `=` is a part of an override.
-  const names = new RegExp(`(?<!<-\\s*|!)\\b(${EARLY_SIGNS.join("|")})\\b(?!\\s*(<-|=))`, "g");
-  const sections = readFileSync(resolve(folder, model.config), "utf8").split(SECTION_START);
-  const kept = sections.map((text) =>
-    /^(INVARIANT|PROPERT)/.test(text) ? text.replace(names, "") : text,
-  );
-  const file = join(scratch, basename(model.config));
-  writeFileSync(file, kept.join(""));
-
-  const { distinctStates, generatedStates, depth, ...uncounted } = model;
-  return { ...uncounted, config: relative(folder, file) };
+/** A model, and the folder of its module. */
+interface Located {
+  readonly model: Model;
+  readonly folder: string;
 }
 
-/** A CONSTRAINT may name an early sign too, and must stay. The lookbehind skips comments. */
-const SECTION_START = /\b(?=INVARIANT|PROPERT|(?:ACTION_)?CONSTRAINT)(?<!\\\*.*)/;
+/** Whether the options take properties out of a model. */
+export function dropsProperties({ looksOnlyForHarm, allowed }: ModelArguments): boolean {
+  return looksOnlyForHarm || allowed.length > 0;
+}
+
+/**
+ * The properties that `--only-harm` and `--allow` take out of these models.
+ *
+ * @throws CommandError if one cannot be allowed, or a model would then look for no harm
+ */
+export function listAllowed(options: ModelArguments, models: readonly Located[]): string[] {
+  if (!dropsProperties(options)) return [];
+  const option = options.looksOnlyForHarm ? "--only-harm" : "--allow";
+  const known = [...EARLY_SIGNS];
+  for (const { model, folder } of models) {
+    const { invariants, properties } = readConfiguration(model, folder);
+    if (model.expected !== "pass")
+      throw badInput(
+        `${option}: ${model.name} fails on purpose. Name a model that passes, such as First.`,
+      );
+    if (!checksFigure3([...invariants, ...properties]))
+      throw badInput(
+        `${option}: ${model.config} has no property of Figure 3. Add them: ${FIGURE_3.join(", ")}.`,
+      );
+    known.push(...invariants, ...properties);
+  }
+
+  for (const name of options.allowed) {
+    if (!isStricter(name))
+      throw badInput(`--allow ${name}: a pass would say nothing without that property.`);
+    if (known.includes(name)) continue;
+    const closest = closestName(name, known);
+    const advice =
+      closest === null ? "Give each name its own --allow." : `Did you mean ${closest}?`;
+    throw badInput(`--allow ${name}: the model has no such property. ${advice}`);
+  }
+  return [...options.allowed, ...(options.looksOnlyForHarm ? EARLY_SIGNS : [])];
+}
+
+/** The model with a copy of its `.cfg` that lacks those properties. */
+export function dropAllowed(located: Located, options: ModelArguments, scratch: string): Model {
+  const dropped = listAllowed(options, [located]);
+  return reconfigure(located.model, { dropped }, located.folder, scratch);
+}
 
 function checksFigure3(checked: readonly string[]): boolean {
   return FIGURE_3.some((name) => checked.includes(name));
@@ -92,6 +86,12 @@ export function adviseOnViolation(
     return [
       `  A run without faults ${lack}, so a pass would say nothing. It is stuck after these steps.`,
       "  If it waits for an action that you have added, put that into Reaction in MCFirst.tla.",
+    ];
+  }
+  if (violated === "OpeningSucceeds") {
+    return [
+      "  A run without faults does not elect, commit, read and restart, so a pass would say nothing. It is stuck after these steps.",
+      "  If it waits for an action that you have added, put that into Reaction in MCFirstComplete.tla.",
     ];
   }
   if (violated === "IdealRunIsOfNext" || violated === "EachStepIsOfNext") {

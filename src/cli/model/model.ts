@@ -35,8 +35,9 @@ import {
 import { compiledVerdicts, type LeftOut } from "./compiled.ts";
 import { checkCustomModel } from "./custom.ts";
 import { distributedVerdicts, join } from "./distributed.ts";
-import { dropEarlySigns, NO_HARM_FOUND } from "./early-signs.ts";
+import { dropAllowed, dropsProperties, NO_HARM_FOUND } from "./early-signs.ts";
 import { exportModel } from "./export.ts";
+import { checkEdits } from "./first/check-edits.ts";
 import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
 import { announceIgnored, listing, modelProgressReporter, verdictText } from "./text.ts";
@@ -44,7 +45,8 @@ import { announceIgnored, listing, modelProgressReporter, verdictText } from "./
 const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
 spec/models/manifest.json. A model also fails if one of its actions never happened, or if it
-would ignore an edit of the spec. To test an edit, run First: its number of states may change.
+would ignore an edit of the spec. To test an edit, run First. It chooses its models by what you have
+edited, and their numbers of states may change.
 
 Usage: lockstep model [NAME...] [OPTIONS]
        lockstep model FILE.cfg [OPTIONS]
@@ -60,7 +62,7 @@ Options:
 ${optionsHelp(COMMON_OPTIONS)}
 
 Examples:
-  lockstep model First                 after an edit of spec/Raft.tla: 3, 4 and 5 servers
+  lockstep model First                 after any edit of the spec
   lockstep model                       all models that take seconds
   lockstep model Smoke                 one model, and the actions that it took
   lockstep model ForgetVoteIsFree      a forgotten rule, and its counterexample step by step
@@ -106,18 +108,18 @@ export const modelCommand: Command = {
       throw badInput("--checkpoints and --resume take the name of one model.");
     }
     const isPlainRun = options.checkpoints === null && options.listen === null;
-    const companions = isPlainRun && models.length === 1 ? (models[0]?.companions ?? []) : [];
-    const all = [...models, ...readManifest().filter(({ name }) => companions.includes(name))];
-    const check = companions.length > 0 ? checkInTurn : checkModels;
-    if (!options.looksOnlyForHarm) return await check(all, options, io);
+    const [only, ...others] = models;
+    if (isPlainRun && options.join === null && only?.isForEdits && others.length === 0)
+      return await checkEdits(only, createCheck(options, io), options, io);
+    if (!dropsProperties(options)) return await checkModels(models, options, io);
 
     return await withScratchFolder("lockstep-harm-", async (scratch) => {
-      const code = await check(
-        all.map((model) => dropEarlySigns(model, folderOf(model), scratch)),
+      const code = await checkModels(
+        models.map((model) => dropAllowed({ model, folder: folderOf(model) }, options, scratch)),
         options,
         io,
       );
-      if (code === EXIT.holds) io.stderr(NO_HARM_FOUND);
+      if (code === EXIT.holds && options.looksOnlyForHarm) io.stderr(NO_HARM_FOUND);
       return code;
     });
   },
@@ -150,27 +152,18 @@ async function checkModels(
   return await report(models, verdicts, options, io).finally(() => pool.close());
 }
 
-/** A model and its companions. The first failure ends the run, since the others would repeat it. */
-async function checkInTurn(
-  models: readonly Model[],
-  options: ModelArguments,
-  io: CommandIo,
-): Promise<ExitCode> {
-  const checker = options.engine === "compiled" ? null : await locateChecker(io);
-  async function* untilFailure() {
-    for (const model of models) {
-      announceIgnored(model, io);
-      const outcomes =
-        checker === null
-          ? compiledVerdicts([model], options, io)
-          : shareCores(planTasks([model], options, checker, io), CORES);
-      for await (const outcome of outcomes) {
-        yield outcome;
-        if ("ok" in outcome && !outcome.ok) return;
-      }
-    }
-  }
-  return await report(models, untilFailure(), options, io);
+/** Returns a function that checks one named model with the chosen engine. */
+function createCheck(options: ModelArguments, io: CommandIo) {
+  let checker: ModelChecker | undefined;
+  return async (model: Model): Promise<ModelVerdict> => {
+    if (options.engine !== "compiled") checker ??= await locateChecker(io);
+    const outcomes =
+      checker === undefined
+        ? compiledVerdicts([model], options, io)
+        : shareCores(planTasks([model], options, checker, io), CORES);
+    for await (const outcome of outcomes) if ("ok" in outcome) return outcome;
+    throw new Error(`The model ${model.name} was named, so it cannot be left out.`);
+  };
 }
 
 /**

@@ -95,9 +95,9 @@ export function verdictText(
   // Only a verdict of the compiled engine has that field.
   const engine = "notCompared" in verdict ? " --engine compiled" : "";
   lines.push(...adviseOnViolation(verdict, model.name + engine));
-  if (model.isForEdits && verdict.neverTaken.length > 0)
+  if (model.isForEdits && verdict.neverTaken.some((action) => !model.notTaken?.includes(action)))
     lines.push(
-      "  So the model says nothing about it. Read its guards, or raise Budgets in MCFirst.tla.",
+      `  So the model says nothing about it. Read its guards, or raise Budgets in ${model.module}.tla.`,
     );
   if (model.isForEdits && verdict.mayHideActions)
     lines.push("  The compiled engine could not check that each action of Next was taken.");
@@ -105,7 +105,10 @@ export function verdictText(
   if (isOnly && verdict.result === "pass" && Object.keys(verdict.actions).length > 0)
     lines.push(actionsText(verdict));
   const leftOut = verdict.neverTaken.filter((action) => model.notTaken?.includes(action));
-  if (isOnly && leftOut.length > 0) lines.push(`  Never taken, on purpose: ${leftOut.join(", ")}`);
+  if (model.isForEdits && leftOut.length > 0)
+    lines.push(`  Note: with your edit, these actions are never taken: ${leftOut.join(", ")}`);
+  else if (isOnly && leftOut.length > 0)
+    lines.push(`  Never taken, on purpose: ${leftOut.join(", ")}`);
   if (isOnly && verdict.notCompared) lines.push(`  ${verdict.notCompared}`);
   return `${lines.join("\n")}\n`;
 }
@@ -128,6 +131,7 @@ export function resultText(
     checked,
     warnings,
     ignoresSpec,
+    isVacuous,
     countsDiffer,
     expected,
     problems,
@@ -136,6 +140,7 @@ export function resultText(
 ): string {
   if (result === "error") return "not checked";
   if (ignoresSpec) return "a part of the spec was not checked";
+  if (isVacuous) return "liveness was not checked, because no behavior is fair";
   if (result === "pass") {
     if (countsDiffer && !problems.some((each) => each.endsWith("was never taken")))
       return "the number of states has changed, and no property is violated";

@@ -72,6 +72,8 @@ export class ActionCalls {
   hasWholeRules = false;
   /** See `GenerateOptions`. */
   namesInnerActions = false;
+  lists: readonly string[] = [];
+  recordsCalls = false;
   readonly #innerActions = new Set<Argument>();
   /** The definitions whose steps get the names of inner actions. Their own may count no step. */
   readonly relations = new Set<string>();
@@ -137,7 +139,8 @@ export class ActionCalls {
   write(id: Id, expression: Application, context: Context, outer: Extent, then: Then): string {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
-    const extent = this.#innerActions.has(expression) ? "actions" : outer;
+    const isInner = this.#innerActions.has(expression) || this.lists.includes(definition.name);
+    const extent = isInner ? "actions" : outer;
     if (extent !== outer) this.relations.add(this.#currentDefinition);
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
@@ -183,7 +186,10 @@ export class ActionCalls {
     const following = output.block(then);
     // A continuation that only calls another one is replaced by that one.
     const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
-    return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
+    const call = `${name}(${[...statesOf(context), ...js, next].join(", ")})`;
+    const instance = instanceOf(analysis, definition, context);
+    if (!this.recordsCalls || !analysis.reads.of(id, instance).next) return `${call};`;
+    return `R.inCall(${JSON.stringify(id)}, [${js.join(", ")}], () => ${call});`;
   }
 
   /** Tests a call that cannot be inlined. It is unsupported if TLC may assign a variable in it. */

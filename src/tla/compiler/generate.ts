@@ -72,6 +72,10 @@ export interface GenerateOptions {
   readonly hasWholeRules?: boolean | undefined;
   /** Whether a step gets its action's name also where TLC calls it `Next`. */
   readonly namesInnerActions?: boolean;
+  /** With that: definitions whose actions get their own names, wherever they are called. */
+  readonly lists?: readonly string[];
+  /** Whether plain code keeps the calls of actions in `R.openCalls`. */
+  readonly recordsCalls?: boolean;
 }
 
 /**
@@ -172,6 +176,8 @@ class Generator {
         this.#actions.write(action, context, "part", then);
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
     this.#actions.calls.namesInnerActions = options.namesInnerActions === true;
+    this.#actions.calls.lists = options.lists ?? [];
+    this.#actions.calls.recordsCalls = options.recordsCalls === true;
     this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
       this.#definition(name),
     );

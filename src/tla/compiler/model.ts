@@ -11,16 +11,20 @@ import { type GenerateOptions, generate } from "./generate.ts";
  * @throws RefusedError with the name and location of a construct that the engine does not support
  */
 export function compileModel(
-  options: Pick<GenerateOptions, "spec" | "configuration" | "values" | "namesInnerActions">,
+  options: Pick<
+    GenerateOptions,
+    "spec" | "configuration" | "values" | "namesInnerActions" | "lists"
+  >,
   loaded?: LoadedSpecs,
 ): LoadedModel {
-  const { spec, configuration, namesInnerActions = false } = options;
+  const { spec, configuration, namesInnerActions = false, lists = [] } = options;
   let cached: string | null | undefined;
   const code = {
     plain: generate(options),
     constants: configuration.constants,
     get cached() {
-      if (cached === undefined) cached = cachedCode({ spec, configuration, namesInnerActions });
+      if (cached === undefined)
+        cached = cachedCode({ spec, configuration, namesInnerActions, lists });
       return cached;
     },
   };

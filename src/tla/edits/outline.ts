@@ -87,6 +87,19 @@ export function digestWithout(text: string, unit: Unit, names: ReadonlySet<strin
   return digestTokens(disjuncts.filter((each) => !each.some((it) => names.has(it.text))).flat());
 }
 
+/** The digest that a definition would have without these names as items of its tuples. */
+export function digestWithoutItems(text: string, unit: Unit, names: ReadonlySet<string>): string {
+  const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+  const kept: Token[] = [];
+  for (const token of tokens) {
+    const last = kept.at(-1)?.text ?? "";
+    const isPair = names.has(token.text) ? last === "," : token.text === "," && names.has(last);
+    if (isPair) kept.pop();
+    else kept.push(token);
+  }
+  return digestTokens(kept);
+}
+
 /** The tokens of a module, without its comments. */
 export function splitTokens(text: string): Token[] {
   const tokens: Token[] = [];

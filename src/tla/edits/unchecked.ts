@@ -8,8 +8,9 @@ import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { RefusedError } from "../engine/errors.ts";
 import { ACCEPTED_FILE, COPIES_FILE, type Copy, findHome, readHome } from "./accepted.ts";
+import { BYPASSED_LISTS, differsByNewActions } from "./additions.ts";
 import { findNamesakes } from "./namesakes.ts";
-import { digestWithout, type Unit } from "./outline.ts";
+import type { Unit } from "./outline.ts";
 import { hasParameters, type Modules, Uses } from "./uses.ts";
 
 /** A model, a proof or a trace spec. */
@@ -28,6 +29,8 @@ export interface Check {
   readonly view?: string | null;
   /** Whether it also evaluates this unit, such as a theorem. */
   readonly evaluates?: (unit: Unit) => boolean;
+  /** Whether its caller sees to it that some check takes each edit and each action. */
+  readonly sharesEdits?: boolean;
 }
 
 /** With a problem, a check must not pass. Each text is one line. */
@@ -109,7 +112,8 @@ class Comparison {
 
   report(): Unchecked {
     const { home } = this.#files;
-    const missing = this.#findMissingActions();
+    const { sharesEdits } = this.#check;
+    const missing = sharesEdits ? new Map<Unit, never>() : this.#findMissingActions();
     const problems: string[] = [];
     const warnings: string[] = [];
     const kinds = new Map(
@@ -124,7 +128,7 @@ class Comparison {
     for (const [unit, text] of this.#findHiddenVariables())
       (kinds.get(unit.module) === "other" ? warnings : problems).push(text);
     const edits: string[] = [];
-    for (const unit of this.#uses.units) {
+    for (const unit of sharesEdits ? [] : this.#uses.units) {
       const kind = kinds.get(unit.module);
       const text = kind === "other" || missing.has(unit) ? undefined : this.#describeEdit(unit);
       if (text !== undefined)
@@ -134,7 +138,7 @@ class Comparison {
     problems.push(...hidden.values(), ...this.#findBypassedChoices(), ...edits);
 
     const changed = [...hidden.keys(), ...this.#uses.units.filter((each) => this.#isEdited(each))];
-    const isFirst = this.#check.modules.has("MCFirst");
+    const isFirst = Object.keys(BYPASSED_LISTS).some((name) => this.#check.modules.has(name));
     if (problems.length > 0 && !isFirst && changed.some(({ module }) => module === "Raft")) {
       problems.push(
         hidden.size > 0
@@ -212,33 +216,26 @@ class Comparison {
     return isList && this.#differsByNewActions(list);
   }
 
-  /** The calm steps of MCFirst call the actions by name, and so skip a guard that Next has. */
+  /** The calm steps of a first model call the actions by name, and so skip a guard that Next has. */
   #findBypassedChoices(): string[] {
-    const isFirst = [...this.#copies].some(({ module }) => module === "MCFirst");
-    if (!isFirst || this.#check.claims.includes("EachStepIsOfNext")) return [];
-    return this.#uses
-      .find("Raft", ["Next", "SendSomeEntries"])
+    const { claims, overrides = [] } = this.#check;
+    const obeysNext = overrides.some(({ target }) => target === "NextAllowsStep");
+    if (obeysNext || claims.includes("EachStepIsOfNext")) return [];
+    return [...new Set([...this.#copies].map(({ module }) => module))]
+      .flatMap((module) => this.#uses.find(module, BYPASSED_LISTS[module] ?? []))
       .filter(
         (unit) =>
           this.#replaced.has(unit) || (this.#isEdited(unit) && !this.#differsByNewActions(unit)),
       )
       .map(
         (unit) =>
-          `${showUnit(unit)} has changed by more than new actions, but only a surprise takes it. So a counterexample may be false too. Make the edit inside an action, or add PROPERTY EachStepIsOfNext to the .cfg.`,
+          `${showUnit(unit)} has changed by more than new actions, but only a surprise takes it. So a counterexample may be false too. Make the edit inside an action, or add CONSTANT CalmStepIsAllowed <- NextAllowsStep to the .cfg.`,
       );
   }
 
   #differsByNewActions(list: Unit): boolean {
     const { accepted } = this.#files;
-    const gained = this.#uses
-      .find(list.module, list.words)
-      .filter((unit) => accepted[unit.module]?.[unit.name] === undefined)
-      .filter((unit) => this.#uses.isAction(unit));
-    if (gained.length === 0) return false;
-
-    const text = this.#check.modules.get(list.module)?.text ?? "";
-    const names = new Set(gained.map(({ name }) => name));
-    return digestWithout(text, list, names) === accepted[list.module]?.[list.name];
+    return differsByNewActions(list, { modules: this.#check.modules, uses: this.#uses, accepted });
   }
 
   #listOwnChoices(copy: Unit): Unit[] {
@@ -349,7 +346,7 @@ class Comparison {
       .map((unit) => [
         unit,
         `The VIEW ${showUnit(view)} leaves out the variable ${showUnit(unit)}. ` +
-          "States that differ only in it count as one. Give the model a VIEW that has it.",
+          `States that differ only in it count as one. ${view.module === "MCFirst" && unit.module === "Raft" ? "Add it to vars in Raft.tla." : "Give the model a VIEW that has it."}`,
       ]);
   }
 

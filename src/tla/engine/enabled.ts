@@ -1,4 +1,5 @@
 /** ENABLED: the code of an action runs on a next state of its own, until it has found one step. */
+import { currentStep } from "./failed-conjuncts.ts";
 import { rethrowFromGuard } from "./logic.ts";
 
 /** The code of an action, which calls `then` for each step. */
@@ -13,6 +14,8 @@ export function isEnabled<Next>(
   after: Next,
   ...operands: unknown[]
 ): boolean {
+  // A step that is only tried must not give its name to the one that is taken.
+  const taken = currentStep.action;
   let isFound = false;
   // Most actions have one step, and to let them end costs less than an exception.
   const then = (): void => {
@@ -25,5 +28,6 @@ export function isEnabled<Next>(
     // TLC stops at the first step, so it meets no error after that.
     if (!isFound) rethrowFromGuard(error);
   }
+  currentStep.action = taken;
   return isFound;
 }

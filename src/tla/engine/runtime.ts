@@ -6,6 +6,7 @@
  * search.ts visits all states of a spec, and walk.ts takes steps at random.
  */
 export * from "./bags.ts";
+export { inCall } from "./calls.ts";
 export { compare, equal } from "./compare.ts";
 export { isEnabled } from "./enabled.ts";
 export { EvaluationError, RefusedError } from "./errors.ts";

@@ -66,11 +66,12 @@ export async function withActionNames(
   folder: string,
 ): Promise<TlcReport> {
   const lacksNames = hasCountedActions(report) || report.counterexample.some(isNamedNext);
-  if (!lacksNames && !model.isForEdits) return report;
+  const callsSpec = model.isForEdits || (model.simulate !== undefined && report.result === "fail");
+  if (!lacksNames && !callsSpec) return report;
   // TLC reads more of TLA+ than our parser.
   const tree = await readTree(model.module, [folder, ...specFolders()]).catch(() => null);
   const configuration = readConfiguration(model, folder);
-  if (model.isForEdits)
+  if (callsSpec)
     return await endingAtSignal(() => completeForEdits(report, model, tree, configuration));
   if (report.result === "pass")
     return await endingAtSignal(() => withUntakenActions(report, tree, configuration));

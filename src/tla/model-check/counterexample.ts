@@ -23,6 +23,8 @@ export interface CounterexampleStep {
   /** Their names and TLA+ values. Empty if the model does not record them. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly changes: readonly Change[];
+  /** Present if all behaviors of the model begin with such a step. */
+  readonly isOpening?: true;
 }
 
 /**
@@ -34,10 +36,28 @@ const STEP_VARIABLES = ["step", "sent"];
 /** With these, MCFirst.tla schedules the steps. The steps themselves show the same. */
 export const FIRST_VARIABLES = ["left", "inFlight", "isIdeal"];
 
-function listHidden(variables: ReadonlyMap<string, PrintedValue>): readonly string[] {
-  if (!describesSteps(variables)) return [];
-  const isFirst = FIRST_VARIABLES.every((name) => variables.has(name));
-  return isFirst ? [...STEP_VARIABLES, ...FIRST_VARIABLES] : STEP_VARIABLES;
+/** The same for MCFirst.tla, MCFirstComplete.tla and MCComplete.tla. */
+const SCHEDULES = [FIRST_VARIABLES, ["left", "waiting", "latest"], ["die", "unread", "cutOff"]];
+
+/** The variables with which one of those models schedules its steps. */
+export function findSchedule(variables: ReadonlyMap<string, unknown>): string[] | undefined {
+  return SCHEDULES.find((names) => names.every((name) => variables.has(name)));
+}
+
+function listHidden(
+  { call }: PrintedState,
+  variables: ReadonlyMap<string, PrintedValue>,
+): readonly string[] {
+  const ofStep = describesSteps(variables) ? STEP_VARIABLES : [];
+  if (call === undefined && ofStep.length === 0) return [];
+  return [...ofStep, ...(findSchedule(variables) ?? [])];
+}
+
+/** MCFirstComplete.tla counts down the halves of its opening. */
+function isInOpening(variables: ReadonlyMap<string, PrintedValue>): boolean {
+  const left = variables.get("left");
+  const halves = left?.kind === "record" ? left.parts.get("openings") : undefined;
+  return halves !== undefined && showValue(halves) !== "0";
 }
 
 function describesSteps(variables: ReadonlyMap<string, PrintedValue>): boolean {
@@ -52,10 +72,11 @@ export function explain(states: readonly PrintedState[]): readonly Counterexampl
     // Stuttering and a loop have no text, and change nothing.
     const after = state.text === "" ? before : parseState(state.text);
     const changes = changesBetween(before, after).filter(
-      ({ place }) => !listHidden(after).includes(place),
+      ({ place }) => !listHidden(state, after).includes(place),
     );
+    const opening = isInOpening(before) && { isOpening: true as const };
     before = after;
-    return { number: state.number, ...actionOf(state, after), changes };
+    return { number: state.number, ...actionOf(state, after), changes, ...opening };
   });
 }
 
@@ -69,6 +90,7 @@ function actionOf(
     return { action: `(back to state ${state.number}${by}, for ever)`, parameters: {} };
   }
   if (state.action === null) return { action: "Init", parameters: {} };
+  if (state.call !== undefined) return state.call;
   const step = variables.get("step");
   const action = step?.kind === "record" ? step.parts.get("action") : undefined;
   if (step?.kind !== "record" || action === undefined) {
@@ -83,11 +105,39 @@ function actionOf(
   };
 }
 
-/** The steps as text: one line for each step, and below it one for each change. */
+/** The name of a step of a random model in which no server acts. */
+export const IDLE_STEP = "(no server acts)";
+
+/**
+ * The steps as text: one line for each step, and below it one for each change. A shared opening is
+ * folded, unless the counterexample ends in it.
+ */
 export function showSteps(steps: readonly CounterexampleStep[]): string {
   // Only models on our modules name the parameters, and have a network in `messages`.
   const hasNetwork = steps.some(({ parameters }) => Object.keys(parameters).length > 0);
-  return steps.map((step) => showStep(step, hasNetwork)).join("\n");
+  const opening = steps.at(-1)?.isOpening ? [] : steps.filter(({ isOpening }) => isOpening);
+  return steps
+    .flatMap((step) => {
+      if (step === opening[0]) return showOpening(opening);
+      return opening.includes(step) || step.action === IDLE_STEP ? [] : showStep(step, hasNetwork);
+    })
+    .join("\n");
+}
+
+/** One line for all its steps, and one for each variable that they have changed. */
+function showOpening(opening: readonly CounterexampleStep[]): string[] {
+  const changes = opening.flatMap((step) => step.changes);
+  const first = new Map(changes.toReversed().map(({ place, before }) => [place, before]));
+  const last = new Map(changes.map(({ place, after }) => [place, after]));
+  const values = [...last]
+    .filter(([place, value]) => value !== first.get(place))
+    .filter(([place]) => place !== "messages" && !NEXT_INDEX.test(place))
+    .map(([place, value]) => `        ${place} = ${plain(value)}`);
+  const number = String(opening[0]?.number).padStart(4);
+  return [
+    `${number}  to ${opening.at(-1)?.number}: the opening that all runs share. s1 is elected, commits and reads. It restarts, is elected and commits again. Then:`,
+    ...values.sort(),
+  ];
 }
 
 function showStep(

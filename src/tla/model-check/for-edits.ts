@@ -2,9 +2,21 @@
 import type { Configuration } from "../compiler/configuration.ts";
 import type { SpecTree } from "../compiler/tree.ts";
 import { searchForUntaken } from "./compiled/with-untaken.ts";
-import { nameSteps } from "./custom/name-steps.ts";
 import type { Model } from "./manifest.ts";
+import { nameCalls } from "./name-calls.ts";
 import type { TlcReport } from "./tlc-report.ts";
+
+/** The lists of actions that the models call as a part of their own steps. */
+const LISTS = [
+  "Next",
+  "Receive",
+  "CompleteNext",
+  "ReceiveAny",
+  "SnapshotStep",
+  "ReadStep",
+  "MembershipStep",
+  "LeadershipStep",
+];
 
 /**
  * Gives a counterexample the actions of Raft, and a pass the actions that it has never taken.
@@ -20,9 +32,9 @@ export function completeForEdits(
 ): TlcReport {
   if (report.result !== "pass") {
     if (tree === null) return report;
-    return { ...report, counterexample: nameSteps(report.counterexample, tree, configuration) };
+    return { ...report, counterexample: nameCalls(report.counterexample, tree, configuration) };
   }
   // A new action may need three servers, so a companion need not take it.
-  if (model.actionsCountedBy !== undefined) return report;
-  return searchForUntaken(report, tree, configuration, megabytes);
+  if (model.actionsCountedBy !== undefined || model.simulate !== undefined) return report;
+  return searchForUntaken(report, tree, configuration, megabytes, LISTS);
 }

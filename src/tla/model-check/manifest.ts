@@ -44,6 +44,8 @@ export interface Model {
   readonly actionsCountedBy?: string;
   /** People run it on an edited spec. Its counts are those of the unedited one, and may differ. */
   readonly isForEdits?: true;
+  /** Not in the manifest: it runs among others, which together must check each edit. */
+  readonly sharesEdits?: true;
   /** The models that run after this one, if it is the only one named and has passed. */
   readonly companions?: readonly string[];
   /** For a model that forgets a rule: the result that it must have with the rule restored. */

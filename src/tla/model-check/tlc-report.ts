@@ -8,6 +8,8 @@ export interface PrintedState {
   readonly isOwnAction?: boolean;
   /** The name of a step that takes no action of Raft, whatever its variable `step` has. */
   readonly shownAs?: string;
+  /** The action of the spec that led here, if it was found among the calls of the model's step. */
+  readonly call?: TakenCall;
   /** From 1. */
   readonly number: number;
   /** The action that led here, as the spec or the model names it; null for the initial state. */
@@ -16,6 +18,13 @@ export interface PrintedState {
   readonly text: string;
   /** For a liveness counterexample: the run stutters here, or goes back to an earlier state. */
   readonly ending: "stuttering" | "loop" | null;
+}
+
+/** An action with its arguments, and the model's step that has called it. */
+export interface TakenCall {
+  readonly action: string;
+  readonly within?: string;
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
 export interface TlcProgress {
@@ -44,6 +53,8 @@ export interface TlcReport {
   readonly depth: number | null;
   /** Present if the actions inside a counted one could not be told apart. */
   readonly mayHideActions?: true;
+  /** Present if liveness holds only because no behavior is fair. TLC does not notice that. */
+  readonly isVacuous?: true;
   /** How often each action of the model's next-state relation was taken; empty without coverage. */
   readonly actions: ReadonlyMap<string, number>;
 }

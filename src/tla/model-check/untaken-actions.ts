@@ -3,6 +3,7 @@
  * count all steps under `\E m \in messages` as one action, so their counts can hide such an action.
  */
 import type { Configuration } from "../compiler/configuration.ts";
+import type { GenerateOptions } from "../compiler/generate.ts";
 import { compileModel } from "../compiler/model.ts";
 import type { SpecTree } from "../compiler/tree.ts";
 import { RefusedError } from "../engine/errors.ts";
@@ -28,14 +29,21 @@ export function addUntakenActions(
   { actions, distinctStates }: Passed,
   spec: SpecTree,
   given: Configuration,
-  options: Pick<ExploreOptions, "onProgress"> = {},
+  {
+    lists = [],
+    ...options
+  }: Pick<ExploreOptions, "onProgress"> & Pick<GenerateOptions, "lists"> = {},
 ): Counts {
   const configuration = { ...given, invariants: [], properties: [], postcondition: null };
-  const model = compileModel({ spec, configuration, namesInnerActions: true });
+  const model = compileModel({ spec, configuration, namesInnerActions: true, lists });
   const inner = model.actions.filter((name) => !actions.has(name));
   if (inner.length === 0) return actions;
 
-  const listUntaken = (counts: Counts) => inner.filter((name) => counts.get(name) === 0);
+  // RaftComplete takes the action Xxx as DoXxx.
+  const listUntaken = (counts: Counts) =>
+    inner.filter(
+      (name) => counts.get(name) === 0 && !(lists.length > 0 && counts.get(`Do${name}`)),
+    );
   const onActions = (counts: Counts) => {
     if (listUntaken(counts).length === 0) throw new AllTaken();
   };

@@ -8,6 +8,7 @@ import { specFolders } from "../setup/spec-folders.ts";
 import { type CounterexampleStep, explain } from "./counterexample.ts";
 import { describeModel } from "./describe-model.ts";
 import type { Model } from "./manifest.ts";
+import { NO_FAIR_BEHAVIOR } from "./texts/warnings.ts";
 import type { TlcReport } from "./tlc-report.ts";
 import { findUnusedOverrides } from "./unused-overrides.ts";
 
@@ -32,6 +33,8 @@ export interface ModelVerdict {
   readonly neverTaken: readonly string[];
   /** Present if `neverTaken` may lack an action inside a counted one. */
   readonly mayHideActions?: true;
+  /** Present if no behavior is fair, so that liveness was not checked. */
+  readonly isVacuous?: true;
   /** The invariants and properties of the configuration, and `Deadlock` if it is looked for. */
   readonly checked: readonly string[];
   /** The engine's warnings. */
@@ -79,6 +82,7 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
   const problems = [
     ...ofResult,
     ...ofCounts,
+    ...(report.isVacuous ? [NO_FAIR_BEHAVIOR] : []),
     ...coverageProblems(model, report),
     ...unchecked.problems,
   ];
@@ -96,8 +100,11 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     actions: Object.fromEntries(report.actions),
     neverTaken: listNeverTaken(report),
     ...(report.mayHideActions && { mayHideActions: true }),
+    ...(report.isVacuous && { isVacuous: true }),
     checked: report.result === "error" ? [] : [...invariants, ...properties, ...deadlock],
-    warnings: [...(report.warnings ?? []), ...unchecked.warnings],
+    warnings: [...(report.warnings ?? []), ...unchecked.warnings].filter(
+      (each) => each !== NO_FAIR_BEHAVIOR,
+    ),
     ...(unchecked.problems.length > 0 && { ignoresSpec: true }),
     ...(ofCounts.length > 0 && { countsDiffer: true }),
     ok: problems.length === 0,
@@ -115,7 +122,7 @@ export function findIgnored(
   // Random behaviors do not compare states.
   const view = model.simulate === undefined ? configuration.view : null;
   const check = describeModel(model.module, { ...configuration, view }, [folder, ...libraries]);
-  const edits = findUnchecked(check);
+  const edits = findUnchecked({ ...check, sharesEdits: model.sharesEdits === true });
   if (edits.problems.length > 0) return edits;
   const { problems, warnings } = findUnusedOverrides(check, model.config);
   return { problems, warnings: [...edits.warnings, ...warnings] };
@@ -199,7 +206,12 @@ function countProblems(model: Model, measured: Measured, engine: string): string
 function coverageProblems(model: Model, report: TlcReport): string[] {
   return listNeverTaken(report)
     .filter((action) => !model.notTaken?.includes(action))
-    .map((action) => `the action ${action} was never taken`);
+    .map(describeUntaken);
+}
+
+/** The problem that an action was never taken. */
+export function describeUntaken(action: string): string {
+  return `the action ${action} was never taken`;
 }
 
 /** It is empty after a search that has stopped early, which may not have reached an action yet. */

@@ -1,4 +1,4 @@
-/** Small edits of Raft.tla that nobody has chosen. */
+/** Small edits of the spec that nobody has chosen. */
 import { Random } from "../../../src/support/random.ts";
 
 export interface Edit {
@@ -8,7 +8,9 @@ export interface Edit {
   readonly text: string;
 }
 
-const CHANGES: readonly (readonly [RegExp, ...string[]])[] = [
+type Change = readonly [RegExp, ...string[]];
+
+const CHANGES: readonly Change[] = [
   [/ > /g, " >= ", " # "],
   [/ < /g, " <= ", " # "],
   [/ >= /g, " > ", " <= "],
@@ -43,15 +45,60 @@ const LEFT_OUT = ["Init", "CommittedAfter", "SendSomeEntries", "Next"];
 
 /** Each edit of the rules and the actions. */
 export function listEdits(raft: string): Edit[] {
-  const lines = raft.split("\n");
-  const start = lines.findIndex((text) => text.startsWith("(* Rules:"));
+  const start = raft.split("\n").findIndex((text) => text.startsWith("(* Rules:"));
+  return listChanges(raft, CHANGES, (name, index) => index >= start && !LEFT_OUT.includes(name));
+}
+
+const CHANGES_OF_EXTENSIONS: readonly Change[] = [
+  ...CHANGES,
+  [/(?<=^\s+\/\\ )(Has|Are|Latest|Every|AtMost|Hear|Term|read |prev|snapshot\w+\[).*/g, "TRUE"],
+  [/\bsnapshotIndex\[s\]/g, "commitIndex[s]", "LastIndex(s)"],
+  [/\blastApplied\[s\]/g, "commitIndex[s]", "LastIndex(s)"],
+  [/\bm\.lastIncludedIndex/g, "LastIndex(s)", "(m.lastIncludedIndex + 1)"],
+  [/\bround\[s\]/g, "0"],
+  [/\bm\.round/g, "round[s]"],
+  [/\.newVoters\b/g, ".voters"],
+  [/\\A /g, "\\E "],
+  [/ \\cup /g, " \\cap "],
+  [/<= 1\b/g, "<= 2"],
+];
+
+/** The first and the last definition of each module's rules and actions. */
+const PROTOCOLS = {
+  RaftSnapshots: ["MayCompact", "RestartFromSnapshot"],
+  RaftReads: ["HasCommittedInTerm", "AnswerRead"],
+  RaftMembership: ["ConfigurationIndexes", "ChangeConfiguration"],
+  RaftLeadership: ["SendTimeoutNow", "StepDown"],
+  RaftComplete: ["AnswerReadByVoters", "AnswerReadByVoters"],
+};
+
+/** Draws from all edits of the extensions. */
+export function drawExtensionEdits(read: (module: string) => string, seed: number, count: number) {
+  const all = Object.entries(PROTOCOLS).flatMap(([module, [first, last]]) => {
+    const text = read(module);
+    const names = text.match(/^\w+(?=.*==)/gm) ?? ([] as string[]);
+    const wanted = names
+      .slice(names.indexOf(first ?? ""), names.indexOf(last ?? "") + 1)
+      .filter((name) => !/Init$|^AnsweredAfter$/.test(name));
+    const edits = listChanges(text, CHANGES_OF_EXTENSIONS, (name) => wanted.includes(name));
+    return edits.map((edit) => ({ module, ...edit }));
+  });
+  return draw(all, seed, count);
+}
+
+function listChanges(
+  module: string,
+  changes: readonly Change[],
+  isWanted: (definition: string, lineIndex: number) => boolean,
+): Edit[] {
+  const lines = module.split("\n");
   const edits: Edit[] = [];
   let definition = "";
   for (const [index, text] of lines.entries()) {
     const [head = "", name = definition] = /^(\w+).*?==/.exec(text) ?? [];
     definition = name;
-    if (index < start || LEFT_OUT.includes(name) || /^\s*[\\(]\*|elections'/.test(text)) continue;
-    for (const [pattern, ...replacements] of CHANGES) {
+    if (!isWanted(name, index) || /^\s*[\\(]\*|elections'/.test(text)) continue;
+    for (const [pattern, ...replacements] of changes) {
       for (const { 0: old, index: at } of text.matchAll(pattern)) {
         if (at < head.length) continue;
         for (const each of replacements)
@@ -66,8 +113,11 @@ export function listEdits(raft: string): Edit[] {
 }
 
 export function drawEdits(raft: string, seed: number, count: number): Edit[] {
+  return draw(listEdits(raft), seed, count);
+}
+
+function draw<T>(left: T[], seed: number, count: number): T[] {
   const random = new Random(seed);
-  const left = listEdits(raft);
   return Array.from({ length: count }).flatMap(() => left.splice(random.below(left.length), 1));
 }
 

@@ -263,6 +263,7 @@ export class Cache {
   }
 
   start(action: number): void {
+    if (this.#trial !== null) return;
     this.replay.action = action;
     this.#recording.add(START, action);
   }

@@ -1,6 +1,7 @@
 /** Checks one model of the manifest with the compiled engine, and reports as TLC does. */
 
 import type { SpecTree } from "../../compiler/tree.ts";
+import { EvaluationError } from "../../engine/errors.ts";
 import type { LoadedModel } from "../../engine/load.ts";
 import { explore, type Progress, type Violation } from "../../engine/search.ts";
 import { show } from "../../engine/show.ts";
@@ -42,12 +43,13 @@ export function exploreModel(
   const folder = folderOf(model);
   const { tree, megabytes } = options;
   const configuration = readConfiguration(model, folder);
-  const named = model.isForEdits
-    ? completeForEdits(report, model, tree ?? null, configuration, megabytes)
-    : tree && {
-        ...withUntakenActions(report, tree, configuration, megabytes),
-        counterexample: nameActions(report.counterexample, tree, configuration),
-      };
+  const named =
+    model.isForEdits || model.simulate !== undefined
+      ? completeForEdits(report, model, tree ?? null, configuration, megabytes)
+      : tree && {
+          ...withUntakenActions(report, tree, configuration, megabytes),
+          counterexample: nameActions(report.counterexample, tree, configuration),
+        };
   // With any number of workers, the states are visited in the order of one.
   const measured = { report: named ?? report, seconds, workers: 1, folder, engine };
   // `verdictOnModel` compares only the counts that the model has.
@@ -132,6 +134,7 @@ export function exploreCompiled(
       generatedStates,
       depth,
       countsAsTlc,
+      ...(found.isVacuous && { isVacuous: true }),
       hasOwnChoices: ownChoices.size > 0,
       warnings: listWarnings(spec, found, ownChoices),
       // A search that has stopped early has counted only a part of the steps.
@@ -190,9 +193,14 @@ function simulateBehaviours(
   let generatedStates = 0;
   let violation: Violation | null = null;
   for (let i = 0; i < behaviours && violation === null; i++) {
-    const { trace, violated } = walk(spec, { seed: seed + i, steps: depth });
-    generatedStates += trace.length;
-    if (violated !== null) violation = { kind: "property", name: violated, trace };
+    try {
+      const { trace, violated } = walk(spec, { seed: seed + i, steps: depth });
+      generatedStates += trace.length;
+      if (violated !== null) violation = { kind: "property", name: violated, trace };
+    } catch (error) {
+      if (!(error instanceof EvaluationError)) throw error;
+      violation = { kind: "error", name: error.message, trace: [] };
+    }
   }
   return {
     ...resultOf(violation),

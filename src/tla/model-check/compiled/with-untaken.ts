@@ -26,12 +26,17 @@ export function withUntakenActions(
     : report;
 }
 
-/** The same for any pass of an exhaustive search, also if it has counted no actions. */
+/**
+ * The same for any pass of an exhaustive search, also if it has counted no actions.
+ *
+ * @param lists see `GenerateOptions`
+ */
 export function searchForUntaken(
   report: TlcReport,
   tree: SpecTree | null,
   configuration: Configuration,
   megabytes?: number,
+  lists: readonly string[] = [],
 ): TlcReport {
   if (tree === null) return { ...report, mayHideActions: true };
 
@@ -42,7 +47,10 @@ export function searchForUntaken(
       throw new RangeError("The second search is too large.");
   };
   try {
-    return { ...report, actions: addUntakenActions(report, tree, configuration, { onProgress }) };
+    return {
+      ...report,
+      actions: addUntakenActions(report, tree, configuration, { onProgress, lists }),
+    };
   } catch {
     // The result of the first search stands, and may have taken hours.
     return { ...report, mayHideActions: true };

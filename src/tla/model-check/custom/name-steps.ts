@@ -25,8 +25,9 @@ import { engineValueOf } from "../../engine/read-value.ts";
 import * as R from "../../engine/runtime.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { SetValue, Value } from "../../engine/values.ts";
-import { FIRST_VARIABLES } from "../counterexample.ts";
+import { FIRST_VARIABLES, findSchedule } from "../counterexample.ts";
 import { isNamedNext, nameActions, nameInnerActions } from "../name-actions.ts";
+import { nameCalls } from "../name-calls.ts";
 import { isRealState } from "../real-state.ts";
 import type { PrintedState } from "../tlc-report.ts";
 
@@ -51,12 +52,17 @@ export function nameSteps(
   tree: SpecTree,
   configuration: Configuration,
 ): readonly PrintedState[] {
+  const variables = parseState(printed[0]?.text ?? "");
+  // No trace has these steps, so their names are all that is needed.
+  if (variables.has("snapshotIndex") && findSchedule(variables) !== undefined)
+    return nameCalls(printed, tree, configuration);
+
   const named = nameActions(printed, tree, configuration);
   const replacesNetwork = configuration.overrides.some(({ name }) =>
     /^(Send|CanReceive)$/.test(name),
   );
   try {
-    if (replacesNetwork || !hasRaftVariables(parseState(printed[0]?.text ?? ""))) return named;
+    if (replacesNetwork || !hasRaftVariables(variables)) return named;
     return addRaftSteps(named, tree, configuration);
   } catch {
     // Our compiler does not support all specs that TLC does. Their counterexample is still valid.

@@ -2,6 +2,9 @@
 import type { Exploration } from "../../engine/search.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
 
+export const NO_FAIR_BEHAVIOR =
+  "No behavior of this model is fair, so every liveness property holds. Check that Next and the constraints allow the steps that the fairness demands.";
+
 /** @param ownChoices see `ExploreOptions` */
 export function listWarnings(
   spec: CompiledSpec,
@@ -15,10 +18,7 @@ export function listWarnings(
         `The CHOOSE at ${place} has several witnesses. TLC may take a different one than the compiled engine, and the result may depend on that.`,
     );
   if (spec.liveness === undefined) return warnings;
-  if (isVacuous)
-    warnings.push(
-      "No behavior of this model is fair, so every liveness property holds. Check that Next and the constraints allow the steps that the fairness demands.",
-    );
+  if (isVacuous) warnings.push(NO_FAIR_BEHAVIOR);
   const fairness = violation?.loop && spec.liveness().fairness;
   if (fairness && "parts" in fairness && fairness.parts.length === 0)
     warnings.push(

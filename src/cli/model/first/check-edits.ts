@@ -1,0 +1,112 @@
+/** `lockstep model First`, or another model for edits: several searches, and one answer. */
+import { withScratchFolder } from "../../../support/scratch.ts";
+import { showUnit } from "../../../tla/edits/unchecked.ts";
+import { RefusedError } from "../../../tla/engine/errors.ts";
+import { type Plan, planFirst } from "../../../tla/model-check/first/plan.ts";
+import { readSpecEdits, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
+import { folderOf, type Model, readManifest } from "../../../tla/model-check/manifest.ts";
+import type { ModelVerdict } from "../../../tla/model-check/verdict.ts";
+import { specFolders } from "../../../tla/setup/spec-folders.ts";
+import { badInput, type CommandIo, EXIT, type ExitCode } from "../../command.ts";
+import { jsonText, mark } from "../../io.ts";
+import { duration } from "../../progress.ts";
+import type { ModelArguments } from "../arguments.ts";
+import { listAllowed, NO_HARM_FOUND } from "../early-signs.ts";
+import { announceIgnored, countsText, verdictText } from "../text.ts";
+import { decide, describeAnswer, listBroken } from "./answer.ts";
+import { findOtherChecks } from "./other-checks.ts";
+import { type Run, searchInTurn } from "./search.ts";
+
+/** So many edits are named before the search. */
+const NAMED_EDITS = 5;
+
+/** @param check runs one model on the chosen engine */
+export async function checkEdits(
+  named: Model,
+  check: (model: Model) => Promise<ModelVerdict>,
+  options: ModelArguments,
+  io: CommandIo,
+): Promise<ExitCode> {
+  const edits = readEdits();
+  const plan = named.name === "First" ? planFirst(edits, readManifest()) : planNamed(named);
+  const models = plan.runs.map(({ model }) => model);
+  const allowed = listAllowed(
+    options,
+    models.map((model) => ({ model, folder: folderOf(model) })),
+  );
+  announce(models, edits, io);
+
+  const runs: Run[] = [];
+  await withScratchFolder("lockstep-first-", async (scratch) => {
+    for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check })) {
+      runs.push(run);
+      if (!options.json) io.stdout(describeRun(run, models.length === 1, io));
+    }
+  });
+
+  const findings = { runs, unchecked: findOtherChecks(plan.unchecked, edits) };
+  const answer = decide(findings);
+  if (options.json) {
+    const leftOut = options.engine === "compiled" && { leftOut: [] };
+    const verdicts = runs.map(({ verdict }) => verdict);
+    const { unchecked } = findings;
+    io.stdout(
+      jsonText({ models: verdicts, ...leftOut, answer, broken: listBroken(runs), unchecked }),
+    );
+  } else {
+    const engine = options.engine === "compiled" ? " --engine compiled" : "";
+    const onlyHarm = options.looksOnlyForHarm ? " --only-harm" : "";
+    const command = `npx lockstep model ${named.name}${engine}${onlyHarm}`;
+    const limits = describeLimits(models, edits, engine);
+    const lines = describeAnswer(findings, { command, allowed: options.allowed, limits });
+    io.stdout(`${lines.join("\n")}\n`);
+  }
+  if (answer === "holds" && options.looksOnlyForHarm) io.stderr(NO_HARM_FOUND);
+  return answer === "holds" ? EXIT.holds : EXIT.violated;
+}
+
+function readEdits(): SpecEdits {
+  try {
+    return readSpecEdits(specFolders());
+  } catch (error) {
+    throw error instanceof RefusedError ? badInput(error.message) : error;
+  }
+}
+
+/** Each of these models says by itself which edits it ignores. */
+function planNamed(named: Model): Plan {
+  const companions = readManifest().filter(({ name }) => named.companions?.includes(name));
+  return { runs: [named, ...companions].map((model) => ({ model, added: [] })), unchecked: [] };
+}
+
+function announce(models: readonly Model[], { edited }: SpecEdits, io: CommandIo): void {
+  const more = edited.length > NAMED_EDITS ? `, and ${edited.length - NAMED_EDITS} more` : "";
+  const names = edited.slice(0, NAMED_EDITS).map(showUnit).join(", ");
+  io.stderr(`Edited: ${names || "nothing"}${more}\n`);
+  io.stderr(`Models: ${models.map(({ name }) => name).join(", ") || "none"}\n`);
+  for (const model of models.slice(0, 1)) announceIgnored(model, io);
+}
+
+function describeRun({ model, verdict, broken }: Run, isOnly: boolean, io: CommandIo): string {
+  if (broken === null) return verdictText(model, verdict, isOnly, io);
+  const result = verdict.result === "error" ? "has no value" : "is violated";
+  return (
+    `${mark(io, false)} ${model.name}: ${broken} ${result}${countsText(verdict)}, ${duration(verdict.seconds)}\n` +
+    "  That is an early sign, and no harm yet. The search begins again without it.\n"
+  );
+}
+
+function describeLimits(models: readonly Model[], { edited }: SpecEdits, engine: string): string[] {
+  const withExtensions = models.some(({ name }) => name.startsWith("FirstComplete"));
+  const [module, proof] = withExtensions
+    ? ["MCFirstComplete", "RaftComplete"]
+    : ["MCFirst", "Raft"];
+  const lines = [
+    `  A pass is no proof: spec/${module}.tla says what it cannot see. For a proof, run: npx lockstep prove ${proof}`,
+  ];
+  if (!withExtensions && edited.length > 0)
+    lines.push(
+      `  These models have no snapshots, reads or changes of members. For those, run: npx lockstep model FirstComplete${engine}`,
+    );
+  return lines;
+}

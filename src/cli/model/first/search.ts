@@ -1,0 +1,75 @@
+/** Runs the planned models in turn. After an early sign, it goes on to look for harm. */
+import { listNeedless } from "../../../tla/model-check/first/needless-actions.ts";
+import type { Planned } from "../../../tla/model-check/first/plan.ts";
+import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
+import { folderOf, type Model } from "../../../tla/model-check/manifest.ts";
+import {
+  describeUntaken,
+  type ModelVerdict,
+  readConfiguration,
+} from "../../../tla/model-check/verdict.ts";
+
+/** One search of one model. */
+export interface Run {
+  readonly model: Model;
+  readonly verdict: ModelVerdict;
+  /** The stricter property at which it has stopped. The next run is the same model without it. */
+  readonly broken: string | null;
+}
+
+interface SearchOptions {
+  readonly edits: SpecEdits;
+  /** The properties that are not checked. */
+  readonly allowed: readonly string[];
+  /** A folder for the copies of each `.cfg`. */
+  readonly scratch: string;
+  readonly check: (model: Model) => Promise<ModelVerdict>;
+}
+
+/**
+ * It ends at harm, and at anything that keeps a model from looking for harm. A pass with a gap does
+ * not end it: more servers may still show harm.
+ */
+export async function* searchInTurn(
+  planned: readonly Planned[],
+  { edits, allowed, scratch, check }: SearchOptions,
+): AsyncGenerator<Run> {
+  const dropped = [...allowed];
+  for (const { model: given, added } of planned) {
+    for (;;) {
+      const isChanged = added.length + dropped.length > 0;
+      const model = isChanged
+        ? reconfigure(given, { added, dropped }, folderOf(given), scratch)
+        : given;
+      const found = await check(model);
+      const broken = findBroken(found, model);
+      if (broken !== null && dropped.includes(broken))
+        throw new Error(`${broken} could not be taken out of ${given.config}.`);
+
+      yield { ...excuseNeedless(model, found, edits), broken };
+      if (found.result === "pass") break;
+      if (broken === null) return;
+      dropped.push(broken);
+    }
+  }
+}
+
+/** A stricter property that has no value in the edited spec does not hold either. */
+function findBroken({ violated, result, problems }: ModelVerdict, model: Model): string | null {
+  const { invariants, properties } = readConfiguration(model, folderOf(model));
+  const [, failing] =
+    /(?:is met in|Evaluating (?:invariant|action property)) (\w+)/.exec(problems[0] ?? "") ?? [];
+  const name = result === "error" ? failing : violated;
+  return [...invariants, ...properties].find((each) => each === name && isStricter(each)) ?? null;
+}
+
+function excuseNeedless(model: Model, verdict: ModelVerdict, edits: SpecEdits) {
+  const notTaken = listNeedless(verdict, edits);
+  const excused = notTaken.map(describeUntaken);
+  const problems = verdict.problems.filter((each) => !excused.includes(each));
+  return {
+    model: { ...model, notTaken },
+    verdict: { ...verdict, problems, ok: problems.length === 0 },
+  };
+}

@@ -1,0 +1,45 @@
+/** Recognizes the edits that only mention something new, which is then checked by itself. */
+import type { Accepted } from "./accepted.ts";
+import { digestWithout, digestWithoutItems, type Unit } from "./outline.ts";
+import type { Modules, Uses } from "./uses.ts";
+
+/** By the module of a model: the lists of actions that its calm steps bypass. */
+export const BYPASSED_LISTS: Readonly<Record<string, readonly string[]>> = {
+  MCFirst: ["Next", "SendSomeEntries"],
+  MCFirstComplete: ["CompleteNext"],
+};
+
+/** The modules of a spec, and the digests of their accepted text. */
+export interface EditedSpec {
+  readonly modules: Modules;
+  readonly uses: Uses;
+  readonly accepted: Accepted;
+}
+
+/** Whether a list such as `Next` differs from its accepted text by new actions alone. */
+export function differsByNewActions(list: Unit, spec: EditedSpec): boolean {
+  const gained = listNew(list, spec).filter((unit) => spec.uses.isAction(unit));
+  return isAcceptedWithout(gained, list, spec, digestWithout);
+}
+
+/** Whether a definition differs only by new variables in its tuples, such as a subscript. */
+export function differsByNewVariables(unit: Unit, spec: EditedSpec): boolean {
+  const gained = listNew(unit, spec).filter(({ kind }) => kind === "variable");
+  return isAcceptedWithout(gained, unit, spec, digestWithoutItems);
+}
+
+function listNew({ module, words }: Unit, { uses, accepted }: EditedSpec): Unit[] {
+  return uses.find(module, words).filter((each) => !accepted[each.module]?.[each.name]);
+}
+
+function isAcceptedWithout(
+  gained: readonly Unit[],
+  unit: Unit,
+  { modules, accepted }: EditedSpec,
+  digest: typeof digestWithout,
+): boolean {
+  if (gained.length === 0) return false;
+  const text = modules.get(unit.module)?.text ?? "";
+  const names = new Set(gained.map(({ name }) => name));
+  return digest(text, unit, names) === accepted[unit.module]?.[unit.name];
+}

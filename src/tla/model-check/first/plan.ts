@@ -1,0 +1,153 @@
+/** Chooses the models that `lockstep model First` runs, by what was edited. */
+import {
+  BYPASSED_LISTS,
+  differsByNewActions,
+  differsByNewVariables,
+} from "../../edits/additions.ts";
+import type { Unit } from "../../edits/outline.ts";
+import { readModules } from "../../setup/read-modules.ts";
+import type { Model } from "../manifest.ts";
+import { keyOf, listTaken, type SpecEdits } from "./spec-edits.ts";
+
+export interface Planned {
+  readonly model: Model;
+  /** More lines for its `.cfg`. */
+  readonly added: readonly string[];
+}
+
+export interface Plan {
+  readonly runs: readonly Planned[];
+  /** The edits that none of the runs takes as they are written. */
+  readonly unchecked: readonly Unit[];
+}
+
+/** A model and its companions. */
+interface Family {
+  readonly head: string;
+  /** Lines for its `.cfg` that only some edits need. They cost time, or forbid safe designs. */
+  readonly onDemand: readonly string[];
+  /** What it mentions, but never takes without the line beside it. */
+  readonly dormant?: Readonly<Record<string, string>>;
+}
+
+const OF_RAFT: Family = {
+  head: "First",
+  onDemand: [
+    "INVARIANT TypeOK",
+    "INVARIANT TypeInvariant",
+    "INVARIANT AppliedIsCommitted",
+    "INVARIANT NextIndexAboveMatchIndex",
+    "PROPERTY MatchIndexGrows",
+    "PROPERTY TermsBeginWithElections",
+  ],
+};
+
+const STEPS_OF_READS = "CONSTANT MoreOfReads <- StepOfReads";
+
+const OF_EXTENSIONS: Family = {
+  head: "FirstComplete",
+  onDemand: [
+    "CONSTANT MoreOfSnapshots <- StepOfSnapshots",
+    STEPS_OF_READS,
+    "CONSTANT MoreOfMembership <- StepOfMembership",
+    "CONSTANT MoreOfLeadership <- StepOfLeadership",
+    "INVARIANT SnapshotsTypeOK",
+    "INVARIANT ReadsTypeOK",
+    "INVARIANT NewMessagesTypeOK",
+    "PROPERTY SnapshotGrows",
+  ],
+  // With changing members, RaftComplete takes a copy of this action.
+  dormant: { "RaftReads.AnswerRead": STEPS_OF_READS },
+};
+
+const OBEY_NEXT = "CONSTANT CalmStepIsAllowed <- NextAllowsStep";
+
+/** Without an edit, the plan has the models of Raft.tla. */
+export function planFirst(edits: SpecEdits, manifest: readonly Model[]): Plan {
+  const { edited, folders } = edits;
+  const inRaft = new Set(readModules("MCFirst", folders).keys());
+  const inComplete = new Set(readModules("MCFirstComplete", folders).keys());
+  const planner = new Planner(edits, manifest);
+
+  if (edited.length === 0 || edited.some(({ module }) => inRaft.has(module)))
+    planner.addFamily(OF_RAFT);
+  if (edited.some(({ module }) => inComplete.has(module) && !inRaft.has(module))) {
+    planner.addFamily(OF_EXTENSIONS);
+    // These models have their own lists, so they could take a step that a guard in ours forbids.
+    if (!planner.hasGuardInList(OF_EXTENSIONS))
+      for (const name of listLongerModels(edited)) planner.add(name);
+  }
+  return planner.plan;
+}
+
+/** They have longer behaviors, or servers that go by the members that they have applied. */
+function listLongerModels(edited: readonly Unit[]): string[] {
+  if (!edited.some(({ module }) => module === "RaftMembership")) return ["Complete"];
+  // The VIEW of that model would hide a new variable.
+  const hasNewVariable = edited.some(({ kind }) => kind === "variable");
+  return ["Complete", "CompleteApplied", ...(hasNewVariable ? [] : ["MembershipAppliedLate"])];
+}
+
+class Planner {
+  readonly #edits: SpecEdits;
+  readonly #manifest: readonly Model[];
+  readonly #runs: Planned[] = [];
+  #unchecked: readonly Unit[];
+
+  constructor(edits: SpecEdits, manifest: readonly Model[]) {
+    this.#edits = edits;
+    this.#manifest = manifest;
+    // A new variable in the subscript of a Spec allows no other steps.
+    this.#unchecked = edits.edited.filter(
+      (unit) => !(unit.name.endsWith("Spec") && differsByNewVariables(unit, edits)),
+    );
+  }
+
+  get plan(): Plan {
+    return { runs: this.#runs, unchecked: this.#unchecked };
+  }
+
+  addFamily(family: Family): void {
+    const head = this.#find(family.head);
+    const added = this.hasGuardInList(family) ? [OBEY_NEXT] : [];
+    const keepUnchecked = (lines: readonly string[]) => {
+      const taken = listTaken(head, lines, this.#edits.folders);
+      for (const [key, line] of Object.entries(family.dormant ?? {}))
+        if (!lines.includes(line)) taken.delete(key);
+      return this.#unchecked.filter((unit) => !taken.has(keyOf(unit)));
+    };
+
+    this.#unchecked = keepUnchecked(added);
+    for (const line of family.onDemand) {
+      if (this.#unchecked.length === 0) break;
+      const left = keepUnchecked([...added, line]);
+      if (left.length < this.#unchecked.length) added.push(line);
+      this.#unchecked = left;
+    }
+    for (const name of [family.head, ...(head.companions ?? [])])
+      this.#runs.push({ model: { ...this.#find(name), sharesEdits: true }, added });
+  }
+
+  /** Adds a model that was not made for edits. Its counts may differ, and its actions too. */
+  add(name: string): void {
+    const model = this.#find(name);
+    const asCompanion = { isForEdits: true, actionsCountedBy: OF_EXTENSIONS.head } as const;
+    this.#runs.push({ model: { ...model, ...asCompanion, sharesEdits: true }, added: [] });
+
+    const taken = listTaken(model, [], this.#edits.folders);
+    this.#unchecked = this.#unchecked.filter((unit) => !taken.has(keyOf(unit)));
+  }
+
+  hasGuardInList({ head }: Family): boolean {
+    const { uses, edited } = this.#edits;
+    return uses
+      .find("RaftComplete", BYPASSED_LISTS[this.#find(head).module] ?? [])
+      .some((list) => edited.includes(list) && !differsByNewActions(list, this.#edits));
+  }
+
+  #find(name: string): Model {
+    const model = this.#manifest.find((each) => each.name === name);
+    if (model === undefined) throw new Error(`The manifest has no model ${name}.`);
+    return model;
+  }
+}

@@ -1,0 +1,104 @@
+/** What the properties of the models for edits mean, and copies of a `.cfg` with other ones. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join, relative, resolve } from "node:path";
+import type { Model } from "../manifest.ts";
+
+export const FIGURE_3 = [
+  "ElectionSafety",
+  "LeaderAppendOnly",
+  "LogMatching",
+  "LeaderCompleteness",
+  "StateMachineSafety",
+];
+
+/** No safe design breaks one of these. */
+export const HARM = [
+  ...FIGURE_3,
+  "NoTermIsWonTwice",
+  "AppliedEntriesAgree",
+  "ReadsSeeWhatWasCommitted",
+];
+
+/** Without these, a model says nothing: it is stuck, or takes steps that the spec forbids. */
+export const PREMISES = [
+  "IdealRunElects",
+  "IdealRunCommits",
+  "IdealRunIsOfNext",
+  "EachStepIsOfNext",
+  "OpeningSucceeds",
+  "Deadlock",
+];
+
+/** Raft keeps these, and most mistakes break one before they do harm. A safe design may too. */
+export const EARLY_SIGNS = [
+  "AppliedIsCommitted",
+  "AppliedWasCommitted",
+  "CommitIndexGrows",
+  "CommitIndexWithinLog",
+  "CommittedIsDurable",
+  "CommittedOnMajority",
+  "CompactedEntriesAgree",
+  "FollowersIssueNoRequests",
+  "KnownFieldsAreTyped",
+  "LastAppliedGrows",
+  "LeaderVotedForItself",
+  "LogTermsGrow",
+  "MatchIndexGrows",
+  "MatchIndexIsTrue",
+  "NewMessagesTypeOK",
+  "NextIndexAboveMatchIndex",
+  "OneChangeAtATime",
+  "OneVoteATerm",
+  "OnlyLeadersHaveReads",
+  "OnlyOwnTermIsCounted",
+  "ReadsTypeOK",
+  "SnapshotGrows",
+  "SnapshotIndexGrows",
+  "SnapshotIsApplied",
+  "SnapshotIsCommitted",
+  "SnapshotsTypeOK",
+  "SuccessiveMajoritiesMeet",
+  "TermGrows",
+  "TermsBeginWithElections",
+  "TypeInvariant",
+  "TypeOK",
+];
+
+/** Whether a safe design may break a property. A user's own property counts as such. */
+export function isStricter(property: string): boolean {
+  return !HARM.includes(property) && !PREMISES.includes(property);
+}
+
+/** A CONSTRAINT may name a property too, and must stay. The lookbehind skips comments. */
+const SECTION_START = /\b(?=INVARIANT|PROPERT|(?:ACTION_)?CONSTRAINT)(?<!\\\*.*)/;
+
+interface ConfigurationChange {
+  /** Lines for its end. */
+  readonly added?: readonly string[];
+  /** Invariants and properties. */
+  readonly dropped: readonly string[];
+}
+
+/**
+ * The model with a changed copy of its `.cfg`, and without the counts of the original.
+ *
+ * @param folder that of its module
+ */
+export function reconfigure(
+  model: Model,
+  { added = [], dropped }: ConfigurationChange,
+  folder: string,
+  scratch: string,
+): Model {
+  // A name beside `<-` or `=` is a part of an override.
+  const names = new RegExp(`(?<!<-\\s*|!)\\b(${dropped.join("|")})\\b(?!\\s*(<-|=))`, "g");
+  const whole = [readFileSync(resolve(folder, model.config), "utf8"), ...added].join("\n");
+  const kept = whole
+    .split(SECTION_START)
+    .map((text) => (/^(INVARIANT|PROPERT)/.test(text) ? text.replace(names, "") : text));
+  const file = join(scratch, basename(model.config));
+  writeFileSync(file, kept.join(""));
+
+  const { distinctStates, generatedStates, depth, ...uncounted } = model;
+  return { ...uncounted, config: relative(folder, file) };
+}
