@@ -73,7 +73,6 @@ export class ActionCalls {
   /** See `GenerateOptions`. */
   namesInnerActions = false;
   lists: readonly string[] = [];
-  recordsCalls = false;
   readonly #innerActions = new Set<Argument>();
   /** The definitions whose steps get the names of inner actions. Their own may count no step. */
   readonly relations = new Set<string>();
@@ -186,10 +185,7 @@ export class ActionCalls {
     const following = output.block(then);
     // A continuation that only calls another one is replaced by that one.
     const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
-    const call = `${name}(${[...statesOf(context), ...js, next].join(", ")})`;
-    const instance = instanceOf(analysis, definition, context);
-    if (!this.recordsCalls || !analysis.reads.of(id, instance).next) return `${call};`;
-    return `R.inCall(${JSON.stringify(id)}, [${js.join(", ")}], () => ${call});`;
+    return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
   }
 
   /** Tests a call that cannot be inlined. It is unsupported if TLC may assign a variable in it. */

@@ -35,6 +35,7 @@ import { bindDefinitions } from "./lets.ts";
 import { type Form, formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { boundVariables, laterBounds } from "./quantifiers.ts";
+import { recordCall } from "./recorded-calls.ts";
 import { carryOperands } from "./references.ts";
 import { isRigid, mayAssign } from "./rigidity.ts";
 import { type Context, type Formula, substitutionOf, usedIn } from "./scope.ts";
@@ -62,6 +63,8 @@ export class Actions {
   readonly #isExploring: boolean;
   readonly calls: ActionCalls;
   readonly conjuncts: Conjuncts;
+  /** See `GenerateOptions`. */
+  recordsCalls = false;
 
   /**
    * @param isExploring true to generate states, false to test given ones. To count states as TLC
@@ -91,8 +94,11 @@ export class Actions {
     if (expression.kind !== "apply") return this.conjuncts.guard(expression, context, then);
     const { operator, operands } = expression;
     if (operator.kind === "builtin") return this.#builtin(expression, context, extent, then);
-    if (operator.kind === "definition")
-      return this.calls.write(operator.id, expression, context, extent, then);
+    if (operator.kind === "definition") {
+      const call = this.calls.write(operator.id, expression, context, extent, then);
+      if (!this.recordsCalls) return call;
+      return recordCall(this.#writer, operator.id, expression, context, call);
+    }
     // What is left is a parameter or a declaration. It may stand for an operator, by an INSTANCE or
     // by an inlined call. Applying that operator may assign variables.
     const substitution = context.instance?.substitutions.get(operator.id);

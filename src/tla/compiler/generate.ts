@@ -177,7 +177,7 @@ class Generator {
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
     this.#actions.calls.namesInnerActions = options.namesInnerActions === true;
     this.#actions.calls.lists = options.lists ?? [];
-    this.#actions.calls.recordsCalls = options.recordsCalls === true;
+    this.#actions.recordsCalls = options.recordsCalls === true;
     this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
       this.#definition(name),
     );

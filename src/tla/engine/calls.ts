@@ -3,8 +3,9 @@ import type { Value } from "./values.ts";
 
 export interface Call {
   /** The id of the definition. */
-  readonly definition: unknown;
-  readonly operands: readonly Value[];
+  readonly definition: number;
+  /** An operand that the action does not use may have no value, so each is evaluated on demand. */
+  readonly operands: readonly (() => Value)[];
 }
 
 /**
@@ -14,7 +15,7 @@ export interface Call {
 export const openCalls: Call[] = [];
 
 /** Code that is compiled with `recordsCalls` makes each call of an action through this. */
-export function inCall(definition: unknown, operands: readonly Value[], run: () => void): void {
+export function inCall(definition: number, operands: Call["operands"], run: () => void): void {
   openCalls.push({ definition, operands });
   try {
     run();

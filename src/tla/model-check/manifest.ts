@@ -46,7 +46,7 @@ export interface Model {
   readonly isForEdits?: true;
   /** Not in the manifest: it runs among others, which together must check each edit. */
   readonly sharesEdits?: true;
-  /** The models that run after this one, if it is the only one named and has passed. */
+  /** The models that run after this one, if it is the only one named and has found no harm. */
   readonly companions?: readonly string[];
   /** For a model that forgets a rule: the result that it must have with the rule restored. */
   readonly remembered?: Remembered;

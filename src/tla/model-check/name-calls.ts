@@ -5,7 +5,7 @@
 import type { Configuration } from "../compiler/configuration.ts";
 import { generate } from "../compiler/generate.ts";
 import { formOf } from "../compiler/operators.ts";
-import type { Argument, Definition, Id, SpecTree } from "../compiler/tree.ts";
+import type { Argument, Definition, SpecTree } from "../compiler/tree.ts";
 import { type Call, openCalls } from "../engine/calls.ts";
 import { constantsOf, loadSpec, ModelValues } from "../engine/load.ts";
 import { parseState } from "../engine/printed-value.ts";
@@ -44,8 +44,8 @@ export function nameCalls(
     });
     return printed.map((step, index) => {
       const [before, after] = [states[index - 1], states[index]];
-      const calls = before && after && findCalls(spec, before, after);
-      return calls === undefined ? step : { ...step, call: describeCalls(calls, tree) };
+      const call = before && after && findCall(spec, tree, before, after);
+      return call === undefined ? step : { ...step, call };
     });
   } catch {
     // A violation is reported, whatever happens to the names.
@@ -53,23 +53,23 @@ export function nameCalls(
   }
 }
 
-function findCalls(spec: CompiledSpec, before: State, after: State): Call[] | undefined {
-  let calls: Call[] | undefined;
+function findCall(spec: CompiledSpec, tree: SpecTree, before: State, after: State) {
+  let call: TakenCall | undefined;
   untilStopped(() =>
     spec.next?.(before, spec.blank(), (next) => {
       if (!spec.variables.every((name) => equal(next[name] as Value, after[name] as Value))) return;
-      calls = [...openCalls];
+      call = describeCalls(openCalls, tree);
       throw new Stop();
     }),
   );
-  return calls;
+  return call;
 }
 
 /** The outermost action of the spec, within the outermost step of the model. */
 function describeCalls(calls: readonly Call[], tree: SpecTree): TakenCall {
   const steps = calls
     .map(({ definition, operands }) => ({
-      ...(tree.definitions.get(definition as Id) as Definition),
+      ...(tree.definitions.get(definition) as Definition),
       operands,
     }))
     .filter((each) => !isList(each));
@@ -79,9 +79,9 @@ function describeCalls(calls: readonly Call[], tree: SpecTree): TakenCall {
   const [outermost] = steps;
   if (taken === undefined) return { action: outermost?.name ?? IDLE_STEP, parameters: {} };
 
-  const parameters = taken.parameters.map((id, position) => {
-    const name = tree.parameters.get(id)?.name ?? "";
-    return [PARAMETER_WORDS[name] ?? name, show(taken.operands[position] as Value)];
+  const parameters = taken.operands.map((evaluate, position) => {
+    const name = tree.parameters.get(taken.parameters[position] as number)?.name ?? "";
+    return [PARAMETER_WORDS[name] ?? name, show(evaluate())];
   });
   return {
     // RaftComplete takes the action Xxx as DoXxx.

@@ -37,7 +37,7 @@ test("a safe edit of a restart passes all three models, with other counts", asyn
   expect((await runModel("Plain")).stdout).toContain("no property is violated");
 });
 
-test("a state machine may survive a restart, and the edit of TypeOK gets a warning", async () => {
+test("a state machine may survive a restart, and FirstFour warns of the edit of TypeOK", async () => {
   edit("spec/Raft.tla", "[lastApplied EXCEPT ![s] = 0]", "lastApplied");
   edit("spec/Raft.tla", "\\in 0 .. commitIndex[s]", "\\in Nat");
 
@@ -53,16 +53,16 @@ test.each(["compiled", "tlc"])(
     addAction(`lastApplied' = [lastApplied EXCEPT ![s] = 0] /\\ Send({}) /\\
     UNCHANGED <<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>`);
 
-    const { exitCode, stdout } = await lockstep(`model First --engine ${engine} --workers 1`);
+    const { exitCode, stdout } = await lockstep(`model FirstFour --engine ${engine} --workers 1`);
 
     expect(stdout).toContain("LastAppliedGrows is violated");
     expect(stdout).toContain("BecomeLeader(server = s1), in React\n");
-    expect(stdout).toContain("  Mine, in Surprise\n");
-    expect(stdout).not.toMatch(/inFlight|FirstFour/);
+    expect(stdout).toContain("  Mine(server = s1), in Surprise\n");
+    expect(stdout).not.toContain("inFlight");
+    expect(stdout).toContain("--allow LastAppliedGrows\n");
     expect(exitCode).toBe(1);
 
-    const [, advice] = /npx lockstep model First(.*--only-harm)/.exec(stdout) ?? [];
-    const harm = await lockstep(`model FirstFive${advice}`);
+    const harm = await lockstep(`model FirstFive --engine ${engine} --only-harm`);
     expect(harm.stdout).toMatch(
       /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly, IdealRunIsOfNext\n/,
     );
@@ -70,13 +70,14 @@ test.each(["compiled", "tlc"])(
   },
 );
 
-test("a guard in Next does not pass, also if the ideal run keeps it", async () => {
+test("a guard in Next passes only where the calm steps obey it", async () => {
   edit("spec/Raft.tla", "\\/ Timeout(s)", "\\/ currentTerm[s] < 9 /\\ Timeout(s)");
 
   const { exitCode, stdout } = await runModel("FirstFive");
 
-  expect(stdout).toContain("add PROPERTY EachStepIsOfNext");
+  expect(stdout).toContain("add CONSTANT CalmStepIsAllowed <- NextAllowsStep");
   expect(exitCode).toBe(1);
+  expect(await runModel("First")).toMatchObject({ exitCode: 0 });
   edit("spec/MCFirstFive.cfg", "IdealRunIsOfNext", "EachStepIsOfNext");
   expect(await runModel("FirstFive")).toMatchObject({ exitCode: 0 });
 });
@@ -86,7 +87,7 @@ test("a new action that is never taken does not pass", async () => {
 
   const { exitCode, stdout } = await runModel("First");
 
-  expect(stdout).not.toContain("EachStepIsOfNext");
+  expect(stdout).not.toContain("NextAllowsStep");
   expect(stdout.match(/the action \w+ was never taken/g)).toEqual([
     "the action Mine was never taken",
   ]);

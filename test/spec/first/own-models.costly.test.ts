@@ -18,7 +18,8 @@ const SMALL_SMOKE = read("MCSmoke.cfg").replaceAll(" = 2", " = 1");
 function run(module: string, configuration: string, ...flags: string[]) {
   writeFileSync(join(folder, "Mine.tla"), `---- MODULE Mine ----\n${module}\n====\n`);
   writeFileSync(join(folder, "Mine.cfg"), configuration);
-  return runHere(folder, ["Mine.cfg", "--engine", "compiled", "--workers", "1", ...flags]);
+  const engine = flags.includes("--engine") ? [] : ["--engine", "compiled"];
+  return runHere(folder, ["Mine.cfg", ...engine, "--workers", "1", ...flags]);
 }
 
 test.each(["VoteIsFree <- ForgottenVoteIsFree", "TermIsStale <- ForgottenTermIsStale"])(
@@ -106,4 +107,34 @@ test("a missing module is named before the constants that it declares", async ()
   await expect(run("EXTENDS Rafts", `INIT Init NEXT Next ${CONSTANTS}`)).rejects.toThrow(
     "There is no module Rafts. Did you mean Raft?",
   );
+});
+
+test.each(["compiled", "tlc"])(
+  "liveness without a fair behavior is no pass of %s",
+  async (engine) => {
+    const module = String.raw`EXTENDS Naturals
+VARIABLE term
+Spec == term = 0 /\ [][term' = term + 1]_term /\ WF_term(term' = term + 1)
+FewTerms == term <= 3
+Never == <>(term = 9)`;
+
+    const { code, stdout } = await run(
+      module,
+      "SPECIFICATION Spec CONSTRAINT FewTerms PROPERTY Never",
+      "--engine",
+      engine,
+    );
+
+    expect(stdout).toContain("liveness was not checked, because no behavior is fair");
+    expect(code).toBe(1);
+  },
+);
+
+test("both engines count the same states of PreVoteServerCalm", { timeout: 600_000 }, async () => {
+  const configuration = `${read("MCPreVoteServerCalm.cfg")}CONSTANT Faults <- Deaf`;
+
+  const { code, stdout } = await run("EXTENDS MCPreVoteCalm", configuration, "--engine", "both");
+
+  expect(stdout).toContain("Both engines agree.");
+  expect(code).toBe(0);
 });

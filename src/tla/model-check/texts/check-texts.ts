@@ -20,7 +20,7 @@ import type { ModuleParser } from "../../parser/syntax.ts";
 import { addUntakenActions } from "../untaken-actions.ts";
 import { explainedEvaluation } from "./evaluation-advice.ts";
 import { ignoredConstant, ignoredSection } from "./ignored-parts.ts";
-import { listWarnings } from "./warnings.ts";
+import { listWarnings, NO_FAIR_BEHAVIOR } from "./warnings.ts";
 
 export { loadParser, type ModuleParser, type ParserFiles } from "../../parser/syntax.ts";
 
@@ -139,6 +139,7 @@ function search(
     // Without a state, every property would hold.
     if (counts.distinctStates === 0)
       return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
+    if (isVacuous) return failure("evaluation", NO_FAIR_BEHAVIOR, texts);
     const all = texts.namesInnerActions
       ? addUntakenActions({ actions, ...counts }, tree, configuration)
       : actions;
