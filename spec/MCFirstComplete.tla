@@ -244,8 +244,19 @@ HasNoSnapshots  == \A s \in Server : snapshotIndex[s] = 0
 Deposed == LET ended == {s \in Server : role[s] = Leader /\ role'[s] # Leader}
            IN  IF ended = {} THEN {s1} ELSE ended
 
-StepOfSnapshots  == HasFixedMembers /\ SnapshotsNext /\ \E s \in Deposed : ReadsEndWithRole(s)
-StepOfReads      == HasFixedMembers /\ HasNoSnapshots /\ ReadsNext /\ UNCHANGED snapshotIndex
+\* The members must be fixed after the step too.  In these modules, a client may ask for any
+\* element of Command, and here that has the configurations.
+StepOfSnapshots ==
+  /\ HasFixedMembers /\ SnapshotsNext /\ HasFixedMembers'
+  /\ \E s \in Deposed : ReadsEndWithRole(s)
+
+StepOfReads ==
+  /\ HasNoSnapshots /\ HasFixedMembers /\ ReadsNext /\ HasFixedMembers'
+  /\ UNCHANGED snapshotIndex
+
+StepOfLeadership ==
+  /\ HasNoSnapshots /\ HasFixedMembers /\ LeadershipNext /\ HasFixedMembers'
+  /\ \E s \in Deposed : MayEndRole(s)
+
 StepOfMembership == HasNoSnapshots /\ MembershipNext /\ \E s \in Deposed : MayEndRole(s)
-StepOfLeadership == HasFixedMembers /\ HasNoSnapshots /\ LeadershipNext /\ \E s \in Deposed : MayEndRole(s)
 =============================================================================

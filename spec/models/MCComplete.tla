@@ -24,6 +24,10 @@ IsNoCommand(command) == command \notin {c1, NoOp}
 \* For GoesByApplied.
 AllServers(s) == TRUE
 
+\* Only majorities of successive configurations meet.  Harm takes much longer to show.
+LeadersLagByOneChangeAtMost ==
+  \A s \in Server : role[s] = Leader => Cardinality(UnappliedChanges(s)) <= 1
+
 OnceIn(n) == die % n = 0
 OneOf(low, high) == IF low > high THEN {} ELSE {low + ((die \div 64) % (high - low + 1))}
 

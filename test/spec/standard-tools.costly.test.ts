@@ -39,7 +39,7 @@ test("TLC checks Spec from the folder spec, so its assumptions can be met", asyn
   );
 });
 
-sampled<string>(OF_FIRST, (command) => command.endsWith("Four"))(
+sampled<string>(OF_FIRST, (command) => command.endsWith("MCFirstFour"))(
   "%s passes, with the counts of the manifest",
   { timeout: 900_000 },
   async (command) => {

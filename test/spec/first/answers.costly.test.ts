@@ -90,6 +90,18 @@ test("a new type of message in an extension passes", async () => {
   expect(await runFirst()).toMatchObject({ exitCode: 0 });
 });
 
+test("the modules' own lists of actions accuse no safe edit", async () => {
+  const touch = (name: string) => [extend(name, tla`  \/ FALSE`)];
+  editSpec({
+    RaftSnapshots: touch("SnapshotStep"),
+    RaftReads: touch("ReadStep"),
+    RaftMembership: touch("MembershipStep"),
+    RaftLeadership: touch("LeadershipStep"),
+  });
+
+  expect((await runFirst()).stdout).toMatch(/^ALL HOLDS/m);
+});
+
 test("a new action of an extension that is never taken does not pass", async () => {
   const mine = tla`Mine(s) == currentTerm[s] = 9 /\ ReadRequest(s)`;
   editSpec({ RaftReads: [before("ReadStep", mine), extend("ReadStep", tla`  \/ Mine(s)`)] });

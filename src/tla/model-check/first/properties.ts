@@ -42,6 +42,7 @@ export const EARLY_SIGNS = [
   "KnownFieldsAreTyped",
   "LastAppliedGrows",
   "LeaderVotedForItself",
+  "LeadersLagByOneChangeAtMost",
   "LogTermsGrow",
   "MatchIndexGrows",
   "MatchIndexIsTrue",
