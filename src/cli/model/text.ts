@@ -105,10 +105,7 @@ export function verdictText(
   if (isOnly && verdict.result === "pass" && Object.keys(verdict.actions).length > 0)
     lines.push(actionsText(verdict));
   const leftOut = verdict.neverTaken.filter((action) => model.notTaken?.includes(action));
-  if (model.isForEdits && leftOut.length > 0)
-    lines.push(`  Note: with your edit, these actions are never taken: ${leftOut.join(", ")}`);
-  else if (isOnly && leftOut.length > 0)
-    lines.push(`  Never taken, on purpose: ${leftOut.join(", ")}`);
+  if (isOnly && leftOut.length > 0) lines.push(`  Never taken, on purpose: ${leftOut.join(", ")}`);
   if (isOnly && verdict.notCompared) lines.push(`  ${verdict.notCompared}`);
   return `${lines.join("\n")}\n`;
 }

@@ -138,8 +138,8 @@ export class ActionCalls {
   write(id: Id, expression: Application, context: Context, outer: Extent, then: Then): string {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
-    const isInner = this.#innerActions.has(expression) || this.lists.includes(definition.name);
-    const extent = isInner ? "actions" : outer;
+    const isList = this.lists.includes(definition.name) && expression.place.module.startsWith("MC");
+    const extent = isList || this.#innerActions.has(expression) ? "actions" : outer;
     if (extent !== outer) this.relations.add(this.#currentDefinition);
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>

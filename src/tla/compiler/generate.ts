@@ -72,7 +72,7 @@ export interface GenerateOptions {
   readonly hasWholeRules?: boolean | undefined;
   /** Whether a step gets its action's name also where TLC calls it `Next`. */
   readonly namesInnerActions?: boolean;
-  /** With that: definitions whose actions get their own names, wherever they are called. */
+  /** With that: definitions whose actions get their own names, wherever a module MC… calls them. */
   readonly lists?: readonly string[];
   /** Whether plain code keeps the calls of actions in `R.openCalls`. */
   readonly recordsCalls?: boolean;

@@ -1,21 +1,24 @@
 /** What the report of either engine lacks for a model that people run on an edited spec. */
 import type { Configuration } from "../compiler/configuration.ts";
-import type { SpecTree } from "../compiler/tree.ts";
+import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
 import { searchForUntaken } from "./compiled/with-untaken.ts";
 import type { Model } from "./manifest.ts";
 import { nameCalls } from "./name-calls.ts";
 import type { TlcReport } from "./tlc-report.ts";
 
-/** The lists of actions that the models call as a part of their own steps. */
+/**
+ * The lists of actions that the models call as a part of their own steps. A step has the name of the
+ * action that was tried last. So if one disjunct of a model's step is here, all must be.
+ */
 const LISTS = [
   "Next",
   "Receive",
   "CompleteNext",
   "ReceiveAny",
-  "SnapshotStep",
-  "ReadStep",
-  "MembershipStep",
-  "LeadershipStep",
+  "SnapshotsNext",
+  "ReadsNext",
+  "MembershipNext",
+  "LeadershipNext",
 ];
 
 /**
@@ -36,5 +39,8 @@ export function completeForEdits(
   }
   // A new action may need three servers, so a companion need not take it.
   if (model.actionsCountedBy !== undefined || model.simulate !== undefined) return report;
-  return searchForUntaken(report, tree, configuration, megabytes, LISTS);
+  // A calm step calls an action of RaftComplete directly, and that must count for the action too.
+  const defined = tree === null ? [] : [...definitionsByName(tree).keys()];
+  const lists = [...LISTS, ...defined.filter((name) => /^Do[A-Z]/.test(name))];
+  return searchForUntaken(report, tree, configuration, megabytes, lists);
 }

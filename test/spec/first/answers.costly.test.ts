@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from "vitest";
 import { COMPILED, useEditedClone } from "./edited-clone.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
-import { addVariable, before, define, extend, type SpecEdit, swap } from "./text-edits.ts";
+import { addVariable, before, define, extend, type SpecEdit, swap, within } from "./text-edits.ts";
 
 const tla = String.raw;
 const { edit, editSpec, lockstep } = useEditedClone();
@@ -91,7 +91,7 @@ test("a new type of message in an extension passes", async () => {
 });
 
 test("the modules' own lists of actions accuse no safe edit", async () => {
-  const touch = (name: string) => [extend(name, tla`  \/ FALSE`)];
+  const touch = (name: string) => [within(name, (text) => text.replace(/(?<=\\\/.*)\(s/, "((s)"))];
   editSpec({
     RaftSnapshots: touch("SnapshotStep"),
     RaftReads: touch("ReadStep"),

@@ -87,8 +87,11 @@ function announce(models: readonly Model[], { edited }: SpecEdits, io: CommandIo
   for (const model of models.slice(0, 1)) announceIgnored(model, io);
 }
 
-function describeRun({ model, verdict, broken }: Run, isOnly: boolean, io: CommandIo): string {
-  if (broken === null) return verdictText(model, verdict, isOnly, io);
+function describeRun(run: Run, isOnly: boolean, io: CommandIo): string {
+  const { model, verdict, broken, needless } = run;
+  const note = `  Note: with your edit, these actions are never taken: ${needless.join(", ")}\n`;
+  if (broken === null)
+    return verdictText(model, verdict, isOnly, io) + (needless.length > 0 ? note : "");
   const result = verdict.result === "error" ? "has no value" : "is violated";
   return (
     `${mark(io, false)} ${model.name}: ${broken} ${result}${countsText(verdict)}, ${duration(verdict.seconds)}\n` +

@@ -16,6 +16,8 @@ export interface Run {
   readonly verdict: ModelVerdict;
   /** The stricter property at which it has stopped. The next run is the same model without it. */
   readonly broken: string | null;
+  /** The actions of the spec that are never taken, and have no edit of their own. */
+  readonly needless: readonly string[];
 }
 
 interface SearchOptions {
@@ -68,8 +70,11 @@ function excuseNeedless(model: Model, verdict: ModelVerdict, edits: SpecEdits) {
   const notTaken = listNeedless(verdict, edits);
   const excused = notTaken.map(describeUntaken);
   const problems = verdict.problems.filter((each) => !excused.includes(each));
+  // The model's own steps are of no interest, and a companion need not take each action.
+  const ofSpec = edits.uses.find("RaftComplete", notTaken).map(({ name }) => name);
   return {
     model: { ...model, notTaken },
     verdict: { ...verdict, problems, ok: problems.length === 0 },
+    needless: model.actionsCountedBy === undefined ? ofSpec : [],
   };
 }
