@@ -236,7 +236,7 @@ NextAllowsStep == IF CompleteNext THEN TRUE ELSE FALSE
 
 \* Each module also lists its actions by itself, and RaftReads has AnswerRead for fixed members.
 \* After an edit there, write a line such as CONSTANT MoreOfReads <- StepOfReads.  A module's
-\* steps are taken only while the features that it lacks are not in use.
+\* steps of Raft are taken only while the features that it lacks are not in use.
 HasFixedMembers == \A s \in Server : ConfigurationIndexes(log[s]) = {}
 HasNoSnapshots  == \A s \in Server : snapshotIndex[s] = 0
 
@@ -247,16 +247,23 @@ Deposed == LET ended == {s \in Server : role[s] = Leader /\ role'[s] # Leader}
 \* The members must be fixed after the step too.  In these modules, a client may ask for any
 \* element of Command, and here that has the configurations.
 StepOfSnapshots ==
-  /\ HasFixedMembers /\ SnapshotsNext /\ HasFixedMembers'
+  /\ \/ \E s \in Server : SnapshotStep(s)
+     \/ HasFixedMembers /\ SnapshotsNext /\ HasFixedMembers'
   /\ \E s \in Deposed : ReadsEndWithRole(s)
 
 StepOfReads ==
-  /\ HasNoSnapshots /\ HasFixedMembers /\ ReadsNext /\ HasFixedMembers'
+  /\ HasFixedMembers
+  /\ \/ \E s \in Server : ReadStep(s)
+     \/ HasNoSnapshots /\ ReadsNext /\ HasFixedMembers'
   /\ UNCHANGED snapshotIndex
 
-StepOfLeadership ==
-  /\ HasNoSnapshots /\ HasFixedMembers /\ LeadershipNext /\ HasFixedMembers'
+StepOfMembership ==
+  /\ \/ \E s \in Server : MembershipStep(s)
+     \/ HasNoSnapshots /\ MembershipNext
   /\ \E s \in Deposed : MayEndRole(s)
 
-StepOfMembership == HasNoSnapshots /\ MembershipNext /\ \E s \in Deposed : MayEndRole(s)
+StepOfLeadership ==
+  /\ \/ \E s \in Server : LeadershipStep(s)
+     \/ HasNoSnapshots /\ HasFixedMembers /\ LeadershipNext /\ HasFixedMembers'
+  /\ \E s \in Deposed : MayEndRole(s)
 =============================================================================

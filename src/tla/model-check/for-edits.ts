@@ -16,9 +16,13 @@ const LISTS = [
   "CompleteNext",
   "ReceiveAny",
   "SnapshotsNext",
+  "SnapshotStep",
   "ReadsNext",
+  "ReadStep",
   "MembershipNext",
+  "MembershipStep",
   "LeadershipNext",
+  "LeadershipStep",
 ];
 
 /**

@@ -95,11 +95,17 @@ test("the modules' own lists of actions accuse no safe edit", async () => {
   editSpec({
     RaftSnapshots: touch("SnapshotStep"),
     RaftReads: touch("ReadStep"),
-    RaftMembership: touch("MembershipStep"),
+    RaftMembership: [
+      before("MembershipStep", tla`Resign(s) == LastIndex(s) > 1 /\ StepDown(s)`),
+      extend("MembershipStep", tla`  \/ Resign(s)`),
+    ],
     RaftLeadership: touch("LeadershipStep"),
   });
 
-  expect((await runFirst()).stdout).toMatch(/^ALL HOLDS/m);
+  const { stdout } = await runFirst();
+
+  expect(stdout).toMatch(/^ALL HOLDS/m);
+  expect(stdout).not.toContain("Note:");
 });
 
 test("a new action of an extension that is never taken does not pass", async () => {

@@ -1,5 +1,5 @@
 /** Runs the planned models in turn. After an early sign, it goes on to look for harm. */
-import { listNeedless } from "../../../tla/model-check/first/needless-actions.ts";
+import { sortUntaken } from "../../../tla/model-check/first/needless-actions.ts";
 import type { Planned } from "../../../tla/model-check/first/plan.ts";
 import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
 import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
@@ -67,14 +67,13 @@ function findBroken({ violated, result, problems }: ModelVerdict, model: Model):
 }
 
 function excuseNeedless(model: Model, verdict: ModelVerdict, edits: SpecEdits) {
-  const notTaken = listNeedless(verdict, edits);
-  const excused = notTaken.map(describeUntaken);
-  const problems = verdict.problems.filter((each) => !excused.includes(each));
-  // The model's own steps are of no interest, and a companion need not take each action.
-  const ofSpec = edits.uses.find("RaftComplete", notTaken).map(({ name }) => name);
+  const { excused, needless } = sortUntaken(verdict, edits);
+  const texts = excused.map(describeUntaken);
+  const problems = verdict.problems.filter((each) => !texts.includes(each));
   return {
-    model: { ...model, notTaken },
+    model: { ...model, notTaken: excused },
     verdict: { ...verdict, problems, ok: problems.length === 0 },
-    needless: model.actionsCountedBy === undefined ? ofSpec : [],
+    // A companion need not take each action.
+    needless: model.actionsCountedBy === undefined ? needless : [],
   };
 }
