@@ -54,7 +54,13 @@ export function addUntakenActions(
     const isSame = given.view !== null || found.distinctStates === distinctStates;
     if (found.violation !== null || !isSame)
       throw new RefusedError("The compiled engine does not find the same states.");
-    return new Map([...actions, ...listUntaken(found.actions).map((name) => [name, 0] as const)]);
+    // A model for edits asks which edits the taken actions have tried.
+    const taken = lists.length > 0 ? inner.filter((name) => found.actions.get(name)) : [];
+    const added = [...taken, ...listUntaken(found.actions)];
+    return new Map([
+      ...actions,
+      ...added.map((name) => [name, found.actions.get(name) ?? 0] as const),
+    ]);
   } catch (error) {
     if (error instanceof AllTaken) return actions;
     throw error;
