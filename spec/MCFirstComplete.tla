@@ -79,9 +79,12 @@ LowestNextIndex(s, match) == {match + 1}
 \* For Configurations: each server that does not vote is a learner.
 VoterChoices == SUBSET Server \ {{}}
 
-ConfigurationsWithLearners ==
+AllWithLearners ==
   {[voters |-> old, newVoters |-> new, learners |-> Server \ (IF new = {} THEN old ELSE new)] :
      old \in VoterChoices, new \in VoterChoices \cup {{}}}
+
+\* TLC evaluates a replacement at each use, but a constant definition inside it only once.
+ConfigurationsWithLearners == AllWithLearners
 
 Commands == Configurations \cup {c1}
 
