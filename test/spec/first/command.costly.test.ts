@@ -53,7 +53,13 @@ test.each(["compiled", "tlc"])(
     addAction(`lastApplied' = [lastApplied EXCEPT ![s] = 0] /\\ Send({}) /\\
     UNCHANGED <<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>`);
 
-    const { exitCode, stdout } = await lockstep(`model FirstFour --engine ${engine} --workers 1`);
+    edit(
+      "spec/models/manifest.json",
+      '"companions": ["FirstFour", "FirstFive"]',
+      '"companions": []',
+    );
+
+    const { exitCode, stdout } = await lockstep(`model First --engine ${engine} --workers 1`);
 
     expect(stdout).toContain("LastAppliedGrows is violated");
     expect(stdout).toContain("BecomeLeader(server = s1), in React\n");
@@ -62,7 +68,7 @@ test.each(["compiled", "tlc"])(
     expect(stdout).toContain("--allow LastAppliedGrows\n");
     expect(exitCode).toBe(1);
 
-    const harm = await lockstep(`model FirstFive --engine ${engine} --only-harm`);
+    const harm = await lockstep(`model First --engine ${engine} --only-harm`);
     expect(harm.stdout).toMatch(
       /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly, IdealRunIsOfNext\n/,
     );
