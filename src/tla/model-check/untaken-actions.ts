@@ -5,7 +5,7 @@
 import type { Configuration } from "../compiler/configuration.ts";
 import type { GenerateOptions } from "../compiler/generate.ts";
 import { compileModel } from "../compiler/model.ts";
-import type { SpecTree } from "../compiler/tree.ts";
+import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { type ExploreOptions, explore } from "../engine/search.ts";
 
@@ -36,7 +36,11 @@ export function addUntakenActions(
 ): Counts {
   const configuration = { ...given, invariants: [], properties: [], postcondition: null };
   const model = compileModel({ spec, configuration, namesInnerActions: true, lists });
-  const inner = model.actions.filter((name) => !actions.has(name));
+  // With lists, a model's own step gives its counts away, and the search would wait for it in vain.
+  const byName = definitionsByName(spec);
+  const isOwnStep = (name: string) =>
+    lists.length > 0 && byName.get(name)?.place.module.startsWith("MC");
+  const inner = model.actions.filter((name) => !actions.has(name) && !isOwnStep(name));
   if (inner.length === 0) return actions;
 
   // RaftComplete takes the action Xxx as DoXxx.
