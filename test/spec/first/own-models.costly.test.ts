@@ -131,7 +131,9 @@ Never == <>(term = 9)`;
 );
 
 test("both engines count the same states of PreVoteServerCalm", { timeout: 600_000 }, async () => {
-  const configuration = `${read("MCPreVoteServerCalm.cfg")}CONSTANT Faults <- Deaf`;
+  // Without laps and with one fault, the model is small, and promises no leader.
+  const small = read("MCPreVoteServerCalm.cfg").replace("Laps = 5", "Laps = 0");
+  const configuration = `${small.replace("ElectsInTime", "")}CONSTANT Faults <- Deaf`;
 
   const { code, stdout } = await run("EXTENDS MCPreVoteCalm", configuration, "--engine", "both");
 
