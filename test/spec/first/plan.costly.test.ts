@@ -64,6 +64,10 @@ test.each([
   expect(plan({ [module]: [touch(name)] })).toMatchObject({ added: [line], unchecked: [] });
 });
 
+test("an edit of AnswerRead also runs the model with fixed members", () => {
+  expect(plan({ RaftReads: [touch("AnswerRead")] }).models).toEqual([...OF_EXTENSIONS, "Reads"]);
+});
+
 test("a guard in CompleteNext leaves out the models that would bypass it", () => {
   const guard = swap("\\/ DoTimeout(s)", "\\/ log[s] = <<>> /\\ DoTimeout(s)");
 

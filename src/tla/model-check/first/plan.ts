@@ -80,12 +80,17 @@ export function planFirst(edits: SpecEdits, manifest: readonly Model[]): Plan {
   return planner.plan;
 }
 
-/** They have longer behaviors, or servers that go by the members that they have applied. */
+/** They have longer behaviors, servers that apply late, or servers that go by what they have applied. */
 function listLongerModels(edited: readonly Unit[]): string[] {
-  if (!edited.some(({ module }) => module === "RaftMembership")) return ["Complete"];
-  // The VIEW of that model would hide a new variable.
-  const hasNewVariable = edited.some(({ kind }) => kind === "variable");
-  return ["Complete", "CompleteApplied", ...(hasNewVariable ? [] : ["MembershipAppliedLate"])];
+  const isOfMembers = edited.some(({ module }) => module === "RaftMembership");
+  const random = ["Complete", ...(isOfMembers ? ["CompleteApplied"] : [])];
+  // The VIEW of the other models would hide a new variable.
+  if (edited.some(({ kind }) => kind === "variable")) return random;
+  return [
+    ...random,
+    ...(isOfMembers ? ["MembershipAppliedLate"] : []),
+    ...(edited.some((unit) => keyOf(unit) === "RaftReads.AnswerRead") ? ["Reads"] : []),
+  ];
 }
 
 class Planner {
