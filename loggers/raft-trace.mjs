@@ -535,6 +535,9 @@ function findTest(/** @type {any} */ context) {
       context.signal.addEventListener("abort", action, { once: true });
     return { file, name: context.fullName ?? context.name, atEnd };
   }
+  // The context of a suite of node:test has no hooks. The end of the process closes the file.
+  if (context?.task === undefined && context?.signal && typeof context.name === "string")
+    return { file, name: context.fullName ?? context.name, atEnd: () => {} };
   if (context !== undefined && context?.task === undefined)
     throw new TypeError("The option `test` needs the context of a test of Vitest or node:test.");
   // Among concurrent tests, the current one is only the one that has begun last.
@@ -548,11 +551,20 @@ function findTest(/** @type {any} */ context) {
 
 /** By the path without its ending: the number of the last file. */
 const lastNumbers = new Map();
+/** A test may change the directory, and nobody would check a trace there. */
+const FIRST_DIRECTORY = (() => {
+  try {
+    return process.cwd();
+  } catch {
+    return "";
+  }
+})();
 
 /** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
 function createFile(/** @type {Test} */ test) {
   const { file, name } = test;
   const folder = resolve(
+    FIRST_DIRECTORY,
     process.env.LOCKSTEP_TRACES || "traces",
     toFileName(basename(file).replace(/(\.(test|spec))?\.\w+$/, "")),
   );

@@ -681,7 +681,9 @@ fn create_file() -> io::Result<PathBuf> {
     // Cargo ends the name of a test's program with a hash.
     let program = program.rsplit_once('-').filter(|(_, hash)| hash.len() == 16).map_or(&*program, |(name, _)| name);
     let folder = std::env::var_os("LOCKSTEP_TRACES").filter(|name| !name.is_empty()).unwrap_or_else(|| "traces".into());
-    let folder = Path::new(&folder).join(file_name(program));
+    // A test may change the directory, and nobody would check a trace there. Cargo starts it in this one.
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default();
+    let folder = Path::new(&package).join(folder).join(file_name(program));
     std::fs::create_dir_all(&folder)?;
     let name = file_name(std::thread::current().name().unwrap_or("cluster"));
     let mut number = 1;

@@ -16,6 +16,7 @@ import { OldAcks } from "./old-acks.ts";
 import { isReachable } from "./reachable.ts";
 import { type Line, NO_STATE } from "./read-line.ts";
 import type { Message } from "./read-message.ts";
+import { entriesIn } from "./start.ts";
 import { type Assumed, need } from "./verdict.ts";
 
 /** These reasons come last. With one of them, all steps and lines of a certificate are right. */
@@ -48,6 +49,8 @@ export class Assumptions {
   /** By server: the last entry in the requests of its made-up lines. It may store them later. */
   readonly #offered = new Map<Host, number>();
   #start: Assumed["start"];
+  /** The committed entries that a late wire trace begins with, if it needs no other past. */
+  readonly #oldEntries: number;
   readonly #oldChanges: Content[] = [];
   #lostLines = 0;
   /** The servers with made-up lines between the first line of the trace and their own first. */
@@ -63,6 +66,8 @@ export class Assumptions {
     this.#firstTerm = firstTerm;
     this.#voters = voters ?? header.voters;
     this.#isReachable = !this.hasPast || isReachable(start, header, context.spec);
+    const isOpen = header.lateStart && header.format === "wire" && header.startIndex === undefined;
+    this.#oldEntries = isOpen ? entriesIn(start.committed) : 0;
     this.#lines = lines;
     this.#header = header;
     this.#context = context;
@@ -164,18 +169,31 @@ export class Assumptions {
   #describe(): Assumed | undefined {
     const { numbering, hasMinusOne } = this.#context.reader;
     const countsFromZero = numbering.positions === 1 && !hasMinusOne;
-    if (this.#start === undefined && this.#lostLines === 0 && !countsFromZero) return undefined;
+    const first = this.#start ?? this.#describeOldEntries();
+    if (first === undefined && this.#lostLines === 0 && !countsFromZero) return undefined;
 
     const acknowledgements = this.oldAcks.list();
     const lateServers = this.#listNames(this.#late);
     const hasUnloggedChange = this.#oldChanges.some(({ firstLogged }) => firstLogged === undefined);
-    const start = this.#start && { ...this.#start, hasUnloggedChange };
+    const start = first && { ...first, hasUnloggedChange };
     return {
       ...(start && { start }),
       lostLines: this.#lostLines,
       lateServers,
       ...(acknowledgements.length > 0 && { acknowledgements }),
       ...(countsFromZero && { countsFromZero }),
+    };
+  }
+
+  /** A commit that the trace shows first may lie among them, and then no step has made it. */
+  #describeOldEntries(): Assumed["start"] {
+    if (this.#oldEntries === 0) return undefined;
+    return {
+      hasUnloggedChange: false,
+      committed: this.#context.reader.omitted.expand(this.#oldEntries),
+      voters: this.#listNames(this.#voters),
+      hasOtherVoters: false,
+      leaders: [],
     };
   }
 

@@ -5,7 +5,7 @@
 
 import { LATE_START } from "../read/late-start.ts";
 import type { RowCause } from "../report/explain/explain.ts";
-import { adviseSetUp, failsAtFirstLeader } from "../report/explain/set-up.ts";
+import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
 import { quoteWord } from "../report/explain/text.ts";
 import { type CheckResult, requireCertificate, requireCoverage } from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
@@ -53,7 +53,10 @@ function suspectSetUp(result: CheckResult): CheckResult {
     result.divergences.filter(failsAtFirstLeader).length +
     result.malformed.filter(({ remedy }) => remedy?.includes(LATE_START.remedy)).length;
   if (count < 2 || 2 * count <= total) return result;
-  return { ...result, notes: [adviseSetUp(count, total), ...result.notes] };
+  const malformed = result.malformed.map((it) =>
+    it.remedy?.includes(LATE_START.remedy) ? { ...it, remedy: `${MARK_SET_UP}. ${it.remedy}` } : it,
+  );
+  return { ...result, malformed, notes: [adviseSetUp(count, total), ...result.notes] };
 }
 
 /** A quiet trace is a fault of the input only if the run has nothing else. */

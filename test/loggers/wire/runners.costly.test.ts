@@ -1,11 +1,24 @@
 /** `record` under the runners that need no download. runners.setup.ts describes their tests. */
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { RaftTrace, WireTrace } from "../../../loggers/raft-trace.mjs";
-import { has, newFolder } from "./folder.ts";
+import { has, newFolder, run, withLoggers } from "./folder.ts";
 import { expectOwnFiles, readFolder } from "./runners.setup.ts";
 
 test("node:test gives each cluster of each run a file of its own", () =>
-  expectOwnFiles({ command: "node node.mjs", files: ["node/two_clusters", "node/fails"] }));
+  expectOwnFiles({
+    command: "node node.mjs",
+    files: ["node/two_clusters", "node/fails"],
+    more: { "node/suite": "ab", "node/suite-2": "ab" },
+  }));
+
+test.runIf(has("python3"))("Python writes to a descriptor, and records in its first folder", () => {
+  const folder = withLoggers("runners");
+  expect(run("python3 plain.py", folder, { LOCKSTEP_TRACES: "out" })).toEqual({
+    status: 0,
+    output: "",
+  });
+  expect(readFolder(folder)).toEqual({ descriptor: "a", "out/plain/cluster": "b" });
+});
 
 test.runIf(has("rustc"))("Rust does the same", () =>
   expectOwnFiles({

@@ -1,6 +1,7 @@
 /**
  * `record` under each runner of tests. The programs of runners/ have the same tests: one has two
- * clusters, of which the second outlives it, and one fails. Each program runs twice.
+ * clusters, of which the second outlives it, and one fails. One changes the directory, if its
+ * language can. Each program runs twice.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -30,7 +31,7 @@ export function expectOwnFiles({ build = [], command, files, more, closesByItsel
   const folder = withLoggers("runners");
   for (const each of build) expect(run(each, folder)).toMatchObject({ status: 0 });
   for (const _ of [1, 2]) {
-    const { output } = run(command, folder, { LOCKSTEP_TRACES: "" });
+    const { output } = run(command, folder, { LOCKSTEP_TRACES: "", CARGO_MANIFEST_DIR: folder });
     expect(output).toContain("as planned");
     if (!closesByItself) expect(output).toContain("all closed");
   }

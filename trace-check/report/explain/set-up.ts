@@ -13,6 +13,9 @@ export function failsAtFirstLeader({ property, hints, state }: Explanation): boo
   );
 }
 
+/** It comes before `--late-start` in such a folder, because that would weaken all tests. */
+export const MARK_SET_UP = `If the test seeds logs or appoints a leader, call the logger's ${CALL} after that`;
+
 /** The note for a folder in which that is the rule. */
 export function adviseSetUp(count: number, total: number): string {
   return `${count} of ${total} traces stop at their start or at their first leader. If the tests seed logs or appoint a leader, call the logger's ${CALL} after that`;

@@ -31,6 +31,8 @@ const TYPES: Partial<Record<Message["kind"], readonly [LoggedMessage["type"], po
     Commit: ["InstallSnapshotRequest", "lastIncluded"],
   };
 
+const SEED_VOTES = "If a test appoints the leader, give a majority its term and a vote for it";
+
 export class PastOfCalls implements AssumedPast {
   readonly start: Past["start"];
   readonly past: Past;
@@ -130,10 +132,11 @@ export class PastOfCalls implements AssumedPast {
     } catch (error) {
       if (!(error instanceof LineFails)) throw error;
       const why = error.fault.kind === "notEnabled" ? `: ${error.fault.guard.name} is false` : "";
+      const advice = why.includes("MayElect") ? `. ${SEED_VOTES}` : "";
       invalid(
         call,
         "",
-        `no run was found that leads to the first lines${why}`,
+        `no run was found that leads to the first lines${why}${advice}`,
         "Begin at another line",
       );
     }

@@ -13,6 +13,7 @@ fn two_clusters() {
 
 #[test]
 fn fails() {
+    std::env::set_current_dir("rafttrace").unwrap();
     let trace = WireTrace::record(&["a"]).unwrap();
     trace.restarted("a").unwrap();
     panic!("as planned");

@@ -1,6 +1,6 @@
 // Tests of node:test. runners.costly.test.ts describes them.
 import { readdirSync, readlinkSync } from "node:fs";
-import { test } from "node:test";
+import { before, describe, test } from "node:test";
 import { WireTrace } from "./raft-trace.mjs";
 
 const record = (test, server) => {
@@ -16,6 +16,7 @@ test("two clusters", (t) => {
 });
 
 test("fails", (t) => {
+  process.chdir("rafttrace");
   record(t, "a");
   throw new Error("as planned");
 });
@@ -31,4 +32,12 @@ test("has closed", () => {
     }
   };
   if (!open.some(isTrace)) console.log("all closed");
+});
+
+describe("suite", () => {
+  let shared;
+  before((suite) => {
+    shared = record(suite, "a");
+  });
+  test("shares its cluster", () => shared.restarted("b"));
 });

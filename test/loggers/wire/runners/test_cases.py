@@ -18,7 +18,8 @@ def first_cluster():
     record("a")
 
 
-def test_two_clusters(first_cluster):
+def test_two_clusters(first_cluster, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
     record("b")
 
 
