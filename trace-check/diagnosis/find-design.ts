@@ -7,7 +7,13 @@ import type { DesignName } from "../search/calls/cases.ts";
 import type { CallChecker, Failure } from "../search/calls/checker.ts";
 import type { CheckedCall } from "../search/calls/history.ts";
 import type { SpecStep } from "../search/safe-raft/faults.ts";
-import { indexOf, NOBODY, ServerView, voterSets } from "../search/safe-raft/state.ts";
+import {
+  configurationOf,
+  indexOf,
+  NOBODY,
+  ServerView,
+  voterSets,
+} from "../search/safe-raft/state.ts";
 import { findContinuedDesign } from "./after-allowed.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { TOO_MANY_SERVERS } from "./replication.ts";
@@ -143,8 +149,17 @@ function losesUnseenEntries(failed: Case): boolean {
 /** Whether a sole voter restarts, and these calls have shown nobody an entry after `kept`. */
 function isUnseenSoleVoter(failed: Case, since: readonly CheckedCall[] | null, kept: number) {
   const { server, call, before } = failed;
-  const voters = voterSets(server.configuration(Math.min(kept, server.lastIndex))).flat();
-  if (!call.isRestart || since === null || voters.some((id) => id !== server.id)) return false;
+  // The first lost entry may be the change that has removed the last other voter.
+  const configurations = [
+    server.configuration(Math.min(kept, server.lastIndex)),
+    ...(kept < before.lastIndex ? [configurationOf(before.entryAt(kept + 1))] : []),
+  ];
+  const isAlone = configurations.some((each) =>
+    voterSets(each)
+      .flat()
+      .every((id) => id === server.id),
+  );
+  if (!call.isRestart || since === null || !isAlone) return false;
 
   const isSeen = ({ call }: CheckedCall) => sendsAnything(call) || answersAbove(call, kept);
   return before.lastApplied <= kept && !since.some(isSeen);

@@ -108,6 +108,18 @@ const CASES: readonly (readonly [DesignName, rule: string, (isSafe: boolean) => 
     },
   ],
   [
+    "soleVoterInMemory",
+    "RecoveredLog",
+    (isSafe) => {
+      const run = new Script({ voters: isSafe ? ["n1", "n2"] : ["n1", "n2", "n3"] });
+      run.elect("n1", 1, "n2").propose("n1", "a").commit("n1", "n2");
+      const { log } = run.state("n1");
+      if (isSafe) run.change("n1", ["n1"]).change("n1", ["n1", "n3"]);
+      else run.change("n1", ["n1", "n2"]).commit("n1", "n2");
+      return run.restart("n1", { log });
+    },
+  ],
+  [
     "rejectsUnsent",
     "RefusedCannotCommit",
     (isSafe) => {
@@ -230,6 +242,17 @@ test("a candidate without its own vote may send its request late, and a follower
       .call("n1", {}, { sent: [ask] });
   expect((await checkTraces({ lines: write("Candidate").lines })).certifiedTraces).toBe(1);
   expect((await explain(write("Follower"))).line).toBe(5);
+});
+
+test("a leader that shows its commit late may change the voters, if it could have committed", async () => {
+  const write = (left: string[]) => {
+    const run = new Script({ voters: [...left, "n3"] }).elect("n1", 1, "n3");
+    run.propose("n1", "a").commit("n1", "n3").change("n1", left).restart("n1");
+    run.elect("n1", 2, ...left.slice(1)).propose("n1", "b");
+    return run.change("n1", [...left, "n3"]);
+  };
+  expect((await checkTraces({ lines: write(["n1"]).lines })).certified).toBe(true);
+  expect((await explain(write(["n1", "n2"]))).property).toBe("LatestChangeIsCommitted");
 });
 
 test("beside harm, a report does not advise --allow", async () => {

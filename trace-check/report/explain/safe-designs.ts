@@ -64,7 +64,7 @@ export const SAFE_DESIGNS = {
     safety: "That is safe only if messages, applies and answers always wait for that write.",
     rules: ["RecoveredCurrentTerm", "RecoveredLog"],
     instead:
-      "Log its election and its commits only once they are stored. A logged commit that is lost counts as harm, even if nobody has seen it.",
+      "Log each whole call of a sole voter only once it is stored. In an adapter, let a sole voter's writes end in the call that begins them. A logged commit that is lost counts as harm, even if nobody has seen it.",
   },
   rejectsUnsent: {
     design:

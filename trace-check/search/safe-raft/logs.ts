@@ -361,7 +361,9 @@ export function propose(server: Server, entry: LoggedEntry, { state }: Call): vo
   const next = logged && makeVoters(idsOf(logged.voters), middle, idsOf(logged.newVoters));
   const now = server.configuration();
   if (next !== undefined && !isSame(next, votersOf(now))) {
-    commitUpTo(server, Math.max(state.commitIndex ?? commitBeforeChange(server), indexOf(now)));
+    // A change of an earlier term is committed only with an entry of the leader's own.
+    const needed = indexOf(now) > server.commitIndex ? firstOfOwnTerm(server, indexOf(now)) : 0;
+    commitUpTo(server, Math.max(state.commitIndex ?? commitBeforeChange(server), needed));
     const sets = [next.voters, next.newVoters, middle.map(setOf)].map(setOf);
     server.take("ChangeConfiguration", commands.add(content), ...sets);
     noteChange(server, now);
