@@ -96,7 +96,6 @@ export {
   allowableRules,
   faultInAllowed,
   isAllowable,
-  requireAllowable,
 } from "./search/calls/allowable.ts";
 export { nameCase } from "./search/calls/cases.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";

@@ -194,7 +194,7 @@ describe("the schema of the adapter's protocol", () => {
       replay: schedule(WITH_OFFERS, { servers: 4, firstVoters: 3 }),
     });
     await fuzzRaft(watching(withSnapshots(alone())), {
-      replay: schedule("timeout s1; ask c1 s1; heartbeat s1; compact s1", { servers: 1 }),
+      replay: schedule("timeout s1; ask c1 s1; heartbeat s1; compact s1; stop s1", { servers: 1 }),
     });
     expect(invalid).toEqual([]);
     expect([...seen].sort()).toEqual(described.sort());
@@ -202,7 +202,7 @@ describe("the schema of the adapter's protocol", () => {
 });
 
 function withSnapshots(raft: (request: never) => object): (request: Request) => object {
-  return (request) => ({ ...raft(request as never), offers: { snapshots: true } });
+  return (request) => ({ ...raft(request as never), offers: { snapshots: true, stop: true } });
 }
 
 const WITH_OFFERS = `timeout s1; flush s1; deliver s1 to s2 RequestVoteRequest; flush s2; flush s2;

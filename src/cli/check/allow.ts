@@ -5,12 +5,12 @@ import { badInput } from "../command.ts";
 /** The option may be repeated, and may have rules with commas between them. @throws CommandError */
 export function allowOption(
   values: readonly string[] = [],
-  more: readonly string[] = [],
+  findFault: (rules: readonly string[]) => readonly string[] | null = faultInAllowed,
 ): readonly string[] {
   const rules = [
     ...new Set(values.flatMap((value) => value.split(",").map((rule) => rule.trim()))),
   ];
-  const fault = faultInAllowed(rules, more);
+  const fault = findFault(rules);
   if (fault !== null) throw badInput(`--allow: ${fault.join(". ")}.`);
   return rules;
 }

@@ -6,6 +6,7 @@ import type { RunSummary } from "../../fuzz/targets/adapter/runner.ts";
 import type { Subject } from "../../fuzz/targets/adapter/world.ts";
 import type { CommandIo } from "../command.ts";
 import { type Setup, searchWith } from "./campaign.ts";
+import { beginExplaining } from "./exec-time.ts";
 import { failureOutput, saveFailure, saveUnshrunk } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
 import { keepGoing } from "./search.ts";
@@ -39,7 +40,9 @@ export async function listAdapterCauses(
       io.stderr(
         "Shrinking each failure, and searching for its harm. Ctrl-C prints the table now.\n",
       );
-    const listed = await search.explain(subject, found, options.harmMoves);
+    const { deadline, groups } = found;
+    const limited = beginExplaining({ ...subject, deadline }, options, io, groups.length);
+    const listed = await search.explain(limited, found, options.harmMoves);
     const report = target.reportOf(listed.map(({ counterexample }) => counterexample));
 
     const failures = listed.map((each) => {
@@ -52,6 +55,10 @@ export async function listAdapterCauses(
         describeQuestion(text, count, replayOf(null, runs)),
       ),
     ];
-    return { report: { ...report, notes: [...report.notes, ...search.notes], causes }, failures };
+    return {
+      report: { ...report, notes: [...report.notes, ...search.notes], causes },
+      failures,
+      limited,
+    };
   });
 }

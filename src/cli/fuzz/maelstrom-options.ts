@@ -62,6 +62,7 @@ const NOT_WITH_MAELSTROM = [
   "engine",
   "strict",
   "harm-moves",
+  "explain-for",
   "open",
 ];
 

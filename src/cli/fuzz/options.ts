@@ -6,7 +6,7 @@ import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import { FAULTS } from "../../fuzz/maelstrom/network.ts";
 import { MAX_SERVERS } from "../../fuzz/moves/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
-import { ALLOWABLE_DEMANDS } from "../../fuzz/targets/adapter/allowing.ts";
+import { ALLOWABLE_DEMANDS, findFaultInNames } from "../../fuzz/targets/adapter/allowing.ts";
 import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/campaign.ts";
 import { HARM_MOVES } from "../../fuzz/targets/adapter/harm.ts";
 import { suggestion } from "../../support/suggest.ts";
@@ -31,6 +31,7 @@ export type ExecFormat = (typeof EXEC_FORMATS)[number];
 
 export const FAILURE_FOLDER = "fuzz-failures";
 const DEFAULT_RUNS = 200;
+const EXPLAIN_SECONDS = 60;
 /** More runs with a forgotten rule, because the failure may be rare. */
 const DEFAULT_RUNS_WITH_FORGET = 500;
 /**
@@ -77,11 +78,13 @@ export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
   strict: "fail also where the Raft differs from the paper in a safe way",
   "allow RULE...":
-    "accept a failure that you know, by the name that its report gives: a rule, a safe design or a demand of progress. The proof covers no run that breaks a rule",
+    "accept a failure that you know, by the name that its report gives: a rule, a safe design, a demand of progress or the place of an exception. The proof covers no run that breaks a rule",
   "require-certificate": `exit with 1 if a run is UNCERTIFIED. To save time, --exec looks for a
     certificate only in every tenth run, and within a tenth of the time`,
   "harm-moves N": `after a broken rule, try up to N more steps to cause harm, such as a lost
     entry (100000; with --replay 0)`,
+  "explain-for DURATION": `time for shrinking a failure and for the search for harm (1m for each
+    failure; no limit with --harm-moves). With --replay, do both for that schedule`,
   "timeout SECONDS": `seconds that your program may take to answer (5; six times as many for the
     first)`,
   open: "play a failure in the browser",
@@ -132,7 +135,8 @@ export function parseOptions(args: readonly string[]) {
   }
   const forgotten = parseRule(values.forget);
   const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_WITH_FORGET;
-  const duration = parseDuration(values.for);
+  const duration = parseDuration("--for", values.for);
+  const explainSeconds = parseDuration("--explain-for", values["explain-for"]);
   const runs =
     integerOption("--runs", values.runs, 1, MAX_RUNS) ??
     (duration === null ? defaultRuns : MAX_RUNS);
@@ -177,10 +181,15 @@ export function parseOptions(args: readonly string[]) {
     /** After a broken rule, how many moves are searched for a second failure; 0 for no search. */
     harmMoves:
       integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
-      (values.replay === undefined ? HARM_MOVES : 0),
+      (values.replay === undefined || explainSeconds !== null ? HARM_MOVES : 0),
+    /** For shrinking one failure, and for its harm. Who names a number of moves gets all of them. */
+    explainSeconds:
+      explainSeconds ?? (values["harm-moves"] === undefined ? EXPLAIN_SECONDS : Infinity),
+    /** Whether a replay is shrunk too. */
+    hasExplainTime: explainSeconds !== null,
     keepsGoing: values["keep-going"],
     isStrict: values.strict,
-    allow: allowOption(values.allow, values.exec === undefined ? [] : ALLOWABLE_DEMANDS),
+    allow: allowOption(values.allow, values.exec === undefined ? undefined : findFaultInNames),
     requiresCertificate: values["require-certificate"],
     opens: values.open,
     ...reportOptions(values, EXEC_FORMATS),
@@ -204,11 +213,11 @@ export function answerSeconds(text: string | undefined): number {
   return integerOption("--timeout", text, 1, 86_400, "seconds") ?? 5;
 }
 
-function parseDuration(text: string | undefined): number | null {
+function parseDuration(option: string, text: string | undefined): number | null {
   if (text === undefined) return null;
   const seconds = (parseMilliseconds(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / 1000;
   if (seconds > 0) return seconds;
-  throw badInput(`--for ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
+  throw badInput(`${option} ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
 
 /** Throws if an option needs --exec and lacks it, or does not go with --exec. */
@@ -224,6 +233,7 @@ function checkExec(values: Readonly<Record<string, unknown>>, engine: string): v
       "allow",
       "require-certificate",
       "harm-moves",
+      "explain-for",
       "open",
     ]);
     if (option !== undefined) throw badInput(`--${option} needs --exec.`);

@@ -33,7 +33,12 @@ export class Deadline {
 
   /** A share of the time that is left. What it does not use stays for later shares. */
   share(fraction: number): Deadline {
-    const part = new Deadline(fraction * this.millisecondsLeft, this.#signal);
+    return this.within(fraction * this.millisecondsLeft);
+  }
+
+  /** The same, but at most this long. */
+  within(milliseconds: number): Deadline {
+    const part = new Deadline(Math.min(milliseconds, this.millisecondsLeft), this.#signal);
     part.#whole = this;
     return part;
   }

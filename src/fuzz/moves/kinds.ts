@@ -114,6 +114,8 @@ export const MOVE_KINDS = {
     ignoresRest: true,
   },
   restart: { fields: AT_A_SERVER, weight: 1.5, leaderRate: 200, ignoresRest: true },
+  /** An orderly stop. The server is then down, as after a crash. */
+  stop: { fields: AT_A_SERVER, only: "adapter", offer: "stop" },
   /** The steps that were held reach the disk. */
   persist: { fields: AT_A_SERVER, only: "core", isFlow: true, ignoresRest: true },
   /** A state machine executes waiting entries. This is a move only if execution is delayed. */

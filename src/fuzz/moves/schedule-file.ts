@@ -92,7 +92,8 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
         ...(value.demandsFollowing === true && { demandsFollowing: true }),
         ...(value.demandsLastEntry === true && { demandsLastEntry: true }),
         ...parseClosingPhase(value.closingPhase),
-        ...parseSkips(value.skips),
+        ...(value.skips !== undefined && { skips: parseNames("skips", value.skips) }),
+        ...(value.allow !== undefined && { allow: parseNames("allow", value.allow) }),
       },
     };
   }
@@ -107,11 +108,9 @@ function parseClosingPhase(value: unknown): { readonly closingPhase?: ClosingPha
   throw new ScheduleFormatError('"adapter.closingPhase": "reads" or "bareQuorum" is expected');
 }
 
-function parseSkips(value: unknown): { readonly skips?: readonly string[] } {
-  if (value === undefined) return {};
-  if (Array.isArray(value) && value.every((each) => typeof each === "string"))
-    return { skips: value };
-  throw new ScheduleFormatError('"adapter.skips": a list of names is expected');
+function parseNames(field: string, value: unknown): readonly string[] {
+  if (Array.isArray(value) && value.every((each) => typeof each === "string")) return value;
+  throw new ScheduleFormatError(`"adapter.${field}": a list of names is expected`);
 }
 
 function parseObject(text: string): Readonly<Record<string, unknown>> {

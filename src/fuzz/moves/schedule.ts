@@ -26,5 +26,7 @@ export interface Schedule {
     readonly closingPhase?: ClosingPhase;
     /** Other failures of the Raft, which a replay must go past to reach its own. */
     readonly skips?: readonly string[];
+    /** The names that the search has allowed. A replay allows them too. */
+    readonly allow?: readonly string[];
   };
 }

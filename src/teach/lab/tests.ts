@@ -89,6 +89,7 @@ const LAB_DEMANDS: Demands = {
   closingPhase: false,
   shownMembers: false,
   eachMinority: true,
+  storageMoments: false,
   workingOffers: false,
   paperDesign: true,
 };

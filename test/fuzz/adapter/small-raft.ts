@@ -28,7 +28,16 @@ export type Flaw =
   | "always finds its quorum lost"
   | "forgets itself in its quorum"
   | "counts learners in its quorum"
-  | "needs s2 to commit";
+  | "needs s2 to commit"
+  | "rejects its clients at a stop"
+  | Design;
+
+/** These are safe. A sole voter that commits in memory may show that at once, or once it is stored. */
+type Design =
+  | "commits with half of the voters"
+  | "commits alone in memory"
+  | "shows only stored commits"
+  | "writes at once while it is alone";
 
 interface Entry {
   readonly term: number;
@@ -138,21 +147,60 @@ class Server {
     if (request.do === "handover") this.#handOver(request.to);
     if (request.do === "failStorage") this.#storageFails = true;
     if (request.do === "flush") this.#flush();
+    if (request.do === "stop") this.#stop();
+    if (this.#isAlone && this.#flaws.has("writes at once while it is alone")) this.#writeAtOnce();
     while (!writesLater && this.#writes.length > 0 && !this.#hasStopped) this.#flush();
     if (request.do === "apply") applied.push(...this.#applyOne());
     if (this.#role === "Leader") this.#lead();
     const state = { currentTerm: this.#term, votedFor: this.#vote, role: this.#role };
     return {
-      state: { ...state, log: this.#log, commitIndex: this.#commit, lastApplied: this.#applied },
+      state: {
+        ...state,
+        log: this.#log,
+        commitIndex: this.#shownCommit,
+        lastApplied: this.#applied,
+      },
       sent: this.#sent.splice(0),
       applied,
       answered: this.#answered.splice(0),
       disk: this.#disk,
       stopped: this.#hasStopped,
       pendingWrites: this.#hasStopped ? 0 : this.#writes.length,
-      pendingApplies: this.#commit - this.#applied,
+      pendingApplies: Math.max(0, this.#storedCommit - this.#applied),
       coverage: [`${request.do} ${this.#role}`],
     };
+  }
+
+  get #isAlone(): boolean {
+    return this.#voters.join() === this.#id;
+  }
+
+  get #commitsInMemory(): boolean {
+    return this.#flaws.has("commits alone in memory");
+  }
+
+  get #storedCommit(): number {
+    if (!this.#commitsInMemory) return this.#commit;
+    const unstored = this.#log.findIndex(({ term }, at) => this.#disk.log[at]?.term !== term);
+    return Math.min(this.#commit, unstored < 0 ? Infinity : unstored);
+  }
+
+  get #shownCommit(): number {
+    return this.#flaws.has("shows only stored commits") ? this.#storedCommit : this.#commit;
+  }
+
+  /** The writes keep their places in the queue. */
+  #writeAtOnce(): void {
+    this.#disk = this.#writes.at(-1)?.disk ?? this.#disk;
+    for (const write of this.#writes) write.disk = this.#disk;
+  }
+
+  #stop(): void {
+    if (!this.#flaws.has("rejects its clients at a stop")) return;
+    for (const { command } of this.#log.slice(this.#commit)) {
+      const id = this.#clients.get(command ?? "");
+      if (id !== undefined) this.#answered.push({ id, refused: true });
+    }
   }
 
   get #lastChange(): number {
@@ -215,7 +263,8 @@ class Server {
   #send(to: string, body: Body): void {
     const message = { ...body, from: this.#id, to, term: this.#term };
     const isEarly = this.#flaws.has("acknowledges before it writes") && "success" in body;
-    if (isEarly || body.type === "AppendEntriesRequest") this.#sent.push(message);
+    const isParallel = body.type === "AppendEntriesRequest" && !this.#commitsInMemory;
+    if (isEarly || isParallel) this.#sent.push(message);
     else this.#afterWrites(() => this.#sent.push(message));
   }
 
@@ -356,8 +405,12 @@ class Server {
 
   /** What a leader does after each call. */
   #lead(): void {
+    if (this.#isAlone && this.#commitsInMemory) this.#commit = this.#log.length;
+    const countHolders = (index: number) =>
+      this.#voters.filter((voter) => this.#peer(voter).match >= index).length;
+    const extra = this.#flaws.has("commits with half of the voters") ? 1 : 0;
     const isStored = (index: number) =>
-      this.#hasQuorum((voter) => this.#peer(voter).match >= index) &&
+      2 * countHolders(index) + extra > this.#voters.length &&
       (!this.#flaws.has("needs s2 to commit") || this.#peer("s2").match >= index);
     for (let index = this.#log.length; index > this.#commit; index--) {
       const counts = this.#termAt(index) === this.#term || this.#countsAnyEntry;

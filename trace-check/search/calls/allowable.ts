@@ -71,9 +71,9 @@ export function faultInAllowed(
 }
 
 /** For the option `allow` of a library function. @throws TypeError */
-export function requireAllowable(rules: readonly string[], more: readonly string[] = []): void {
+export function requireAllowable(rules: readonly string[]): void {
   const fault = Array.isArray(rules)
-    ? faultInAllowed(rules, more)
+    ? faultInAllowed(rules)
     : ["it is not a list", "Give a list of rules"];
   if (fault !== null) throw new TypeError(`allow: ${fault.join(". ")}.`);
 }

@@ -71,6 +71,7 @@ export class Scheduler<Message extends Envelope> {
       const isRepeatedRead = move.type === "read" && move.again;
       features.noteInput(server, hashOf(isRepeatedRead ? "readAgain" : move.type));
       if (move.type === "change") this.#run.faults.memberChange++;
+      if (move.type === "stop") this.#run.faults.crash++;
       if (move.type === "crash" || move.type === "restart" || move.type === "handover")
         this.#run.faults[move.type]++;
     }

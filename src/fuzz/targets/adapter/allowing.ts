@@ -1,8 +1,11 @@
 /** What the report of a search says about `--allow`. */
-import { isAllowable } from "../../../../trace-check/index.ts";
+import { faultInAllowed, isAllowable } from "../../../../trace-check/index.ts";
+import { counted } from "../../../support/counted.ts";
 import { isHarm } from "../../engine/table.ts";
+import type { Schedule } from "../../moves/schedule.ts";
 import { parseSchedule } from "../../moves/schedule-file.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { isPlaceName, namePlace } from "./exceptions.ts";
 import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
 import { findRoot } from "./root-stalls.ts";
@@ -17,8 +20,24 @@ export function listAllowedDemands(allow: readonly string[] = []): readonly stri
   return allow.filter((name) => ALLOWABLE_DEMANDS.includes(name));
 }
 
+/** The same Raft with the names that a schedule has stored, so that its replay needs no option. */
+export function withStoredNames<Raft extends Subject>(subject: Raft, { adapter }: Schedule): Raft {
+  return { ...subject, allow: [...new Set([...(subject.allow ?? []), ...(adapter?.allow ?? [])])] };
+}
+
+/** What is wrong with the names for a search, and what to do; null if nothing is. */
+export function findFaultInNames(names: readonly string[]): readonly [string, string] | null {
+  const others = names.filter((name) => !isPlaceName(name));
+  const exception = others.find((name) => `${name}`.startsWith("NeverThrows"));
+  if (exception === undefined) return faultInAllowed(others, ALLOWABLE_DEMANDS);
+  return [
+    `${JSON.stringify(exception)} does not name the place of an exception`,
+    "Give the file without its folder, and the line, as in NeverThrows@raft.go:12",
+  ];
+}
+
 /**
- * How to accept those of these failures that can be allowed: one note, or none.
+ * How to accept those of these failures that can be allowed: none if no failure can.
  *
  * @param writeOption how the user gives these names
  */
@@ -28,15 +47,30 @@ export async function adviseAllowing(
   writeOption: (names: readonly string[]) => string,
 ): Promise<readonly string[]> {
   const names: string[] = [];
+  const searches: string[] = [];
   for (const failure of failures) {
     const isStall = PROGRESS_PROPERTIES.includes(failure.property);
     const name = isStall ? await nameDemand(subject, failure) : nameRule(failure);
-    if (name !== undefined && !names.includes(name)) names.push(name);
+    if (name === undefined || names.includes(name)) continue;
+    names.push(name);
+    searches.push(...describeSearch(name, failure));
   }
-  if (names.length === 0) return [];
+
+  const advice = `To accept a failure by ${names.join(" or ")} as known, add ${writeOption(names)}. That also hides each other bug that fails in the same way.`;
+  const lacksPlace = failures.some(
+    ({ property, explanation }) => property === "NeverThrows" && namePlace(explanation) === null,
+  );
   return [
-    `To accept a failure by ${names.join(" or ")} as known, add ${writeOption(names)}. That also hides each other bug that fails in the same way.`,
+    ...(names.length > 0 ? [[advice, ...searches].join(" ")] : []),
+    ...(lacksPlace ? ['To accept an exception as known, give its stack in "error" first.'] : []),
   ];
+}
+
+/** The reader may take the advice for a proof that the failure is harmless. */
+function describeSearch(name: string, { movesWithoutHarm, cutShort = [] }: Counterexample) {
+  if (!movesWithoutHarm) return [];
+  const end = cutShort.includes("harm") ? ", until the time ran out" : "";
+  return [`Harm from ${name} was sought in ${counted(movesWithoutHarm, "move")}${end}.`];
 }
 
 async function nameDemand(
@@ -54,12 +88,14 @@ async function nameDemand(
 
 function nameRule({
   property,
+  explanation,
   firstWrongStep,
   harm,
   movesWithoutHarm,
 }: Counterexample): string | undefined {
   if (harm !== null || isHarm(property)) return undefined;
   if (property === MEMBERS_MATCH_LOG) return property;
+  if (property === "NeverThrows") return namePlace(explanation) ?? undefined;
   if (firstWrongStep?.safeDesign) return firstWrongStep.safeDesign.name;
   // Without a search, this would invite the reader to allow a rule that hides harm.
   return movesWithoutHarm && isAllowable(property) ? property : undefined;

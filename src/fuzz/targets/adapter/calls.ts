@@ -88,5 +88,5 @@ export class Calls {
 }
 
 function mayStopIn({ host, move }: MoveRecord): boolean {
-  return host.mayStop || move?.type === "failStorage";
+  return host.mayStop || move?.type === "failStorage" || move?.type === "stop";
 }

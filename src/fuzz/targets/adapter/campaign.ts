@@ -17,7 +17,13 @@ import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs
 import { type CheckMode, OpenQuestion } from "./checked-trace.ts";
 import { type Counterexample, counterexampleOf } from "./counterexample.ts";
 import { SEARCH_DEMANDS } from "./demands.ts";
-import { addEarlyEnd, describeEarlyEnds, describeMostEnded, type EarlyEnd } from "./early-ends.ts";
+import {
+  addEarlyEnd,
+  describeEarlyEnds,
+  describeMostEnded,
+  describeUnusedPlaces,
+  type EarlyEnd,
+} from "./early-ends.ts";
 import { findOf } from "./find.ts";
 import { replayToHarm } from "./harm.ts";
 import { readOffers } from "./offers.ts";
@@ -213,6 +219,7 @@ export function adapterTarget(
           ...neverDone.questions,
           ...neverDone.notes,
           ...describeAllowed(totals),
+          ...describeUnusedPlaces(subject.allow ?? [], totals),
         ],
         reach: reach.result(),
         ...(options.certifies && { certificates: waiting.certificates }),

@@ -12,7 +12,7 @@ import {
 import { byNumber, counted } from "../../../support/counted.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../tla/engine/unproved.ts";
 import type { Deadline } from "../../engine/deadline.ts";
-import { describeMostEnded, type EarlyEnd } from "./early-ends.ts";
+import { describeMostEnded, type EarlyEnd, hasThrown } from "./early-ends.ts";
 
 /** How many of the passing runs were given to the kernel, and what it has answered. */
 export interface RunCertificates {
@@ -68,6 +68,7 @@ export function whyUncertified({
   const mostEnded = describeMostEnded(counts);
   if (mostEnded !== null) return mostEnded;
   if (!isCoveredByProof(allowed)) return "an allowed rule was false";
+  if (hasThrown(counts)) return "an allowed exception was thrown";
   if (tried === 0) return "no run was certified";
   const left = tried - certified;
   return left === 0

@@ -23,6 +23,7 @@ import { AdapterHost } from "./host.ts";
 import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
+import { readCommitQuorum } from "./offers.ts";
 import { PendingWork } from "./pending-work.ts";
 import { type AdapterOffers, type ClientAnswer, excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { ReadService } from "./read-service.ts";
@@ -50,7 +51,9 @@ export class ClusterRecord {
   readonly messages: SentMessages<Packet>;
   /** By server: whether a call has reset its election timer. The reader clears the flag. */
   readonly timerReset: boolean[];
-  readonly trace: RunTrace;
+  trace: RunTrace;
+  /** How many voters commit an entry; null for a majority. */
+  commitQuorum: number | null = null;
   readonly skips: Skips;
   readonly records: MoveRecord[] = [];
   readonly extraChecker: ExtraChecker | undefined;
@@ -70,6 +73,7 @@ export class ClusterRecord {
   readonly #shownMembers: ShownMembers | null;
   readonly #observer: SituationObserver;
   readonly #senders: Senders | undefined;
+  readonly #openTrace: (header: object) => RunTrace;
   #reportsTimers = false;
   #packetCount = 0;
 
@@ -104,7 +108,9 @@ export class ClusterRecord {
       ...(offers.reads === "lease" && { reads: "lease" }),
       ...(waived.length > 0 && { allow: waived }),
     };
-    this.trace = new RunTrace(header, checkMode, { checksLate, seeksHarm });
+    this.#openTrace = (more) =>
+      new RunTrace({ ...header, ...more }, checkMode, { checksLate, seeksHarm });
+    this.trace = this.#openTrace({});
   }
 
   /** The hard situations that this run has reached. */
@@ -143,7 +149,9 @@ export class ClusterRecord {
     }
     this.violation = wrongMove ?? this.violation;
 
-    // The lines before an allowed stall still get their last verdicts.
+    // The lines before an allowed stall or exception still get their last verdicts.
+    if (this.violation?.property === "NeverThrows")
+      this.#endIfAllowed(this.skips.findAllowedPlace(this.violation.explanation));
     if (this.violation?.cause) this.#endIfAllowed(root ?? this.violation.property);
     this.violation ??= trace.finish();
     if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
@@ -189,7 +197,13 @@ export class ClusterRecord {
       return true;
     }
     const before = host.state;
-    if (readStopped(answer.stopped, host.mayStop)) record.hasStopped = true;
+    if (this.records.length === 1 && this.offers.commitQuorum !== undefined) {
+      this.commitQuorum = readCommitQuorum(answer.offers, this.servers.length);
+      this.trace = this.#openTrace({ commitQuorum: this.commitQuorum });
+    }
+    const isToldToStop = record.call?.do === "stop";
+    if (readStopped(answer.stopped, host.mayStop || isToldToStop) || isToldToStop)
+      record.hasStopped = true;
     // These are the counts before this answer. `#takeStorage` replaces them.
     const { pendingWrites, pendingApplies } = host;
     const mayBeEmpty =

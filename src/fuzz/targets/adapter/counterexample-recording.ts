@@ -56,7 +56,12 @@ export function drawingOf(
       },
     } as RecordedCall["event"];
     terms[serverIndex] = term;
-    calls.push({ ...change, ...text, event, isDown: record.move?.type === "crash" });
+    calls.push({
+      ...change,
+      ...text,
+      event,
+      isDown: record.move?.type === "crash" || record.move?.type === "stop",
+    });
   }
   return { servers, initial, calls };
 }

@@ -8,6 +8,11 @@ import { excerpt, LONG_EXCERPT, writeExactly } from "./protocol.ts";
 
 const MAX_SETTINGS_LENGTH = 1000;
 
+const CUT_SHORT = {
+  shrinking: "The time limit has cut shrinking short, so fewer moves may show this failure.",
+  harm: "The time limit has cut the search for harm short.",
+};
+
 /** Moves with the same key count as repeats of each other. */
 export function keyOf({ move, mark = "", result, output }: CounterexampleMove): string {
   return `${move}${mark}\n${result}\n${output}`;
@@ -94,6 +99,7 @@ export function counterexampleText(counterexample: Counterexample): string {
       ending === null ? [] : endingLines(ending, moves.length),
       isAdviceFirst ? [] : reasonLines(counterexample),
       warning === null ? [] : [warning],
+      (counterexample.cutShort ?? []).map((work) => CUT_SHORT[work]),
     ],
   });
 }

@@ -54,6 +54,8 @@ export interface Counterexample {
   readonly harm: Harm | null;
   /** If no harm is known: how many moves its search has made. With 0, none was made. */
   readonly movesWithoutHarm?: number;
+  /** The work that a time limit has ended; absent if there is none. */
+  readonly cutShort?: readonly ("shrinking" | "harm")[];
   readonly moves: readonly CounterexampleMove[];
   /** For a lack of progress: what happened after the faults ended, and each server's last state. */
   readonly ending: {

@@ -15,6 +15,8 @@ export interface Demands {
   readonly shownMembers: boolean;
   /** A run must make progress without each minority in turn, and not only without a few. */
   readonly eachMinority: boolean;
+  /** A run may have the moments of `storage-moments.ts`. */
+  readonly storageMoments: boolean;
   /** Each offer must work at least once in a search. */
   readonly workingOffers: boolean;
   /** The paper's rules, to the letter. A report names no other safe design, and seeks no harm. */
@@ -29,6 +31,7 @@ export const SEARCH_DEMANDS: Demands = {
   closingPhase: true,
   shownMembers: true,
   eachMinority: false,
+  storageMoments: true,
   workingOffers: true,
   paperDesign: false,
 };

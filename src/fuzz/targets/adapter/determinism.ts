@@ -18,6 +18,7 @@ function resultOf(record: MoveRecord | undefined): string {
   // Here the count may be our own, and it depends on how many flushes were queued behind the move.
   const isOurCount =
     record.move?.type === "crash" ||
+    record.call?.do === "stop" ||
     record.call?.do === "tick" ||
     record.call?.do === "failStorage";
   return describeMove(isOurCount ? { ...record, pendingWrites: 0 } : record).result;

@@ -1,5 +1,6 @@
 /** A run ends early if it cannot be checked beyond a failure that the user allows. The next run then begins. */
 import { counted } from "../../../support/counted.ts";
+import { isPlaceName } from "./exceptions.ts";
 
 /** The runs that have ended early for one name of `allow`. */
 export interface EarlyEnd {
@@ -34,6 +35,21 @@ export function describeMostEnded({ runs, endedEarly = [] }: Runs): string | nul
 export function describeEarlyEnds({ runs, endedEarly = [] }: Runs): readonly string[] {
   return endedEarly.map(
     ({ allowed, runs: ended, firstSeed }) =>
-      `${ended} of ${counted(runs, "run")} ended early, because the check cannot continue after the allowed ${allowed}. The first has seed ${firstSeed}.`,
+      `${ended} of ${counted(runs, "run")} ended early, ${isPlaceName(allowed) ? "at" : "because the check cannot continue after"} the allowed ${allowed}. The first has seed ${firstSeed}.`,
   );
+}
+
+/** Whether an allowed exception has ended a run. */
+export function hasThrown({ endedEarly = [] }: Runs): boolean {
+  return endedEarly.some(({ allowed }) => isPlaceName(allowed));
+}
+
+/** An edit moves the lines, and a later exception may then get the allowed place. */
+export function describeUnusedPlaces(allow: readonly string[], { endedEarly = [] }: Runs) {
+  return allow
+    .filter((name) => isPlaceName(name) && !endedEarly.some(({ allowed }) => allowed === name))
+    .map(
+      (name) =>
+        `No run met the allowed ${name}. Remove it if that line has moved, or is corrected.`,
+    );
 }

@@ -4,6 +4,9 @@ import { maskValues } from "../../engine/groups.ts";
 /** The name of each exception begins with this. */
 export const EXCEPTION = "NeverThrows: ";
 
+/** The name by which `--allow` takes an exception begins with this. */
+const ALLOWED = "NeverThrows@";
+
 /** Such as `raft.go:12`, `raft.py", line 12` or `line 12`. */
 const PLACE = /[\w-]+\.[a-z]{1,5}(?::|", line )\d+|\bline \d+/i;
 
@@ -34,6 +37,25 @@ export function listPlaces(explanation: string): readonly string[] {
   return [message, ...frames.slice(0, FRAMES)].flatMap(
     (line) => PLACE.exec(line)?.[0].replace('", line ', ":") ?? [],
   );
+}
+
+/**
+ * The name for `--allow`, such as `NeverThrows@log.go:12@raft.go:80`: the place, and its caller. Null
+ * if the text shows no place.
+ */
+export function namePlace(explanation: string): string | null {
+  const places = listPlaces(explanation).map((place) => place.replace(/^line /i, "line:"));
+  return places.length === 0 ? null : ALLOWED + places.join("@");
+}
+
+/** Whether a name has the form of `namePlace`. */
+export function isPlaceName(name: string): boolean {
+  return /^NeverThrows(@[\w.-]+:\d+)+$/.test(name);
+}
+
+/** Whether a name is that of this exception. Without its callers, it fits each of them. */
+export function fitsPlace(name: string, explanation: string): boolean {
+  return isPlaceName(name) && `${namePlace(explanation)}@`.startsWith(`${name}@`);
 }
 
 /** Its message without values, and its place. */

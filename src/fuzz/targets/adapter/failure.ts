@@ -1,7 +1,7 @@
 /** A failure of another Raft, for the shrinker. */
 
 import type { Failure, Patience, Trial } from "../../moves/shrink/failure.ts";
-import { OpenQuestion } from "./checked-trace.ts";
+import { BrokenRuns } from "./broken-runs.ts";
 import { nameException } from "./exceptions.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
@@ -71,28 +71,27 @@ export function failureOf(
     return { ...trial, failsAlike };
   };
 
-  // A shorter run may lack the one message that has a field. It then shows no failure.
-  const unlessOpen = (error: unknown): Trial => {
-    if (!(error instanceof OpenQuestion)) throw error;
-    return { ...found, failsAlike: false };
-  };
+  const broken = new BrokenRuns(subject.adapter);
+  const unlessBroken = async (trial: Promise<Trial>): Promise<Trial> =>
+    (await broken.drop(trial)) ?? { ...found, failsAlike: false };
   return {
     found,
     // Many Rafts do not support one or two servers.
     minServers: Math.min(3, first.parameters.servers),
     hasSettings: subject.offers.seed === true,
     isOutOfTime: () => subject.deadline?.isOver() === true,
-    play: async (schedule, script, patience) =>
-      await replay(subject, schedule, script, limits[patience]).then(
-        (world) => compare(world, patience),
-        unlessOpen,
+    play: (schedule, script, patience) =>
+      unlessBroken(
+        replay(subject, schedule, script, limits[patience]).then((world) =>
+          compare(world, patience),
+        ),
       ),
     explore: async (plan, patience) => {
       const { parameters, adapter, moves } = plan.start;
       const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
       const short = { hasDown, closingPhase, mayWriteSlowly, limits: limits[patience] };
       const run = runPlan(subject, { ...plan, start }, short);
-      return await run.then(({ world }) => compare(world, patience), unlessOpen);
+      return await unlessBroken(run.then(({ world }) => compare(world, patience)));
     },
   };
 }

@@ -1,6 +1,7 @@
 /** Turns a failure of another Raft into a short counterexample. */
 
 import { isDeepStrictEqual } from "node:util";
+import { counted } from "../../../support/counted.ts";
 import type { Schedule } from "../../moves/schedule.ts";
 import { parseSchedule } from "../../moves/schedule-file.ts";
 import { explain, type Find } from "../../moves/shrink/explain.ts";
@@ -11,6 +12,7 @@ import { failureOf } from "./failure.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { shrinkableHang } from "./hang.ts";
 import { type Origin, searchForHarm, seekingHarm } from "./harm.ts";
+import { OutOfTime } from "./limited.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
@@ -18,28 +20,38 @@ import type { AdapterWorld, Subject } from "./world.ts";
 type Repeated = ReturnType<Find<Counterexample>["repeat"]>;
 
 /** Under a time limit: the share of one step, if another must follow it. */
-const FIRST_SHARE = 0.6;
+const SHARE_FOR_SHRINKING = 0.5;
+const SHARE_FOR_HARM = 0.8;
+
+type Work = NonNullable<Counterexample["cutShort"]>[number];
+
+function markCutShort(counterexample: Counterexample, work: Work): Counterexample {
+  return { ...counterexample, cutShort: [...new Set([...(counterexample.cutShort ?? []), work])] };
+}
+
+const UNFINISHED: Readonly<Record<Work, string>> = {
+  shrinking: "The failure could not be shrunk to the end.",
+  harm: "The search for harm did not reach its end.",
+};
 
 /** The shortest run so far. It is reported if the adapter can answer no more calls. */
 class BestSoFar {
   #world: AdapterWorld | null = null;
   #moves = Number.POSITIVE_INFINITY;
 
-  readonly offer = (world: AdapterWorld): void => {
+  offer({ noteProgress }: Subject, world: AdapterWorld): void {
     const { length } = scheduleOf(world).moves;
     if (length < this.#moves) [this.#world, this.#moves] = [world, length];
-  };
+    noteProgress?.(`Shrinking, ${counted(this.#moves, "move")} left`);
+  }
 
-  /** @param known the counterexample if no run was offered @param unfinished a sentence */
-  async describeAfter(
-    error: unknown,
-    known: Counterexample,
-    unfinished: string,
-  ): Promise<Counterexample> {
+  /** @param known the counterexample if no run was offered @param first the work before an offer */
+  async describeAfter(error: unknown, known: Counterexample, first: Work): Promise<Counterexample> {
     if (!(error instanceof AdapterError || error instanceof Interrupted)) throw error;
     const best = this.#world === null ? known : await counterexampleOf(this.#world);
+    if (error instanceof OutOfTime) return markCutShort(best, this.#world ? "shrinking" : first);
     const why = error instanceof Interrupted ? "It was interrupted." : error.message;
-    return { ...best, warning: `${unfinished} ${why}` };
+    return { ...best, warning: `${UNFINISHED[first]} ${why}` };
   }
 }
 
@@ -61,16 +73,17 @@ export function findOf(
       if (world.violation === null)
         return { counterexample: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
 
+      // A replayed schedule may go on to its harm.
+      const candidates = unshrunk.harm === null ? [] : [parseSchedule(unshrunk.schedule)];
       const seekHarm = (short: Counterexample, clusterOf?: Origin["clusterOf"]) =>
-        harmFindOf(subject, short, { long: scheduleOf(world), clusterOf }, harmMoves);
+        harmFindOf(subject, short, { long: scheduleOf(world), clusterOf, candidates }, harmMoves);
       const seeksHarm = Boolean(harmMoves) && unshrunk.firstWrongStep !== null;
       return {
-        ...(await shrinkable(seeksHarm ? withFirstShare(subject) : subject, world, best)),
+        ...(await shrinkable(withShare(subject, seeksHarm ? SHARE_FOR_SHRINKING : 1), world, best)),
         seekHarm,
       };
     },
-    counterexampleAfter: (error) =>
-      best.describeAfter(error, unshrunk, "The failure could not be shrunk to the end."),
+    counterexampleAfter: (error) => best.describeAfter(error, unshrunk, "shrinking"),
   };
 }
 
@@ -108,27 +121,28 @@ export function harmFindOf(
       if (moves === 0) return { counterexample: { ...counterexample, movesWithoutHarm: 0 } };
 
       const found = await searchForHarm(
-        withFirstShare(subject),
+        withShare(subject, SHARE_FOR_HARM),
         parseSchedule(schedule),
         origin,
         moves,
       );
-      if (found.world === null)
-        return { counterexample: { ...counterexample, movesWithoutHarm: found.moves } };
-      return await shrinkable(seekingHarm(subject), found.world, best);
+      if (found.world !== null)
+        return await shrinkable(seekingHarm(withShare(subject, 1)), found.world, best);
+      const harmless = { ...counterexample, movesWithoutHarm: found.moves };
+      return { counterexample: found.isCutShort ? markCutShort(harmless, "harm") : harmless };
     },
-    counterexampleAfter: (error) =>
-      best.describeAfter(error, counterexample, "The search for harm did not reach its end."),
+    counterexampleAfter: (error) => best.describeAfter(error, counterexample, "harm"),
   };
 }
 
-function withFirstShare(subject: Subject): Subject {
-  return { ...subject, deadline: subject.deadline?.share(FIRST_SHARE) };
+/** Each piece of work has its own deadline, which then shows whether that piece was cut short. */
+function withShare(subject: Subject, share: number): Subject {
+  return { ...subject, deadline: subject.deadline?.share(share) };
 }
 
 /** The failure for the shrinker. A hang, or a run that does not repeat, is reported at once. */
 async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFar): Repeated {
-  best?.offer(world);
+  best?.offer(subject, world);
   // Only `findOf` shortens the time for an answer. Without that, each attempt would take all of it.
   if (world.violation?.property === "NeverHangs")
     return { counterexample: await counterexampleOf(world) };
@@ -138,9 +152,9 @@ async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFa
   let latest = world;
   const onAlike = (alike: AdapterWorld) => {
     latest = alike;
-    best?.offer(alike);
+    best?.offer(subject, alike);
   };
-  const counterexampleFor = async (short: Schedule) => {
+  const describe = async (short: Schedule) => {
     if (await needsNoReplay(subject, latest, short)) return await counterexampleOf(latest);
     for (const schedule of [short, scheduleOf(world)]) {
       await subject.adapter.takeOutput();
@@ -148,6 +162,10 @@ async function shrinkable(subject: Subject, world: AdapterWorld, best?: BestSoFa
       if (replayed.violation !== null) return await counterexampleOf(replayed);
     }
     return { ...(await counterexampleOf(world)), warning: DID_NOT_REPEAT };
+  };
+  const counterexampleFor = async (short: Schedule) => {
+    const described = await describe(short);
+    return subject.deadline?.wasReached ? markCutShort(described, "shrinking") : described;
   };
   return { failure: failureOf(subject, world, { onAlike }), counterexampleFor };
 }

@@ -1,6 +1,5 @@
 /** The simulator for a Raft in the same process. */
 
-import { requireAllowable } from "../../../../trace-check/index.ts";
 import { counted } from "../../../support/counted.ts";
 import { Causes } from "../../engine/causes.ts";
 import { Deadline } from "../../engine/deadline.ts";
@@ -10,7 +9,7 @@ import { describeTotal, formatTable, summarize } from "../../engine/table.ts";
 import { MAX_SERVERS } from "../../moves/cluster.ts";
 import { formatCompactly, parseSchedule } from "../../moves/schedule-file.ts";
 import { explain } from "../../moves/shrink/explain.ts";
-import { ALLOWABLE_DEMANDS, adviseAllowing } from "./allowing.ts";
+import { adviseAllowing, findFaultInNames, withStoredNames } from "./allowing.ts";
 import {
   ADAPTER_SIZES,
   adapterTarget,
@@ -46,7 +45,7 @@ export interface FuzzRaftOptions {
   readonly servers?: readonly number[];
   /** Whether a safe difference from the paper fails too. */
   readonly strict?: boolean;
-  /** Rules, safe designs and demands of progress whose failures are accepted. If a rule is false, the report's `coveredByProof` is false. */
+  /** Rules, safe designs, demands of progress and places of exceptions whose failures are accepted. If a rule is false, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
   /** How many moves the search for harm may make after a broken rule. By default 100,000, and none with `replay`. */
   readonly harmMoves?: number;
@@ -92,11 +91,13 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
 
   try {
     const connected = await connectAdapter(adapter, strict ? "strict" : "safety");
-    const subject = { ...connected, allow, deadline, senders: new TriedSenders(connected) };
+    const given = { ...connected, allow, deadline, senders: new TriedSenders(connected) };
+    const schedule = replay === undefined ? null : parseSchedule(replay);
+    const subject = schedule === null ? given : withStoredNames(given, schedule);
     const report =
-      replay === undefined
+      schedule === null
         ? await searchRaft(subject, options)
-        : await replayReport(subject, parseSchedule(replay), harmMoves, true);
+        : await replayReport(subject, schedule, harmMoves, true);
     if (report.failures.length > 0) {
       const writeOption = (names: readonly string[]) =>
         `the option allow: ${JSON.stringify([...allow, ...names])}`;
@@ -231,8 +232,8 @@ function formatOptions(options: FuzzRaftOptions, runs: number): string {
 }
 
 /** A test writes no files, so the call has the whole schedule. */
-function formatReplay({ schedule }: Counterexample, { strict, allow }: FuzzRaftOptions): string {
-  const others = JSON.stringify({ strict, allow }).slice(1, -1);
+function formatReplay({ schedule }: Counterexample, { strict }: FuzzRaftOptions): string {
+  const others = JSON.stringify({ strict }).slice(1, -1);
   const replay = `replay: JSON.stringify(${formatCompactly(parseSchedule(schedule))})`;
   return `fuzzRaft(answer, { ${others && `${others}, `}${replay} })`;
 }
@@ -248,7 +249,10 @@ function checkOptions(options: FuzzRaftOptions): void {
   checkRange("timeLimit", [timeLimit], 1, 2 ** 31 - 1);
 
   const { allow = [], signal, onFailure, keepGoing, replay } = options;
-  requireAllowable(allow, ALLOWABLE_DEMANDS);
+  const fault = Array.isArray(allow)
+    ? findFaultInNames(allow)
+    : ["it is not a list", "Give a list of rules"];
+  if (fault !== null) throw new TypeError(`allow: ${fault.join(". ")}.`);
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
     throw new TypeError("signal: expected an AbortSignal.");
   if (onFailure !== undefined && typeof onFailure !== "function")

@@ -3,8 +3,10 @@
  * finds it. This search continues from a broken rule until there is harm.
  */
 
+import { counted } from "../../../support/counted.ts";
 import { Random, scatter } from "../../../support/random.ts";
 import type { Schedule } from "../../moves/schedule.ts";
+import { BrokenRuns } from "./broken-runs.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { listOtherRules } from "./harm-rules.ts";
 import { replay } from "./replay.ts";
@@ -32,6 +34,9 @@ const SHARE_FOR_SEEDS = 0.15;
 /** After harm that needs another broken rule, the search goes on to so many times its moves. */
 const FACTOR_FOR_OWN_HARM = 3;
 
+/** In moves. They count towards the limit, but not as searched. */
+const COST_OF_A_BROKEN_RUN = 100;
+
 /** Where a failure comes from. */
 export interface Origin {
   /** The failure as it was found. It may have what the harm needs, such as committed entries. */
@@ -48,6 +53,8 @@ export interface HarmSearch {
   readonly world: AdapterWorld | null;
   /** How many moves it has made, up to its limit. */
   readonly moves: number;
+  /** Whether the time has ended it before that limit. */
+  readonly isCutShort: boolean;
 }
 
 /** The same Raft, checked so that a run continues after a broken rule. */
@@ -75,35 +82,41 @@ export async function searchForHarm(
   let shared: AdapterWorld | null = null;
   let limit = maxMoves;
   let moves = 0;
+  const broken = new BrokenRuns(subject.adapter);
 
-  for await (const world of continueFrom(subject, short, cause, origin)) {
-    const { trace, violation, records } = world;
-    if (violation?.property === "NeverHangs") break;
-    moves = Math.min(maxMoves, moves + records.length);
+  for await (const world of continueFrom(subject, short, cause, origin, broken)) {
+    if (world?.violation?.property === "NeverHangs") break;
+    moves = Math.min(maxMoves, moves + (world?.records.length ?? 0));
+    subject.noteProgress?.(`Searching for harm, ${counted(moves, "move")} so far`);
 
-    const isHarmed = trace.harm !== null && trace.cause?.rule === cause.violation?.property;
-    if (isHarmed && (await keepsCause(subject, world))) {
-      if (listOtherRules(trace)?.length === 0) return { world, moves };
+    const isHarmed = world?.trace.harm && world.trace.cause?.rule === cause.violation?.property;
+    if (isHarmed && (await broken.drop(keepsCause(subject, world)))) {
+      if (listOtherRules(world.trace)?.length === 0) return { world, moves, isCutShort: false };
       shared ??= world;
       limit = Math.min(limit, FACTOR_FOR_OWN_HARM * moves);
     }
-    if (moves >= limit || subject.deadline?.isOver()) break;
+    if (moves + COST_OF_A_BROKEN_RUN * broken.count >= limit) break;
+    if (subject.deadline?.isOver()) return { world: shared, moves, isCutShort: true };
   }
-  return { world: shared, moves };
+  return { world: shared, moves, isCutShort: false };
 }
 
-/** Endless runs. Most moves go to the continuations that fit the rule, and the rest to the scheduler. */
+/**
+ * Endless runs. Most moves go to the continuations that fit the rule, and the rest to the scheduler.
+ * A broken run is null.
+ */
 async function* continueFrom(
   subject: Subject,
   short: Schedule,
   cause: AdapterWorld,
   { long, clusterOf = () => long, candidates = [] }: Origin,
-): AsyncGenerator<AdapterWorld> {
+  broken: BrokenRuns,
+): AsyncGenerator<AdapterWorld | null> {
   const seeking = seekingHarm(subject);
-  for (const schedule of [short, ...candidates]) yield await replay(seeking, schedule);
+  for (const schedule of [short, ...candidates]) yield await broken.drop(replay(seeking, schedule));
 
   const random = new Random(scatter(cause.seed));
-  const clusters = await clustersWithCause(subject, short, cause);
+  const clusters = await clustersWithCause(subject, short, cause, broken);
   const anew = () => random.pick(clusters);
   const sizes = Array.from(
     { length: SEEDS_FOR_SIZES },
@@ -132,8 +145,8 @@ async function* continueFrom(
   for (let run = 0; ; run++) {
     const share = FIRST_STEERED_MOVES + STEERED_PER_SCHEDULED * spent.scheduled;
     const kind = spent.steered <= share ? "steered" : "scheduled";
-    const world = await (kind === "steered" ? steered() : scheduled(run));
-    spent[kind] += world.records.length;
+    const world = await broken.drop(kind === "steered" ? steered() : scheduled(run));
+    spent[kind] += world?.records.length ?? COST_OF_A_BROKEN_RUN;
     yield world;
   }
 }
@@ -150,7 +163,12 @@ function grown(cluster: Schedule, servers: number): Schedule {
  * The harm may need other settings of the adapter, or more voters. These are the clusters in which
  * the cause occurs too, each without moves.
  */
-async function clustersWithCause(subject: Subject, short: Schedule, cause: AdapterWorld) {
+async function clustersWithCause(
+  subject: Subject,
+  short: Schedule,
+  cause: AdapterWorld,
+  broken: BrokenRuns,
+) {
   const { parameters } = short;
   const { firstVoters, servers } = parameters;
   const allVote = { ...parameters, firstVoters: servers };
@@ -167,7 +185,8 @@ async function clustersWithCause(subject: Subject, short: Schedule, cause: Adapt
   for (const other of seeds
     .flatMap((seed) => sizes.map((size) => emptySchedule(size, seed)))
     .slice(1)) {
-    const { violation } = await replay(subject, { ...other, moves: short.moves });
+    const { violation } =
+      (await broken.drop(replay(subject, { ...other, moves: short.moves }))) ?? {};
     // Each further hang would cost the whole time limit of an answer.
     if (violation?.property === "NeverHangs" || deadline?.isOver()) break;
     if (violation?.property === cause.violation?.property) clusters.push(other);

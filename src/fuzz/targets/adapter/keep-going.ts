@@ -1,6 +1,7 @@
 /** A search of another Raft that continues after a failure. */
 
 import type { Causes, Grouping } from "../../engine/causes.ts";
+import type { Deadline } from "../../engine/deadline.ts";
 import { maskValues } from "../../engine/groups.ts";
 import type { MoveTarget, Plan } from "../../moves/planner.ts";
 import type { AdapterTarget } from "./campaign.ts";
@@ -93,10 +94,11 @@ export class SkippingTarget implements MoveTarget<RunSummary, Example> {
    * @throws AdapterError with a question, if no run has failed and some have no verdict
    */
   async explain(
-    subject: Subject,
-    { groups, deadline }: Causes<Example>,
+    subject: Subject & { readonly deadline: Deadline },
+    { groups }: Causes<Example>,
     harmMoves: number,
   ): Promise<readonly ListedCause[]> {
+    const { deadline } = subject;
     const [question] = this.questions;
     if (question !== undefined && !this.hasFailed) throw new AdapterError(question.text);
 

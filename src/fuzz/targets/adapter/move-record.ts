@@ -36,7 +36,7 @@ export interface MoveRecord {
   pendingWrites?: number | undefined;
   /** The adapter's own names for what the move reached. */
   coverage?: readonly (number | string)[] | undefined;
-  /** Whether the server stopped in this move, because its storage failed. */
+  /** Whether the server stopped in this move, because its storage failed or it was told to. */
   hasStopped?: boolean;
   /** Whether it is one of several events during one write of its server. */
   isInSlowWrite?: boolean;

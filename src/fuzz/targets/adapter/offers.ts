@@ -1,12 +1,13 @@
 /** What an adapter can offer, and what is not tried without each offer. */
 
+import { counted } from "../../../support/counted.ts";
 import { suggestion } from "../../../support/suggest.ts";
 import { isObject } from "../../../support/unknown.ts";
 import { findKind, MOVE_KINDS, type MoveType } from "../../moves/kinds.ts";
 import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
 
 /** An offer that makes the simulator try something more. */
-export type Offer = Exclude<keyof AdapterOffers, "electionTicks">;
+export type Offer = Exclude<keyof AdapterOffers, "electionTicks" | "commitQuorum">;
 
 const BOOLEANS = [true, false];
 
@@ -25,6 +26,7 @@ export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: 
   handoverAnywhere: { values: BOOLEANS, adds: "transfers that a follower is asked for" },
   everyRead: { values: BOOLEANS, adds: "single reads that no client repeats" },
   slowClock: { values: BOOLEANS, adds: "elections with one slow clock" },
+  stop: { values: BOOLEANS, adds: "orderly stops" },
 };
 
 /** The offers that only extend another one. */
@@ -73,11 +75,25 @@ export function readOffers(value: unknown): AdapterOffers {
       'The offer "reads":"lease" needs "ticks":true, because a lease rests on a clock.',
     );
   }
+  if (offers.commitQuorum !== undefined && offers.members !== undefined) {
+    throw new AdapterError(
+      'The offer "commitQuorum" needs fixed voters. Leave out the offer "members".',
+    );
+  }
   for (const [name, needed] of Object.entries(EXTENDED_OFFER)) {
     if (offers[name] && !offers[needed])
       throw new AdapterError(`The offer "${name}" needs the offer "${needed}". Add that one too.`);
   }
   return offers;
+}
+
+/** The number may depend on the size of the cluster, so each run reads it from its own first answer. */
+export function readCommitQuorum(offers: unknown, voters: number): number {
+  const { commitQuorum } = readOffers(offers);
+  if (commitQuorum !== undefined && commitQuorum <= voters) return commitQuorum;
+  throw new AdapterError(
+    `The offer "commitQuorum" is ${commitQuorum ?? "missing"} for ${counted(voters, "server")}. Give it in each answer to "start", for the "servers" of that call.`,
+  );
 }
 
 function checkOffer(name: string, setting: unknown): void {
@@ -87,8 +103,12 @@ function checkOffer(name: string, setting: unknown): void {
     if (ticks >= 2 && ticks <= MAX_ELECTION_TICKS) return;
     throw new AdapterError(`${wrong} Give a whole number from 2 to ${MAX_ELECTION_TICKS}.`);
   }
+  if (name === "commitQuorum") {
+    if (Number.isSafeInteger(setting) && Number(setting) >= 1) return;
+    throw new AdapterError(`${wrong} Give the number of voters that commit an entry, such as 2.`);
+  }
   if (!Object.hasOwn(OFFERS, name)) {
-    const names = [...Object.keys(OFFERS), "electionTicks"];
+    const names = [...Object.keys(OFFERS), "electionTicks", "commitQuorum"];
     throw new AdapterError(
       `There is no offer "${excerpt(name)}"${suggestion(name, names)}. The offers are ${names.join(", ")}.`,
     );

@@ -138,8 +138,12 @@ export function subsetsOf<Item>(items: readonly Item[], size: number): Item[][] 
   );
 }
 
-/** Whether the others can elect a leader, and are a majority in every configuration that it may need. */
-function canDoWithout({ hosts, members }: AdapterWorld, down: readonly string[]): boolean {
+/** Whether the others can elect a leader, and are a quorum in every configuration that it may need. */
+function canDoWithout(world: AdapterWorld, down: readonly string[]): boolean {
+  const { hosts, members, commitQuorum } = world;
   const up = hosts.filter(({ id }) => !down.includes(id));
+  // An election must meet each set of voters that can commit.
+  if (commitQuorum !== null && (up.length < commitQuorum || down.length >= commitQuorum))
+    return false;
   return members.isQuorum(up) && members.hasElectable(members.possibleMembers(up));
 }

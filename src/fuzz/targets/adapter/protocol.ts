@@ -18,7 +18,8 @@ export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly serve
         | "flush"
         | "apply"
         | "tick"
-        | "failStorage";
+        | "failStorage"
+        | "stop";
     }
   | { readonly do: "receive"; readonly message: Message }
   | { readonly do: "propose"; readonly command: string; readonly id?: string }
@@ -55,6 +56,10 @@ export interface AdapterOffers {
   readonly everyRead?: boolean;
   /** With `ticks`: whether it elects a leader although one clock runs at half speed. */
   readonly slowClock?: boolean;
+  /** Whether a server can be told to stop. It may then reject its waiting clients. */
+  readonly stop?: boolean;
+  /** How many fixed voters commit an entry, if not a majority. Each run reads it at its first `start`. */
+  readonly commitQuorum?: number;
 }
 
 /** An answer to a client: an index, or a rejection. */

@@ -114,6 +114,7 @@ export function scheduleOf({
     ...(heals && { staysDown: true, ...storeDemands(demands, violation?.property) }),
     ...(heals && closingPhase !== null && { closingPhase }),
     ...(used.length > 0 && { skips: used }),
+    ...(skips.allow.length > 0 && { allow: skips.allow }),
   };
   return { parameters, forgotten: null, adapter, moves };
 }

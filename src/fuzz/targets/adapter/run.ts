@@ -25,6 +25,7 @@ import {
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
 import { SlowWrite } from "./slow-write.ts";
+import { StorageMoments } from "./storage-moments.ts";
 import { AdapterWorld, type MoveRecord, type Subject } from "./world.ts";
 
 /**
@@ -116,9 +117,16 @@ export function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise
 async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
-  const scheduler = new Scheduler(scheduledCluster(world), parameters, plan.choices);
+  // Each part has its own random numbers, so an adapter that lacks it gets the same runs.
+  const cluster = scheduledCluster(world, new Random(scatter(plan.choices, 2)));
+  const scheduler = new Scheduler(cluster, parameters, plan.choices);
+  const moments = subject.demands.storageMoments
+    ? new StorageMoments(world, new Random(scatter(plan.choices, 3)))
+    : null;
   // V8 treats a function in `x.y = () => …` as long-lived. The whole run would stay in memory with it.
-  const observe = ({ host, move, received, sent, coverage, answered }: MoveRecord) =>
+  const observe = (record: MoveRecord) => {
+    const { host, move, received, sent, coverage, answered } = record;
+    moments?.note(record);
     scheduler.observe({
       server: host.serverIndex,
       move,
@@ -127,6 +135,7 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
       coverage,
       hasAnswered: answered !== undefined,
     });
+  };
   world.onMove = observe;
   // Another seed than the scheduler's, so that the two do not draw the same numbers.
   const random = new Random(~plan.choices);
@@ -137,6 +146,8 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
+      const moment = moments?.next();
+      if (moment) await makeOneByOne(world, moment);
       if (scheduler.endsEarly()) return;
       if (seeksStall && random.happens(HARD_ENDING_RATE) && listHardMinorities(world).length > 0)
         return;
@@ -210,8 +221,13 @@ async function endRun(
   if (kind !== null && canCheckProgress(world)) await closeRun(world, kind, random);
 }
 
-async function writeSlowly(world: AdapterWorld, random: Random): Promise<void> {
-  for (const move of new SlowWrite(world, random).moves()) {
+function writeSlowly(world: AdapterWorld, random: Random): Promise<void> {
+  return makeOneByOne(world, new SlowWrite(world, random).moves());
+}
+
+/** Each move is chosen after the result of the one before. */
+async function makeOneByOne(world: AdapterWorld, moves: Iterable<Move>): Promise<void> {
+  for (const move of moves) {
     if (world.violation !== null) return;
     if (world.apply(move)) await world.flush();
   }

@@ -1,13 +1,22 @@
 /** An adapter's cluster, as the scheduler sees it. */
+import type { Random } from "../../../support/random.ts";
+import type { Move } from "../../moves/move.ts";
 import type { ScheduledCluster, ServerView } from "../../moves/scheduler/cluster.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Members } from "./members.ts";
 import { electionTicksOf, offersMove } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
+/** In thousandths: the crashes that are orderly stops, if the adapter offers those. */
+const STOP_RATE = 500;
+
 /** Lets the scheduler read the servers of a world and queue its moves. */
-export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> {
+export function scheduledCluster(world: AdapterWorld, random: Random): ScheduledCluster<Packet> {
   const { offers, hosts, members } = world;
+  const mayStop = (move: Move): Move =>
+    move.type === "crash" && offers.stop && random.happens(STOP_RATE)
+      ? { type: "stop", server: move.server }
+      : move;
   return {
     has: (type) => offersMove(offers, type),
     electionTicks: offers.ticks ? electionTicksOf(offers) : 0,
@@ -15,7 +24,7 @@ export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> 
     hasLateApplies: offers.appliesLater === true,
     hasHandoverAnywhere: offers.handoverAnywhere === true,
     view: (server) => viewOf(hosts[server] as AdapterHost, members),
-    makeMove: (move) => world.apply(move),
+    makeMove: (move) => world.apply(mayStop(move)),
     deliver: (packet) => world.deliver(packet),
     fieldsOf: ({ logged }) => logged,
   };

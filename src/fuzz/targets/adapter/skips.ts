@@ -12,7 +12,7 @@
  * A saved schedule may also name a whole rule, or the message of an exception from any place.
  */
 import { type AllowedRule, isAllowable } from "../../../../trace-check/index.ts";
-import { EXCEPTION, nameException, nameMessage } from "./exceptions.ts";
+import { EXCEPTION, fitsPlace, nameException, nameMessage } from "./exceptions.ts";
 
 /** A server that throws again after each restart would keep its run from ending. */
 const MAX_EXCEPTIONS = 20;
@@ -41,15 +41,15 @@ export function listRules(names: readonly string[] = []): readonly string[] {
 /** What one run may skip, and what it has skipped. */
 export class Skips {
   readonly #names: readonly string[];
-  readonly #allow: readonly string[];
+  /** The user's names. */
+  readonly allow: readonly string[];
   readonly #exceptions: string[] = [];
   readonly #checks = new Set<string>();
   readonly #demands = new Set<string>();
 
-  /** @param allow the user's names. No schedule stores them */
   constructor(names: readonly string[] = [], allow: readonly string[] = []) {
     this.#names = names;
-    this.#allow = allow;
+    this.allow = allow;
   }
 
   has(name: string): boolean {
@@ -58,7 +58,12 @@ export class Skips {
   }
 
   isAllowed(name: string): boolean {
-    return this.#allow.includes(name);
+    return this.allow.includes(name);
+  }
+
+  /** The user's name for the place of this exception, if it has one. */
+  findAllowedPlace(explanation: string): string | undefined {
+    return this.allow.find((name) => fitsPlace(name, explanation));
   }
 
   /** Whether some kind of stall of this property is skipped. */

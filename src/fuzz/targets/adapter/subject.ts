@@ -29,6 +29,8 @@ export interface Subject {
   readonly cause?: string;
   /** When shrinking and the search for harm must end. */
   readonly deadline?: Deadline | undefined;
+  /** Gets what those two have reached so far, as the beginning of a sentence. */
+  readonly noteProgress?: (text: string) => void;
   /** Whether the adapter's output is kept for each move, which is slower. */
   readonly keepsOutput?: boolean;
   /**

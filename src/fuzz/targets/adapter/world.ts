@@ -88,6 +88,7 @@ export class AdapterWorld extends ClusterRecord {
       case "failStorage":
         return this.hasDisk && !this.skips.has(IGNORES_FAILED_WRITE);
       case "crash":
+      case "stop":
       case "restart":
         return this.hasDisk;
     }
@@ -147,6 +148,10 @@ export class AdapterWorld extends ClusterRecord {
         break;
       case "handover":
         queue({ do: "handover", server, to: `s${move.to + 1}` });
+        break;
+      case "stop":
+        // It stays up until its answer, whose messages still leave.
+        queue({ do: "stop", server });
         break;
       case "crash":
       case "restart":
