@@ -10,7 +10,7 @@ export const at = (file: string, find: string, by: string): Replacement => ({
 
 const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 
-const COUNTS_EACH_YES = at(
+const COUNTS_WITHOUT_CONNECTION = at(
   "transport/tcp",
   "this.#incoming.get(peer)?.whenAlive(() => this.#options.onPreVote?.(answer))",
   "this.#options.onPreVote?.(answer)",
@@ -113,10 +113,10 @@ const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
   "pre-votes: a granted pre-vote returns on the connection of its question": [
     at("host/host", "readsPreVotes: true", "readsPreVotes: false"),
     at("transport/tcp", "canReach() && ", ""),
-    COUNTS_EACH_YES,
+    COUNTS_WITHOUT_CONNECTION,
   ],
   "pre-votes: the yes of an earlier release counts, although its vote cannot arrive": [
-    COUNTS_EACH_YES,
+    COUNTS_WITHOUT_CONNECTION,
   ],
   "timers: each late timeout is thrown away": [
     at("host/election-timer", " && !this.#isExtended", ""),
