@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nameException } from "../../../src/fuzz/targets/adapter/exceptions.ts";
+import { nameException, namePlace } from "../../../src/fuzz/targets/adapter/exceptions.ts";
 import { Skips } from "../../../src/fuzz/targets/adapter/skips.ts";
 
 test.each([
@@ -15,6 +15,22 @@ test.each([
     nameException(`s${value} threw: ${text.replace("LINE", line).replaceAll("VALUE", value)}`);
   expect(name("10", "1")).toBe(name("10", "2"));
   expect(name("10", "1")).not.toBe(name("11", "1"));
+});
+
+test.each([
+  ["Error: full\n    at append (file:///a/log.store.js:12:3)", "log.store.js:12"],
+  [
+    "Error: peer.local:7001 is gone\n  at f (/a/raft.js:8:1)\n  at g (/a/b.js:2:1)",
+    "raft.js:8@b.js:2",
+  ],
+  [
+    'Traceback (most recent call last):\n  File "/a/raft.py", line 5, in f\nKeyError: 1',
+    "raft.py:5",
+  ],
+  ["panicked at src/raft.rs:12:5: no entry", "raft.rs:12"],
+  ["assertion failed at line 7", "line:7"],
+])("%j is allowed by its place", (text, place) => {
+  expect(namePlace(`s1 threw: ${text}`)).toBe(`NeverThrows@${place}`);
 });
 
 test("a saved schedule skips an exception although its line has moved", () => {

@@ -82,12 +82,29 @@ test.for([
   ["a packed part", { "raft.log": OLDER, "raft.log-20270101.xz": XZ }],
   ["a part behind one that is named as old", { "raft.log.old": OLDER, "raft.log": NEWER }],
   ["a part that is named as old", { "raft.log": OLDER, "raft.log.old": NEWER }],
+  ["a packed part with a word", { "raft.log": OLDER, "raft-2027-Jan-02.log.xz": XZ }],
+  ["a packed trace", { "good.jsonl": OLDER, "bad.jsonl.xz": XZ }],
+  [
+    "a part with a further key",
+    { "a.ndjson": OLDER, "b.log": NEWER.replace(/^\{/gm, '{"pid":7,') },
+  ],
+  ["a part with a prefix", { "a.ndjson": OLDER, "b.log": NEWER.replace(/^\{/gm, "10:00:01 {") }],
   ["a part in another folder", { "old/raft.log.1": OLDER, "rest.log": NEWER }],
   ["a part in UTF-16", { "a.ndjson": OLDER, "b.log": Buffer.from(`\ufeff${NEWER}`, "utf16le") }],
   ["a part behind bytes", { "a.ndjson": OLDER, "b.log": Buffer.from(`\xe9\n${NEWER}`, "latin1") }],
   ["a part with a new kind of line", { "a.log.1": OLDER, "a.log": '{"who":"n1","ran":"x"}\n' }],
 ] as const)("%s gets a question", async ([, files]) => {
   expect((await checkTraces(saveFiles(files))).malformed).not.toEqual([]);
+});
+
+test("a whole trace that is rotated to .old is checked", async () => {
+  const { divergences } = await checkTraces(saveFiles({ "n2.log.old": WHOLE, "n2.log": OLDER }));
+  expect(divergences).toHaveLength(1);
+});
+
+test("a server's own log is no part of the trace of another server", async () => {
+  const folder = saveFiles({ "n1.log": OLDER, "n2.log": '{"server":"n2","msg":"started"}\n' });
+  expect(await checkTraces(folder)).toMatchObject({ certified: true, malformed: [] });
 });
 
 test.for(["wire", "handlers"])("a %s header with too many servers is refused", async (kind) => {

@@ -1,5 +1,5 @@
 /** What the name of a file in a folder of traces says about it. */
-import { basename } from "node:path";
+import { basename, extname } from "node:path";
 
 /** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
 const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
@@ -47,5 +47,20 @@ export function nameFamily(file: string): string {
   return basename(file)
     .replace(PACKED_NAME, "")
     .replace(/(\.(?:ndjson|jsonl|log))[._-].*/i, "$1")
-    .replace(/[-_.]?\d([\d_.:TZ-]*\d)?Z?/g, "");
+    .replace(/[-_.]?\d{4}([\d_.:TZ-]*\d)?Z?/g, "");
+}
+
+/**
+ * A wider group, for a file that cannot be read: raft-part2.log.xz is kin of raft.log. Programs name
+ * their own logs `.log` too, so only there the first word counts.
+ */
+export function nameKin(file: string): string {
+  const family = nameFamily(file).toLowerCase();
+  const ending = extname(family);
+  return ending === ".log" ? `${/^\p{L}*/u.exec(family)?.[0]}${ending}` : ending;
+}
+
+/** Whether the name may also be that of an older part: some programs rotate raft.log to raft.log.old. */
+export function isNamedOld(file: string): boolean {
+  return /[._-]old$/i.test(file);
 }

@@ -12,9 +12,11 @@ import { isTraceLine, parseRecord } from "./logs.ts";
 import {
   isEditorsFile,
   isLogName,
+  isNamedOld,
   isPutAside,
   mayHavePrefix,
   nameFamily,
+  nameKin,
   nameUnpacked,
 } from "./names.ts";
 import { type LoggedRecord, listRecords, readAnyLines } from "./records.ts";
@@ -27,12 +29,15 @@ const SAMPLED_LINES = 200;
 export class PartFinder {
   readonly #traces: ReadonlySet<string>;
   readonly #families: ReadonlySet<string>;
+  readonly #kin: ReadonlySet<string>;
   #shape: Promise<Shape> | undefined;
 
   /** @param traces the files that begin with a header */
   constructor(traces: readonly string[]) {
     this.#traces = new Set(traces);
-    this.#families = new Set(traces.map(nameFamily));
+    const checked = traces.filter((file) => !isPutAside(file));
+    this.#families = new Set(checked.map(nameFamily));
+    this.#kin = new Set(traces.map(nameKin));
   }
 
   /** Whether the file has a trace, or may continue one. */
@@ -40,7 +45,8 @@ export class PartFinder {
     if (isEditorsFile(file) || !statsOf(file)?.isFile()) return false;
     try {
       if (await this.#isPackedCopy(file)) return false;
-      return this.#traces.has(file) ? !isPutAside(file) : await this.#hasLineOfTrace(file);
+      if (!this.#traces.has(file)) return await this.#hasLineOfTrace(file);
+      return !isPutAside(file) || (isNamedOld(file) && this.#families.has(nameFamily(file)));
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       return this.#isNamedLikePart(file);
@@ -51,7 +57,7 @@ export class PartFinder {
   #isNamedLikePart(file: string): boolean {
     if (!isLogName(file)) return false;
     const isNamedLikeTrace = /\.ndjson/i.test(basename(file)) || this.#traces.size === 0;
-    return isNamedLikeTrace || this.#families.has(nameFamily(file));
+    return isNamedLikeTrace || this.#kin.has(nameKin(file));
   }
 
   async #isPackedCopy(file: string): Promise<boolean> {
@@ -65,6 +71,7 @@ export class PartFinder {
     const allowsPrefix = mayHavePrefix(file);
     // A report may quote a header. In a trace, lines of its servers follow.
     let quoted: Shape | undefined;
+    let messages = 0;
 
     for await (const lines of readAnyLines(file)) {
       for (const text of lines) {
@@ -79,22 +86,27 @@ export class PartFinder {
         }
 
         if (records.some(({ fields }) => quoted?.namesServer(fields))) return true;
-        if (records.length > 0 && (await this.#continuesTrace(records, { isRotated }))) return true;
+        if (records.length > 0) {
+          this.#shape ??= sampleShape(this.#traces);
+          const shape = await this.#shape;
+          if (continuesTrace(shape, records, { isRotated })) return true;
+          // A restarted program may log with a further key, or with a prefix. A test quotes one line.
+          const message = records.find(({ fields }) => shape.hasMessage(fields));
+          if (message && (!message.hasPrefix || ++messages > 1)) return true;
+        }
         // Of a file that is no log, only the first line is read.
         if (quoted === undefined && !isLogName(file)) return false;
       }
     }
     return false;
   }
+}
 
-  async #continuesTrace(records: readonly LoggedRecord[], { isRotated = false }): Promise<boolean> {
-    this.#shape ??= sampleShape(this.#traces);
-    const shape = await this.#shape;
-    if (records.some((record) => shape.fits(record))) return true;
-    if (!shape.hasLines && records.some(({ fields }) => isTraceLine(fields))) return true;
-    // A short last part may have only kinds of lines that the sample lacks.
-    return isRotated && records.some(({ fields }) => shape.namesServer(fields));
-  }
+function continuesTrace(shape: Shape, records: readonly LoggedRecord[], { isRotated = false }) {
+  if (records.some((record) => shape.fits(record))) return true;
+  if (!shape.hasLines && records.some(({ fields }) => isTraceLine(fields))) return true;
+  // A short last part may have only kinds of lines that the sample lacks.
+  return isRotated && records.some(({ fields }) => shape.namesServer(fields));
 }
 
 /** Whether the first line of a file that is no log is a header. */

@@ -60,6 +60,13 @@ export class Shape {
     return this.#hasContent(fields) && (this.#omitsNames || this.namesServer(fields));
   }
 
+  /** Whether one of the servers sends or receives a message of Raft in this line. */
+  hasMessage(fields: Fields): boolean {
+    const isOfRaft = (value: unknown) =>
+      isObject(value) && typeof value.type === "string" && typeof value.term === "number";
+    return [fields.sent, fields.received].flat().some(isOfRaft) && this.namesServer(fields);
+  }
+
   /** The trace and the program's other records may share a logger, and so most of their keys. */
   #hasContent(fields: Fields): boolean {
     return Object.entries(fields).some(([key, value]) => {

@@ -57,19 +57,25 @@ export async function adviseAllowing(
   }
 
   const advice = `To accept a failure by ${names.join(" or ")} as known, add ${writeOption(names)}. That also hides each other bug that fails in the same way.`;
+  // An exception that the adapter does not catch ends its process.
   const lacksPlace = failures.some(
-    ({ property, explanation }) => property === "NeverThrows" && namePlace(explanation) === null,
+    ({ property, explanation }) =>
+      property === "NeverExits" || (property === "NeverThrows" && namePlace(explanation) === null),
   );
   return [
     ...(names.length > 0 ? [[advice, ...searches].join(" ")] : []),
-    ...(lacksPlace ? ['To accept an exception as known, give its stack in "error" first.'] : []),
+    ...(lacksPlace
+      ? ['To accept an exception as known, first catch it, and answer with its stack in "error".']
+      : []),
   ];
 }
 
 /** The reader may take the advice for a proof that the failure is harmless. */
 function describeSearch(name: string, { movesWithoutHarm, cutShort = [] }: Counterexample) {
   if (!movesWithoutHarm) return [];
-  const end = cutShort.includes("harm") ? ", until the time ran out" : "";
+  const end = cutShort.includes("harm")
+    ? ", until the time ran out. Give that search more time before you allow it"
+    : "";
   return [`Harm from ${name} was sought in ${counted(movesWithoutHarm, "move")}${end}.`];
 }
 

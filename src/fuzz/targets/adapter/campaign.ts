@@ -219,7 +219,7 @@ export function adapterTarget(
           ...neverDone.questions,
           ...neverDone.notes,
           ...describeAllowed(totals),
-          ...describeUnusedPlaces(subject.allow ?? [], totals),
+          ...(failures.length === 0 ? describeUnusedPlaces(subject.allow ?? [], totals) : []),
         ],
         reach: reach.result(),
         ...(options.certifies && { certificates: waiting.certificates }),

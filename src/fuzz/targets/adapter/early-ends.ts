@@ -50,6 +50,6 @@ export function describeUnusedPlaces(allow: readonly string[], { endedEarly = []
     .filter((name) => isPlaceName(name) && !endedEarly.some(({ allowed }) => allowed === name))
     .map(
       (name) =>
-        `No run met the allowed ${name}. Remove it if that line has moved, or is corrected.`,
+        `No run met the allowed ${name}. If that line has moved or is corrected, remove the name.`,
     );
 }
