@@ -18,7 +18,12 @@ function broken(methods: Broken): Register {
 /** Starts a server with these methods, sends it a command, and returns its fatal error. */
 async function failureOf(methods: Broken, snapshotBytes = 1_000_000): Promise<unknown> {
   cluster = new LocalCluster(1, { limits: { snapshotBytes } });
-  const server = await cluster.start("s1", {}, broken(methods));
+  // This turns off the call of `snapshot` before the first command, which finds a wrong type too.
+  const server = await cluster.start(
+    "s1",
+    {},
+    Object.assign(broken(methods), { isReusable: true }),
+  );
   const { status } = await propose(await cluster.leader(), "x".repeat(100));
   // The command is executed even if the snapshot fails. No client gets an invalid answer.
   expect(status).toBe("apply" in methods ? "unknown" : "executed");
@@ -100,9 +105,13 @@ describe("a server whose state machine", () => {
       "returned 7 at index 2: an iterable of texts is expected",
     ],
     [
-      "gives pieces later",
-      { snapshot: async function* () {} },
-      "returned an object of AsyncGenerator at index 2: an iterable of texts is expected",
+      "has a cursor of numbers",
+      {
+        async *snapshot() {
+          yield 7;
+        },
+      },
+      "gave 7 at index 2: a text is expected",
     ],
     [
       "gives a piece that is not text",
