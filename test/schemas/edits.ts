@@ -27,7 +27,7 @@ const VALUES: readonly unknown[] = [
   "",
   "1",
   "a",
-  "a b",
+  "? ?",
   "Leader",
   "lease",
   [],

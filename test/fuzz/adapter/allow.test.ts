@@ -1,5 +1,5 @@
 /** `--allow` and the invariant check in the simulator. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -55,7 +55,7 @@ test("a command that is never listed as applied fails the run at its end", async
   }
 });
 
-test("the printed command keeps the option, and the report says what is not proved", async () => {
+test("the schedule keeps the option, and the report says what is not proved", async () => {
   let stdout = "";
   const io = {
     stdout: (text: string) => (stdout += text),
@@ -66,6 +66,7 @@ test("the printed command keeps the option, and the report says what is not prov
   const command = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
   const args = ["--exec", command, "--allow", "IsMajority", "--servers", "3", "--out", folder];
   expect(await fuzzCommand.run(args, io)).toBe(1);
-  expect(stdout).toMatch(/replay .* --allow IsMajority --replay /);
+  const file = /^replay .*' --replay (.*)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
+  expect(JSON.parse(readFileSync(file, "utf8")).adapter.allow).toEqual(["IsMajority"]);
   expect(stdout).toContain("the proof does not cover this verdict");
 });
