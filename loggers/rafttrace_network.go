@@ -130,9 +130,6 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 	return network
 }
 
-// A test may change the directory, and nobody would check a recorded trace there.
-var firstDirectory, _ = os.Getwd()
-
 func placeOf(test NetworkTest) (folder, name string) {
 	folder = os.Getenv("LOCKSTEP_TRACES")
 	if folder == "" {
@@ -690,11 +687,7 @@ func (n *Network) isClosed() bool {
 }
 
 func startRecording(test NetworkTest, more []Header) (*Network, error) {
-	folder, name := placeOf(test)
-	if !filepath.IsAbs(folder) {
-		folder = filepath.Join(firstDirectory, folder)
-	}
-	path, err := createFile(folder, name)
+	path, err := createFile(placeOf(test))
 	if err != nil {
 		return nil, err
 	}

@@ -61,16 +61,6 @@ func TestRecord(t *testing.T) {
 [a] [] false`, got)
 }
 
-func TestRecordInAnotherDirectory(t *testing.T) {
-	t.Setenv("LOCKSTEP_TRACES", "")
-	t.Run("moves", func(t *testing.T) {
-		t.Chdir(t.TempDir())
-		rafttrace.Record(t).Start("a")
-	})
-	_, err := os.Stat("traces/TestRecordInAnotherDirectory_moves.ndjson")
-	expect(t, err == nil, "the trace is not in the package's folder")
-}
-
 func TestNamesAServerThatTheHeaderLacks(t *testing.T) {
 	trace, _ := rafttrace.OpenWire(t.TempDir()+"/trace.ndjson", []string{"a"}, "")
 	network := rafttrace.NewNetwork(trace)
