@@ -667,12 +667,19 @@ NeverGoesBack ==
     IN  /\ (\E k \in snapshots : E[k].index < E[n].index) \/ E[n].index <= E[Min(Life(n) \cap Commands)].index
         /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
 
-\* The state machine has come to n without index i.  After a restart, it may begin anywhere.
+\* The server has received entry i since its last restart, and no earlier line of it reaches that far.
+IsNewInLife(n, i) ==
+  LET old == Before(n, Events) \ Life(n)
+  IN  /\ \E k \in Life(n) \cap Logged("received", {"Entries"}) : i \in (E[k].index + 1) .. End(k)
+      /\ \A k \in old \cap Either({"Entries"}) : E[k].entries = <<>> \/ End(k) < i
+      /\ \A k \in old \cap Applied : E[k].index < i
+
+\* The state machine has come to n without index i.  After a restart, it may begin behind any entry that it had.
 \* A message of an unknown type may be a snapshot, so it excuses an entry that no request has brought.
 Skips(n, i) ==
   LET earlier == Life(n) \cap Moving
   IN  /\ i \in (Start + 1) .. (E[n].index - 1)
-      /\ earlier # {} \/ Life(n) = Before(n, Events)
+      /\ earlier # {} \/ Life(n) = Before(n, Events) \/ IsNewInLife(n, i)
       /\ \A k \in earlier \cup Snapshots(n) : E[k].index < i
       /\ \A k \in By(E[n].server, Moving \ Commands) : E[k].index # i
       /\ \/ Before(n, Opaque("received")) = {}

@@ -27,7 +27,6 @@ export { writeType } from "./read/mapping/spellings.ts";
 export { listFieldsIn } from "./read/mapping/values.ts";
 export { MappingFile, writeSection } from "./read/mapping/write.ts";
 export { Receipts } from "./read/steps/receipts.ts";
-export { minimiseCalls } from "./report/explain/calls/minimise.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
 export type { KnownDesign } from "./report/explain/safe-designs.ts";
@@ -87,6 +86,7 @@ export {
   type TraceLines,
 } from "./run/library.ts";
 export { lintFile } from "./run/lint.ts";
+export { minimiseCalls } from "./run/minimise-calls.ts";
 export { concludeRun } from "./run/suite.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./run/threads.ts";

@@ -69,7 +69,7 @@ const SLOW = ["npm start", "npx lockstep fuzz"];
 const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk)|Commit=decided/;
 
 /** These ask a question, and end with 2. */
-const ASKS = /check \S*(own-names|begins-late)|=decidd/;
+const ASKS = /without-log|check \S*(own-names|begins-late)|=decidd/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;

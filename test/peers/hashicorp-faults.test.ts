@@ -49,6 +49,7 @@ function installs(term: number, lastIncludedIndex: number) {
   const snapshot = { type: "InstallSnapshotRequest", ...fields };
   const state = {
     currentTerm: term,
+    role: "Follower",
     snapshotIndex: lastIncludedIndex,
     log: [lastIncludedIndex + 1, []],
   };

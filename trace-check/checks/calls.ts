@@ -58,9 +58,7 @@ export function* handlerCalls(section: Section, indexing: Indexing): Batches<Cal
  */
 export function* checkCalls(
   sections: readonly Section[],
-  options: Omit<AnswerCheckOptions, "name"> & {
-    readonly from?: "etcd-raft" | undefined;
-  },
+  options: Omit<AnswerCheckOptions, "name">,
   pass?: Pass,
 ): Work<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
   const certifier = pass && new Certifier(sections, pass);

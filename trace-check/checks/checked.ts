@@ -3,7 +3,7 @@
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
-import type { Accusation, Finding } from "../verdict/findings.ts";
+import type { Accusation, Finding, Unknown } from "../verdict/findings.ts";
 import type { CertifiedPart, checkAndCertifyCalls } from "./certifying.ts";
 import type { Counted, WireOptions } from "./wire.ts";
 
@@ -18,6 +18,8 @@ export type Shown = { readonly ready: Counted } | { readonly checker: CallChecke
 
 /** An accusation that can explain itself. */
 export interface Found extends Accusation {
+  /** The server of its line, if the rules for messages have found it. */
+  readonly server?: string;
   show(): Work<Shown>;
 }
 
@@ -31,4 +33,6 @@ export interface Checked {
   readonly shown: Shown | null;
   /** If the search has stopped without a finding of its own: the lines that may still show harm. */
   readonly forHarm?: readonly Section[];
+  /** What the lines leave open, the likeliest cause first. The findings are not yet weighed by it. */
+  readonly unknowns?: readonly Unknown[];
 }

@@ -11,8 +11,9 @@ import { isWireHeader } from "../read/wire/format.ts";
 import { showsState } from "../read/wire/stateless.ts";
 import { explainHarm } from "../report/explain/calls/explain-harm.ts";
 import type { LineSurvey } from "../survey/lines.ts";
-import { AS_USUAL, type NumberingSurvey, surveyNumbering } from "../survey/numbering.ts";
+import { readsAny } from "../verdict/doubt.ts";
 import { type Finding, isAccusation } from "../verdict/findings.ts";
+import { Guessed } from "../verdict/question.ts";
 import { checkCalls } from "./calls.ts";
 import {
   type CertifiedPart,
@@ -22,8 +23,14 @@ import {
 } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
-import { findHarmInCalls, findHarmInHindsight, type Reached } from "./harm-of-calls.ts";
+import {
+  findHarmInCalls,
+  findHarmInHindsight,
+  type Reached,
+  type Surveys,
+} from "./harm-of-calls.ts";
 import { checkLateCalls } from "./late-calls.ts";
+import { accuseMessages } from "./messages-of-calls.ts";
 import { checkWire, findHarmInMessages } from "./wire.ts";
 
 /** An error in one of these says that the lines may be of several runs, which cannot be compared. */
@@ -39,11 +46,18 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
   if (isWireHeader(sections[0]?.header.value))
     return yield* orInvalid(checkAsMessages(sections, options));
 
-  const late =
-    (yield* needsPast(sections, options)) && (yield* orInvalid(checkLateCalls(sections, options)));
+  const mayHavePast = yield* needsPast(sections, options);
+  const late = mayHavePast && (yield* orInvalid(checkLateCalls(sections, options)));
   if (late) return late;
 
+  // The cluster looks new. But the file of one server may still begin after its first steps.
   const asCalls = yield* orInvalid(checkAsCalls(sections, options));
+  if (mayHavePast && mayLackFirstLines(asCalls)) {
+    const withPast = yield* orInvalid(checkLateCalls(sections, options, { isNeeded: true }));
+    const [stop, other] = [asCalls.findings[0], withPast?.findings[0]] as (Found | undefined)[];
+    if (withPast && (other?.file !== stop?.file || other?.line !== stop?.line)) return withPast;
+  }
+
   const doubt = describeDoubtOfThreads(asCalls);
   const areWholeCalls = options.from || options.strict || options.isSimulated;
   if (doubt === null || areWholeCalls || (yield* showsState(sections))) return asCalls;
@@ -60,40 +74,79 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
 /** Lets the survey try other numberings, if the search has stopped at a call. */
 export function* tryNumberings(
   sections: readonly Section[],
+  { numbering, start }: LineSurvey,
   options: ChecksOptions,
-  usual: Checked,
-): Work<NumberingSurvey> {
-  if (options.from || options.fromZero || options.isSimulated) return AS_USUAL;
+  { findings: [stop], shown }: Checked,
+): Work<void> {
+  if (options.isSimulated || stop === undefined || stop.kind === "certificate") return;
+  // No numbering explains a missing past.
+  if (start.seemsLate && sections.every(({ initial }) => initial.length === 0)) return;
 
-  const countCalls = ({ findings, shown }: Checked) => {
-    if (findings.every(({ kind }) => kind === "certificate")) return Number.POSITIVE_INFINITY;
-    return shown !== null && "checker" in shown ? shown.checker.calls : 0;
+  const checker = shown !== null && "checker" in shown ? shown.checker : null;
+  const { file, line } = stop.kind === "invalid" ? stop.question : stop;
+  const usual = {
+    file,
+    line,
+    calls: checker?.calls ?? 0,
+    fromZero: checker?.indexing.fromZero ?? [],
   };
-  return yield* surveyNumbering(sections, countCalls(usual), function* (fromZero) {
+  yield* numbering.tryOthers(usual, function* (fromZero) {
     const trial = { ...options, fromZero, skipsCertificates: true, keepsCalls: false };
-    return countCalls(yield* orInvalid(checkAsCalls(sections, trial)));
+    const { findings, shown } = yield* orInvalid(checkAsCalls(sections, trial));
+    if (findings.length === 0) return Number.POSITIVE_INFINITY;
+    return shown !== null && "checker" in shown ? shown.checker.calls : 0;
   });
 }
 
 /**
  * Looks for harm up to the end of the trace, among the values that are known. `checkRules` does
- * that on its way, so this reads the files only if that has stopped.
+ * that on its way, so this is only for a trace at which that has stopped.
  */
 export function* checkHarm(
   sections: readonly Section[],
-  survey: LineSurvey | null,
+  surveys: Surveys,
   { findings, shown, forHarm }: Checked,
 ): Work<readonly Found[]> {
   const [first] = sections;
   const [stop] = findings;
-  if (!first || survey === null || !(stop || forHarm) || stop?.kind === "certificate") return [];
+  if (!first || !(stop || forHarm) || stop?.kind === "certificate") return [];
   if (stop?.kind === "invalid" && FIELDS_OF_ONE_RUN.includes(stop.question.field)) return [];
   // The rules for messages read to the end of a valid trace.
   if (shown !== null && "ready" in shown && !forHarm) return [];
-  if (isWireHeader(first.header.value)) return yield* findHarmInMessages(sections);
 
-  const reached = yield* findHarmInCalls(forHarm ?? sections, survey);
-  return reached === null ? [] : [toFinding(first, reached)];
+  const asKnown = (found: Found): Found => ({ ...found, isAmongKnown: true });
+  if (isWireHeader(first.header.value)) return (yield* findHarmInMessages(sections)).map(asKnown);
+  const reached = yield* findHarmInCalls(forHarm ?? sections, surveys);
+  return reached === null ? [] : [asKnown(toFinding(first, reached))];
+}
+
+/** If the search has stopped on a guess: a rule for messages that is broken there, or else later. */
+export function* checkBehindGuess(
+  sections: readonly Section[],
+  { header, start, wireStart }: LineSurvey,
+  options: ChecksOptions,
+  { findings: [stop], shown }: Checked,
+): Work<readonly Found[]> {
+  if (!stop || !isAccusation(stop) || !(stop.doubt instanceof Guessed)) return [];
+  if (shown === null || !("checker" in shown)) return [];
+
+  // Those rules know no initial states. And a handler trace need not say that its voters change.
+  const hasPast = start.seemsLate || sections.some(({ initial }) => initial.length > 0);
+  const found = yield* accuseMessages(sections, options, {
+    votersChange: header.commitQuorum === null,
+    ...((hasPast || wireStart.question !== null) && { lateStart: true }),
+  });
+
+  // At the stop it only confirms the search, which has the better explanation.
+  const atStop = found.find(({ file, line }) => file === stop.file && line === stop.line);
+  if (atStop && !atStop.reads.includes("sending")) return [{ ...atStop, kind: "rule" }];
+
+  // The search accepts what they do not: a send that is not logged, and an allowed rule by its own name.
+  const { cluster } = shown.checker;
+  const [first] = found;
+  if (!first?.server || first.reads.includes("sending") || cluster.allowed.all.length > 0)
+    return [];
+  return first.line > cluster.server(first.server).lastLine ? [first] : [];
 }
 
 /** Compares the applied commands with all other lines, if the rules for calls have found nothing. */
@@ -137,6 +190,12 @@ function* needsPast(sections: readonly Section[], options: ChecksOptions): Work<
   const [stop] = (yield* orInvalid(checkAsCalls(sections, options))).findings;
   if (stop?.kind === "invalid") return stop.question.field === "state.snapshotIndex";
   return stop === undefined || (isAccusation(stop) && stop.reads.includes("sending"));
+}
+
+/** Whether the search has stopped at the first line of a server, or for lack of an earlier message. */
+function mayLackFirstLines({ findings: [stop], shown }: Checked): boolean {
+  if (stop?.kind !== "rule" || shown === null || !("checker" in shown)) return false;
+  return shown.checker.failure?.server.calls === 1 || readsAny(stop, ["sending", "request"]);
 }
 
 function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Work<Checked> {

@@ -10,6 +10,7 @@ import { isSameMessage, partsOf } from "../read/handlers/same-message.ts";
 import { beginsLate } from "../read/late-start.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { LineSurvey } from "../survey/lines.ts";
+import type { Omissions } from "../survey/omissions.ts";
 import { InvariantChecker } from "../violations/invariants/checker.ts";
 import type { Committed } from "../violations/invariants/committed.ts";
 import { Hindsight } from "../violations/invariants/hindsight.ts";
@@ -25,6 +26,12 @@ import { CallCounts } from "./call-counts.ts";
 /** A call, and how many lines before it in its file could not be read. */
 type ReadCall = Call & { readonly skipped: number };
 
+/** The surveys of the first lines and of all lines. The second is null if the logger forgets nothing. */
+export interface Surveys {
+  readonly lines: LineSurvey;
+  readonly omissions: Omissions | null;
+}
+
 /** Leaves of a call what can be compared. */
 type View = (call: Call) => Call;
 
@@ -37,9 +44,11 @@ export interface Reached {
 /** The first harm that rests on none of the survey's unknowns. */
 export function* findHarmInCalls(
   sections: readonly Section[],
-  survey: LineSurvey,
+  survey: Surveys,
 ): Work<Reached | null> {
-  const views = survey.commands.differ ? [withoutApplied, withoutContents] : [(call: Call) => call];
+  const views = survey.lines.commands.differ
+    ? [withoutApplied, withoutContents]
+    : [(call: Call) => call];
   for (const view of views) {
     const reached = yield* findInEachNumbering(sections, survey, view);
     if (reached !== null) return reached;
@@ -69,12 +78,14 @@ export function* findHarmInHindsight(
 }
 
 /** Only an empty log shows how a program counts. Without one, harm at an index must show in each numbering. */
-function* findInEachNumbering(sections: readonly Section[], survey: LineSurvey, view: View) {
+function* findInEachNumbering(sections: readonly Section[], survey: Surveys, view: View) {
   const found: Reached[] = [];
+  const { header, start, numbering } = survey.lines;
+  const { fromZero, rivals = [] } = numbering.settled;
   const isUnknown =
-    (survey.start.seemsLate && !survey.showsNumbering) || survey.omissions?.lastApplied.isLow;
-  const fitting = [survey.fromZero, ...survey.rivals].map((it) => Indexing.of(sections, it));
-  for (const indexing of isUnknown ? Indexing.listPossible() : fitting) {
+    (start.seemsLate && !numbering.isShown) || survey.omissions?.low.has("lastApplied");
+  const fitting = [fromZero, ...rivals].map((it) => Indexing.of(sections, it));
+  for (const indexing of isUnknown ? Indexing.listPossible(header.firstIndex) : fitting) {
     const reached = yield* findHarm(sections, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;
@@ -100,7 +111,7 @@ interface Pass {
 /** After a late start, the search accuses nobody. So two more passes find what it would report. */
 function* findHarm(
   sections: readonly Section[],
-  survey: LineSurvey,
+  survey: Surveys,
   view: View,
   indexing: Indexing,
 ): Work<Reached | null> {
@@ -143,7 +154,7 @@ function* isInterleaved(section: Section): Work<boolean> {
 
 function* runPass(
   sections: readonly Section[],
-  { start, slips, omissions, batches }: LineSurvey,
+  { lines: { start, slips }, omissions }: Surveys,
   view: View,
   indexing: Indexing,
   { known, keepsRequests = false, hasTime = false }: Pass,
@@ -163,11 +174,12 @@ function* runPass(
   };
 
   const hasOtherRequests = omissions?.requests.differ ?? false;
+  const { batches, low } = omissions ?? {};
   const withoutLowIndexes = {
-    ...(omissions?.applied.areLow && { applied: undefined }),
-    ...((omissions?.answered.areLow || omissions?.lastApplied.isLow) && { answered: undefined }),
+    ...(low?.has("applied") && { applied: undefined }),
+    ...((low?.has("answered") || low?.has("lastApplied")) && { answered: undefined }),
   };
-  const isAllKnown = !hasOtherRequests && !batches && Object.keys(withoutLowIndexes).length === 0;
+  const isAllKnown = !hasOtherRequests && !batches && !low?.size;
   const allowForOmissions = (read: Call): Call => {
     const logged = omissions?.snapshots.complete(read) ?? read;
     if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
@@ -175,7 +187,7 @@ function* runPass(
     const call = {
       ...(batches?.keepKnown(logged) ?? logged),
       ...withoutLowIndexes,
-      ...(omissions?.lastApplied.isLow && { state: { ...logged.state, lastApplied: undefined } }),
+      ...(low?.has("lastApplied") && { state: { ...logged.state, lastApplied: undefined } }),
       ...(hasOtherRequests && { asked: reads }),
     };
     return omissions?.restarts.isAt(call) ? { ...call, isRestart: true } : call;

@@ -7,8 +7,6 @@
 import { withCommas } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
-import type { DecodedCall } from "../kernel/decode.ts";
-import { toList } from "../kernel/json.ts";
 import type { OmittedRuns } from "../kernel/omitted.ts";
 import { Rejection } from "../kernel/verdict.ts";
 import { fieldsOf } from "../read/files/fields.ts";
@@ -29,7 +27,7 @@ import { surveyEntries } from "../survey/entries.ts";
 import { type CallOptions, checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
-import { checkWire } from "./wire.ts";
+import { accuseMessages } from "./messages-of-calls.ts";
 
 /** Where the search has stopped with one past. */
 interface Stop extends Omit<UncertifiedTrace, "trace"> {
@@ -38,12 +36,14 @@ interface Stop extends Omit<UncertifiedTrace, "trace"> {
 
 /**
  * @param sections canonical ones
+ * @param need with `isNeeded`, also a cluster that looks new gets a past
  * @returns null if the cluster looks new, and so gets no past
  * @throws TraceFormatError
  */
 export function* checkLateCalls(
   sections: readonly Section[],
   options: ChecksOptions,
+  need: { readonly isNeeded?: boolean } = {},
 ): Work<Checked | null> {
   const first = sections[0] as Section;
   const stops: Stop[] = [];
@@ -51,7 +51,7 @@ export function* checkLateCalls(
   let omitted: OmittedRuns = [];
   let accused: readonly Found[] | undefined;
   function* accuse(): Work<readonly Found[]> {
-    accused ??= yield* accuseMessages(sections, options, { hasChanges });
+    accused ??= yield* accuseMessages(sections, options, { votersChange: hasChanges });
     return accused;
   }
 
@@ -63,7 +63,7 @@ export function* checkLateCalls(
     const failsAnyway = function* (call: Call) {
       return !breaksLoggedPromise(read, call) && (yield* accuse()).length > 0;
     };
-    for (const proposed of proposePasts(read.opening)) {
+    for (const proposed of proposePasts(read.opening, need)) {
       const past = new PastOfCalls(read, proposed);
       const learned = yield* surveyEntries(past.adapt(sections));
       const result = yield* tryPast(sections, { ...options, past, learned, failsAnyway });
@@ -101,7 +101,7 @@ function accuseOfLoss(read: CallOpening, checker: CallChecker): Omit<Checked, "n
   const shown = { checker };
   const found = describeFailedCall(checker, checker.failure);
   return /^Recovered(VotedFor|\w*Term)$/.test(found.rule)
-    ? { findings: [found], part: NOT_SOUGHT, shown }
+    ? { findings: [{ ...found, doubt: null }], part: NOT_SOUGHT, shown }
     : null;
 }
 
@@ -170,39 +170,4 @@ function describeLosses({ cluster }: CallChecker): readonly string[] {
       ({ file, line, server, kind }) =>
         `${file}:${line}: ${kind}: the pass assumes that ${server} had not relied on the lost value before the trace. If it had, that is a bug`,
     );
-}
-
-/** The rules for messages assume no start. */
-function* accuseMessages(
-  sections: readonly Section[],
-  options: ChecksOptions,
-  { hasChanges }: { hasChanges: boolean },
-): Work<readonly Found[]> {
-  const asMessages = sections.map((section) => ({
-    ...section,
-    header: {
-      ...section.header,
-      value: { ...fieldsOf(section.header.value), votersChange: hasChanges },
-    },
-    *read() {
-      yield* mapBatches(section.read(), (lines) => lines.map(keepMessages));
-    },
-  }));
-  try {
-    const { accusations } = yield* checkWire(asMessages, { ...options, skipsCertificates: true });
-    return accusations.filter(({ doubt }) => doubt === null);
-  } catch (error) {
-    if (error instanceof TraceFormatError) return [];
-    throw error;
-  }
-}
-
-/** In a handler trace, the id of a reply need not be that of its request. */
-function keepMessages(parsed: ParsedLine): ParsedLine {
-  const { server, restarted, received, sent } = parsed.value as DecodedCall;
-  const dropIds = (messages: typeof sent) => toList(messages).map(({ id, ...others }) => others);
-  return {
-    ...parsed,
-    value: { server, restarted, received: dropIds(received), sent: dropIds(sent) },
-  };
 }

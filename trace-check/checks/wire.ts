@@ -71,6 +71,7 @@ export interface Counted {
 }
 
 interface WireAccusation extends Accusation {
+  readonly server: string;
   show(): Work<{ readonly ready: Counted }>;
 }
 
@@ -189,6 +190,7 @@ function* applyRules(
       kind: isHarm(finding) ? "harm" : "rule",
       file: eventAt(finding.at).file,
       line: eventAt(finding.at).line,
+      server: eventAt(finding.at).server,
       rule: finding.rule,
       text: `${finding.text}.`,
       reads: [...listReads(finding), ...listPremises(finding)],

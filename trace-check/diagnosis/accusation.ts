@@ -3,6 +3,7 @@
 import type { CallChecker, Failure } from "../search/calls/checker.ts";
 import { doubtIgnoredMessage } from "../search/calls/ignored-message.ts";
 import { doubtSender } from "../search/calls/lacking-lines.ts";
+import { askAboutGuesses } from "../search/safe-raft/guesses.ts";
 import { listAssumptions } from "../survey/guessed-harm.ts";
 import { listReads } from "../verdict/call-rules.ts";
 import { findQuestion, type Value } from "../verdict/doubt.ts";
@@ -12,7 +13,7 @@ import { diagnosisOf } from "./diagnosis.ts";
 
 /** The call at which the search has stopped. */
 export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
-  const { call, fault } = failure;
+  const { call, fault, server } = failure;
   const [rule, text, remedy] = diagnosisOf(checker, failure);
 
   const reads: readonly Value[] = ["start", ...listReadsOfCall(failure, rule)];
@@ -28,7 +29,9 @@ export function accuseCall(checker: CallChecker, failure: Failure): Accusation {
     text,
     call,
     reads,
-    doubt: findQuestion({ reads }, unknowns),
+    doubt:
+      findQuestion({ reads }, unknowns) ??
+      (checker.hasFixedFields ? null : askAboutGuesses(server, call, fault)),
     listEvidence: () => [],
   };
 }

@@ -77,6 +77,7 @@ export function callsText({ header, servers }: Cluster, calls: readonly Call[]):
   const reads = header.reads === "lease" ? "lease" : undefined;
   const headerLine = JSON.stringify({
     ...first,
+    firstIndex: 1,
     allow,
     voters,
     witnesses,

@@ -19,7 +19,7 @@ import { basisOf } from "../search/calls/summary.ts";
 import type { AllowedRule } from "../search/safe-raft/allowed.ts";
 import type { Difference } from "../search/safe-raft/notes.ts";
 import type { Outcome } from "../stages/outcome.ts";
-import { Question } from "../verdict/question.ts";
+import { Guessed, Question } from "../verdict/question.ts";
 import { LogEnds } from "./log-ends.ts";
 import { makePlain } from "./plain-line.ts";
 import { RecordedLines } from "./recorded-lines.ts";
@@ -170,7 +170,12 @@ export class HandlerChecker {
     const answer = this.#lines.check(last, { ...this.#options, skipsCertificates });
     // Beyond the recorded lines, the running search counts, unless the stages have overruled it.
     const isOverruled = (this.#search.stop ?? Infinity) <= this.#checkedUpTo;
-    const finding = answer ?? this.#search.findBrokenRule(last, { isOverruled });
+    // A simulated run ends early behind an allowed step. That accuses nobody, so it needs no answer.
+    const behindAllowed =
+      this.#options.isSimulated &&
+      answer instanceof Guessed &&
+      this.#search.findStopBehindAllowed();
+    const finding = behindAllowed || (answer ?? this.#search.findBrokenRule(last, { isOverruled }));
 
     this.#checkedUpTo = last;
     this.#awaitsCommand = this.#search.awaitsCommand || last < this.#lines.last;

@@ -1,6 +1,7 @@
 /** The search on lines that are still being written. It says when a run stops, and the stages say why. */
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { accuseCall } from "../diagnosis/accusation.ts";
+import { findAllowedCause } from "../diagnosis/after-allowed.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import { listDesigns } from "../diagnosis/find-design.ts";
 import type { DecodedCall } from "../kernel/decode.ts";
@@ -96,6 +97,13 @@ export class RunningSearch {
       invariants.hasAppliedBeforeLogged ||
       (invariants.mayHideRejected && this.#rejections.end() !== null)
     );
+  }
+
+  /** Its own finding, if that only says that the search cannot continue after an allowed step. */
+  findStopBehindAllowed(): Accusation | null {
+    const { checker } = this;
+    const { failure } = checker;
+    return failure && findAllowedCause(checker, failure) ? accuseCall(checker, failure) : null;
   }
 
   /** Its own finding, for lines that the stages cannot get. In doubt, it is a question. */

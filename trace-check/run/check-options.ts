@@ -2,13 +2,13 @@
 
 import type { CertifiedPart } from "../checks/certifying.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
-import type { minimiseCalls } from "../report/explain/calls/minimise.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { OnStage } from "../search/feed.ts";
 import type { Engine, Verdict } from "../search/steps/engine.ts";
 import type { ConformanceOptions } from "./executions.ts";
+import type { minimiseCalls } from "./minimise-calls.ts";
 
 export interface CheckOptions extends ConformanceOptions {
   readonly engine: Engine;

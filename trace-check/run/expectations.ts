@@ -70,8 +70,9 @@ function compilePattern(pattern: string) {
 /** Returns a test of whether the entry expects a cause of a row. */
 export function compileEntry({ pattern, expects }: Expectation) {
   const fitsName = compilePattern(pattern);
-  return (row: TraceRow, { name, fits }: RowCause): boolean => {
-    const words = [name, fits, !OTHER_CAUSES.includes(name) && "FAILED"];
+  return (row: TraceRow, { name, fits, rulesAtStake = [] }: RowCause): boolean => {
+    const isRule = !OTHER_CAUSES.includes(name) || rulesAtStake.length > 0;
+    const words = [name, fits, ...rulesAtStake, isRule && "FAILED"];
     return name !== "ERROR" && expects.some((word) => words.includes(word)) && fitsName(row);
   };
 }

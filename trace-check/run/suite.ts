@@ -7,7 +7,12 @@ import { LATE_START } from "../read/late-start.ts";
 import type { RowCause } from "../report/explain/explain.ts";
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
 import { quoteWord } from "../report/explain/text.ts";
-import { type CheckResult, requireCertificate, requireCoverage } from "../report/formats/result.ts";
+import {
+  type CheckResult,
+  hasCheckedNothing,
+  requireCertificate,
+  requireCoverage,
+} from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
 import { acceptsAll, compileEntry, reviewEntries, writeEntry } from "./expectations.ts";
 import { nameFile } from "./row-names.ts";
@@ -75,8 +80,7 @@ function applyExpectations(
   result: CheckResult,
   { expectations, paths }: SuiteOptions,
 ): CheckResult {
-  // If no trace has a verdict, nothing can make the run green.
-  if (result.traces === 0) return result;
+  if (hasCheckedNothing(result)) return result;
 
   const entries = (expectations ?? []).map((entry) => ({
     entry: { ...entry },

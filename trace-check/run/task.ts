@@ -3,7 +3,6 @@
 import { firstValueOf, type Section } from "../read/files/sections.ts";
 import { runAsync } from "../read/files/work.ts";
 import { groupOf } from "../read/handlers/groups.ts";
-import { minimiseCalls } from "../report/explain/calls/minimise.ts";
 import { readWords } from "../report/explain/words.ts";
 import { lastLogsHtml } from "../report/formats/recording.ts";
 import type { CheckResult } from "../report/formats/result.ts";
@@ -20,6 +19,7 @@ import {
   groupSectionsOf,
   validSteps,
 } from "./executions.ts";
+import { minimiseCalls } from "./minimise-calls.ts";
 
 /** The files of one trace, for a worker thread. */
 export interface Task extends ConformanceOptions {

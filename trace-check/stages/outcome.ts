@@ -3,10 +3,14 @@ import type { TraceFormatError } from "../../src/trace/error.ts";
 import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
 import type { Checked, Found, Shown } from "../checks/checked.ts";
 import type { Work } from "../read/files/work.ts";
+import { asEvents } from "../report/explain/calls/as-events.ts";
+import { explainCall } from "../report/explain/calls/explain-call.ts";
+import { MEANINGS } from "../report/explain/meanings.ts";
 import { locationText } from "../report/formats/certification.ts";
+import { listBroken } from "../report/formats/rows.ts";
 import type { Decision } from "../verdict/decide.ts";
 import type { Accusation, SeenHarm } from "../verdict/findings.ts";
-import { Question } from "../verdict/question.ts";
+import { Guessed, Question } from "../verdict/question.ts";
 
 /** An execution that has a verdict. */
 export type Outcome = Shown & {
@@ -22,12 +26,13 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
   const { part, notes, shown } = checked;
   switch (decision.verdict) {
     case "FAILED": {
-      const { first, harm } = decision;
+      const { first, harm, open } = decision;
       const seen = harm && { file: harm.file, line: harm.line, rule: harm.rule, text: harm.text };
-      return { ...(yield* first.show()), part: NOT_SOUGHT, notes, broken: first, harm: seen };
+      const explained = yield* addEarlierStop(yield* first.show(), open);
+      return { ...explained, part: NOT_SOUGHT, notes, broken: first, harm: seen };
     }
     case "NO VERDICT":
-      throw decision.open ? withStake(decision.question, decision.open) : decision.question;
+      throw decision.open ? yield* withStake(decision.question, decision.open) : decision.question;
     case "PASSED":
     case "UNCERTIFIED":
       if (shown === null) throw new RangeError("an invalid trace has passed");
@@ -36,7 +41,7 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
 }
 
 /** It names lines and no values, because the values may be the checker's own defaults. */
-function withStake(question: TraceFormatError, open: Accusation): Question {
+function* withStake(question: TraceFormatError, open: Found): Work<Question> {
   if (question instanceof Question && question.atStake !== undefined) return question;
 
   const rule = open.reads.includes("sending") ? "WasSent" : open.rule;
@@ -46,5 +51,32 @@ function withStake(question: TraceFormatError, open: Accusation): Question {
   const evidence =
     lines.length === 0 ? "" : ` That rests on these lines: ${[...new Set(lines)].join(", ")}.`;
   const atStake = `If nothing is missing, ${locationText(open)} fails by ${rule}.${evidence}`;
-  return new Question(question, { ...question, atStake });
+  if (!(question instanceof Guessed)) return new Question(question, { ...question, atStake });
+  return new Guessed(question, { ...question, atStake, rulesAtStake: yield* nameRules(open) });
+}
+
+/** A failure behind a line at which the search has stopped on a guess. That line may be its cause. */
+function* addEarlierStop(shown: Shown, open: Found | undefined): Work<Shown> {
+  if (!(open?.doubt instanceof Guessed) || !("ready" in shown)) return shown;
+  const { checked } = shown.ready;
+  if (!checked?.explanation) return shown;
+
+  const hint = `The cause may be in ${locationText(open)}, which fails by ${open.rule} if nothing is missing. ${open.doubt.remedy}.`;
+  const explanation = {
+    ...checked.explanation,
+    hints: [hint, ...checked.explanation.hints],
+    rulesAtStake: yield* nameRules(open),
+  };
+  return { ready: { ...shown.ready, checked: { ...checked, explanation } } };
+}
+
+/** The names by which `--expect` would accept it as a failure. */
+function* nameRules(open: Found): Work<readonly string[]> {
+  const shown = yield* open.show();
+  const checker = "checker" in shown ? shown.checker : null;
+  const explanation = checker?.failure
+    ? explainCall(checker, checker.failure, asEvents(checker), new Map(MEANINGS))
+    : "ready" in shown && shown.ready.checked?.explanation;
+  const [cause] = explanation ? listBroken(explanation) : [];
+  return [cause?.name ?? open.rule, ...(cause?.fits ? [cause.fits] : [])];
 }

@@ -35,11 +35,12 @@ export async function completeQuestion(
   if (!(error instanceof TraceFormatError)) return {};
 
   const question: Partial<Question> = error instanceof Question ? error : {};
-  const { atStake } = question;
+  const { atStake, rulesAtStake } = question;
   const logged = await findLine(sections, error);
   return {
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
+    ...(rulesAtStake !== undefined && { rulesAtStake }),
     command: writeCommand(sections, options, question),
     ...(logged?.includes(UNENDED.problem) && malformedBy(new Question(error, UNENDED), error.file)),
     ...(isOtherRecord(error, logged) && askToFilter(error, sections, options)),

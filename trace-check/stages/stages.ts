@@ -5,20 +5,25 @@
 
 import { leaveUncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions } from "../checks/checked.ts";
-import { checkHarm, checkInHindsight, checkRules, tryNumberings } from "../checks/checks.ts";
+import {
+  checkBehindGuess,
+  checkHarm,
+  checkInHindsight,
+  checkRules,
+  tryNumberings,
+} from "../checks/checks.ts";
 import { locateStop } from "../checks/longest-prefix.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
-import { mayRestOnList, surveyBatches } from "../survey/batches.ts";
 import { surveyEntries } from "../survey/entries.ts";
-import { surveyJoinedRuns } from "../survey/joined-runs.ts";
+import { doubtJoinedRuns } from "../survey/joined-runs.ts";
 import { surveyLines } from "../survey/lines.ts";
 import { surveyNames } from "../survey/names/survey.ts";
 import type { Effort, Probe } from "../survey/names/trial.ts";
-import type { NumberingSurvey } from "../survey/numbering.ts";
+import type { Settled } from "../survey/numbering.ts";
 import { surveyOmissions } from "../survey/omissions.ts";
 import { decide } from "../verdict/decide.ts";
-import { isAccusation, weigh } from "../verdict/findings.ts";
+import { exceptAmongKnown, type Unknown, weigh } from "../verdict/findings.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { Progress } from "./progress.ts";
 import { type CommandOptions, writeInOneLine } from "./questions.ts";
@@ -59,7 +64,7 @@ export function* decideExecution(
   const probe: Probe = function* (sections, effort) {
     const checked = yield* checkLines(sections, { ...options, ...effort }, progress);
     if (!effort.skipsHarm) tried.set(sections, checked);
-    return { findings: checked.findings, stuck: checked.part.counts.uncertified?.[0] };
+    return { findings: weighFindings(checked), stuck: checked.part.counts.uncertified?.[0] };
   };
 
   // Survey the names. The user's entries and the known spellings count as logged. Other names are
@@ -80,88 +85,70 @@ export function* decideExecution(
     : (tried.get(sections) ?? (yield* checkLines(sections, options, progress)));
 
   // Decide. An accusation that rests on an unknown is only a question.
-  const findings = checked.findings.map((finding) => weigh(finding, names.unknowns));
-  const decision = decide([...names.findings, ...findings]);
+  const decision = decide([...names.findings, ...weighFindings(checked, names.unknowns)]);
 
   return { decision, names, checked, progress };
 }
 
-/** Surveys and checks canonical lines. */
+/** The one place that holds the findings against what is unknown. A doubt about a name comes first. */
+function weighFindings({ findings, unknowns = [] }: Checked, ofNames: readonly Unknown[] = []) {
+  return weigh(findings, [...ofNames, ...unknowns]);
+}
+
+/**
+ * Surveys and checks canonical lines. It only collects findings and unknowns.
+ *
+ * @param adopted the numbering, if trials have shown that it is not the usual one
+ */
 function* checkLines(
   sections: readonly Section[],
-  options: ChecksOptions & Effort & Pick<NumberingSurvey, "rivals">,
+  options: ChecksOptions & Effort,
   progress?: Progress,
+  adopted?: Settled,
 ): Work<Checked> {
+  // The format of etcd's raft leaves nothing open that its user could log.
+  if (options.from !== undefined) return yield* checkRules(sections, options);
+
+  // 1. Survey the first lines: the start, the numbering, the form of commands, and unlogged entries.
   progress?.begin("surveying the lines");
-  // What the lines leave open. A server may have run before its first line, or the applied commands
-  // may have another form than the entries. The format of etcd's raft leaves neither open.
-  const survey = options.from === undefined ? yield* surveyLines(sections, options.fromZero) : null;
-  const unknowns = survey?.unknowns ?? [];
-  // A line without `log` may append an entry that only a later line shows.
-  const learned = survey === null ? undefined : yield* surveyEntries(sections);
+  const lines = yield* surveyLines(sections, adopted);
+  const { numbering, wireStart, slips } = lines;
+  const learned = yield* surveyEntries(sections);
+  const known = { ...options, learned, fromZero: adopted?.fromZero };
 
-  // The rules end at the first line that breaks one, and need a trace without invalid lines. If
-  // none is broken, the search looks for a certificate, and the kernel checks it. A rule that
-  // `--allow` waives is no finding, but leaves the trace without a certificate.
+  // 2. Check the rules, up to the first line that breaks one or is invalid. If there is none, seek a
+  // certificate, and compare the applied commands that the kernel has not.
   progress?.begin("checking the lines");
-  const checked = yield* checkRules(sections, {
-    ...options,
-    learned,
-    lateQuestion: survey?.wireStart.question,
-  });
+  const checked = yield* checkRules(sections, { ...known, lateQuestion: wireStart.question });
+  const inHindsight = options.skipsHarm ? [] : yield* checkInHindsight(sections, checked);
+  const findings = [...checked.findings, ...inHindsight];
+  const isCertified = checked.part.counts.certifiedTraces === 1;
+  const notes = [...slips.notes, ...numbering.listNotes(isCertified), ...checked.notes];
+  // After a late start, the search may stop without a finding. Only harm is then left to find.
+  const hasStopped = findings.some(({ kind }) => kind !== "certificate");
+  const seeksHarm = !hasStopped && !options.skipsHarm;
+  const seen = seeksHarm ? yield* checkHarm(sections, { lines, omissions: null }, checked) : [];
+  if (!hasStopped && seen.length === 0) return { ...checked, notes };
 
-  // A trace that begins with stored entries may count from 0, although it has no -1.
-  const numbering = yield* tryNumberings(sections, { ...options, learned }, checked);
-  if (numbering.fromZero) {
-    const again = yield* checkLines(
-      sections,
-      { ...options, fromZero: numbering.fromZero, rivals: numbering.rivals ?? [] },
-      progress,
-    );
-    // A pass names the numbering under `assumed`.
-    if (again.part.counts.certifiedTraces) return again;
-    return { ...again, notes: [...numbering.notes, ...again.notes] };
-  }
-
-  if (survey !== null) survey.rivals = numbering.rivals ?? options.rivals ?? [];
-
-  // Applied commands that the kernel has not compared are read again: another line may show that
-  // one was wrong, or was rejected.
+  // 3. Survey what else may explain that: another numbering, a slip of the logger, or several runs.
   progress?.begin("looking for harm and for slips of the logger");
-  const seeksHarm = survey !== null && !options.skipsHarm;
-  const inHindsight = seeksHarm ? yield* checkInHindsight(sections, checked) : [];
-  const found = [...checked.findings, ...inHindsight];
-
-  // A logger may never log restarts, one end of a kind of message, or encoded requests. It may count
-  // one index from 0. Only all lines show that, so they are surveyed only if something is found.
-  const hasStopped = found.some(({ kind }) => kind !== "certificate");
-  if (survey !== null && hasStopped && !options.omitsNothing)
-    survey.omissions = yield* surveyOmissions(sections, options);
-  const ofRules = found.map((it) => weigh(it, survey?.omissions?.unknowns ?? []));
-
-  // Harm is sought up to the last line, among the values that are known. Nothing waives it.
-  let harm = options.skipsHarm ? [] : yield* checkHarm(sections, survey, checked);
-
-  // An entry that no line shows may be a batch. Harm must then show without the lists that have it.
-  const mayBeOfList = [...ofRules, ...harm].some(mayRestOnList);
-  if (survey !== null && mayBeOfList) {
-    const { commands, fromZero } = survey;
-    survey.batches = yield* surveyBatches(sections, { hasLists: commands.hasApplied, fromZero });
-  }
-  const batches = survey?.batches ? [survey.batches] : [];
-  if (batches.length > 0 && harm.length > 0) harm = yield* checkHarm(sections, survey, checked);
-
-  // A file may have several runs under one header.
-  const all = [...ofRules.map((it) => weigh(it, batches)), ...harm];
-  const isFaultless = function* (run: readonly Section[]) {
+  if (adopted === undefined) yield* tryNumberings(sections, lines, known, checked);
+  if (adopted === undefined && numbering.settled.fromZero)
+    return yield* checkLines(sections, options, progress, numbering.settled);
+  const omissions = options.omitsNothing ? null : yield* surveyOmissions(sections, lines, options);
+  const files = options.isSimulated ? [] : (omissions?.files ?? []);
+  const joined = yield* doubtJoinedRuns(files, function* (run) {
     const alone = { ...options, omitsNothing: true, skipsCertificates: true };
     return (yield* checkLines(run, alone)).findings.length === 0;
-  };
-  const mayBeJoined = survey?.omissions && !options.isSimulated && all.some(isAccusation);
-  const joined = mayBeJoined ? yield* surveyJoinedRuns(sections, isFaultless) : [];
+  });
 
-  const findings = all.map((finding) =>
-    weigh(finding, [...numbering.unknowns, ...joined, ...unknowns]),
-  );
-  return { ...checked, findings, notes: [...(survey?.slips.notes ?? []), ...checked.notes] };
+  // 4. Check on to the last line, without a guess: the rules for messages, and harm.
+  const ofMessages = yield* checkBehindGuess(sections, lines, options, checked);
+  const harm = options.skipsHarm ? [] : yield* checkHarm(sections, { lines, omissions }, checked);
+
+  const ofLogger = (omissions?.unknowns ?? []).map(exceptAmongKnown);
+  const unknowns = [...numbering.unknowns, ...joined, ...lines.unknowns, ...ofLogger];
+  const later =
+    ofMessages[0]?.kind === "rule" ? [...ofMessages, ...harm] : [...harm, ...ofMessages];
+  return { ...checked, findings: [...findings, ...later], unknowns, notes };
 }

@@ -1,136 +1,183 @@
 /**
- * A program may list the commands of a batch one by one. If no line has shown an entry, nothing then
- * says how many commands it has. That happens after a late start.
+ * An entry may be a batch, whose commands a program lists and answers one by one. Several commands at
+ * one index then look like harm. The lines leave that open in three cases:
+ * - A sole voter commits entries that it sends to nobody, and has no `log`.
+ * - Each command of a batch is logged in the form of an entry, as in `{"index":2,"command":"b"}`.
+ * - A server lists the commands of an entry that it has not shown, as after a late start.
  */
-import type { Section } from "../read/files/sections.ts";
-import { receive, type Work } from "../read/files/work.ts";
-import { type Call, type LoggedEntry, readHandlerHeader } from "../read/handlers/call.ts";
-import { batchOf } from "../read/handlers/entries.ts";
-import { type FromZero, Indexing } from "../read/handlers/indexing.ts";
-import { type Doubted, readsAny } from "../verdict/doubt.ts";
-import { type Finding, isAccusation, type Unknown } from "../verdict/findings.ts";
+import type { FileLocation } from "../read/files/traces.ts";
+import type { Call, HandlerHeader } from "../read/handlers/call.ts";
+import type { Doubted } from "../verdict/doubt.ts";
+import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
-import { readValidCalls } from "./entries.ts";
-import { UnsentBatches } from "./unsent-batches.ts";
-import { WrappedParts } from "./wrapped-parts.ts";
+import type { ShownEntries } from "./shown-entries.ts";
 
-const DOUBTS: Doubted = ["appliedOrder", "appliedIndex", "appliedCommand"];
+const OF_LISTS = ["appliedOrder", "appliedIndex", "appliedCommand"] as const;
 
-/** Entries that may be batches. */
+/** One case in which entries may be batches. */
 export interface OpenBatches extends Unknown {
   /** Leaves out of a call what depends on them. */
   keepKnown(call: Call): Call;
 }
 
-/** What the lines of one server have shown. Only they have a sure order. */
-class Shown {
+/** Where the state machine of one server is. */
+class Machine {
+  /** Where its next list begins, and the snapshot that it may load before that. */
+  listed = 0;
+  snapshot = 0;
+  /** The last logged indexes that bound the end of a list. */
+  lastApplied: number | undefined;
+  bound: number | undefined;
   /** The lines whose lists may have an entry that it had not shown. */
   readonly openLines = new Set<number>();
-  readonly #indexes = new Set<number>();
-  /** Where its next list begins, and the snapshot that it may load before that. */
-  #lastApplied = 0;
-  #snapshot = 0;
-
-  add(index: number): void {
-    this.#indexes.add(index);
-  }
-
-  take({ line, state, received, applied, isRestart }: Call): void {
-    if (isRestart) this.#lastApplied = state.snapshotIndex ?? 0;
-    this.#snapshot = Math.max(this.#snapshot, received?.lastIncludedIndex ?? 0);
-    if (applied?.length && this.#lacksEntry(state.lastApplied)) this.openLines.add(line);
-    this.#lastApplied = state.lastApplied ?? this.#lastApplied;
-  }
-
-  /** Without lastApplied, each list is placed by all earlier ones. */
-  #lacksEntry(end: number | undefined): boolean {
-    if (end === undefined)
-      return (
-        this.openLines.size > 0 || !(this.#snapshot > 0 || this.#indexes.has(this.#lastApplied + 1))
-      );
-
-    const start = Math.max(this.#lastApplied, this.#snapshot < end ? this.#snapshot : 0);
-    for (let index = start + 1; index <= end; index++) if (!this.#indexes.has(index)) return true;
-    return false;
-  }
 }
 
-class UnshownBatches implements OpenBatches {
-  readonly doubts = DOUBTS;
-  readonly #servers = new Map<string, Shown>();
-  /** The commands of all batches, and those of all lists. */
-  readonly #items = new Set<string>();
+export class Batches {
+  readonly #shown: ShownEntries;
+  readonly #soleVoter: string | undefined;
+  readonly #machines = new Map<string, Machine>();
   readonly #applied = new Set<string>();
-  #first: Call | undefined;
+  #firstOpen: Call | undefined;
+  #firstWrapped: Call | undefined;
 
-  /** Whether lists have batches command by command, and some list cannot be divided. */
-  get isAny(): boolean {
-    return this.#first !== undefined && [...this.#items].some((json) => this.#applied.has(json));
+  /** The lines of the sole voter that have more commands than the entries from `first` to `last`. */
+  readonly #crowded: (FileLocation & { readonly first: number; readonly last: number })[] = [];
+  #showsEnd = false;
+  readonly #commandById = new Map<string, string | null>();
+  readonly #firstRequestLine = new Map<string, number>();
+  /** By index. */
+  readonly #firstAnswer = new Map<number, { id: string; line: number }>();
+  /** By line and id, the index of each answer that is right only for a batch. */
+  readonly #furtherAnswers = new Map<string, number>();
+
+  constructor({ voters }: HandlerHeader, shown: ShownEntries) {
+    this.#shown = shown;
+    this.#soleVoter = voters.length === 1 ? voters[0] : undefined;
   }
 
-  keepKnown(call: Call): Call {
-    return this.#isAt(call) ? { ...call, applied: undefined } : call;
-  }
-
-  /** Whether the list of a call may have an entry that no earlier line of its server shows. */
-  #isAt({ server, line }: Call): boolean {
-    return this.#servers.get(server)?.openLines.has(line) === true;
-  }
-
+  /** The calls of each server must come in their order, each after its entries are recorded. */
   take(call: Call): void {
-    const { server, state, received, sent, applied = [] } = call;
-    const shown = obtain(this.#servers, server, () => new Shown());
-    if (state.log) this.#show(shown, state.log.from, state.log.entries);
-    for (const message of [received, ...sent])
-      if (message?.entries) this.#show(shown, (message.prevLogIndex ?? 0) + 1, message.entries);
+    const { server, state, applied = [] } = call;
+    const { parts, wholes } = this.#shown;
+    for (const { json, entry } of applied) {
+      this.#applied.add(json);
+      const inner = entry?.command ?? "";
+      if (!parts.has(json) && parts.has(inner) && !wholes.has(inner)) this.#firstWrapped ??= call;
+    }
 
-    shown.take(call);
-    for (const { json } of applied) this.#applied.add(json);
-    if (this.#isAt(call)) this.#first ??= call;
+    this.#takeList(
+      obtain(this.#machines, server, () => new Machine()),
+      call,
+    );
+    if (server !== this.#soleVoter) return;
+    this.#showsEnd ||= state.lastLogIndex !== undefined && !call.isInitial;
+    this.#takeAnswers(call);
   }
 
-  askAbout(): Question | null {
-    if (this.#first === undefined) return null;
-    return new Question(this.#first, {
+  /** After the last line: the first case that applies. Null if no batch is open. */
+  findOpen(): OpenBatches | null {
+    return this.#findUnsent() ?? this.#findWrapped() ?? this.#findUnshown();
+  }
+
+  #takeList(machine: Machine, call: Call): void {
+    const { file, line, server, state, received, applied = [] } = call;
+    if (call.isRestart || call.isInitial) machine.listed = state.snapshotIndex ?? 0;
+    machine.snapshot = Math.max(machine.snapshot, received?.lastIncludedIndex ?? 0);
+    machine.lastApplied = state.lastApplied ?? machine.lastApplied;
+    machine.bound = state.commitIndex ?? state.lastLogIndex ?? machine.bound;
+
+    const { listed: start, lastApplied, bound } = machine;
+    machine.listed = lastApplied ?? start + applied.length;
+    if (applied.length === 0) return;
+    if (this.#mayLackEntry(machine, call, start)) {
+      machine.openLines.add(line);
+      this.#firstOpen ??= call;
+    }
+
+    const last = lastApplied ?? bound;
+    if (server !== this.#soleVoter || !last || start + applied.length <= last) return;
+    // Only lastApplied says where a list begins. Without it, an earlier list may have had the batch.
+    const first = lastApplied === undefined ? Math.min(start + 1, last) : start + 1;
+    this.#crowded.push({ file, line, first, last });
+  }
+
+  #mayLackEntry({ snapshot, openLines, lastApplied }: Machine, call: Call, start: number): boolean {
+    const { server, state } = call;
+    const end = state.lastApplied;
+    if (end !== undefined)
+      return this.#shown.lacksAny(Math.max(start, snapshot < end ? snapshot : 0) + 1, end, server);
+
+    // Without lastApplied, each list is placed by all earlier ones.
+    const next = (lastApplied ?? 0) + 1;
+    return openLines.size > 0 || (snapshot === 0 && this.#shown.lacksAny(next, next, server));
+  }
+
+  /** A command that is first requested after the answer for an entry cannot be in that entry. */
+  #takeAnswers({ file, line, asked = [], answered = [] }: Call): void {
+    for (const { id, command } of asked) {
+      this.#commandById.set(id, command);
+      if (command !== null) obtain(this.#firstRequestLine, command, () => line);
+    }
+
+    for (const { id, index } of answered) {
+      const command = this.#commandById.get(id);
+      if (command == null || index === null) continue;
+      const first = obtain(this.#firstAnswer, index, () => ({ id, line }));
+      if (first.id === id || (this.#firstRequestLine.get(command) ?? line) > first.line) continue;
+      this.#furtherAnswers.set(`${line} ${id}`, index);
+      this.#crowded.push({ file, line, first: index, last: index });
+    }
+  }
+
+  #findUnsent(): OpenBatches | null {
+    const sign = this.#crowded.find(({ first, last }) => this.#shown.lacksAny(first, last));
+    if (sign === undefined) return null;
+    const question = new Question(sign, {
+      field: "state",
+      problem: `${this.#soleVoter} has several commands at one index, and no line shows whether that entry is a batch`,
+      remedy: "Add `log` to the state",
+    });
+
+    // No list can be divided. The first answer at each index stays, so a stale read still shows.
+    const keepKnown = (call: Call) => {
+      const answered = call.answered?.filter(({ id }) => {
+        const index = this.#furtherAnswers.get(`${call.line} ${id}`);
+        return call.server !== this.#soleVoter || !index || !this.#shown.lacksAny(index, index);
+      });
+      return { ...call, applied: undefined, answered };
+    };
+    // Without the end of the log, nothing shows that the voter has stored what it commits.
+    const ofCommits = this.#showsEnd ? [] : (["acknowledgements"] as const);
+    const doubts: Doubted = [...OF_LISTS, "answer", ...ofCommits];
+    return { doubts, askAbout: () => question, keepKnown };
+  }
+
+  #findWrapped(): OpenBatches | null {
+    if (this.#firstWrapped === undefined) return null;
+    const question = new Question(this.#firstWrapped, {
       field: "applied",
-      problem: `the lists have batches command by command, and no earlier line of ${this.#first.server} shows the entries of this list`,
+      problem: "a value has the form of an entry, but only one command of that entry's batch",
+      remedy: "List the commands alone, or each batch as one value",
+    });
+    return withoutLists(question, () => true);
+  }
+
+  #findUnshown(): OpenBatches | null {
+    const first = this.#firstOpen;
+    if (!first || ![...this.#shown.parts].some((json) => this.#applied.has(json))) return null;
+    const question = new Question(first, {
+      field: "applied",
+      problem: `the lists have batches command by command, and no earlier line of ${first.server} shows the entries of this list`,
       remedy:
         "Add `log` to the state, or list each batch as one value. Or check the trace without the lists",
       options: ["--read", "line.ignore=applied"],
     });
-  }
-
-  #show(shown: Shown, first: number, entries: readonly LoggedEntry[]): void {
-    for (const [offset, entry] of entries.entries()) {
-      shown.add(first + offset);
-      for (const json of batchOf(entry)?.keys() ?? []) this.#items.add(json);
-    }
+    return withoutLists(question, (it) => this.#machines.get(it.server)?.openLines.has(it.line));
   }
 }
 
-/** Whether a finding in a handler trace is worth the reading that `surveyBatches` takes. */
-export function mayRestOnList(finding: Finding): boolean {
-  if (!isAccusation(finding) || finding.call === undefined) return false;
-  return finding.kind === "harm" || readsAny(finding, DOUBTS) || readsAny(finding, ["answer"]);
-}
-
-/** Reads all valid lines of a handler trace. Null if they leave no batch open. */
-export function* surveyBatches(
-  sections: readonly Section[],
-  { hasLists, fromZero }: { hasLists: boolean; fromZero: FromZero | undefined },
-): Work<OpenBatches | null> {
-  const { servers, voters = servers } = readHandlerHeader(sections[0]?.header.value);
-  const kinds = [
-    ...(voters.length === 1 ? [new UnsentBatches(voters[0] as string)] : []),
-    ...(hasLists ? [new WrappedParts(), new UnshownBatches()] : []),
-  ];
-  if (kinds.length === 0) return null;
-
-  const indexing = Indexing.of(sections, fromZero);
-  for (const section of sections)
-    for (const calls of readValidCalls(section, indexing))
-      for (const call of yield* receive(calls))
-        for (const kind of kinds) kind.take(indexing.fromOne(call));
-  return kinds.find(({ isAny }) => isAny) ?? null;
+function withoutLists(question: Question, isOpen: (call: Call) => unknown): OpenBatches {
+  const keepKnown = (call: Call) => (isOpen(call) ? { ...call, applied: undefined } : call);
+  return { doubts: OF_LISTS, askAbout: () => question, keepKnown };
 }

@@ -26,11 +26,6 @@ export class CommandForms implements Unknown {
     return !this.#hasMatch && this.#entries.size > 0 && this.#applied.size > 0;
   }
 
-  /** Whether the first lines have an applied command. */
-  get hasApplied(): boolean {
-    return this.#applied.size > 0;
-  }
-
   /** Whether no later line can change `differ`. */
   get isSettled(): boolean {
     return this.#hasMatch || this.#applied.size === MAX_APPLIED;

@@ -40,7 +40,7 @@ export function* surveyEntries(sections: readonly Section[]): Work<LearnedEntrie
 }
 
 /** It ends at an invalid line. The check reports that line, unless an earlier one fails. */
-export function* readValidCalls({ file, read }: Section, indexing: Indexing): Batches<Call> {
+function* readValidCalls({ file, read }: Section, indexing: Indexing): Batches<Call> {
   const reader = new CallReader(file, indexing);
   try {
     yield* mapBatches(read(), (lines) =>

@@ -2,7 +2,7 @@
 import { type DecodedCall, isOutsideRaft } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { Section } from "../read/files/sections.ts";
-import { mapBatches, receive, type Work } from "../read/files/work.ts";
+import { mapBatches, type Work } from "../read/files/work.ts";
 import { ALL_VALUES } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
@@ -14,17 +14,42 @@ interface Cut {
   hasLeader: boolean;
 }
 
+/** Finds the lines of one file at which a new run seems to begin. */
+export class Cuts {
+  readonly section: Section;
+  readonly cuts: Cut[] = [];
+  /** The servers that have got past the first election, since their last logged restart. */
+  readonly #advanced = new Set<string>();
+
+  constructor(section: Section) {
+    this.section = section;
+  }
+
+  take({ server, state, restarted, sent: all }: DecodedCall, line: number): void {
+    const sent = toList(all).filter((it) => !isOutsideRaft(it));
+    if (restarted) this.#advanced.delete(server);
+
+    const asksFirst = sent.some((it) => it.type === "RequestVoteRequest" && it.term === 1);
+    if (this.#advanced.has(server) && (state?.currentTerm === 0 || asksFirst)) {
+      this.cuts.push({ line, hasLeader: false });
+      this.#advanced.clear();
+    }
+
+    const last = this.cuts.at(-1);
+    if (last) last.hasLeader ||= sent.some(({ type }) => type === "AppendEntriesRequest");
+    const isPast = sent.some(({ type, term }) => term > 1 || type.startsWith("AppendEntries"));
+    if (isPast || (state?.currentTerm ?? 0) > 1) this.#advanced.add(server);
+  }
+}
+
 /**
  * A cluster that loses all its disks writes the same lines as two runs. So that is a question, but
  * only if each run is faultless alone.
  */
-export function* surveyJoinedRuns(
-  sections: readonly Section[],
+export function* doubtJoinedRuns(
+  files: readonly Cuts[],
   isFaultless: (run: readonly Section[]) => Work<boolean>,
 ): Work<readonly Unknown[]> {
-  const files: { section: Section; cuts: readonly Cut[] }[] = [];
-  for (const section of sections) files.push({ section, cuts: yield* findCuts(section) });
-
   const [first] = files.toSorted((a, b) => b.cuts.length - a.cuts.length);
   if (!first?.cuts[0] || !files.some(({ cuts }) => cuts[0]?.hasLeader)) return [];
 
@@ -43,34 +68,6 @@ export function* surveyJoinedRuns(
       'Begin each run with its own header, or in a new file. If it is one run, log "restarted":true where a server starts again',
   });
   return [{ doubts: ALL_VALUES, askAbout: () => question }];
-}
-
-function* findCuts({ read }: Section): Work<readonly Cut[]> {
-  const cuts: Cut[] = [];
-  // The servers that have got past the first election, since their last logged restart.
-  const advanced = new Set<string>();
-
-  for (const batch of read(() => {})) {
-    for (const { value, line } of yield* receive(batch)) {
-      const { server, state, restarted, sent: all } = value as DecodedCall;
-      const sent = toList(all).filter((it) => !isOutsideRaft(it));
-      if (restarted) advanced.delete(server);
-
-      const isNew =
-        state?.currentTerm === 0 ||
-        sent.some((it) => it.type === "RequestVoteRequest" && it.term === 1);
-      if (advanced.has(server) && isNew) {
-        cuts.push({ line, hasLeader: false });
-        advanced.clear();
-      }
-
-      const last = cuts.at(-1);
-      if (last) last.hasLeader ||= sent.some(({ type }) => type === "AppendEntriesRequest");
-      const isPast = sent.some(({ type, term }) => term > 1 || type.startsWith("AppendEntries"));
-      if (isPast || (state?.currentTerm ?? 0) > 1) advanced.add(server);
-    }
-  }
-  return cuts;
 }
 
 function slice(section: Section, from = 0, end = Number.POSITIVE_INFINITY): Section {

@@ -1,18 +1,19 @@
 /** What the canonical lines of an execution tell, and what they leave open. */
 
 import { FormatError } from "../../src/trace/error.ts";
-import type { DecodedWireLine } from "../kernel/decode.ts";
+import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
+import type { Mapping } from "../kernel/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
-import { type FromZero, Indexing } from "../read/handlers/indexing.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
-import type { OpenBatches } from "./batches.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
-import type { Omissions } from "./omissions.ts";
+import { Numbering, type Settled } from "./numbering.ts";
+import { ShownEntries } from "./shown-entries.ts";
 import { Start } from "./start.ts";
 import { WireStart } from "./wire-start.ts";
 
@@ -24,20 +25,16 @@ export class LineSurvey {
   readonly slips = new InitialSlips();
   readonly start: Start;
   readonly wireStart: WireStart;
-  /** Whether a line has the first election of a new cluster. Its empty logs show how they are counted. */
-  showsNumbering = false;
-  /** The numbering, if only the stored entries show it. */
-  fromZero: FromZero | undefined;
-  /** Other numberings that fit as well. */
-  rivals: readonly FromZero[] = [];
-  /** Null unless all lines were surveyed. */
-  omissions: Omissions | null = null;
-  /** Null unless something is found, and some entries may be batches that no line shows. */
-  batches: OpenBatches | null = null;
+  readonly header: HandlerHeader & { readonly isByHandler?: boolean };
+  /** `surveyOmissions` fills it, from all lines. */
+  readonly shown = new ShownEntries();
+  readonly numbering: Numbering;
 
-  constructor(header: HandlerHeader) {
+  constructor(header: LineSurvey["header"], mapping?: Mapping) {
+    this.header = header;
     this.start = new Start(header);
     this.wireStart = new WireStart(header);
+    this.numbering = new Numbering(header, this.shown, mapping);
   }
 
   get unknowns(): readonly Unknown[] {
@@ -46,9 +43,6 @@ export class LineSurvey {
 
   /** The lines of each server must come in their order. */
   takeCall(call: Call, indexing: Indexing): void {
-    this.showsNumbering ||= call.sent.some(
-      ({ term, lastLogTerm }) => term === 1 && lastLogTerm === 0,
-    );
     this.start.take(call);
     this.slips.take(call, indexing);
     this.commands.takeCall(call);
@@ -56,12 +50,12 @@ export class LineSurvey {
 }
 
 /** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
-export function* surveyLines(sections: readonly Section[], fromZero?: FromZero): Work<LineSurvey> {
+export function* surveyLines(sections: readonly Section[], adopted?: Settled): Work<LineSurvey> {
   const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
-  const survey = new LineSurvey(header);
-  const indexing = Indexing.of(sections, fromZero);
-  survey.fromZero = fromZero;
+  const survey = new LineSurvey(header, sections[0]?.mapping);
+  survey.numbering.settled = adopted ?? {};
+  const indexing = Indexing.of(sections, adopted?.fromZero);
 
   const { commands, start } = survey;
   const awaited = isWire || sections.length > 1 ? [] : header.servers;
@@ -74,6 +68,7 @@ export function* surveyLines(sections: readonly Section[], fromZero?: FromZero):
     const reader = new CallReader(file, indexing);
     const take = (value: unknown, line: number) => {
       survey.wireStart.take(value as DecodedWireLine, { file, line });
+      survey.numbering.takeSigns(value as DecodedCall, { file, line });
       if (isWire) commands.takeWireLine(value, { file, line });
       else survey.takeCall(reader.read(value, line), indexing);
     };
@@ -89,7 +84,8 @@ export function* surveyLines(sections: readonly Section[], fromZero?: FromZero):
   return survey;
 }
 
-function unlessInvalid(read: () => void): void {
+/** Skips a line that cannot be read. */
+export function unlessInvalid(read: () => void): void {
   try {
     read();
   } catch (error) {

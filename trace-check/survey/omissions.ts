@@ -1,64 +1,70 @@
-/** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, or a shift. */
+/** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, a batch or a shift. */
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import type { Section } from "../read/files/sections.ts";
-import { receive, type Work } from "../read/files/work.ts";
-import { isWireHeader } from "../read/wire/format.ts";
-import type { Unknown } from "../verdict/findings.ts";
-import { LowIndexes } from "./low-indexes.ts";
-import { LowLastApplied } from "./low-last-applied.ts";
+import { type ResultOf, receive } from "../read/files/work.ts";
+import { Indexing } from "../read/handlers/indexing.ts";
+import { CallReader } from "../read/handlers/read-call.ts";
+import { Batches } from "./batches.ts";
+import { Cuts } from "./joined-runs.ts";
+import { type LineSurvey, unlessInvalid } from "./lines.ts";
 import { OmittedSnapshots } from "./omitted-snapshots.ts";
 import { RequestForms } from "./requests.ts";
 import { UnloggedHandlers } from "./unlogged-handlers.ts";
 import { UnloggedRestarts } from "./unlogged-restarts.ts";
 
-export interface Omissions {
-  readonly restarts: UnloggedRestarts;
-  readonly handlers: UnloggedHandlers;
-  readonly requests: RequestForms;
-  readonly applied: LowIndexes;
-  readonly answered: LowIndexes;
-  readonly lastApplied: LowLastApplied;
-  readonly snapshots: OmittedSnapshots;
-  readonly unknowns: readonly Unknown[];
-}
+export type Omissions = ResultOf<typeof surveyOmissions>;
 
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
 export function* surveyOmissions(
   sections: readonly Section[],
+  { header, numbering, shown }: LineSurvey,
   { isSimulated = false }: { readonly isSimulated?: boolean | undefined },
-): Work<Omissions> {
-  const [first] = sections;
-  const isWire = isWireHeader(first?.header.value);
-  const stated = [...(first?.mapping?.stated ?? [])];
+) {
+  const stated = [...(sections[0]?.mapping?.stated ?? [])];
   const restarts = new UnloggedRestarts(
     isSimulated || stated.some(({ field }) => field === "restarted"),
   );
   const handlers = new UnloggedHandlers();
   const requests = new RequestForms();
-  const applied = new LowIndexes("applied", first?.mapping, isWire);
-  const answered = new LowIndexes("answered", first?.mapping, isWire);
-  const lastApplied = new LowLastApplied(first?.mapping);
   const snapshots = new OmittedSnapshots();
-  const parts = { lastApplied, snapshots, restarts, handlers, requests, applied, answered };
+  const batches = new Batches(header, shown);
+  const indexing = Indexing.of(sections, numbering.settled.fromZero);
+  const files = sections.map((section) => new Cuts(section));
 
-  for (const { file, read } of sections) {
+  for (const cuts of files) {
+    const { file, read } = cuts.section;
+    const reader = new CallReader(file, indexing);
+    const takeCall = (value: DecodedCall, line: number) => {
+      const place = { file, line };
+      restarts.takeCall(value, place);
+      if (!isSimulated) handlers.takeCall(value, place);
+      if (!isSimulated) snapshots.takeCall(value, place);
+      requests.takeCall(value, place);
+
+      const call = indexing.fromOne(reader.read(value, line));
+      shown.takeCall(call);
+      batches.take(call);
+    };
+    const takeWireLine = (value: DecodedWireLine, line: number) => {
+      restarts.takeWireLine(value, { file, line });
+      handlers.takeWireLine(value, { file, line });
+      shown.takeWireLine(value);
+    };
+
     for (const batch of read(() => {})) {
       for (const { value, line } of yield* receive(batch)) {
-        const place = { file, line };
-        applied.take(value as DecodedCall | DecodedWireLine, place);
-        if (isWire) {
-          restarts.takeWireLine(value as DecodedWireLine, place);
-          handlers.takeWireLine(value as DecodedWireLine, place);
-        } else {
-          restarts.takeCall(value as DecodedCall, place);
-          if (!isSimulated) handlers.takeCall(value as DecodedCall, place);
-          answered.take(value as DecodedCall, place);
-          lastApplied.takeCall(value as DecodedCall, place);
-          if (!isSimulated) snapshots.takeCall(value as DecodedCall, place);
-          requests.takeCall(value as DecodedCall, place);
-        }
+        numbering.takeSigns(value as DecodedCall, { file, line });
+        numbering.takeClaims(value as DecodedCall, { file, line });
+        cuts.take(value as DecodedCall, line);
+        if (header.isByHandler) unlessInvalid(() => takeCall(value as DecodedCall, line));
+        else takeWireLine(value as DecodedWireLine, line);
       }
     }
   }
-  return { ...parts, unknowns: Object.values(parts) };
+
+  const open = batches.findOpen();
+  const low = numbering.listLowFields();
+  const parts = { snapshots, restarts, handlers, requests };
+  const unknowns = [...(open ? [open] : []), ...Object.values(parts), ...low.values()];
+  return { ...parts, batches: open, low, files, unknowns };
 }

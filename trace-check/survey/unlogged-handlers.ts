@@ -4,7 +4,7 @@ import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted, Value } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
-import { Question } from "../verdict/question.ts";
+import { Guessed, Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import { keyOf } from "./unlogged-restarts.ts";
 
@@ -57,7 +57,7 @@ export class UnloggedHandlers implements Unknown {
 
   askAbout(accusation: Accusation): Question | null {
     const { call, reads, doubt } = accusation;
-    if (doubt !== null) return null;
+    if (doubt !== null && !(doubt instanceof Guessed)) return null;
     if (reads.includes("appliedOrder")) return this.#askAboutJump(accusation);
 
     // An unlogged handler may have sent anything.

@@ -19,8 +19,6 @@ export type Value =
   // Elections.
   /** The term of a server, and whether a line shows it as a leader. */
   | "term"
-  /** That a server does not lead, although no line may have its role. */
-  | "role"
   /** The vote that a server has given. */
   | "vote"
   /** The votes that a candidate has received. */
@@ -36,8 +34,6 @@ export type Value =
   | "log"
   /** The same, if only requests show them. */
   | "sentLog"
-  /** That a call has changed the log. */
-  | "logChange"
   /** The index that a request gives to each entry. */
   | "entryIndex"
   /** How far a request reaches. */
@@ -50,8 +46,6 @@ export type Value =
   | "acknowledgements"
   /** The commit index that a follower has received. */
   | "receivedCommit"
-  /** The last index of a snapshot. */
-  | "snapshotIndex"
   // State machines and clients.
   /** How far a state machine was before this line. */
   | "lastApplied"

@@ -3,6 +3,7 @@ import type { TraceFormatError } from "../../src/trace/error.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { type Doubt, findQuestion, type Reader } from "./doubt.ts";
+import { Guessed } from "./question.ts";
 
 /** Logged values that contradict a guarantee of Raft, such as two leaders of one term. */
 export interface SeenHarm extends FileLocation {
@@ -19,6 +20,8 @@ export interface Accusation extends SeenHarm, Reader {
   listEvidence(): readonly FileLocation[];
   /** Null if it rests only on logged or implied values. Otherwise the user must answer this. */
   readonly doubt: TraceFormatError | null;
+  /** Whether its check has left out each value that the logger may have got wrong. */
+  readonly isAmongKnown?: true;
   /** Its line, if that is a call. */
   readonly call?: Call;
 }
@@ -44,13 +47,30 @@ export function isAccusation<Found extends Accusation>(finding: Finding<Found>):
   return finding.kind === "harm" || finding.kind === "rule";
 }
 
-/** Gives an accusation the question of the first unknown that it rests on. */
-export function weigh<Found extends Accusation>(
-  finding: Finding<Found>,
-  unknowns: readonly Unknown[],
-): Finding<Found> {
-  if (!isAccusation(finding)) return finding;
+/** The same unknown, for a value that the check for harm leaves out. */
+export function exceptAmongKnown(unknown: Unknown): Unknown {
+  return {
+    doubts: unknown.doubts,
+    askAbout: (it) => (it.isAmongKnown ? null : unknown.askAbout(it)),
+  };
+}
 
-  const doubt = findQuestion<Accusation, TraceFormatError>(finding, unknowns);
-  return doubt === null ? finding : { ...finding, doubt };
+/**
+ * Gives each accusation the question of the first unknown that it rests on. A stop of the search that
+ * rests only on its own guesses is sure all the same, if another check fails the same line.
+ */
+export function weigh<Found extends Accusation>(
+  findings: readonly Finding<Found>[],
+  unknowns: readonly Unknown[],
+): readonly Finding<Found>[] {
+  const ask = (it: Found) => findQuestion<Accusation, TraceFormatError>(it, unknowns);
+  const sure = findings.filter(isAccusation<Found>).filter((it) => (ask(it) ?? it.doubt) === null);
+
+  return findings.map((it) => {
+    if (!isAccusation(it)) return it;
+    const isConfirmed =
+      it.doubt instanceof Guessed &&
+      sure.some(({ file, line }) => file === it.file && line === it.line);
+    return { ...it, doubt: ask(it) ?? (isConfirmed ? null : it.doubt) };
+  });
 }

@@ -16,6 +16,8 @@ interface QuestionParts {
   readonly corrections?: ReadonlyMap<string, string> | undefined;
   /** What is broken if nothing is missing, in sentences. */
   readonly atStake?: string;
+  /** The same by the names of `--expect`. An entry with one of them accepts the question. */
+  readonly rulesAtStake?: readonly string[] | undefined;
 }
 
 /** What the user must say or log, before a trace can get a verdict. */
@@ -24,6 +26,7 @@ export class Question extends TraceFormatError {
   readonly withoutOptions: QuestionParts["withoutOptions"];
   readonly corrections: QuestionParts["corrections"];
   readonly atStake: string | undefined;
+  readonly rulesAtStake: QuestionParts["rulesAtStake"];
 
   constructor({ file, line }: FileLocation, parts: QuestionParts) {
     super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy));
@@ -31,5 +34,9 @@ export class Question extends TraceFormatError {
     this.withoutOptions = parts.withoutOptions;
     this.corrections = parts.corrections;
     this.atStake = parts.atStake;
+    this.rulesAtStake = parts.rulesAtStake;
   }
 }
+
+/** A rule is broken, but only with a value that the check has filled in, or a numbering that it has chosen. */
+export class Guessed extends Question {}

@@ -130,6 +130,7 @@ export function openMappingWriters(
       notes.add(
         `the proposed mapping is in ${proposalFile}. Compare it with your code, and then check with --mapping ${proposalFile}`,
       );
+      if (proposals.advice !== undefined) notes.add(proposals.advice);
     }
     const wanted = proposalFile ?? canonicalFile;
     if (wanted !== undefined && notes.size === 0)

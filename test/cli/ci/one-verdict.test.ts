@@ -122,7 +122,7 @@ const changesEntry = [
 ];
 const applies = (server: string, command: string) => ({ server, applied: [command], state: {} });
 const skipsOwnVote = [
-  { ...leading[0], state: { currentTerm: 1, votedFor: null, role: "Candidate" } },
+  { ...leading[0], state: { currentTerm: 1, votedFor: null, role: "Candidate", log: [] } },
 ];
 mkdirSync(join(folder, "empty"));
 

@@ -24,6 +24,24 @@ test("a failure rejects with its counterexample, and its schedule repeats it", a
   await expect(fuzzRaft(alone(), { replay })).rejects.toThrow("timeout s1");
 });
 
+test("without `log`, it is a question, and the printed options repeat it", async () => {
+  const sparse = () => {
+    const raft = alone();
+    return (request: Request) => {
+      const { state, ...others } = raft(request);
+      const end = {
+        lastLogIndex: state.log.length,
+        lastLogTerm: Reflect.get(state.log.at(-1) ?? { term: 0 }, "term"),
+      };
+      return { ...others, state: { ...state, ...end, log: undefined } };
+    };
+  };
+  const { message } = await fuzzRaft(sparse(), QUIET).catch((thrown) => thrown);
+  expect(message).toMatch(/^The run has no verdict: s\d does not log `log`.* fails by IsMajority/);
+  const options = JSON.parse(/Repeat it with the options (.*)\.$/.exec(message)?.[1] ?? "");
+  await expect(fuzzRaft(sparse(), options)).rejects.toThrow(message);
+});
+
 test("a failure with five servers is shrunk to three, and shows no vote if the adapter logs none", async () => {
   const state = { currentTerm: 0, role: "Follower", log: [], commitIndex: 0 };
   const heard = new Map<string, Set<string>>();

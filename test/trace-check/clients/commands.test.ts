@@ -76,7 +76,7 @@ test("a missing list proves a skipped command only if the mapping says that it i
 });
 
 test.each([
-  [1, "RefusedCannotCommit in line 5"],
+  [1, "no verdict"],
   [0, "certified"],
 ])("a call that rejects a command and appends %i unlogged entries: %s", async (count, verdict) => {
   const ask = (id: number, end: number) => ({

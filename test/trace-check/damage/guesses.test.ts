@@ -1,7 +1,15 @@
 /** What the check does where a missing field leaves it a choice. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { acknowledge, ask, committed, filesOf, HEADER, verdictOf } from "../handlers/lines.ts";
+import {
+  acknowledge,
+  ask,
+  committed,
+  FOLLOWS,
+  filesOf,
+  HEADER,
+  verdictOf,
+} from "../handlers/lines.ts";
 
 /** The verdicts on one file, and on a file for each server. */
 async function expectVerdict(calls: readonly object[], verdict: RegExp): Promise<void> {
@@ -11,7 +19,7 @@ async function expectVerdict(calls: readonly object[], verdict: RegExp): Promise
 }
 
 const PASSES = /^passes$/;
-const NEEDS_INDEX = /lastIncludedIndex: this call cannot be checked/;
+const NEEDS_INDEX = /lastIncludedIndex: a snapshot was sent without this field/;
 
 test.each([
   { before: 1, after: 2, installed: 1, verdict: PASSES },
@@ -30,7 +38,7 @@ test.each([
         server: "n3",
         received: snapshot,
         sent: [acknowledge("n3", installed)],
-        state: { log: [], commitIndex: installed, snapshotIndex: installed },
+        state: { ...FOLLOWS, commitIndex: installed, snapshotIndex: installed },
       },
     ];
     await expectVerdict(calls, verdict);
@@ -53,7 +61,7 @@ test.each([
         server: "n3",
         received: { ...snapshot, ...received },
         sent: [{ ...acknowledge("n3", 0), matchIndex }],
-        state: { log: [], commitIndex: before, snapshotIndex: before },
+        state: { ...FOLLOWS, commitIndex: before, snapshotIndex: before },
       },
     ];
     await expectVerdict(calls, verdict);
@@ -63,7 +71,7 @@ test.each([
 test.each([
   { end: 4, verdict: PASSES },
   { end: 3, verdict: /^ClaimsOwnLog$/ },
-  { end: undefined, verdict: /cannot be checked: no line shows which entries n1 appended/ },
+  { end: undefined, verdict: /n1 does not always log `log`/ },
 ])(
   "a former leader asks for votes with an entry 4 that it never sent, after a lastLogIndex of $end",
   async ({ end, verdict }) => {

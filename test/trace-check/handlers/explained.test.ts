@@ -3,7 +3,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Explanation } from "../../../trace-check/index.ts";
-import { acknowledge, append, ask, election, LOG, leading, reportOn, vote } from "./lines.ts";
+import {
+  acknowledge,
+  append,
+  ask,
+  election,
+  FOLLOWS,
+  LOG,
+  leading,
+  reportOn,
+  vote,
+} from "./lines.ts";
 
 /** Null if the calls are correct. */
 async function explained(
@@ -31,7 +41,7 @@ test("a commit index beyond the match is explained by what the request covers", 
       server: "n3",
       received: request,
       sent: [acknowledge("n3", 1)],
-      state: { log: LOG.slice(0, 1), commitIndex: 3 },
+      state: { ...FOLLOWS, log: LOG.slice(0, 1), commitIndex: 3 },
     },
   ]);
   expect(found?.because[0]).toMatchObject({
@@ -68,7 +78,7 @@ describe("an entry that is kept though it conflicts with the leader's is named",
       { server: "n2", sent: [asked], state: { currentTerm: 2, role: "Candidate", log: [] } },
       { server: "n3", received: asked, sent: [voted], state: { currentTerm: 2, log: [] } },
       { server: "n2", received: voted, sent: [request], state: { role: "Leader", log: entries } },
-      { server: "n1", received: request, state: { currentTerm: 2, log } },
+      { server: "n1", received: request, state: { currentTerm: 2, role: "Follower", log } },
     ]);
     expect(found?.because[0]?.facts).toMatch(
       /n1 kept its entry 1, which conflicts with that of n2\.$/,

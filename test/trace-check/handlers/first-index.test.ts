@@ -20,7 +20,7 @@ test.each([
   [0, 0, "PASSED"],
   [1, 1, "PASSED"],
   [0, 1, "FAILED"],
-  [1, 0, "FAILED"],
+  [1, 2, "FAILED"],
 ])("with firstIndex %i, the answer %i for the only entry is %s", async (first, index, verdict) => {
   const empty = { state: { ...LEADS, log: [] } };
   expect(await check(first, empty, answerAt(index))).toMatchObject({ verdict });

@@ -48,7 +48,11 @@ test("must keep what was committed before", async () => {
     begins("n1", { currentTerm: 3, log: [entry(3, "x")] }),
     begins("n2", { currentTerm: 3, log, commitIndex: 2 }),
     calls[0] as object,
-    { ...calls[1], received: { type: "RequestVote", from: "n1", term: 4 } },
+    {
+      ...calls[1],
+      received: { type: "RequestVote", from: "n1", term: 4 },
+      state: { currentTerm: 4, votedFor: "n1", role: "Follower", log, commitIndex: 4 },
+    },
   ]);
   const [divergence] = report.divergences;
   expect(divergence).toMatchObject({ server: "n2", action: "HandleRequestVoteRequest" });
@@ -60,7 +64,7 @@ test("cannot win a term that has had a leader", async () => {
   const report = await reportOn([
     begins("n1", { currentTerm: 1, log: [] }),
     begins("n2", { currentTerm: 2, log: [entry(2, "a")] }),
-    { server: "n1", state: { currentTerm: 2, role: "Candidate", votedFor: "n1" } },
+    { server: "n1", state: { currentTerm: 2, role: "Candidate", votedFor: "n1", log: [] } },
     { server: "n3", received: request, sent: [vote], state: { currentTerm: 2, votedFor: "n1" } },
     { server: "n1", received: vote, state: { role: "Leader" } },
     { server: "n1", state: { role: "Leader", log: [entry(2, "b")] } },

@@ -79,6 +79,9 @@ export const acknowledge = (from: string, matchIndex?: number) => ({
   matchIndex,
 });
 
+/** The search accuses only a server that has logged these. */
+export const FOLLOWS = { currentTerm: 1, role: "Follower", log: [] };
+
 export const election = (servers: readonly string[]) => [
   {
     server: "n1",
@@ -89,7 +92,7 @@ export const election = (servers: readonly string[]) => [
     server: "n2",
     received: ask("n2"),
     sent: [vote("n2")],
-    state: { currentTerm: 1, votedFor: "n1", log: [] },
+    state: { currentTerm: 1, votedFor: "n1", role: "Follower", log: [] },
   },
 ];
 

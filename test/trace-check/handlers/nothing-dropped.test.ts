@@ -99,7 +99,8 @@ test("a term alone is compared, unless the rest has unknown names", async () => 
     state: { currentTerm, ...more },
   });
   expect(verdictOf(await reportOn([inTerm(1)]))).toBe("passes");
-  expect(verdictOf(await reportOn([inTerm(2), inTerm(1)]))).toBe("TermGrows");
+  const { malformed } = await reportOn([inTerm(2), inTerm(1)]);
+  expect(malformed[0]?.rulesAtStake).toEqual(["TermGrows"]);
   expect(verdictOf(await reportOn([inTerm(1, { disk: [] })]))).toContain("nothing in it can be");
 });
 

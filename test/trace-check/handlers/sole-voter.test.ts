@@ -5,7 +5,7 @@ import { verdictOf } from "./lines.ts";
 test.each([
   ["Leader", "passes"],
   ["Follower", "TakesCommands"],
-  [undefined, "Log its role"],
+  [undefined, "Log `role`"],
 ])("a sole voter that appends with the role %s: %s", async (role, verdict) => {
   const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
   const state = { currentTerm: 1, role, log: [{ term: 1, command: "x" }] };
@@ -34,10 +34,10 @@ const appliesBatch = (applied: unknown[]) => [
 const NEXT = [{ term: 1, command: "y" }];
 
 test.each([
-  ["commits without its log", [{ state: COMMITTED }], "appended as the sole voter"],
-  ["applies without its log", [{ applied: ["x"] }], "appended as the sole voter"],
+  ["commits without its log", [{ state: COMMITTED }], "does not log `log`"],
+  ["applies without its log", [{ applied: ["x"] }], "does not log `log`"],
   ["commits up to its end", [{ state: { ...COMMITTED, ...END } }], "passes"],
-  ["commits behind its end", [{ state: { ...END, commitIndex: 2 } }], "IsCommitted"],
+  ["commits behind its end", [{ state: { ...withLog("x"), commitIndex: 2 } }], "IsCommitted"],
   ["applies two commands as one entry", [{ applied: ["x", "y"], state: COMMITTED }], "is a batch"],
   ["answers two at one index", [{ ...BATCH, state: { ...COMMITTED, ...END } }], "is a batch"],
   ["shows that batch", [{ ...BATCH, state: withLog(["x", "y"]) }], "passes"],
@@ -96,6 +96,7 @@ test.each([
     version: 1,
     servers: ["n1", "n2"],
     voters: ["n1"],
+    firstIndex: 1,
   };
   const election = { state: { currentTerm: 1, votedFor: "n1", role: "Leader" } };
   const lines = [header, ...[election, ...calls].map((it) => ({ server: "n1", ...it }))];

@@ -83,7 +83,7 @@ export const TWINS: readonly (readonly [string, string, (isSafe: boolean) => rea
           received: append("n2", 0, LOG),
           state: { log: LOG.slice(0, isSafe ? 3 : 2) },
         },
-        { server: "n2", state: { currentTerm: 2 } },
+        { server: "n2", state: { currentTerm: 2, role: "Follower" } },
         { server: "n2", sent: [acknowledge("n2", 3)], state: { currentTerm: 2 } },
         ...committed.slice(-1),
       ],
@@ -148,7 +148,11 @@ export const TWINS: readonly (readonly [string, string, (isSafe: boolean) => rea
       "a candidate does not vote for itself",
       "LeaderVotedForItself",
       (isSafe) => [
-        { server: "n1", sent: [ask("n2"), ask("n3")], state: { currentTerm: 1, votedFor: null } },
+        {
+          server: "n1",
+          sent: [ask("n2"), ask("n3")],
+          state: { currentTerm: 1, votedFor: null, role: "Candidate", log: [] },
+        },
         ...(isSafe ? ["n2", "n3"] : ["n2"]).flatMap((server) => [
           { server, received: ask(server), sent: [vote(server)] },
           { server: "n1", received: vote(server) },

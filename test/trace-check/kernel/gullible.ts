@@ -7,7 +7,7 @@ const BLIND: readonly Edit[] = [
   ["search/calls/checker.ts", "if («violation !== null») throw", "false"],
   ["search/calls/checker.ts", "server.listedUpTo = «violation» ? 0", "false"],
   ["search/calls/checker.ts", "if («!(error instanceof LineFails)») throw", "false"],
-  ["search/calls/checker.ts", "«this.#fail({ fault: error.fault, call, server, before }, violation)»", "this.cluster.spec.endCall()"],
+  ["search/calls/checker.ts", "«this.#fail({ fault: error.fault, call, server, before })»", "this.cluster.spec.endCall()"],
   ["search/calls/checker.ts", "return «false»;\n    } finally", "true"],
   ["search/calls/checker.ts", "if («!pending») return", "true"],
   ["search/safe-raft/phases/apply.ts", "if («actual === undefined || actual === expected») return", "true"],

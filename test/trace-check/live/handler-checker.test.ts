@@ -28,8 +28,17 @@ const append = (to: string, entries: object[], leaderCommit: number) =>
 
 /** Server a is elected, and commits three entries with b. */
 const commit = (entries: object[], asked: object[]) => [
-  { server: "a", sent: [request], state: { currentTerm: 1, votedFor: "a", role: "Candidate" } },
-  { server: "b", received: request, sent: [vote], state: { currentTerm: 1, votedFor: "a" } },
+  {
+    server: "a",
+    sent: [request],
+    state: { currentTerm: 1, votedFor: "a", role: "Candidate", log: [] },
+  },
+  {
+    server: "b",
+    received: request,
+    sent: [vote],
+    state: { currentTerm: 1, votedFor: "a", role: "Follower", log: [] },
+  },
   { server: "a", received: vote, state: { role: "Leader" } },
   { server: "a", asked, sent: [append("b", entries, 0)], state: { log: entries } },
   { server: "b", received: append("b", entries, 0), sent: [ack] },

@@ -47,7 +47,7 @@ test("a fault behind the lines that are kept names its rule", () => {
     checker.take({ server: "n1", state: { currentTerm: 1 }, padding });
   expect(checker.finish()).toBeNull();
 
-  checker.read({ server: "n1", state: { currentTerm: 1, role: "Leader" } });
+  checker.read({ server: "n1", state: { currentTerm: 1, role: "Leader", log: [] } });
   expect(checker.finish()).toMatchObject({ line: 72, rule: expect.stringMatching(/^[A-Z]\w+$/) });
   expect(checker.explain()).not.toBeNull();
   expect(checker.certified).toBe(false);

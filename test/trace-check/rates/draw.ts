@@ -64,6 +64,7 @@ export function draw(seed: number, chosen?: Format) {
     slip,
     truth,
     visible,
+    run,
     calls: run.calls,
     files: writeFiles(run, lines, format, on),
   };

@@ -6,7 +6,7 @@ import { HARD_CASES } from "./hard-cases.ts";
 import { DESIGNS, FORMATS, NAMES, SLIPS, STYLES, type Switch } from "./switches.ts";
 import { findVerdict, type Outcome, VERDICTS } from "./verdict.ts";
 
-type Result = Omit<Drawn, "calls" | "files"> & Outcome;
+type Result = Omit<Drawn, "run" | "calls" | "files"> & Outcome;
 
 const results: Result[] = [];
 const hardCases = new Set<string>();
@@ -25,7 +25,7 @@ function countAllowed(runs: number, rate: number): number {
 beforeAll(async () => {
   for (const seed of listSeeds({ daily: 60, long: 250, soak: 1000 })) {
     const drawn = draw(seed);
-    const { calls, files, ...labels } = drawn;
+    const { run, calls, files, ...labels } = drawn;
     const result = { ...labels, ...(await findVerdict(files)) };
     results.push(result);
     for (const [name, isIn] of Object.entries(HARD_CASES))

@@ -22,17 +22,17 @@ const ASK = { type: "RequestVote", to: "a", term: 2, lastLogIndex: 0, lastLogTer
 
 async function check(name: string, edit: Edit = (lines) => lines): Promise<string> {
   const lines = edit(linesOf(join(import.meta.dirname, "samples", `${name}.ndjson`)));
-  const { verdict, why } = await findVerdict([{ lines }]);
-  return verdict === "FAILED" ? why : verdict;
+  const { verdict, why, rulesAtStake = [] } = await findVerdict([{ lines }]);
+  return verdict === "FAILED" ? why : [verdict, ...rulesAtStake].join(": ");
 }
 
 test.each<[string, string, Edit]>([
   ["change-sent-later", "IsOneVoterApart", replace(9, '["n1","n2"]', '["n1"]')],
   ["commit-in-a-later-call", "IsMajority", remove(9)],
   ["leader-crashes-before-it-sends", "ClaimsOwnLog", remove(4)],
-  ["noop-sent-later", "RefusedStaysOut", replace(6, "null", '"x=1"')],
-  ["restart-after-answer", "RecoveredLog", replace(8, "true", 'true,"state":{"log":[]}')],
-  ["unsent-entry", "NO VERDICT", replace(8, '"lastLogTerm":1', '"lastLogTerm":2')],
+  ["noop-sent-later", "NO VERDICT: RefusedStaysOut", replace(6, "null", '"x=1"')],
+  ["restart-after-answer", "AcknowledgedIsKept", replace(8, "true", 'true,"state":{"log":[]}')],
+  ["unsent-entry", "NO VERDICT: ClaimsOwnLog", replace(8, '"lastLogTerm":1', '"lastLogTerm":2')],
   ["read-without-ids", "LeaderIsConfirmed", remove(11)],
   [
     "candidate-takes-snapshot",
@@ -118,5 +118,5 @@ test("a leader may commit with a change of the voters that it sends only later",
     ];
 
   expect(await check("unsent-entry", withChange(["n1", "n2", "n3"]))).toBe("PASSED");
-  expect(await check("unsent-entry", withChange(["n1", "n2"]))).toBe("NO VERDICT");
+  expect(await check("unsent-entry", withChange(["n1", "n2"]))).toBe("NO VERDICT: MayApply");
 });

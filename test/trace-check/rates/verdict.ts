@@ -6,6 +6,8 @@ export interface Outcome {
   readonly verdict: (typeof VERDICTS)[number];
   /** The broken rule, or the reason. */
   readonly why: string;
+  /** If the search has stopped on a guess. */
+  readonly rulesAtStake?: readonly string[];
 }
 
 export async function findVerdict(files: readonly TraceLines[]): Promise<Outcome> {
@@ -13,5 +15,6 @@ export async function findVerdict(files: readonly TraceLines[]): Promise<Outcome
   if (certified) return { verdict: "PASSED", why: "" };
   if (passed) return { verdict: "UNCERTIFIED", why: `${uncertified[0]?.reason}` };
   if (divergences[0]) return { verdict: "FAILED", why: `${divergences[0].property}` };
-  return { verdict: "NO VERDICT", why: `${malformed[0]?.message}` };
+  const { message, rulesAtStake } = malformed[0] ?? {};
+  return { verdict: "NO VERDICT", why: `${message}`, ...(rulesAtStake && { rulesAtStake }) };
 }

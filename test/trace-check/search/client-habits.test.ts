@@ -91,7 +91,7 @@ const HABITS: readonly Habit[] = [
   ],
   [
     "only a later message shows the entry of a request",
-    "RefusedStaysOut",
+    "RefusedNeverRuns",
     (isSafe) => [
       rejects("n1", "a", { command: "x" }),
       asks("b", "y", { lastLogIndex: 1, lastLogTerm: 1 }),
@@ -101,7 +101,7 @@ const HABITS: readonly Habit[] = [
   ],
   [
     "an entry has its command in a field of another name",
-    "RefusedStaysOut",
+    "RefusedNeverRuns",
     (isSafe) => {
       const lines = [
         rejects("n1", "b", { command: "y" }),
@@ -143,5 +143,7 @@ test("in separate files, a retried read may be answered together with a later on
   const asked = [...written, rejects("n1", "r", { read: true }), ...reads];
   const served = n1({ answered: ["r", "s"].map((id) => ({ id, index: 1 })) });
   expect(await checkFiles([...asked, ...commits(1), served])).toBe("certified");
-  expect(await checkFiles([...asked, served])).toBe("LeaderIsConfirmed");
+  const log = [{ term: 1, command: "x" }];
+  const withLog = asked.map((it) => (it === written[1] ? { ...it, state: { log } } : it));
+  expect(await checkFiles([...withLog, served])).toBe("LeaderIsConfirmed");
 });

@@ -45,12 +45,12 @@ const SKIPS_AN_INDEX = [1, 3].map((index) => ({ server: "n2", applied: { index }
 test.each<[name: string, verdict: string, parses: number, write: () => Line[]]>([
   ["calls", "PASSED", 1, () => write("handlers")],
   ["calls of 200 groups", "PASSED", 2, () => write("handlers", { groups: 200, lines: 2000 })],
-  ["calls with a fault", "FAILED", 5, () => write("handlers", { fails: true })],
+  ["calls with a fault", "FAILED", 4, () => write("handlers", { fails: true })],
   ["calls with an invalid line", "NO VERDICT", 5, () => [...write("handlers"), INVALID]],
   ["late calls with a lost line", "UNCERTIFIED", 7, () => beginLate(loseLine(write("handlers")))],
-  ["late calls with a fault", "FAILED", 8, () => beginLate(write("handlers", { fails: true }))],
+  ["late calls with a fault", "FAILED", 7, () => beginLate(write("handlers", { fails: true }))],
   ["messages", "PASSED", 1, () => write("wire")],
-  ["messages with a fault", "FAILED", 5, () => write("wire", { fails: true })],
+  ["messages with a fault", "FAILED", 4, () => write("wire", { fails: true })],
   ["messages with an invalid line", "NO VERDICT", 4, () => [...write("wire"), INVALID]],
   ["messages with a skipped index", "UNCERTIFIED", 1, () => [...write("wire"), ...SKIPS_AN_INDEX]],
 ])("%s are %s, and a line is parsed %i times", async (_, verdict, parses, writeLines) => {

@@ -73,13 +73,18 @@ const resume = (state: Line, servers = ["n1", "n2", "n3"]) =>
     servers.includes(it.server) ? { ...it, state: { ...it.state, ...state } } : it,
   );
 
+const FORGETS_TERM = {
+  server: "n3",
+  state: { currentTerm: 0, role: "Follower", log: resume({})[3]?.state.log },
+};
+
 test("counting from 0 excuses no vote for a shorter log", async () => {
   const log = [1, 2, 3, 4].map((it) => ({ term: 1, command: `set x ${it}` }));
   expect(await decide(resume({ log }, ["n2"]))).toBe("FAILED");
 });
 
 test("a commit index that counts the entries gets a question, whose answer passes", async () => {
-  expect(await findVerdict([{ lines: resume({ commitIndex: 3 }) }])).toEqual({
+  expect(await findVerdict([{ lines: resume({ commitIndex: 3 }) }])).toMatchObject({
     verdict: "NO VERDICT",
     why: expect.stringContaining('"snapshotIndex":-1'),
   });
@@ -118,8 +123,7 @@ test("check and verify name the numbering that a pass assumes", async () => {
 });
 
 test("an early fault gets a question about the numbering, and each answer names its line", async () => {
-  const check = (state: Line) =>
-    checkTraces({ lines: [...resume(state), { server: "n3", state: { currentTerm: 0 } }] });
+  const check = (state: Line) => checkTraces({ lines: [...resume(state), FORGETS_TERM] });
   const { divergences, malformed } = await check({});
   expect(divergences).toEqual([]);
   expect(malformed[0]?.message).toContain("index 0 or 1");
@@ -171,7 +175,7 @@ test("harm after a fault must show in each numbering that fits up to that fault"
   const findHarm = async (command: string) => {
     const lines = [
       ...resume({ lastApplied: 1 }).slice(0, 4),
-      { server: "n3", state: { currentTerm: 0 } },
+      FORGETS_TERM,
       { server: "n1", applied: [command], state: { lastApplied: 2 } },
     ];
     const { divergences } = await checkTraces({ lines });

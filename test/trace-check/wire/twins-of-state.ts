@@ -296,6 +296,17 @@ const MACHINES: readonly Twins[] = [
   ],
   [
     "AppliedInOrder",
+    "after a restart, a state machine goes on behind the snapshot that it has loaded since",
+    (isSafe) =>
+      and(threeApplied().restart(4), (it) => {
+        it.accept(it.snapshot(1, 4, 1, [1, 1]));
+        it.copy(1, "4", 1, [1, 1], [entry(1, "b"), entry(1, "c")], 3);
+        if (isSafe) it.apply(4, 2, "b");
+        it.apply(4, 3, "c");
+      }),
+  ],
+  [
+    "AppliedInOrder",
     "all servers skip an empty entry, and none skips a command",
     (isSafe) =>
       and(threeApplied(entry(1, isSafe ? "noop" : "b")), (it) => {

@@ -71,6 +71,8 @@ export interface MalformedTrace {
   readonly logged?: string;
   /** What fails if nothing is missing. */
   readonly atStake?: string;
+  /** If that rests only on a guess: the rule, and the known fault or the safe design that it fits. */
+  readonly rulesAtStake?: readonly string[];
   /** The command that checks the trace again, with the likely answer if an option can give it. */
   readonly command?: string;
   /** True if the fault is in Lockstep, and not in the trace. */

@@ -59,7 +59,7 @@ export class Indexing {
   }
 
   /** The numberings that a trace may have if it does not show its empty logs. Each is fixed. */
-  static listPossible(): readonly Indexing[] {
+  static listPossible(firstIndex: 0 | 1 | undefined): readonly Indexing[] {
     const fix = (...fromZero: FromZero) => new Indexing(undefined, fromZero);
     return [
       fix(),
@@ -68,7 +68,7 @@ export class Indexing {
       fix("positions", "from"),
       fix("placeholder", "from"),
       fix("placeholder"),
-    ];
+    ].filter(({ shift }) => shift !== firstIndex);
   }
 
   /** Sets the numbering, whatever the lines show. */
@@ -146,6 +146,16 @@ export class Indexing {
     return { positions: this.shift, progress: this.#progressShift, logFrom, hasPlaceholder };
   }
 
+  /** The same, as `fix` takes it. */
+  get fromZero(): FromZero {
+    const parts = {
+      positions: this.shift > 0,
+      progress: this.#progressShift > 0,
+      from: this.#hasLogFromZero,
+    };
+    return (["positions", "progress", "from"] as const).filter((it) => parts[it]);
+  }
+
   get #progressShift(): number {
     if (this.#firstIndex === 1) return 0;
     if (this.#firstIndex === 0) return Number(this.#hasMinusOneProgress || !this.#countsCommitted);
@@ -217,9 +227,9 @@ export class Indexing {
 
 /** Whether a line has the commit index 0 before any entry. Null if it has no commit index. */
 function countsCommitted(state: LoggedState, messages: readonly (LoggedMessage | null)[]) {
-  const { commitIndex, log, lastLogIndex, snapshotIndex = -1 } = state;
-  const isEmpty = log?.entries.length === 0 && log.from <= 1 && snapshotIndex < 0;
-  if (commitIndex !== undefined) return commitIndex === 0 && (isEmpty || lastLogIndex === -1);
+  const { commitIndex, log, lastLogIndex = -1, snapshotIndex = -1 } = state;
+  const hasEntry = Boolean(log?.entries.length) || Math.max(lastLogIndex, snapshotIndex) >= 0;
+  if (commitIndex !== undefined) return commitIndex === 0 && !hasEntry;
 
   const request = messages.find((it) => it?.leaderCommit !== undefined);
   return request ? request.leaderCommit === 0 && request.prevLogIndex === -1 : null;

@@ -16,11 +16,17 @@ export interface ReviewedProposal extends Proposal {
   readonly failure: string | null;
   /** The same for each possible entry that was tried, by its text. */
   readonly remarks: ReadonlyMap<string, string>;
+  /** Whether neither the header nor the lines show how the log is numbered. */
+  readonly needsFirstIndex?: boolean;
 }
+
+const NEEDS_FIRST_INDEX =
+  'no line shows whether the first entry has index 0 or 1. Write "firstIndex":0 or "firstIndex":1 in the header';
 
 const HEADINGS = {
   trial:
     "The traces do not pass with this mapping. The cause is a fault of your Raft, or a wrong line below.",
+  header: "For the header of the trace.",
   stated: "From --read and from the header.",
   guessed:
     "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
@@ -31,12 +37,16 @@ const HEADINGS = {
 /** Collects the proposals for several traces in one file. */
 export class MappingFile {
   traces = 0;
+  /** What no entry can say. */
+  advice: string | undefined;
   readonly #lines = new Map<string, readonly [part: keyof typeof HEADINGS, text: string]>();
   /** The entries that would ignore a type which another trace has explained. */
   readonly #outdated = new Set<string>();
 
-  add({ guesses, possible, census, failure, remarks }: ReviewedProposal): void {
+  add({ guesses, possible, census, failure, remarks, needsFirstIndex }: ReviewedProposal): void {
     this.traces++;
+    if (needsFirstIndex) this.advice = NEEDS_FIRST_INDEX;
+    if (needsFirstIndex) this.#put("header", `# ${NEEDS_FIRST_INDEX}.`);
     const { statedTexts, known, speller } = census.mapping;
     if (failure !== null)
       this.#put("trial", "# trial", `# With it, ${failure.replace(/\s/g, " ")}.`);

@@ -86,7 +86,7 @@ export function isWireHeader(value: unknown): boolean {
 export function readWireHeader(value: unknown): WireHeader {
   const isByHandler = !isWireHeader(value);
   const header = value as DecodedHeader;
-  const { startIndex = null, votersChange = false } =
-    isByHandler && !header.lateStart ? {} : header;
+  const { startIndex = null } = isByHandler && !header.lateStart ? {} : header;
+  const { votersChange = false } = header;
   return { ...readHandlerHeader(value), startIndex, votersChange, isByHandler };
 }

@@ -26,6 +26,8 @@ export interface RowCause extends FileLocation {
   readonly name: string;
   /** The name of the known fault or the safe design that it fits. */
   readonly fits?: string;
+  /** The rule that a guess has left open. An entry that names it accepts this cause too. */
+  readonly rulesAtStake?: readonly string[];
   readonly text: string;
 }
 
@@ -60,6 +62,8 @@ export interface Explanation
   readonly known?: string | undefined;
   /** The name of that fault, for `--expect`. */
   readonly knownFault?: string | undefined;
+  /** The rule of an earlier line that may be the cause, but rests on a guess. */
+  readonly rulesAtStake?: readonly string[];
   /** In a wire trace: the other broken rules. They may be consequences, or come from missing lines. */
   readonly further?: readonly RowCause[];
   /** The server's state in the spec before the event. `stateText` has the same in one line. */

@@ -64,9 +64,14 @@ export function verdictOf(result: CheckResult): "holds" | "violated" | "badInput
   if (red.has("FAILED") || hasOther(result, "coverage")) return "violated";
   if (result.malformed.some((fault) => fault.isInternal) || hasOther(result, "stopped"))
     return "environment";
-  if (result.traces === 0 || red.has("NO VERDICT") || red.has("NOTHING TO CHECK"))
+  if (hasCheckedNothing(result) || red.has("NO VERDICT") || red.has("NOTHING TO CHECK"))
     return "badInput";
   return red.has("UNCERTIFIED") ? "violated" : "holds";
+}
+
+/** Whether no trace has a verdict or a rule at stake. No expectation can then make the run green. */
+export function hasCheckedNothing({ traces, malformed }: CheckResult): boolean {
+  return traces === 0 && !malformed.some(({ rulesAtStake }) => rulesAtStake);
 }
 
 /** The word that every report for people begins its verdict with. */

@@ -69,18 +69,20 @@ function nameVerdict({ divergence, questions, isCertified }: Findings): TraceRow
   return isCertified ? "PASSED" : "UNCERTIFIED";
 }
 
-function toCause({ file, line, field, problem, message }: MalformedTrace): RowCause {
+function toCause({ file, line, field, problem, message, rulesAtStake }: MalformedTrace): RowCause {
   if (problem === undefined) return { name: "ERROR", file, line, text: message };
-  return { name: "NO_VERDICT", file, line, text: field === "" ? problem : `${field}: ${problem}` };
+  const text = field === "" ? problem : `${field}: ${problem}`;
+  return { name: "NO_VERDICT", ...(rulesAtStake && { rulesAtStake }), file, line, text };
 }
 
-function listBroken(divergence: Explanation): readonly RowCause[] {
-  const { file, line, did, harm, further = [] } = divergence;
+/** The causes of a failure. */
+export function listBroken(divergence: Explanation): readonly RowCause[] {
+  const { file, line, did, harm, further = [], rulesAtStake } = divergence;
   const fits = divergence.knownFault ?? divergence.safeDesign?.name;
   const causes = [
     { name: nameRule(divergence), ...(fits && { fits }), file, line, text: did },
     ...further,
-  ];
+  ].map((it) => (rulesAtStake && it.name !== harm?.rule ? { ...it, rulesAtStake } : it));
   if (!harm || causes.some((it) => it.name === harm.rule && !it.fits)) return causes;
   return [...causes, { name: harm.rule, file: harm.file, line: harm.line, text: harm.text }];
 }

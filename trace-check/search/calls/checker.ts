@@ -22,7 +22,7 @@ import { Cluster, type Server } from "../safe-raft/cluster.ts";
 import { actionsOf, answersOf } from "../safe-raft/coverage.ts";
 import { noteDifferences, type TakenCall } from "../safe-raft/differences.ts";
 import { type Fault, LineFails, type NotEnabled } from "../safe-raft/faults.ts";
-import { noteGuesses, requireNoGuess } from "../safe-raft/guesses.ts";
+import { noteFields, noteGuesses } from "../safe-raft/guesses.ts";
 import { isIdle } from "../safe-raft/idle-lines.ts";
 import type { Sent } from "../safe-raft/inbox.ts";
 import { sentAs } from "../safe-raft/matching.ts";
@@ -38,6 +38,8 @@ import { type CheckedCall, History } from "./history.ts";
 export interface AnswerCheckOptions extends ClientOptions {
   /** What reports call the execution. */
   readonly name: string;
+  /** Another program's own format. */
+  readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean | undefined;
   /** Rules that may be false, besides those of the header. */
@@ -134,6 +136,11 @@ export class CallChecker {
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
     });
+  }
+
+  /** Whether the format has the term, the role and the end of the log in each line, and takes no more. */
+  get hasFixedFields(): boolean {
+    return this.#options.from !== undefined;
   }
 
   /** Whether the user has said that messages of this type mean nothing. */
@@ -301,9 +308,10 @@ export class CallChecker {
       return true;
     } catch (error) {
       if (!(error instanceof LineFails)) throw error;
-      this.#fail({ fault: error.fault, call, server, before }, violation);
+      this.#fail({ fault: error.fault, call, server, before });
       return false;
     } finally {
+      noteFields(server, call, before);
       this.cluster.allowed.endLine(call);
     }
   }
@@ -342,20 +350,13 @@ export class CallChecker {
     }
   }
 
-  /**
-   * Records the failure, unless the trace is at fault and not the program.
-   *
-   * @param violation the harm that the invariant check found in this call. It rests on no guess.
-   * @throws TraceFormatError if the failure may come from what the trace leaves out
-   */
-  #fail(failure: Failure, violation: Violation | null): void {
+  /** Records the failure. @throws TraceFormatError if an initial state is at fault */
+  #fail(failure: Failure): void {
     const { fault, call } = failure;
     if (fault.kind === "notEnabled" && fault.guard.name === "ContinuesStart")
       this.#requireNoLaterStart(call);
     const blamed = fault.kind === "notSent" ? this.#firstUnsent(failure) : failure;
     this.failure = blamed;
-    if (violation === null)
-      atLine(blamed.call.file, blamed.call.line, () => requireNoGuess(blamed));
   }
 
   /**

@@ -27,9 +27,9 @@ export interface Past {
  */
 export const MAX_ASSUMED_ENTRIES = 100_000;
 
-/** The pasts to try, the smallest first. A cluster that looks new gets none. */
-export function* proposePasts(opening: Opening): Generator<Past> {
-  if (looksNew(opening)) return;
+/** The pasts to try, the smallest first. A cluster that looks new gets none, unless a line needs one. */
+export function* proposePasts(opening: Opening, { isNeeded = false } = {}): Generator<Past> {
+  if (!isNeeded && looksNew(opening)) return;
 
   const tried = new Set<string>();
   for (const kind of listKinds(opening)) {

@@ -2,8 +2,8 @@
  * Maps a call to steps of SafeRaft. A line shows only the end of a call, so the steps between are
  * chosen here, always in the same order. No step that a message rests on is undone.
  *
- * The spec checks each step. So a wrong choice here cannot hide an unsafe step, but it can accuse a
- * correct program. A logged value is checked only if some phase compares it with the spec.
+ * The spec checks each step. So a wrong choice here cannot hide an unsafe step, but it can stop
+ * a correct program: see guesses.ts. A logged value is checked only if some phase compares it with the spec.
  */
 import type { Call } from "../../read/handlers/call.ts";
 import type { Server } from "./cluster.ts";

@@ -126,6 +126,9 @@ export class Server extends ServerView {
   hasLoggedLog = false;
   /** What is unknown about it because its lines left fields out. */
   readonly guesses = {
+    /** Of its term, its role and its log: those that its calls have, and those that changed unseen. */
+    logged: new Set<string>(),
+    filledIn: new Set<string>(),
     /** It has led since a line last showed the end of its log. */
     mayHaveAppended: false,
     /**

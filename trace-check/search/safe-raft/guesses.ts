@@ -1,20 +1,41 @@
 /**
- * If lines leave a field out, the mapping has to guess. A step that fails because of a guess is not
- * the program's fault. So the trace is rejected as incomplete, and the error names the field.
+ * The search fills in each missing value in one way, and another way may be safe. So it accuses only
+ * a server that has logged its term, its role and its log. Any other stop is a question.
  */
-import { FormatError } from "../../../src/trace/error.ts";
+import { joined } from "../../../src/support/text.ts";
 import type { Call, LoggedMessage } from "../../read/handlers/call.ts";
-import { listReads } from "../../verdict/call-rules.ts";
-import { ALL_VALUES, type Doubt, findQuestion, type Reader } from "../../verdict/doubt.ts";
+import { Guessed } from "../../verdict/question.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
 import { loggedLastIndex } from "./logs.ts";
-import { voterSets } from "./state.ts";
+import type { ServerView } from "./state.ts";
 
-/** After a call has passed, records what its missing fields leave unknown. */
+/** By field: whether the steps of a call have changed it. */
+const CHANGES = {
+  currentTerm: (before, after) => before.term !== after.term,
+  role: (before, after) => before.role !== after.role,
+  log: (before, after) =>
+    before.lastIndex !== after.lastIndex ||
+    (after.lastIndex > 0 && before.termAt(before.lastIndex) !== after.termAt(after.lastIndex)),
+} satisfies Record<string, (before: ServerView, after: ServerView) => boolean>;
+
+const FIELDS = Object.keys(CHANGES) as readonly (keyof typeof CHANGES)[];
+
+/** Records which fields a call has logged, and which the search has changed unseen. It may have failed. */
+export function noteFields(server: Server, call: Call, before: ServerView): void {
+  const { state, sent, isRestart } = call;
+  // A restart makes a follower, and an acknowledgement shows that its entries are stored.
+  const implied = { currentTerm: false, role: isRestart, log: sent.some((it) => it.success) };
+  // A logger may leave out what has not changed.
+  for (const field of FIELDS) {
+    if (state[field] !== undefined) server.guesses.logged.add(field);
+    else if (!implied[field] && CHANGES[field](before, server)) server.guesses.filledIn.add(field);
+  }
+}
+
+/** After a call has passed, records what it leaves open about the log. */
 export function noteGuesses(server: Server, { state, received, sent, isRestart }: Call): void {
   const { guesses } = server;
-  // A line that shows the end of the log ends both guesses about the log.
   const omitsLog = loggedLastIndex(state) === undefined;
   // A crash may lose entries that were not acknowledged, or undo a truncation.
   const crashMayChangeLog = () =>
@@ -22,113 +43,53 @@ export function noteGuesses(server: Server, { state, received, sent, isRestart }
     server.cluster.spec.beforeTruncations(server.id).length > 0;
   // Without a reply, nothing shows whether the server has stored the entries.
   const mayHaveTaken = (received?.entries?.length ?? 0) > 0 && sent.length === 0;
-  guesses.mayHaveAppended = omitsLog && (guesses.mayHaveAppended || server.role === "Leader");
   guesses.mayHaveOtherLog ||= mayHaveTaken || (isRestart && crashMayChangeLog());
   guesses.mayHaveOtherLog &&= omitsLog;
+  guesses.mayHaveAppended = omitsLog && (guesses.mayHaveAppended || server.role === "Leader");
   guesses.hasOmittedSnapshotIndex ||= sent.some(omitsSnapshotIndex);
+}
+
+/** The question for a call that has failed. Null if that rests on no guess. */
+export function askAboutGuesses(server: Server, call: Call, { kind }: Fault): Guessed | null {
+  const { cluster, name } = server;
+  const { received, sent } = call;
+  const sender = received && cluster.server(received.from);
+  const ask = (field: string, lack: string, remedy = "Log it in each such request") => {
+    const problem = `${lack}, so the check has had to guess, and this call does not fit its guess`;
+    return new Guessed(call, { field, problem, remedy });
+  };
+
+  // Harm compares logged values. So does a receipt without its send, unless that was filled in.
+  if (kind === "violated") return null;
+  const isOfSnapshot = kind === "notSent" && received?.type === "InstallSnapshotRequest";
+  const lacksIndex = isOfSnapshot && sender?.guesses.hasOmittedSnapshotIndex;
+  if (lacksIndex || [received, ...sent].some(omitsSnapshotIndex))
+    return ask("lastIncludedIndex", "a snapshot was sent without this field");
+  if (kind === "notSent") return null;
+
+  const missing = listMissing(server, call);
+  const names = joined(missing.map((field) => `\`${field}\``));
+  const how = missing.some((field) => server.guesses.logged.has(field)) ? "always log" : "log";
+  if (missing.length > 0)
+    return ask("state", `${name} does not ${how} ${names}`, `Log ${names} in each state`);
+
+  const leader = received?.type === "AppendEntriesRequest" ? sender : server;
+  const mayHaveEntries = received?.type.startsWith("AppendEntries") && leader?.lastIndex !== 0;
+  return mayHaveEntries && !cluster.showsEntries
+    ? ask("entries", "no request has this field")
+    : null;
+}
+
+function listMissing({ guesses, lastIndex }: Server, { sent }: Call): readonly string[] {
+  const claimsMore = sent.some(
+    (it) => (it.lastLogIndex ?? (it.prevLogIndex ?? 0) + (it.entries?.length ?? 0)) > lastIndex,
+  );
+  const isLogOpen = guesses.mayHaveOtherLog || (guesses.mayHaveAppended && claimsMore);
+  return FIELDS.filter(
+    (it) => !guesses.logged.has(it) || guesses.filledIn.has(it) || (it === "log" && isLogOpen),
+  );
 }
 
 function omitsSnapshotIndex(message: LoggedMessage | null): boolean {
   return message?.type === "InstallSnapshotRequest" && message.lastIncludedIndex === undefined;
-}
-
-/** The rule that is false, or the part of a line that differs. */
-function subjectOf(fault: Fault): string {
-  if (fault.kind === "notEnabled") return fault.guard.name;
-  return fault.kind === "mismatch" ? fault.part : fault.kind;
-}
-
-function hearsNonVoter(server: Server): boolean {
-  const voters = [server.id, ...voterSets(server.configuration()).flat()];
-  return server.matches.some(
-    (match, position) => match > server.commitIndex && !voters.includes(position + 1),
-  );
-}
-
-/** A sole voter asks nobody for a vote. */
-function mayLeadUnseen(
-  { cluster: { header }, name, role, lastLogged }: Server,
-  call: Call,
-): boolean {
-  const voters = header.voters ?? header.servers;
-  const isSole = voters.length === 1 && voters[0] === name;
-  return isSole && role !== "Leader" && (call.state.role ?? lastLogged.role) === undefined;
-}
-
-function unknownLog(server: Server, which: string): FormatError {
-  const problem = `this call cannot be checked: no line shows which entries ${server.name} ${which}`;
-  return new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
-}
-
-/**
- * Throws if a fault may come from a guess: about a server's log, about a sole voter's
- * role, or about a snapshot's index.
- *
- * @throws FormatError
- */
-export function requireNoGuess({
-  server,
-  call,
-  fault,
-}: {
-  server: Server;
-  call: Call;
-  fault: Fault;
-}): void {
-  const reads = listReads(subjectOf(fault));
-  const question = findQuestion({ reads }, listGuesses(server, call));
-  if (question !== null) throw question;
-}
-
-/**
- * A guess that doubts too much turns a real failure into invalid input. One that doubts too little
- * accuses a correct program.
- */
-function listGuesses(server: Server, call: Call): readonly Doubt<Reader, FormatError>[] {
-  const { mayHaveAppended, mayHaveOtherLog } = server.guesses;
-  const claimsMore = call.sent.some(({ lastLogIndex = 0 }) => lastLogIndex > server.lastIndex);
-  const showsLog = loggedLastIndex(call.state) !== undefined;
-  const askAboutAppended = () =>
-    mayHaveAppended ? unknownLog(server, "appended as a leader") : null;
-  const askAboutLog = () => (mayHaveOtherLog ? unknownLog(server, "had") : null);
-
-  return [
-    { doubts: ALL_VALUES, askAbout: () => (claimsMore ? askAboutAppended() : null) },
-    // An unsent change may have added that voter.
-    {
-      doubts: ["acknowledgements"],
-      askAbout: () => (hearsNonVoter(server) ? askAboutAppended() : null),
-    },
-    { doubts: ["acknowledgements"], askAbout: () => askAboutSoleVoter(server, call) },
-    { doubts: ["logEnd", "claimedEntry"], askAbout: askAboutLog },
-    // The first call that shows the real log seems to have changed it.
-    { doubts: ["logChange"], askAbout: () => (showsLog ? askAboutLog() : null) },
-    { doubts: ["role"], askAbout: () => askAboutRole(server, call) },
-    { doubts: ["snapshotIndex"], askAbout: () => askAboutSnapshot(server, call) },
-  ];
-}
-
-/** A sole voter commits entries that no message shows. */
-function askAboutSoleVoter(server: Server, { state }: Call): FormatError | null {
-  const voters = voterSets(server.configuration()).flat();
-  const isSole = voters.length === 1 && voters[0] === server.id;
-  const mayHaveLed = server.guesses.mayHaveAppended || (state.role ?? "Leader") === "Leader";
-  if (!isSole || !mayHaveLed || server.hasLoggedLog) return null;
-  return unknownLog(server, "appended as the sole voter");
-}
-
-function askAboutRole(server: Server, call: Call): FormatError | null {
-  if (!mayLeadUnseen(server, call)) return null;
-  const problem = `this call cannot be checked: no message shows whether the sole voter ${server.name} leads`;
-  return new FormatError("state", problem, "Log its role");
-}
-
-/** `sendSnapshot` has guessed the index. A wrong guess shows at the sender, or at the receiver. */
-function askAboutSnapshot({ cluster }: Server, { received, sent }: Call): FormatError | null {
-  const isFromOmittedIndex =
-    received?.type === "InstallSnapshotRequest" &&
-    cluster.server(received.from).guesses.hasOmittedSnapshotIndex;
-  if (!isFromOmittedIndex && !sent.some(omitsSnapshotIndex)) return null;
-  const problem = "this call cannot be checked: its snapshot was sent without this field";
-  return new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
 }

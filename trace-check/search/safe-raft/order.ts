@@ -86,7 +86,8 @@ function mayBeLaterRequest(server: Server, { state, received }: Call, request: M
 function claimedBy(server: Server, { state }: Call, { from }: LoggedMessage): number {
   const { commitIndex = 0, matchIndex } = state;
   const logged = matchIndex?.get(from);
-  if (logged !== undefined) return logged;
+  // An old reply may arrive after a newer one. The line then relies on nothing new.
+  if (logged !== undefined) return logged > server.matchOf(server.cluster.idOf(from)) ? logged : 0;
 
   // A leader that waits for its disk commits in a later call than that of the deciding reply.
   const needsReply =

@@ -8,6 +8,7 @@ import { takeCensus } from "../../read/mapping/census.ts";
 import { convertReplyNames, namesReply } from "../../read/mapping/released.ts";
 import { takeSample } from "../../read/mapping/sample.ts";
 import type { ReviewedProposal } from "../../read/mapping/write.ts";
+import { surveyLines } from "../lines.ts";
 import { combine, type Doubts } from "./doubts.ts";
 import { doubtIdleEntries } from "./idle-entries.ts";
 import { doubtIgnores } from "./ignored-names.ts";
@@ -62,7 +63,10 @@ export function* surveyNames(
   const census = takeCensus(sample, stated, trials.spelling);
   const proposal = mayGuess ? yield* findProposal(sample, stated, trials) : null;
   const guessed = proposal?.trial ?? plain;
-  if (proposal !== null) onProposal?.(proposal);
+  if (proposal !== null && onProposal) {
+    const { numbering } = yield* surveyLines(guessed.sections);
+    onProposal({ ...proposal, needsFirstIndex: numbering.needsHeader });
+  }
   if (onCanonical) yield* waitFor(onCanonical(guessed.sections, guessed !== plain));
 
   // The user gets one question. A wrong entry comes first, because it leaves a name to be guessed.

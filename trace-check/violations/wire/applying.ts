@@ -9,6 +9,8 @@ export interface Jump {
   readonly after: number;
   readonly to: AppliedEvent;
   readonly evidence: readonly At[];
+  /** If it is the first command after a restart: that restart. */
+  readonly restart: At | undefined;
 }
 
 /** A state machine from one start of its server to the next. */
@@ -25,16 +27,24 @@ export class ApplyOrder {
   /** The highest index that its lines have applied. */
   #highest: number | undefined;
 
+  readonly #start: { readonly at?: At; readonly reach: number };
+
+  /** @param start its restart, and the highest index that the server may have had by then */
+  constructor(start: { readonly at?: At; readonly reach: number } = { reach: NO_INDEX }) {
+    this.#start = start;
+  }
+
   /**
-   * Call it before `apply`. After a restart, only the first line shows where a state machine is.
+   * Call it before `apply`. After a restart, it may begin behind any entry that its server had.
    *
    * @returns undefined if the line follows the ones before it
    */
-  findJump(to: AppliedEvent, hasRestarted: boolean): Jump | undefined {
-    const after = this.#highest ?? (hasRestarted ? to.index : NO_INDEX);
+  findJump(to: AppliedEvent, { lacksLines }: { lacksLines: boolean }): Jump | undefined {
+    const restart = this.#highest === undefined ? this.#start.at : undefined;
+    const after = this.#highest ?? Math.min(to.index, lacksLines ? to.index : this.#start.reach);
     this.#highest = Math.max(after, to.index);
     if (to.command === undefined || to.index <= after + 1) return undefined;
-    return { after, to, evidence: this.#last ? [this.#last.at] : [] };
+    return { after, to, evidence: this.#last ? [this.#last.at] : [], restart };
   }
 
   /** A server may install an old snapshot, and then apply the entries behind it again. */

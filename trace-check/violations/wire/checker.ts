@@ -106,7 +106,7 @@ export class WireChecker {
       this.coverage.Restart++;
       server.restarts.push(event.at);
       server.missing.restart(server.shown?.term ?? 0);
-      server.applyOrder = new ApplyOrder();
+      server.applyOrder = new ApplyOrder({ at: event.at, reach: server.reach });
       if (server.shown !== undefined) server.restart = { at: event.at, shown: server.shown };
     } else if (event.kind === "applied") this.#apply(server, event);
     else if (event.kind === "other") {
@@ -118,6 +118,8 @@ export class WireChecker {
       // A reply that is sent belongs to the same action as the receipt of its request.
       if (isRequest || event.kind === "received") this.coverage[actionOf(event) as TraceAction]++;
       gaps.saw(event);
+      if (message.entries?.length)
+        server.reach = Math.max(server.reach, (message.prevLogIndex ?? 0) + message.entries.length);
       if (!isRequest && event.kind === "sent")
         noteSentReply(server, event, isPositiveReply(message));
       if (isRequest) collectRequest(facts, server, event);
@@ -141,11 +143,9 @@ export class WireChecker {
     const term = server.shown?.term ?? 0;
     const isWitness = this.facts.header.witnesses?.includes(name);
     const isOnlyDigest = logged === undefined && event.stateDigest !== undefined;
+    server.reach = Math.max(server.reach, index);
     if (!isOnlyDigest) {
-      const jump = server.applyOrder.findJump(
-        event,
-        server.restarts.length > 0 || server.missing.isAny,
-      );
+      const jump = server.applyOrder.findJump(event, { lacksLines: server.missing.isAny });
       if (jump !== undefined && !isWitness) this.facts.jumps.push(jump);
       server.applyOrder.apply(event, term, this.facts.findings);
       if (logged === undefined) server.appliedWithoutCommand.add(index);

@@ -127,6 +127,8 @@ export class WireServer {
   /** The highest term in which it has sent entries or a heartbeat. */
   lastLed: number | undefined;
   applyOrder = new ApplyOrder();
+  /** The highest index that it has sent, received or applied. */
+  reach = NO_INDEX;
   readonly sent = new Map<string, RequestRoute>();
   readonly received = new Map<string, RequestRoute>();
   /** The highest term that it has shown to others. Undefined until it shows one. */

@@ -31,14 +31,20 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   // Without the first election, the trace may also lack the first applied commands.
   const mayBeginLate =
     facts.header.voters.length > 1 && !facts.longestCandidate.has(facts.firstTerm);
-  for (const { after, to, evidence } of facts.jumps) {
+  for (const { after, to, evidence, restart } of facts.jumps) {
     if (mayBeginLate && evidence.length === 0) continue;
     const { snapshots, receipts, unknown, appliedWithoutCommand } = facts.server(to.server);
     // A message of an unknown type may be a snapshot. It excuses the entries that never came.
+    // So does a restart, because a crash may lose the last lines.
+    const hasUnknown = [...unknown.received.values()].some(({ first }) => first.at < to.at);
     const mayHaveLoaded = (index: number) =>
-      [...unknown.received.values()].some(({ first }) => first.at < to.at) &&
+      (hasUnknown || restart !== undefined) &&
       !receipts.some(
-        ({ request }) => request.at < to.at && request.index < index && index <= endOf(request),
+        ({ request }) =>
+          request.at > (restart ?? -1) &&
+          request.at < to.at &&
+          request.index < index &&
+          index <= endOf(request),
       );
     let loaded = Math.max(after, start);
     for (const { at, index } of snapshots) if (at < to.at) loaded = Math.max(loaded, index);

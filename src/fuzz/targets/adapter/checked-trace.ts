@@ -30,6 +30,14 @@ interface Manner {
 /** A whole run breaks a rule, but perhaps only because its answers do not say enough. */
 export class OpenQuestion extends AdapterError {}
 
+const NO_VERDICT = "The run has no verdict";
+
+/** Rethrows the question of a run with the way to repeat that run. A worker keeps only its text. */
+export function addReplay(error: unknown, replay: string): never {
+  const isQuestion = error instanceof AdapterError && error.message.startsWith(NO_VERDICT);
+  throw isQuestion ? new OpenQuestion(`${error.message}\n${replay}`) : error;
+}
+
 /** The handler trace of one run, and its checker. */
 export class RunTrace {
   readonly lines: object[];
@@ -192,8 +200,11 @@ function asAdapterError<Result>(read: () => Result, lines: readonly object[] = [
       const place = line
         ? `\nLine ${error.line} of its trace: ${excerpt(writeExactly(line), LONG_EXCERPT)}`
         : "";
+      const stake = error.rulesAtStake
+        ? ` If nothing is missing, it fails by ${error.rulesAtStake[0]}.`
+        : "";
       throw new OpenQuestion(
-        `The run has no verdict: ${error.problem}. ${describeRemedy(error)}${place}`,
+        `${NO_VERDICT}: ${error.problem}.${stake} ${describeRemedy(error)}${place}`,
       );
     }
     throw new AdapterError(

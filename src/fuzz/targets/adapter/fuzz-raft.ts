@@ -19,6 +19,7 @@ import {
 } from "./campaign.ts";
 import { describeQuestion } from "./cause-rows.ts";
 import { NONE_TRIED, whyUncertified } from "./certified-runs.ts";
+import { addReplay } from "./checked-trace.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { counterexampleText, titleOf } from "./counterexample-text.ts";
 import { findOf } from "./find.ts";
@@ -141,7 +142,9 @@ async function searchRaft(
     );
   };
 
-  const limits = { seed, runs, deadline };
+  let runsMade = 0;
+  const limits = { seed, runs, deadline, onRun: () => void runsMade++ };
+  const withReplay = (error: unknown) => addReplay(error, describeRepeat(options, runsMade + 1));
   const finishEarly = async (error: unknown) => {
     if (!(error instanceof Interrupted)) throw error;
     return await target.finish();
@@ -156,7 +159,7 @@ async function searchRaft(
   };
 
   if (!keepGoing) {
-    const found = await search(target, limits).catch(finishEarly);
+    const found = await search(target, limits).catch(finishEarly).catch(withReplay);
     if (found === null) return reportRuns([]);
 
     const report = target.reportOf([found]);
@@ -171,7 +174,7 @@ async function searchRaft(
     .catch(finishEarly)
     .catch((error: unknown) => skipping.endWith(error));
 
-  const listed = await skipping.explain(subject, causes, harmMoves);
+  const listed = await skipping.explain(subject, causes, harmMoves).catch(withReplay);
   const report = reportRuns(listed.map(({ counterexample }) => counterexample));
   const notes = [...report.notes, ...skipping.notes];
   const rows = listed.map(({ row, counterexample }) => ({

@@ -40,7 +40,7 @@ export const FIELD_NAMES: Readonly<Record<string, Readonly<Record<string, readon
   state: {
     currentTerm: [/^(?!.*\b(last|log|snapshot|commit|voted?|prev|leader|applied|start|first)\b).*\bterm( id| index)?$/],
     votedFor: [/\bvoted? (for|to|id|peer)\b/, /(^|(state|hard|persistent|durable) )voted?$/],
-    role: [/(^|\b)(role|state|status|mode|type)$/],
+    role: [/(^|\b)(role|state|status|mode|type|kind)$/],
     log: [/^(?!.*\b(pending|unstable|applied|commit)\b).*\b(log|entries|journal|wal)$/],
     commitIndex: [/^((\w+ )?state |volatile |log |last |quick |current |high )*commit( log| entry)?( index| id| to| up to)?$/, /^(?!.*\b(term|time|at|ms|leader|peers?|count|total|pending|global|target|next|config\w*|interval|timeout)\b).*\bcommit\b/],
     lastApplied: [/^((\w+ )?state |volatile |log |last |f?sm |machine )*(applied|apply|executed|delivered)( log)?( index| id| to)?$/, /^(?!.*\b(term|time|at|config\w*)\b).*\b(last applied|applied index)\b/],

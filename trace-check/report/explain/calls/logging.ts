@@ -43,11 +43,10 @@ function restartAdvice(
 /** What the lines leave out may make the mapping guess wrongly. */
 function missingFieldAdvice(
   { cluster }: CallChecker,
-  { call, server, before, fault }: Failure,
+  { call, before }: Failure,
   rule: string,
 ): PossibleAdvice[] {
   const { server: who, state, received } = call;
-  const { currentTerm } = state;
   const end = loggedLastIndex(state) ?? 0;
   // The log has grown by a request that counts as a heartbeat, because it has no `entries`.
   const grewWithoutEntries =
@@ -60,14 +59,6 @@ function missingFieldAdvice(
       "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
     rule === "LastAppliedGrows" &&
       `Did ${who} restart here? Then log "restarted":true in this line.`,
-    !server.hasLoggedLog &&
-      fault.kind !== "notSent" &&
-      `No line shows the log of ${who}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
-    (currentTerm ?? server.lastLogged.currentTerm) === undefined &&
-      `No line shows the term of ${who}, so it was taken from messages. That can be wrong: log currentTerm.`,
-    received?.type.startsWith("AppendEntries") &&
-      !cluster.showsEntries &&
-      "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
     grewWithoutEntries &&
       "Does every request show its entries? Once one does, a request without that field has none.",
     rule === "TermIsStale" &&

@@ -10,6 +10,7 @@ import { CallChecker, type Failure } from "../../../search/calls/checker.ts";
 import { LineSurvey } from "../../../survey/lines.ts";
 import { decide } from "../../../verdict/decide.ts";
 import { weigh } from "../../../verdict/findings.ts";
+import { Guessed } from "../../../verdict/question.ts";
 import { Effort, removeKinds, removeRuns, type Search } from "../shrink.ts";
 import { statesBefore } from "./later-start.ts";
 
@@ -25,32 +26,42 @@ const MAX_ORPHANS = 30;
 /** The effort is counted in calls. This many of each cost about as much as checking one call. */
 const PER_CALL = { steps: 8, copiedCalls: 64, entries: 4, entriesInSnapshot: 1024 };
 
-/**
- * Finds a short trace that fails with the same diagnosis, and returns its text. The checker must
- * have kept all calls.
- */
-export async function minimiseCalls(checker: CallChecker, failure: Failure) {
+/** With `mayGuess`, the short trace may leave the search to guess. */
+type Goal = Failure & { readonly mayGuess?: boolean };
+
+/** Finds a short trace that fails with the same diagnosis. The checker must have kept all calls. */
+export async function shrinkCalls(checker: CallChecker, failure: Goal) {
   const history = checker.history.map(({ call }) => call);
   let initial: readonly Call[] = checker.initial.map((call) => checker.indexing.fromOne(call));
   let search = searcher(checker, failure, new Effort())(initial);
   let calls = await removeKinds(history, search);
   const searchesFromStart = calls.length <= MAX_CALLS_FROM_START;
   if (searchesFromStart) calls = await removeRuns(calls, search);
-  const later = calls.length > MANY_CALLS ? await laterStart(checker, failure, calls.length) : null;
+  const whole = failure.mayGuess ? failure : completeState(failure);
+  const later = calls.length > MANY_CALLS ? await laterStart(checker, whole, calls.length) : null;
   if (later !== null) ({ initial, search, calls } = later);
   if (later !== null || !searchesFromStart) calls = await removeRuns(calls, search);
   return {
-    text: callsText(checker.cluster, [...initial, ...calls, failure.call]),
+    text: callsText(checker.cluster, [...initial, ...calls, (later ? whole : failure).call]),
     events: calls.length + 1,
     gaveUp: search.effort.gaveUp,
   };
+}
+
+/** A logger may leave out what has not changed. After a later start, no earlier call would have it. */
+function completeState(failure: Failure): Failure {
+  const { call, before, server } = failure;
+  const { currentTerm = before.term, role = server.lastLogged.role } = call.state;
+  const { log = { from: before.lastIndex + 1, entries: [] } } = call.state;
+  const state = { ...call.state, currentTerm, role, log };
+  return call.isRestart ? failure : { ...failure, call: { ...call, state } };
 }
 
 /**
  * Finds initial states and fewer than `limit` calls that fail in the same way. Null if there are
  * none.
  */
-async function laterStart(checker: CallChecker, failure: Failure, limit: number) {
+async function laterStart(checker: CallChecker, failure: Goal, limit: number) {
   const effort = new Effort();
   const searchFrom = searcher(checker, failure, effort);
   const history = checker.history.map(({ call }) => call);
@@ -67,9 +78,11 @@ async function laterStart(checker: CallChecker, failure: Failure, limit: number)
 }
 
 /** Returns a function that builds the search for the calls after given initial states. */
-function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
+function searcher(checker: CallChecker, failure: Goal, effort: Effort) {
   const { name, cluster } = checker;
-  const header = { ...cluster.header, servers: cluster.servers.map((server) => server.name) };
+  // The kept calls count from 1.
+  const servers = cluster.servers.map((server) => server.name);
+  const header = { ...cluster.header, servers, firstIndex: undefined };
   const options = {
     name,
     strict: failure.fault.kind === "note",
@@ -107,17 +120,20 @@ function searcher(checker: CallChecker, failure: Failure, effort: Effort) {
       if (found?.call !== failure.call)
         return { left: null, obstacle: calls.find((call) => call === found?.call) };
       const isSame = diagnosisOf(again, found).join() === wanted;
-      if (isSame && isFailed(again, found, [...initial, ...calls])) return { left: calls };
+      if (isSame && isFailed(again, { ...failure, ...found }, [...initial, ...calls]))
+        return { left: calls };
       return { left: null, obstacle: undefined };
     },
   });
 }
 
 /** Without some calls, a fault may look like a late start or a slip of logging. */
-function isFailed(checker: CallChecker, failure: Failure, earlier: readonly Call[]): boolean {
+function isFailed(checker: CallChecker, failure: Goal, earlier: readonly Call[]): boolean {
   const survey = new LineSurvey(checker.cluster.header);
   for (const call of [...earlier, failure.call]) survey.takeCall(call, checker.indexing);
-  return decide([weigh(accuseCall(checker, failure), survey.unknowns)]).verdict === "FAILED";
+  const decision = decide(weigh([accuseCall(checker, failure)], survey.unknowns));
+  if (decision.verdict !== "NO VERDICT") return decision.verdict === "FAILED";
+  return failure.mayGuess === true && decision.question instanceof Guessed;
 }
 
 /** The cost of checking an initial state, as an approximate number of calls. */

@@ -1,0 +1,141 @@
+/** A guess never accuses. The first word of a sample's name says which verdict is right. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import type { Line } from "../damage/correct-runs.ts";
+import { append, linesOf } from "../handlers/lines.ts";
+import { findVerdict } from "../rates/verdict.ts";
+import { check } from "../reports/run-check.ts";
+
+const SAMPLES = join(import.meta.dirname, "samples");
+const VERDICTS: Readonly<Record<string, string>> = {
+  pass: "PASSED",
+  fail: "FAILED",
+  ask: "NO VERDICT",
+};
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-guesses-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const read = (name: string): Line[] => linesOf(join(SAMPLES, `${name}.ndjson`));
+function save(name: string, lines: readonly Line[]): string {
+  writeFileSync(join(folder, name), lines.map((it) => `${JSON.stringify(it)}\n`).join(""));
+  return join(folder, name);
+}
+
+test.each(readdirSync(SAMPLES))("%s", async (name) => {
+  const { rows } = await checkTraces(join(SAMPLES, name));
+  expect(rows).toMatchObject([{ verdict: VERDICTS[name.split("-")[0] as string] }]);
+});
+
+/** n1 commits alone in line 5, has no `log`, and does not yet tell anybody. */
+const COMMITS_IN_SILENCE = read("fail-commits-alone-without-log").map((line, position) =>
+  position === 4 ? { ...line, sent: [{ ...line.sent[0], leaderCommit: 0 }] } : line,
+);
+const TELLS = { server: "n1", sent: [append("n3", 1, [], 1)] };
+
+test("a question names the missing fields and the rule at stake, and its answer fails", async () => {
+  const { malformed } = await checkTraces({ lines: COMMITS_IN_SILENCE });
+  expect(malformed).toMatchObject([
+    {
+      line: 5,
+      remedy: "Log `log` in each state",
+      atStake: expect.stringContaining("fails by IsMajority"),
+      rulesAtStake: ["IsMajority"],
+    },
+  ]);
+  const log = COMMITS_IN_SILENCE[4]?.sent[0].entries;
+  const lines = COMMITS_IN_SILENCE.map((it, at) =>
+    it.state ? { ...it, state: { ...it.state, log: at === 4 ? log : [] } } : it,
+  );
+  expect(await findVerdict([{ lines }])).toEqual({ verdict: "FAILED", why: "IsMajority" });
+});
+
+test("a later message fails the trace, and the report points at the earlier line", async () => {
+  const { divergences } = await checkTraces({ name: "run", lines: [...COMMITS_IN_SILENCE, TELLS] });
+  expect(divergences).toMatchObject([{ line: 6, property: "IsCommitted" }]);
+  expect(divergences[0]?.hints[0]).toMatch(/^The cause may be in run:5, which fails by IsMajority/);
+});
+
+test("an allowed rule does not fail by its name for messages", async () => {
+  const stops = { server: "n2", state: { currentTerm: 0 } };
+  const lines = [...COMMITS_IN_SILENCE, stops, TELLS];
+  const { rows } = await checkTraces({ lines }, { allow: ["IsMajority"] });
+  expect(rows).toMatchObject([{ verdict: "NO VERDICT" }]);
+});
+
+const TWO_LEADERS = { server: "n2", state: { currentTerm: 1, role: "Leader" } };
+
+test.for([
+  ["IsMajority", [], true],
+  ["FAILED", [], true],
+  ["NO_VERDICT", [], true],
+  ["VoteIsFree", [], false],
+  ["IsMajority", [TELLS], true],
+  ["VoteIsFree", [TELLS], false],
+  ["IsMajority", [TWO_LEADERS], false],
+  ["IsMajority,OneLeaderPerTerm", [TWO_LEADERS], true],
+] as const)("%#: the expectation %s", async ([names, more, accepted]) => {
+  const trace = { name: "TestA", lines: [...COMMITS_IN_SILENCE, ...more] };
+  expect(await checkTraces(trace, { expect: `TestA ${names} # why` })).toMatchObject({ accepted });
+});
+
+test("an expected rule accepts no question about a late start", async () => {
+  const file = join(import.meta.dirname, "../../../docs/examples/begins-late.ndjson");
+  expect(await checkTraces(file, { expect: "* IsMajority # why" })).toMatchObject({
+    accepted: false,
+  });
+});
+
+test("a server that has its log only in some lines is not accused by the others", async () => {
+  const lines = read("pass-sends-after-stepping-down").map((it, at) =>
+    at > 2 ? { ...it, state: { ...it.state, log: undefined } } : it,
+  );
+  expect((await findVerdict([{ lines }])).verdict).not.toBe("FAILED");
+});
+
+test.each(["ask-counts-from-zero-with-whole-state", "ask-sole-voter-counts-from-zero"])(
+  "firstIndex answers %s, and --write-mapping asks for it",
+  async (name) => {
+    const [header, ...calls] = read(name);
+    const declare = (firstIndex?: number) => [{ ...header, firstIndex }, ...calls];
+    expect((await findVerdict([{ lines: declare() }])).why).toContain('"firstIndex":0');
+    expect((await findVerdict([{ lines: declare(0) }])).verdict).toBe("PASSED");
+
+    for (const firstIndex of [undefined, 0]) {
+      const mapping = join(folder, `${name}-${firstIndex}.mapping`);
+      await check("--write-mapping", mapping, save(name, declare(firstIndex)));
+      expect(readFileSync(mapping, "utf8").includes("firstIndex")).toBe(firstIndex === undefined);
+    }
+  },
+);
+
+test("a header that the empty logs contradict gets a question", async () => {
+  const [header, ...calls] = read("pass-sends-after-stepping-down");
+  expect(await findVerdict([{ lines: [{ ...header, firstIndex: 0 }, ...calls] }])).toMatchObject({
+    verdict: "NO VERDICT",
+    why: expect.stringContaining("an empty log ends at index 0"),
+  });
+});
+
+test("a late start in the first election excuses no second vote", async () => {
+  const files = ["n1", "n2"].map((it) => ({
+    name: it,
+    lines: read(`pass-late-start-in-first-election/${it}`),
+  }));
+  const votes = ["n1", "n3"].map((to) => ({
+    server: "n2",
+    sent: [{ type: "RequestVoteResponse", to, term: 2, voteGranted: true }],
+  }));
+  files[1]?.lines.push(...votes);
+  expect((await findVerdict(files)).verdict).toBe("FAILED");
+});
+
+test("the minimal trace of a failure without `log` fails too", async () => {
+  const file = save("sparse.ndjson", read("fail-commits-alone-without-log"));
+  const first = await check("--json", "--minimise", "--out", join(folder, "minimal"), file);
+  const [{ minimal }] = JSON.parse(first.stdout).divergences;
+  expect((await checkTraces(minimal.file)).divergences).toMatchObject([{ property: "IsMajority" }]);
+});
