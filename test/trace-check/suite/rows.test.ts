@@ -31,7 +31,7 @@ test("each trace has one row, whose name has no line number", async () => {
   ]);
 
   const junit = (await check("--format=junit", folder)).stdout;
-  expect(junit).toContain('tests="7" failures="2" skipped="1"');
+  expect(junit).toContain('tests="7" failures="2" errors="0" skipped="1"');
   const html = (await check("--format=html", folder)).stdout;
   for (const { name } of rows) {
     expect(junit).toContain(`name="${name}"`);
