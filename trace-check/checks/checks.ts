@@ -55,6 +55,7 @@ export function* checkRules(sections: readonly Section[], options: ChecksOptions
   if (mayHavePast && mayLackFirstLines(asCalls)) {
     const withPast = yield* orInvalid(checkLateCalls(sections, options, { isNeeded: true }));
     const [stop, other] = [asCalls.findings[0], withPast?.findings[0]] as (Found | undefined)[];
+    if (stop && withPast && other === undefined) return askAboutFirstLines(asCalls, stop);
     if (withPast && (other?.file !== stop?.file || other?.line !== stop?.line)) return withPast;
   }
 
@@ -196,6 +197,17 @@ function* needsPast(sections: readonly Section[], options: ChecksOptions): Work<
 function mayLackFirstLines({ findings: [stop], shown }: Checked): boolean {
   if (stop?.kind !== "rule" || shown === null || !("checker" in shown)) return false;
   return shown.checker.failure?.server.calls === 1 || readsAny(stop, ["sending", "request"]);
+}
+
+/** No past explains that line either. So it must not pass, but the missing lines may still excuse it. */
+function askAboutFirstLines(checked: Checked, stop: Found): Checked {
+  const doubt = new Guessed(stop, {
+    problem:
+      "this call fits no new cluster, and no lines before the trace were found to explain it",
+    remedy:
+      'If no line is missing, remove "lateStart". Otherwise begin the lines of all servers at one moment',
+  });
+  return { ...checked, findings: [{ ...stop, doubt }] };
 }
 
 function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Work<Checked> {

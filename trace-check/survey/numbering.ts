@@ -65,6 +65,7 @@ export class Numbering {
   readonly #firstIndexes = new Map<number, FileLocation>();
   /** What commitIndex is before the first commit, if a line shows that: -1 or 0. */
   readonly #noCommits = new Set<number>();
+  #hasCommitIndex = false;
   #hasPlaceholder = false;
   #hasParts = false;
   /** After a -1, the reader shifts the indexes of commands itself. */
@@ -101,8 +102,11 @@ export class Numbering {
     const { log, snapshotIndex = -1, lastLogTerm, commitIndex, lastApplied } = state;
     const isEmpty = log?.length === 0 || lastLogTerm === 0;
     if (snapshotIndex === 0 && state.snapshotTerm === 0) obtain(this.#firstIndexes, 1, () => place);
+    this.#hasCommitIndex ||= commitIndex !== undefined;
     if (commitIndex === -1) this.#noCommits.add(-1);
-    if (commitIndex === 0 && isEmpty && snapshotIndex <= 0) this.#noCommits.add(0);
+    // A snapshot with a term may end at index 0.
+    const hasSnapshot = snapshotIndex > 0 || (snapshotIndex === 0 && Boolean(state.snapshotTerm));
+    if (commitIndex === 0 && isEmpty && !hasSnapshot) this.#noCommits.add(0);
     if (commitIndex === 0 && isEmpty && lastApplied === -1) this.#lowLastApplied ??= place;
     if (initial && log?.length && snapshotIndex < 0) this.#stored ??= place;
     this.#hasMinusOne ||= commitIndex === -1 || lastApplied === -1;
@@ -198,8 +202,8 @@ export class Numbering {
     const { firstIndex } = this.#header;
     const shown = firstIndex === undefined ? this.#firstIndexes : new Set([firstIndex]);
     if (shown.has(1) || this.#hasPlaceholder) return [];
-    // The header speaks for commitIndex too, unless stored entries have left no empty log to differ.
-    const mayCount = firstIndex === undefined || this.#stored || this.#noCommits.has(0);
+    // The header speaks for each index but a commitIndex, which may count the committed entries.
+    const mayCount = firstIndex === undefined || this.#stored || this.#hasCommitIndex;
     return [
       ...(this.#noCommits.has(0) ? [] : [FROM_ZERO]),
       ...(this.#noCommits.has(-1) || !mayCount ? [] : [MIXED]),
