@@ -48,10 +48,11 @@ test.each([
   expect(await lockstep(command)).toMatchObject({ exitCode: 0 });
 });
 
-test("the first model gives an early sign, and its advice finds the harm", async () => {
+test("the first model gives an early sign, and then finds the harm", async () => {
   const results = await follow("Break a rule");
 
-  expect(results.map(({ exitCode }) => exitCode)).toEqual([1, 1]);
+  expect(results.map(({ exitCode }) => exitCode)).toEqual([1]);
+  expect(results[0]?.stdout).toMatch(/early sign.*UNSAFE/s);
 });
 
 test("if half of the servers commit, the model and the core fail when a voter is added", {

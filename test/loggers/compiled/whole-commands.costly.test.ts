@@ -117,6 +117,12 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) 
         continue;
       }
 
+      // Without `log`, a shorter log is only at stake.
+      if (trace === "corrupt-end-shrinks.ndjson") {
+        expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining("LeaderAppendOnly")]);
+        continue;
+      }
+
       const expected = trace.includes("corrupt") ? 1 : trace.includes("rejected") ? 2 : 0;
       expect.soft(exitCode, `${trace}: ${stdout}`).toBe(expected);
       if (expected === 2) expect(readFileSync(file, "utf8")).toContain(language.error);
