@@ -287,7 +287,12 @@ function findDoubt(
   const flags = rules.filter((it) => !allow.includes(it)).map((rule) => `--allow ${rule}`);
   if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) return error;
   const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
-  return new Question(error, { field: error.field, problem: error.problem, remedy });
+  return new Question(error, {
+    kind: error.kind,
+    field: error.field,
+    problem: error.problem,
+    remedy,
+  });
 }
 
 /** The program's own name of each field of a message. */

@@ -5,9 +5,10 @@ import type { Section } from "./files/sections.ts";
 
 /** The answer to the question whether a trace begins late. */
 export const LATE_START = {
+  kind: "lateStart",
   remedy: "If the cluster has run before the first line, add --late-start",
   withoutOptions: [],
-  options: ["--late-start"],
+  answer: { lateStart: true },
 } as const;
 
 /** The same sections, with `lateStart` in their headers. */

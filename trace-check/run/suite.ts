@@ -3,7 +3,6 @@
  * a trace.
  */
 
-import { LATE_START } from "../read/late-start.ts";
 import type { RowCause } from "../report/explain/explain.ts";
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
 import { quoteWord } from "../report/explain/text.ts";
@@ -39,12 +38,13 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
 }
 
 /** Such a question needs its answer, and no expectation. */
-function needsMapping({ text }: RowCause): boolean {
-  return text.startsWith("some names are only guessed");
+function needsMapping({ kind }: RowCause): boolean {
+  return kind === "names" || kind === "mapping";
 }
 
 function adviseMapping(result: CheckResult, paths: readonly string[]): CheckResult {
-  if (result.rows.filter(({ causes }) => causes.some(needsMapping)).length < 2) return result;
+  if (result.rows.filter(({ causes }) => causes.some(({ kind }) => kind === "names")).length < 2)
+    return result;
   const command = `lockstep check --write-mapping raft.mapping ${paths.map(quoteWord).join(" ")}`;
   return {
     ...result,
@@ -56,10 +56,10 @@ function suspectSetUp(result: CheckResult): CheckResult {
   const total = result.rows.filter(({ verdict }) => verdict !== "NOTHING TO CHECK").length;
   const count =
     result.divergences.filter(failsAtFirstLeader).length +
-    result.malformed.filter(({ remedy }) => remedy?.includes(LATE_START.remedy)).length;
+    result.malformed.filter(({ kind }) => kind === "lateStart").length;
   if (count < 2 || 2 * count <= total) return result;
   const malformed = result.malformed.map((it) =>
-    it.remedy?.includes(LATE_START.remedy) ? { ...it, remedy: `${MARK_SET_UP}. ${it.remedy}` } : it,
+    it.kind === "lateStart" ? { ...it, remedy: `${MARK_SET_UP}. ${it.remedy}` } : it,
   );
   return { ...result, malformed, notes: [adviseSetUp(count, total), ...result.notes] };
 }

@@ -8,7 +8,7 @@ import type { Section } from "../read/files/sections.ts";
 import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
 import { quoteWord } from "../report/explain/text.ts";
 import type { MappingOptions } from "../survey/names/survey.ts";
-import { Question } from "../verdict/question.ts";
+import { type Answer, Question } from "../verdict/question.ts";
 
 const MAX_LINE_LENGTH = 300;
 
@@ -41,7 +41,8 @@ export async function completeQuestion(
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
     ...(rulesAtStake !== undefined && { rulesAtStake }),
-    command: writeCommand(sections, options, question),
+    command: writeCommand(listFiles(sections), options, question.answer),
+    ...(question.answer === undefined && !isOtherRecord(error, logged) && { repeats: true }),
     ...(logged?.includes(UNENDED.problem) && malformedBy(new Question(error, UNENDED), error.file)),
     ...(isOtherRecord(error, logged) && askToFilter(error, sections, options)),
   };
@@ -54,7 +55,7 @@ export function adviseUnpacking(error: unknown, options: CommandOptions): Partia
 }
 
 function writePipe(filter: string, files: readonly string[], options: CommandOptions): string {
-  return `${filter} ${[...new Set(files)].map(quoteWord).join(" ")} | ${writeCommand([], options, { options: ["-"] })}`;
+  return `${filter} ${[...new Set(files)].map(quoteWord).join(" ")} | ${writeCommand(["-"], options)}`;
 }
 
 /** Whether the invalid line has no field of a trace, under any name. A trace would have a term. */
@@ -87,9 +88,14 @@ export function writeInOneLine(
   sections: readonly Section[],
   options: CommandOptions,
 ) {
-  const { file, line, problem, remedy } = question;
-  const command = writeCommand(sections, options, question);
-  return { file, line, reason: `${problem}. ${remedy}, then run: ${command}` };
+  const { file, line, problem, remedy, kind } = question;
+  const command = writeCommand(listFiles(sections), options, question.answer);
+  return {
+    file,
+    line,
+    ...(kind && { kind }),
+    reason: `${problem}. ${remedy}, then run: ${command}`,
+  };
 }
 
 async function findLine(sections: readonly Section[], { file, line }: TraceFormatError) {
@@ -106,21 +112,25 @@ async function findLine(sections: readonly Section[], { file, line }: TraceForma
   return undefined;
 }
 
+function listFiles(sections: readonly Section[]): readonly string[] {
+  return [...new Set(sections.map(({ file }) => file))];
+}
+
 /** The check of this execution, with the options that change its verdict. */
 function writeCommand(
-  sections: readonly Section[],
+  paths: readonly string[],
   { from, strict, lateStart, allow = [], read = [], mapping, mappingFile = "FILE" }: CommandOptions,
-  { options: added = [], corrections }: Partial<Question>,
+  { read: added = [], corrections, lateStart: isLate }: Answer = {},
 ): string {
   const words = [
     ...(from === undefined ? [] : ["--from", from]),
     ...(strict ? ["--strict"] : []),
-    ...(lateStart ? ["--late-start"] : []),
+    ...(lateStart || isLate ? ["--late-start"] : []),
     ...allow.flatMap((rule) => ["--allow", rule]),
-    ...(mapping === undefined || added.includes("--mapping") ? [] : ["--mapping", mappingFile]),
+    ...(mapping === undefined ? [] : ["--mapping", mappingFile]),
     ...read.flatMap((entry) => ["--read", corrections?.get(entry) ?? entry]),
-    ...added,
-    ...new Set(sections.map(({ file }) => file)),
+    ...[...new Set(added)].flatMap((entry) => ["--read", entry]),
+    ...paths,
   ];
   return `lockstep check ${words.map(quoteWord).join(" ")}`;
 }

@@ -170,8 +170,8 @@ export class Batches {
       field: "applied",
       problem: `the lists have batches command by command, and no earlier line of ${first.server} shows the entries of this list`,
       remedy:
-        "Add `log` to the state, or list each batch as one value. Or check the trace without the lists",
-      options: ["--read", "line.ignore=applied"],
+        "Add `log` to the state, or list each batch as one value. With --read line.ignore=applied, no list is checked",
+      withoutOptions: ["Add `log` to the state, or list each batch as one value"],
     });
     return withoutLists(question, (it) => this.#machines.get(it.server)?.openLines.has(it.line));
   }

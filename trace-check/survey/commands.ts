@@ -61,8 +61,8 @@ export class CommandForms implements Unknown {
       field: "applied",
       problem: `no applied command equals any entry. This line applies ${valueText(applied.json)}, and the first entry is ${valueText(entry)}`,
       remedy:
-        "Log each applied command as it stands in its entry, before you decode it. Or check the trace without them",
-      options: ["--read", "line.ignore=applied"],
+        "Log each applied command as it stands in its entry, before you decode it. With --read line.ignore=applied, none is checked",
+      withoutOptions: ["Log each applied command as it stands in its entry, before you decode it"],
     });
   }
 

@@ -45,6 +45,6 @@ function askAboutList({ call, lacksList }: Violation): Question | null {
       "lastApplied passes a command, and this list is missing, although such lines have it elsewhere",
     remedy:
       "Log it in each call, as [] if it is empty. If your encoder leaves out empty lists, the command was skipped",
-    options: ["--read", "line.applied=applied|[]"],
+    answer: { read: ["line.applied=applied|[]"] },
   });
 }

@@ -269,7 +269,7 @@ export class Numbering {
       problem: "with an empty log, lastApplied is -1 and commitIndex is 0",
       remedy:
         "Count both from the same start. If the first entry has index 0, commitIndex must begin at -1",
-      options: ["--read", `state.lastApplied=${path}+1`],
+      answer: { read: [`state.lastApplied=${path}+1`] },
     });
     return { doubts: ["log", "sentLog", "logEnd", "voters"], askAbout: () => question };
   }
@@ -309,9 +309,9 @@ export class Numbering {
         "this index seems to count from 0, and the log from 1: each command is in the entry after its index",
       remedy: isMappable
         ? `Add 1 to it. If it does count as the log does, add --read ${entry} instead`
-        : "Log it from 1. Or check the commands without their indexes",
+        : "Log it from 1. With --read applied.command=command, the indexes are not checked",
       withoutOptions: [isMappable ? "Add 1 to it" : "Log it from 1"],
-      options: ["--read", isMappable ? `${entry}+1` : "applied.command=command"],
+      answer: isMappable ? { read: [`${entry}+1`] } : undefined,
     });
     if (place === "answered") return { doubts: ["answer"], askAbout: () => question };
 

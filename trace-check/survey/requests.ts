@@ -50,8 +50,8 @@ export class RequestForms implements Unknown {
       field: "asked",
       problem: `no entry has any requested command. This line requests ${valueText(command)}`,
       remedy:
-        "Log each requested command as it stands in its entry, after you encode it. Or check the trace without its clients",
-      options: ["--read", "line.ignore=asked,answered"],
+        "Log each requested command as it stands in its entry, after you encode it. With --read line.ignore=asked,answered, no client is checked",
+      withoutOptions: ["Log each requested command as it stands in its entry, after you encode it"],
     });
   }
 }

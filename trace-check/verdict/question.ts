@@ -1,7 +1,18 @@
-import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
+import { FormatError, type QuestionKind, TraceFormatError } from "../../src/trace/error.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 
+/** The likely answer to a question, as a change of the options. It is printed only after a trial. */
+export interface Answer {
+  /** Further entries of a mapping. */
+  readonly read?: readonly string[];
+  /** By a misspelled entry of `--read`: the entry that takes its place. */
+  readonly corrections?: ReadonlyMap<string, string>;
+  readonly lateStart?: true;
+}
+
 interface QuestionParts {
+  /** Without a kind, the user must log something, or log it in another way. */
+  readonly kind?: QuestionKind | undefined;
   /** The path of the field in the line, if the question is about one. */
   readonly field?: string;
   /** What is missing, as a clause. */
@@ -10,10 +21,7 @@ interface QuestionParts {
   readonly remedy: string;
   /** If `remedy` names an option: its other sentences, for a command that lacks the option. */
   readonly withoutOptions?: readonly string[] | undefined;
-  /** The options of `lockstep check` that give the likely answer, word by word. */
-  readonly options?: readonly string[];
-  /** By a misspelled entry of `--read`: the entry that takes its place in the command. */
-  readonly corrections?: ReadonlyMap<string, string> | undefined;
+  readonly answer?: Answer | undefined;
   /** What is broken if nothing is missing, in sentences. */
   readonly atStake?: string;
   /** The same by the names of `--expect`. An entry with one of them accepts the question. */
@@ -22,17 +30,15 @@ interface QuestionParts {
 
 /** What the user must say or log, before a trace can get a verdict. */
 export class Question extends TraceFormatError {
-  readonly options: readonly string[];
+  readonly answer: Answer | undefined;
   readonly withoutOptions: QuestionParts["withoutOptions"];
-  readonly corrections: QuestionParts["corrections"];
   readonly atStake: string | undefined;
   readonly rulesAtStake: QuestionParts["rulesAtStake"];
 
   constructor({ file, line }: FileLocation, parts: QuestionParts) {
-    super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy));
-    this.options = parts.options ?? [];
+    super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy, parts.kind));
+    this.answer = parts.answer;
     this.withoutOptions = parts.withoutOptions;
-    this.corrections = parts.corrections;
     this.atStake = parts.atStake;
     this.rulesAtStake = parts.rulesAtStake;
   }

@@ -1,6 +1,6 @@
 /** The types for a trace to check, and for locations in its files. */
 import { blameEdits } from "../../../src/tla/engine/unproved.ts";
-import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
+import { FormatError, type QuestionKind, TraceFormatError } from "../../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "../../../src/trace/format.ts";
 
 /** A trace to check. It comes from one file, from several merged files, or from memory. */
@@ -64,6 +64,7 @@ export interface MalformedTrace {
   /** The path of the field in the line; empty for the line as a whole. */
   readonly field: string;
   readonly message: string;
+  readonly kind?: QuestionKind;
   /** The two parts of the message: what is wrong or missing, and what to do. */
   readonly problem?: string;
   readonly remedy?: string;
@@ -75,6 +76,8 @@ export interface MalformedTrace {
   readonly rulesAtStake?: readonly string[];
   /** The command that checks the trace again, with the likely answer if an option can give it. */
   readonly command?: string;
+  /** True if `command` has no answer, so that it helps only after `remedy` is done. */
+  readonly repeats?: true;
   /** True if the fault is in Lockstep, and not in the trace. */
   readonly isInternal?: true;
   /** True if the trace is valid, and has nothing to check. */
@@ -105,7 +108,7 @@ export class NeedsUnpacking extends TraceFormatError {
 /** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (error instanceof TraceFormatError) {
-    const { file, line, field, message, problem, remedy } = error;
+    const { file, line, field, message, problem, remedy, kind } = error;
     return {
       file,
       line,
@@ -113,6 +116,7 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
       message,
       problem,
       remedy,
+      ...(kind && { kind }),
       ...(error instanceof QuietTrace && { isQuiet: true }),
     };
   }

@@ -45,7 +45,7 @@ export function readHeaderEntries(sections: readonly WithHeader[]): readonly str
       const read = fieldNamed(fieldsOf(value), "read");
       const entries = decodeAt("read", listOf("the entries", String), read);
       const fault = entries.map(findFaultInEntry).find((it) => it !== null);
-      if (fault !== undefined) throw new FormatError("read", fault, "Correct it");
+      if (fault !== undefined) throw new FormatError("read", fault, "Correct it", "mapping");
       return entries;
     }),
   );
@@ -93,7 +93,7 @@ export class CanonicalLines {
     } catch (error) {
       const fault =
         error instanceof Rejection
-          ? new FormatError("", error.message, "Correct the mapping")
+          ? new FormatError("", error.message, "Correct the mapping", "mapping")
           : error;
       throw fault instanceof FormatError ? new TraceFormatError(this.#file, line, fault) : error;
     }

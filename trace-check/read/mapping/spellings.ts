@@ -157,7 +157,7 @@ export class KnownSpellings implements Speller {
     }
     if (this.#options.mode === "strict") {
       const problem = `the mapping does not say what the type ${shown} is`;
-      throw new FormatError("type", problem, `Add ${type}=KIND or ${type}=ignore to it`);
+      throw new FormatError("type", problem, `Add ${type}=KIND or ${type}=ignore to it`, "names");
     }
     this.#hasUnknownTypes = true;
     return this.#ignoreUnknown(`${shape}=ignore`, `messages of the type ${shown}`);
@@ -282,6 +282,7 @@ function describeUnmapped(plan: Plan, path: Path, object: Fields): FormatError {
     nameField(plan, path),
     "the mapping does not say what this field is",
     remedy,
+    "names",
   );
 }
 
@@ -302,6 +303,7 @@ function requireNoMisspelling(plan: Plan, path: Path, object: Fields): void {
     nameField(plan, path),
     `${what} has no such field`,
     `Did you mean ${meant}?`,
+    "names",
   );
 }
 

@@ -1,4 +1,5 @@
 /** Explains why a trace diverges. The verdict comes from an engine, never from here. */
+import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import type { FileLocation, LoadedTrace } from "../../read/files/traces.ts";
 import type { Divergence, Finding } from "../../search/steps/engine.ts";
@@ -28,6 +29,8 @@ export interface RowCause extends FileLocation {
   readonly fits?: string;
   /** The rule that a guess has left open. An entry that names it accepts this cause too. */
   readonly rulesAtStake?: readonly string[];
+  /** What answers it, if it is a question. */
+  readonly kind?: QuestionKind;
   readonly text: string;
 }
 

@@ -2,6 +2,7 @@
 
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unproved.ts";
+import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import { adviseOnUnread } from "./unread-advice.ts";
@@ -14,6 +15,8 @@ export interface UncertifiedTrace {
   /** The line that no step was found for, from 1. It is 0 for the whole file. */
   readonly line: number;
   readonly reason: string;
+  /** What answers it, if the reason is a question. */
+  readonly kind?: QuestionKind;
 }
 
 /** The fields from `values` on are about the certified traces only. */

@@ -84,8 +84,8 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
     links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
     ...malformed.map(
-      ({ message, command }, position) =>
-        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p>${command ? `<p>Then run: ${code(command)}</p>` : ""}</section>`,
+      ({ message, command, repeats }, position) =>
+        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p>${command && !repeats ? `<p>Then run: ${code(command)}</p>` : ""}</section>`,
     ),
     ...otherFailures
       .filter(({ kind }) => kind !== "certificate")

@@ -104,8 +104,14 @@ function listFindings({
   ];
 }
 
-function questionReport({ file, line, message, command }: MalformedTrace): ReportedFailure {
-  const text = command ? `${message}\nThen run: ${printable(command)}` : message;
+function questionReport({
+  file,
+  line,
+  message,
+  command,
+  repeats,
+}: MalformedTrace): ReportedFailure {
+  const text = command && !repeats ? `${message}\nThen run: ${printable(command)}` : message;
   return { file, line, kind: "malformed", title: "malformed trace", brief: "malformed", text };
 }
 

@@ -46,8 +46,9 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
-    ...uncertified.map(({ file, line, reason }) => ({
+    ...uncertified.map(({ file, line, reason, kind }) => ({
       name: "UNCERTIFIED",
+      ...(kind && { kind }),
       file,
       line,
       text: reason,
@@ -69,10 +70,18 @@ function nameVerdict({ divergence, questions, isCertified }: Findings): TraceRow
   return isCertified ? "PASSED" : "UNCERTIFIED";
 }
 
-function toCause({ file, line, field, problem, message, rulesAtStake }: MalformedTrace): RowCause {
+function toCause(question: MalformedTrace): RowCause {
+  const { kind, file, line, field, problem, message, rulesAtStake } = question;
   if (problem === undefined) return { name: "ERROR", file, line, text: message };
   const text = field === "" ? problem : `${field}: ${problem}`;
-  return { name: "NO_VERDICT", ...(rulesAtStake && { rulesAtStake }), file, line, text };
+  return {
+    name: "NO_VERDICT",
+    ...(kind && { kind }),
+    ...(rulesAtStake && { rulesAtStake }),
+    file,
+    line,
+    text,
+  };
 }
 
 /** The causes of a failure. */

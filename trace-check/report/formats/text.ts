@@ -172,7 +172,7 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
 
 /** Why a trace has no verdict, in the layout of a failure. */
 export function questionText(fault: MalformedTrace, style: Style = PLAIN): string {
-  const { field, message, problem, remedy, logged, atStake, command } = fault;
+  const { field, message, problem, remedy, logged, atStake, command, repeats } = fault;
   const verdict = style.bad("NO VERDICT");
   if (problem === undefined) return `${verdict}  ${printable(message)}\n`;
 
@@ -186,7 +186,7 @@ export function questionText(fault: MalformedTrace, style: Style = PLAIN): strin
     ...labelled("line", some(logged), UNWRAPPED),
     ...labelled("at stake", some(atStake)),
     ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
-    ...labelled("then run", some(command), UNWRAPPED),
+    ...labelled("then run", repeats ? [] : some(command), UNWRAPPED),
     "",
   ].join("\n");
 }

@@ -16,11 +16,6 @@ export function nameSome(names: readonly string[]): string {
   return joined(left > 0 ? [...names.slice(0, MAX_NAMED), `${left} more`] : names);
 }
 
-/** The options that state these entries. */
-export function writeOptions(entries: readonly string[]): readonly string[] {
-  return [...new Set(entries)].flatMap((entry) => ["--read", entry]);
-}
-
 /** The objects that an entry of the census's mapping applies to. */
 export function listUses(rule: Rule, census: Census): readonly Sighting[] {
   return listSightings(census, rule.place).filter(({ plan }) =>
@@ -46,9 +41,10 @@ export function askToConfirm(proposal: TriedProposal, file: string | undefined):
 
   const entries = [...guesses.map(({ text }) => text), ...suspects.map(writeIgnore)];
   return new Question(locate(first, census), {
+    kind: "names",
     problem: describeProposal(proposal),
     remedy: `Compare ${file ?? "the entries in the command"} with your code`,
-    options: file === undefined ? writeOptions(entries) : ["--mapping", file],
+    answer: { read: entries },
     atStake: "Lockstep has only guessed what these names mean, so it gives no verdict.",
   });
 }

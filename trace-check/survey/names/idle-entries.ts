@@ -86,11 +86,16 @@ function ask(idle: IdleEntry, location: FileLocation): Question {
   if (idle.meant !== null) {
     const remedy = `Did you mean ${idle.meant}? Correct the entry`;
     const corrections = new Map([[idle.rule.text, correct(idle).text]]);
-    return new Question(location, { problem: describe(idle), remedy, corrections });
+    return new Question(location, {
+      kind: "mapping",
+      problem: describe(idle),
+      remedy,
+      answer: { corrections },
+    });
   }
 
   const problem = `${describe(idle)}, and yet it changes how the trace is read`;
-  return new Question(location, { problem, remedy: "Correct the entry" });
+  return new Question(location, { kind: "mapping", problem, remedy: "Correct the entry" });
 }
 
 /** The entry with the name that was meant. */

@@ -7,7 +7,7 @@ import { writePrefix } from "../../read/mapping/spellings.ts";
 import { ALL_VALUES } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { Question } from "../../verdict/question.ts";
-import { locate, nameSome, writeOptions } from "./ask.ts";
+import { locate, nameSome } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
 import { mayExplainFailure } from "./effects.ts";
 import { stands } from "./reading.ts";
@@ -31,9 +31,9 @@ export function* doubtIgnores(
 
   const entries = guesses.map(({ text }) => text);
   const question = new Question(locate(explaining[0], census), {
+    kind: "mapping",
     problem: `the mapping ignores a name that may explain a failure. With ${nameSome(entries)}, ${trial.clause}`,
     remedy: `If that is right, write it in place of the ignore. If not, write ${explaining.map(writeDenial).join(" and ")} in the mapping`,
-    options: writeOptions(entries),
   });
   return {
     unknowns: [

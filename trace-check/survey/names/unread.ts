@@ -18,7 +18,7 @@ import { splitName } from "../../read/mapping/words.ts";
 import { type Doubted, readsAny, type Value } from "../../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../../verdict/findings.ts";
 import { Question } from "../../verdict/question.ts";
-import { nameSome, writeOptions } from "./ask.ts";
+import { nameSome } from "./ask.ts";
 import { listDoubted } from "./effects.ts";
 
 /** What the messages do that every run needs. */
@@ -105,13 +105,10 @@ function askAboutField(
   const listPaths = (some: readonly Sighting[]) => [
     ...new Set(some.flatMap((it) => [...it.unknown.keys()])),
   ];
-  const ignores = groups.flatMap((group) =>
-    listPaths(group.sightings).map((path) => `${group.prefix}ignore=${path}`),
-  );
   return new Question(first, {
+    kind: "names",
     problem: `no ${kind} has ${field}, and the check does not know ${nameSome(listPaths(sightings))}`,
     remedy: `Log ${field} under that name. lockstep check can also map it with ${field}=PATH, or ignore a name that says nothing about it`,
-    options: writeOptions(ignores),
   });
 }
 
@@ -129,9 +126,9 @@ function askAboutKind(census: Census, kind: MessageKind): Question | null {
     .map(([each, purpose]) => `If a message ${purpose}, log it as ${each}.`);
   const types = [...new Set(others.map(({ name }) => writeType(name)))];
   return new Question(first, {
+    kind: "names",
     problem: `no message was read as ${kind}, and the check does not know ${nameSome(types)}`,
     remedy: `${advice.join(" ")} Or map it as in TYPE=${kind}. Ignore the other types`,
-    options: writeOptions(types.map((type) => `${type}=ignore`)),
   });
 }
 
@@ -151,9 +148,9 @@ function askAboutSnapshotIndex(census: Census): Question | null {
     if (path === undefined) continue;
 
     return new Question(state, {
+      kind: "names",
       problem: `the trace has snapshots, no state has snapshotIndex, and the check does not know ${path}`,
       remedy: `Log snapshotIndex, or map it with state.snapshotIndex=PATH. If each log begins at its first entry, ignore ${path}`,
-      options: writeOptions([`state.ignore=${path}`]),
     });
   }
   return null;
@@ -163,6 +160,7 @@ function askAboutMembers(change: Sighting | undefined): Question | null {
   if (change === undefined) return null;
 
   return new Question(change, {
+    kind: "mapping",
     problem: "an entry seems to change the members, and its voters were not read",
     remedy:
       'Log "configuration":{"voters":[…]} in it, or map them with entry.configuration.voters=PATH. For a list of objects, write PATH.*.id',
