@@ -119,9 +119,8 @@ test("a question has its line, what is missing, and one command that helps", asy
                  {"term":1,"command":"set x 1"}.
       line       {"server":"n1","applied":[{"x":1}],"state":{"lastApplied":1}}
       at stake   If nothing is missing, calls:7 fails by applied. That rests on these lines: 2, 3, 4, 5, 6.
-      to do      Log each applied command as it stands in its entry, before you decode it. Or check the trace
-                 without them.
-      then run   lockstep check --allow IsMajority --read line.ignore=applied calls
+      to do      Log each applied command as it stands in its entry, before you decode it. With --read
+                 line.ignore=applied, none is checked.
     "
   `);
   expect((await reportOn(calls, {}, { read: ["line.ignore=applied"] })).certified).toBe(true);
