@@ -367,6 +367,8 @@ test("a leader with a wrong limit is logged, locks no voter out, and stops befor
   await start("s3", withLimit(10));
   expect((await leader?.stopped)?.message).toContain("The 10 comes from most voters");
 
+  // A server that has heard the leader grants no pre-vote within its own, long timeout.
+  await start("s2", withLimit(10));
   const inner = new Register();
   await lead(withLimit(10, inner));
   expect(inner.commands).toHaveLength(6);
