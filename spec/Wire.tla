@@ -207,7 +207,13 @@ Configurations == {VotersIn(c.entry) : c \in {d \in Carried : d.point.index > St
 \* A leader may remove one of an even number of voters, and commit before it sends that change.
 \* Its messages then equal those of a leader that commits without a majority.  Only the header can
 \* tell the two apart.
-MayChange == Trace.votersChange \/ Configurations # {} \/ Trace.voters # Trace.servers
+ShowsChange == Trace.votersChange \/ Configurations # {}
+
+\* Without that, a leader may only have added a server of the header.  A spare name, which no
+\* message has, excuses nothing.
+Participants == UNION {{E[n].from, E[n].to} : n \in Either({"Ask", "Vote", "Entries", "Snapshot", "Ack", "Refusal"})}
+Joiners      == (Trace.servers \ Trace.voters) \cap Participants
+MayChange    == ShowsChange \/ Joiners # {}
 
 \* An entry that no message carries may have changed the voters.
 RECURSIVE VotersAt(_, _)
@@ -254,12 +260,13 @@ Commit(servers, t, i) ==
   IF Trace.commitQuorum > 0 THEN Count(servers, Trace.voters) >= Trace.commitQuorum
   ELSE LET log == Whole(At(Log[t], i - 1))
        IN  \/ \E c \in Counting(log, i - 1) : IsQuorum(servers, c)
-           \/ MayChange /\ ~Trace.goesByApplied /\ NextIsQuorum(servers, t, i, VotersAt(log, i - 1))
+           \/ /\ ShowsChange \/ servers \cap Joiners # {}
+              /\ ~Trace.goesByApplied /\ NextIsQuorum(servers, t, i, VotersAt(log, i - 1))
 
 \* A single voter leads and commits without a message.  One of two can make itself the single one.
 Loners ==
   UNION {voters \in UNION {SetsOf(c) : c \in Configurations \cup {First}} :
-           Trace.commitQuorum = 1 \/ Cardinality(voters) <= (IF MayChange THEN 2 ELSE 1)}
+           Trace.commitQuorum = 1 \/ Cardinality(voters) <= (IF ShowsChange THEN 2 ELSE 1)}
 MayHaveWritten(s, t) == s \in Loners /\ (t \in Led => Leader(t) = s)
 MayBeAlone(log, i) == \E c \in Counting(log, i) : c = Unknown \/ (Cardinality(c.voters) = 1 /\ ~IsJoint(c))
 AloneUpTo(p) ==

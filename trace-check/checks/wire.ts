@@ -263,7 +263,7 @@ function* mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: Wir
   if (!finding.lacksMajority) return false;
   const { header } = reader;
   const takesOption = !header.isByHandler && header.commitQuorum === null;
-  if (!takesOption || members.mayChange || header.voters.length % 2 === 1) return false;
+  if (!takesOption || members.showsChange || header.voters.length % 2 === 1) return false;
   const checker = new WireChecker({ ...header, votersChange: true });
   yield* reader.read((event) => checker.take(event));
   checker.end();

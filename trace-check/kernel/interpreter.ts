@@ -213,11 +213,27 @@ export class Interpreter {
     const { rules } = this.mapping.findPlan("entry");
     const has = (name: string) =>
       rules.some(({ field, source }) => field === name && source.read(logged) !== undefined);
-    if (!has("term")) return logged;
+    if (!has("term")) return this.#readCommand(logged);
 
     const hasPayload = this.mapping.payloads.some((name) => name in logged);
-    return has("command") || hasPayload || this.#isEmpty(logged) ? this.readEntry(logged) : logged;
+    const isEntry = has("command") || hasPayload || this.#isEmpty(logged);
+    return isEntry ? this.readEntry(logged) : this.#readCommand(logged);
   };
+
+  /** The mapping takes the same parts out of an applied command as out of its entry. */
+  #readCommand(logged: Fields): unknown {
+    const name = this.mapping.findPlan("entry").splitCommand;
+    if (name === undefined || name in logged) return logged;
+
+    const entry = this.readObject("entry", { [name]: logged });
+    const { configuration, [name]: command } = convertEach(
+      entry,
+      "configuration",
+      this.#readMembers,
+    );
+    if (configuration === undefined) return command ?? null;
+    return command === undefined ? { configuration } : { configuration, [name]: command };
+  }
 
   /** With `entry.empty=!data`, a state machine that gets an empty entry may log its empty data. */
   #dropEmptyData(line: Fields): Fields {

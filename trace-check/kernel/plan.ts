@@ -29,6 +29,8 @@ export interface Plan extends Subject {
   readonly plainKeys: Set<string> | undefined;
   /** Whether a field that no entry names stays in the result. */
   readonly keepsRest: boolean;
+  /** The field of an entry that has the command, if the mapping reads or ignores a part of it. */
+  readonly splitCommand: string | undefined;
 }
 
 interface Entries {
@@ -65,7 +67,18 @@ export function makePlan(subject: Subject, entries: Entries): Plan {
   const scope = selector?.text ?? kind;
   const plainKeys = isPlain ? new Set(own) : undefined;
   const keepsRest = hasFreeContent(subject, stated) || rules.some(({ right }) => right === REST);
-  return { place, kind, selector, scope, rules, root, plainKeys, keepsRest };
+  const splitCommand = place === "entry" && keepsRest ? findSplitCommand(root, entries) : undefined;
+  return { place, kind, selector, scope, rules, root, plainKeys, keepsRest, splitCommand };
+}
+
+/** A spelled payload does not count: it is learned on the way, and an entry must keep its form. */
+function findSplitCommand(root: Node, { stated }: Entries): string | undefined {
+  const payloads = [...stated].filter(({ field }) => field === "payload").map(({ right }) => right);
+  if (payloads.some((name) => name.includes("."))) return undefined;
+  return [...payloads, "command"].find((name) => {
+    const node = root.inner.get(name);
+    return node !== undefined && node.use === undefined;
+  });
 }
 
 /** Only an entry that names the type can set a rare field, such as `prevLogIndex` of a reply. */

@@ -69,7 +69,12 @@ export class Renaming {
 
       const path = [...outer, key];
       const planned = own?.use ?? inherited;
-      if (own !== undefined && own.inner.size > 0 && typeof value === "object") {
+      if (own !== undefined && outer.length === 0 && key === this.#plan.splitCommand) {
+        const rest = this.#takeOutParts(own, value, path);
+        if (rest !== undefined) this.#kept.push([key, rest]);
+        continue;
+      }
+      if (own?.inner.size && typeof value === "object" && !this.#lacksMembers(path, value)) {
         if (!this.#sortUnread(own, value as Fields, path, planned)) return false;
         continue;
       }
@@ -80,6 +85,34 @@ export class Renaming {
       else this.ignored.push([this.#plan.place, path, value]);
     }
     return true;
+  }
+
+  /** A command without the parts that the mapping names. Undefined if it has only such parts. */
+  #takeOutParts(node: Node, value: unknown, path: Path): unknown {
+    if (node.use === "ignore") this.ignored.push([this.#plan.place, path, value]);
+    if (node.use !== undefined) return undefined;
+    if (typeof value !== "object" || value === null) return value;
+    if (!Object.keys(value).some((key) => node.inner.has(key))) return value;
+
+    const rest = Object.entries(value).flatMap(([key, part]) => {
+      const inner = node.inner.get(key);
+      const left = inner ? this.#takeOutParts(inner, part, [...path, key]) : part;
+      return left === undefined ? [] : [[key, left] as const];
+    });
+    return rest.length === 0 ? undefined : Object.fromEntries(rest);
+  }
+
+  /** Whether the mapping looks into this field only for members, and it has something else. */
+  #lacksMembers([name = "", ...deeper]: Path, value: object | null): boolean {
+    const { place, keepsRest, rules, root } = this.#plan;
+    if (place !== "entry" || !keepsRest || deeper.length > 0 || value === null) return false;
+    if (this.#mapping.payloads.some((it) => it.startsWith(`${name}.`))) return false;
+
+    const paths = rules.flatMap((it) => (it.field === "configuration" ? it.source.paths : []));
+    const keys = Object.keys(value);
+    const isForMembers = (key: string) => paths.some((it) => it[0] === name && it[1] === key);
+    const named = [...(root.inner.get(name)?.inner.keys() ?? [])];
+    return keys.length > 0 && named.every((key) => isForMembers(key) && !keys.includes(key));
   }
 
   /** The use of a name that the plan lacks. Undefined if the speller has added an entry. */

@@ -11,6 +11,13 @@ export function follow(path: string, header = {}): Script {
   return script;
 }
 
+/** n1 and n2 vote, and n3 does not. These followers get the first entry, and those the second. */
+export function commitBesideJoiner(first: string, second: string): Script {
+  const script = new Script("123", { voters: names("12") }).elect(1, "2", 1);
+  script.copy(1, first, 1, EMPTY, [entry(1)]).append(1, 2, 1, [1, 1], [entry(1)]);
+  return script.copy(1, second, 1, [1, 1], [entry(1)]).commit(1, 1, [2, 1]);
+}
+
 const either = (safe: string, unsafe: string) => (isSafe: boolean) =>
   follow(isSafe ? safe : unsafe);
 
@@ -66,5 +73,15 @@ export const CHANGES_OF_SETS = [
       follow("1234 1234+345", { votersChange: true })
         .copy(1, isSafe ? "2" : "5", 1, [2, 1], [entry(1)])
         .commit(1, 1, [3, 1]),
+  ],
+  [
+    "IsCommitted",
+    "a spare name in the header excuses no commit by one of two",
+    (isSafe: boolean) => commitBesideJoiner("2", isSafe ? "2" : ""),
+  ],
+  [
+    "IsCommitted",
+    "a joiner that catches up excuses no commit by one of two",
+    (isSafe: boolean) => commitBesideJoiner("23", isSafe ? "2" : ""),
   ],
 ] as const;

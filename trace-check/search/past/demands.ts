@@ -26,6 +26,8 @@ const MAX_REQUESTS = 256;
 export interface PastKind {
   readonly hasLateSends: boolean;
   readonly lateServers: readonly LateServer[];
+  /** The result of `findOldCommits`, if this past goes by it. */
+  readonly oldCommits?: ReadonlyMap<number, number>;
 }
 
 export class Demands {
@@ -51,7 +53,7 @@ export class Demands {
   readonly #tree: LogTree;
   readonly #needs = new Map<number, Need[]>();
 
-  constructor(opening: Opening, { hasLateSends, lateServers }: PastKind) {
+  constructor(opening: Opening, { hasLateSends, lateServers, oldCommits }: PastKind) {
     this.opening = opening;
     this.hasLateSends = hasLateSends;
     this.#tree = opening.tree;
@@ -65,6 +67,7 @@ export class Demands {
 
     for (const [term, first] of this.led) this.#addLeader(term, first);
     for (const server of opening.servers) this.#addServer(server);
+    for (const [server, index] of oldCommits ?? []) this.#know(server, index);
 
     // A late server answers logged requests after the past, so it must not have left their terms.
     const isOfPast = (it: Message) => !answers.has(it) || (it.term ?? 0) < this.lastLed;
@@ -162,6 +165,11 @@ export class Demands {
       this.committed,
       this.keepOld(this.#tree.cut(this.#tree.trunk, index)),
     );
+  }
+
+  #know(server: number, index: number): void {
+    this.#commit(index);
+    this.knownCommits.set(server, Math.max(index, this.knownCommits.get(server) ?? 0));
   }
 
   #addLeader(term: number, { commits }: FirstCommits): void {
@@ -270,10 +278,8 @@ export class Demands {
       const requests = line.sent.filter(({ kind }) => kind === "Entries");
       const index = Math.max(findKnownCommit(line), ...requests.map((it) => it.leaderCommit ?? 0));
       const hasState = line.state.commitIndex !== undefined;
-      if (index > told && (index < lowestNew || (hasState && line.state.role !== "Leader"))) {
-        this.#commit(index);
-        this.knownCommits.set(id, Math.max(index, this.knownCommits.get(id) ?? 0));
-      }
+      if (index > told && (index < lowestNew || (hasState && line.state.role !== "Leader")))
+        this.#know(id, index);
       if (hasState || requests.some((it) => findLastIndex(it) > 0)) return;
     }
   }

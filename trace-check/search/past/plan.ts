@@ -8,6 +8,7 @@ import { type FirstState, listFirstStates, listFirstTerms } from "./first-state.
 import { findLateServers } from "./late-servers.ts";
 import { LeadIn } from "./lead-in.ts";
 import { isOfLeader } from "./made-up.ts";
+import { findOldCommits } from "./old-commits.ts";
 import type { Opening } from "./opening.ts";
 import { playPreface } from "./preface.ts";
 import type { LeadInLine } from "./stage.ts";
@@ -53,9 +54,15 @@ export function* proposePasts(opening: Opening, { isNeeded = false } = {}): Gene
 }
 
 function* listKinds(opening: Opening): Generator<PastKind> {
-  yield* listDelays(opening);
-  if (opening.assumeCopies()) yield* listDelays(opening);
-  if (opening.assumePartialReplies()) yield* listDelays(opening);
+  const oldCommits = findOldCommits(opening);
+  function* listReadings() {
+    yield* listDelays(opening);
+    if (oldCommits.size > 0) for (const kind of listDelays(opening)) yield { ...kind, oldCommits };
+  }
+
+  yield* listReadings();
+  if (opening.assumeCopies()) yield* listReadings();
+  if (opening.assumePartialReplies()) yield* listReadings();
 }
 
 function* listDelays(opening: Opening): Generator<PastKind> {

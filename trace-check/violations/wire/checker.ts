@@ -115,6 +115,7 @@ export class WireChecker {
       const { message } = event;
       const isRequest = message.type.endsWith("Request");
       this.messages++;
+      facts.participants.add(message.from).add(message.to);
       // A reply that is sent belongs to the same action as the receipt of its request.
       if (isRequest || event.kind === "received") this.coverage[actionOf(event) as TraceAction]++;
       gaps.saw(event);

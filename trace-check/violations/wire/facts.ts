@@ -216,6 +216,8 @@ export class Facts {
   readonly lineOrder = new LineOrder();
   readonly numbering: Numbering;
   readonly servers = new Map<string, WireServer>();
+  /** Both ends of each message about votes or logs. */
+  readonly participants = new Set<string>();
   /** Whether a receipt would break WasSent, if no lines of its sender were missing. */
   hasExcusedReceipt = false;
   /** By term: who sends entries, and where first. */

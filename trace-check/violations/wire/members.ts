@@ -32,13 +32,14 @@ const UNKNOWN_VOTERS = null;
  * quorum.
  */
 export class Members {
-  /**
-   * Whether the voters may change: the header says so, an entry has a configuration, or a server
-   * does not vote.
-   */
+  /** Whether the trace shows that the voters change, or has a joiner. */
   readonly mayChange: boolean;
   /** The servers that may have led without a message. */
   readonly mayLeadAlone = new Set<string>();
+  /** Whether a leader may also have removed a voter, in an entry that it has not sent. */
+  readonly showsChange: boolean;
+  /** The servers of the header that take part, and are not among the first voters. */
+  readonly #joiners: readonly string[];
   readonly #facts: Facts;
   readonly #logs: Logs;
   readonly #start: number;
@@ -58,9 +59,15 @@ export class Members {
     for (const { entries } of logs.stretches.values())
       for (const [index, { entry }] of entries)
         if (index > start && entry.configuration !== undefined) all.push(entry.configuration);
-    this.mayChange =
-      header.votersChange || all.length > 1 || header.voters.length < header.servers.length;
-    const maxVoters = maxVotersToActAlone(header.commitQuorum, this.mayChange);
+
+    // After a late start, a server that does not vote may have been removed in the missing lines.
+    const others = header.servers.filter((name) => !header.voters.includes(name));
+    const hasOldChange = header.lateStart && others.length > 0;
+    this.showsChange = header.votersChange || all.length > 1 || hasOldChange;
+    this.#joiners = others.filter((name) => facts.participants.has(name));
+    this.mayChange = this.showsChange || this.#joiners.length > 0;
+
+    const maxVoters = maxVotersToActAlone(header.commitQuorum, this.showsChange);
     for (const voters of all.flatMap(listSets))
       if (voters.length <= maxVoters) for (const name of voters) this.mayLeadAlone.add(name);
     if (this.mayChange) for (const [, stretch] of byKey(logs.stretches)) this.#addPhases(stretch);
@@ -179,7 +186,8 @@ export class Members {
     if (commitQuorum !== null) return countIn(servers, voters) >= commitQuorum;
     const phase = this.inLog(term, index - 1);
     if (this.#isQuorum(servers, phase)) return true;
-    if (!this.mayChange || goesByApplied) return false;
+    const mayRestOnChange = this.showsChange || countIn(servers, this.#joiners) > 0;
+    if (!mayRestOnChange || goesByApplied) return false;
     // The leader may have appended one more change, which counts at once.
     const changes = this.changesOf(term);
     const next = changes[firstPosition(changes, (it) => it.index >= index)];
@@ -201,10 +209,10 @@ export class Members {
 }
 
 /** The most voters among which one may commit without a message: `Loners` of spec/Wire.tla. */
-function maxVotersToActAlone(commitQuorum: number | null, mayChange: boolean): number {
+function maxVotersToActAlone(commitQuorum: number | null, mayRemove: boolean): number {
   if (commitQuorum === 1) return Number.POSITIVE_INFINITY;
   // One of two voters may remove the other, in an entry that it never sends.
-  return mayChange ? 2 : 1;
+  return mayRemove ? 2 : 1;
 }
 
 /**
