@@ -40,8 +40,8 @@ export {
 } from "./report/formats/allowed.ts";
 export {
   type CertificateCounts,
+  listUncertified,
   type UncertifiedTrace,
-  uncertifiedText,
 } from "./report/formats/certification.ts";
 export { githubReport } from "./report/formats/github.ts";
 export { htmlReport, type PicturedDivergence } from "./report/formats/html.ts";
@@ -114,5 +114,5 @@ export { checkExactSteps, decodeExactSteps } from "./steps/exact-steps.ts";
 export { checkSteps, loadSteps, openSteps } from "./steps/steps.ts";
 export { describeAssumed } from "./verdict/assumed.ts";
 export { Question } from "./verdict/question.ts";
-export { checkForViewer, recordingOfChecked } from "./viewer.ts";
+export { checkForViewer, recordingOfChecked, type ViewerOptions } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

@@ -1,6 +1,7 @@
 /** The types that the signatures of `lockstep-raft/check` lead to. */
 
-export type { ReadAs, Unread } from "./kernel/verdict.ts";
+export type { QuestionKind } from "../src/trace/error.ts";
+export type { ReadAs, RejectionCause, Unread } from "./kernel/verdict.ts";
 export type { Basis } from "./read/basis.ts";
 export type { FileLocation, MalformedTrace } from "./read/files/traces.ts";
 export type {
@@ -33,3 +34,4 @@ export type { CoverageCounts, RuleCounts } from "./search/steps/coverage.ts";
 export type { Atom, Divergence, DivergenceKind, Finding, Value } from "./search/steps/engine.ts";
 export type { ServerState } from "./search/steps/plain-values.ts";
 export type { SeenHarm } from "./verdict/findings.ts";
+export type { UncertifiedCause } from "./verdict/uncertified.ts";

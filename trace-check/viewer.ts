@@ -8,10 +8,16 @@ import { readWords } from "./report/explain/words.ts";
 import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
 import { type Recording, recordingOf, recordingOfMessages } from "./report/formats/recording.ts";
 import { checkPaths } from "./run/check.ts";
-import type { CheckedTrace } from "./run/check-options.ts";
+import type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
 import { createCompiledEngine } from "./search/steps/watch.ts";
 
 export { notesOf } from "./report/formats/result.ts";
+
+/** The options of `lockstep check` that say how to read a trace. */
+export type ViewerOptions = Pick<
+  CheckOptions,
+  "from" | "mapping" | "mappingFile" | "read" | "lateStart"
+>;
 
 /**
  * Reads as `lockstep check` does. Keeps the first trace that fails. Without one, it keeps the first
@@ -19,14 +25,14 @@ export { notesOf } from "./report/formats/result.ts";
  */
 export async function checkForViewer(
   paths: readonly (string | Source)[],
-  from: "etcd-raft" | undefined,
+  reading: ViewerOptions = {},
 ) {
   const kept: { first?: CheckedTrace; uncertified?: CheckedTrace; failed?: CheckedTrace } = {};
   const result = await checkPaths(paths, {
     engine: createCompiledEngine(),
     words: readWords(),
     needsEvents: true,
-    ...(from && { from }),
+    ...reading,
     onVerdict: (checked) => {
       kept.first ??= checked;
       if (checked.certificates?.certifiedTraces !== 1) kept.uncertified ??= checked;
@@ -53,6 +59,6 @@ function verdictSentence({ certificates = {} }: CheckedTrace): string {
   const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
   if (certifiedTraces === 1)
     return `PASSED, certified. Unread: ${unreadText({ values, unread }, true)}.`;
-  const where = first === undefined ? "" : ` ${uncertifiedText(first)}.`;
+  const where = first === undefined ? "" : ` ${uncertifiedText(first)}. ${first.next}.`;
   return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
 }

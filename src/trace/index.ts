@@ -1,7 +1,7 @@
 /** The trace format: recorder, writer, reader. Imports nothing of the implementation. */
 
 export type { ExtensionValues, RaftValues, RaftVariable, ServerValue } from "./changes.ts";
-export { type FormatError, TraceFormatError } from "./error.ts";
+export { type FormatError, type QuestionKind, TraceFormatError } from "./error.ts";
 export * from "./format.ts";
 export { type LintFinding, type LintReport, lintTrace } from "./lint.ts";
 export { lintLines } from "./lint-text.ts";

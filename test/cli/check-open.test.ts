@@ -48,7 +48,7 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
       '<script id="trace" type="application/x-ndjson">{"name":',
     );
     const report = /the report in (\S+?);?$/m.exec(stderr)?.[1] ?? "";
-    expect(readFileSync(report, "utf8")).toContain("Not every step is a step of Raft");
+    expect(readFileSync(report, "utf8")).toContain("FAILED: not every step is a step of Raft");
   });
 
   test("opens the report that is written anyway", async () => {

@@ -50,6 +50,23 @@ describe("lockstep explore", () => {
     expect(page).not.toMatch(/(src|href)="?https?:/);
   });
 
+  test("reads a trace in its own names with --mapping or --read, and says so without them", async () => {
+    const trace = join(ROOT, "docs", "examples", "own-names.ndjson");
+    const [mapping, picture] = [join(folder, "raft.mapping"), join(folder, "own.svg")];
+    const entry = "AppendEntries:leaderCommit=decided";
+    writeFileSync(mapping, `${entry}\n`);
+    for (const option of [`--mapping=${mapping}`, `--read=${entry}`]) {
+      rmSync(picture, { force: true });
+      expect((await lockstepAgain(["explore", trace, option, "--out", picture])).exitCode).toBe(0);
+      expect(readFileSync(picture, "utf8")).toContain("violates IsCommitted");
+    }
+
+    const without = await lockstepAgain(["explore", trace, "--out", join(folder, "own.html")]);
+    expect([without.exitCode, without.stderr]).toEqual([2, expect.stringContaining("--mapping")]);
+    const over = await lockstepAgain(["explore", trace, "--mapping", mapping, "--out", mapping]);
+    expect([over.exitCode, readFileSync(mapping, "utf8")]).toEqual([2, `${entry}\n`]);
+  });
+
   test("--no-json undoes --json, as in the releases", async () => {
     const args = ["explore", "--out", join(folder, "plain.html"), "--json", "--no-json"];
     expect((await lockstepAgain(args)).stdout).toContain("plain.html: ");

@@ -232,7 +232,7 @@ describe("lockstep check, by the compiled spec", () => {
     const { exitCode, stdout } = await compiled(join(folder, "files"));
     expect(exitCode).toBe(1);
     expect(stdout).toContain(`${join(folder, "files", `${event.server}.ndjson`)}:${event.seq + 1}`);
-    expect(stdout).toContain("1 trace, 0 valid, 1 invalid");
+    expect(stdout).toContain("1 trace, 1 failed");
   });
 
   test("reports as JUnit XML", async () => {

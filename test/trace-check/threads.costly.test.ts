@@ -91,7 +91,7 @@ test("the report is the same with any number of threads", async () => {
   };
 
   const one = await check("1");
-  expect(one.stdout).toMatch(/FAILED: \d+ traces, [5-9] valid, \d+ invalid/);
+  expect(one.stdout).toMatch(/FAILED: \d+ traces, \d+ failed, .*[5-9] passed/);
   expect(one.texts.length).toBeGreaterThan(4);
   expect(await check("3")).toEqual(one);
 });

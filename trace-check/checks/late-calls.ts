@@ -24,13 +24,13 @@ import { proposePasts } from "../search/past/plan.ts";
 import { type CallOpening, readCallOpening } from "../search/past/read-calls.ts";
 import { shortenCall } from "../search/past/shorten-call.ts";
 import { surveyEntries } from "../survey/entries.ts";
-import { type CallOptions, checkAndCertifyCalls, NOT_SOUGHT } from "./certifying.ts";
+import { type CallOptions, checkAndCertifyCalls, NOT_SOUGHT, uncertified } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
 import { accuseMessages } from "./messages-of-calls.ts";
 
 /** Where the search has stopped with one past. */
-interface Stop extends Omit<UncertifiedTrace, "trace"> {
+interface Stop extends Omit<UncertifiedTrace, "trace" | "next"> {
   readonly checker?: CallChecker;
 }
 
@@ -75,7 +75,12 @@ export function* checkLateCalls(
     }
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
-    stops.push({ file: first.file, line: WHOLE_FILE, reason: error.message });
+    stops.push({
+      file: first.file,
+      line: WHOLE_FILE,
+      reason: error.message,
+      cause: error.cause ?? "missingLines",
+    });
   }
 
   const [furthest] = stops.sort((a, b) => b.line - a.line);
@@ -84,8 +89,7 @@ export function* checkLateCalls(
   const name = executionName(first, readHandlerHeader(first.header.value));
   const hasTakenAll = checker?.failure === null;
   const findings = hasTakenAll ? (accused ?? []) : yield* accuse();
-  const part =
-    findings.length > 0 ? NOT_SOUGHT : { counts: { uncertified: [{ trace: name, ...stop }] } };
+  const part = findings.length > 0 ? NOT_SOUGHT : uncertified({ trace: name, ...stop });
   const counts = checker ? countsOf(checker) : { allowed: [] };
   return {
     findings,
@@ -140,11 +144,11 @@ function* tryPast(sections: readonly Section[], options: CallOptions): Work<Chec
     if (checker.failure !== null) {
       const { file, line } = checker.failure.call;
       const [rule] = diagnosisOf(checker, checker.failure);
-      const reason =
-        checker.failure.fault.kind === "notSent"
-          ? "no line sends this message, and the assumed start does not. Begin the lines of all servers at one moment"
-          : `with the assumed start, this line fails by ${rule}`;
-      return { file, line, checker, reason };
+      const lacksSend = checker.failure.fault.kind === "notSent";
+      const reason = lacksSend
+        ? "no line sends this message, and the assumed start does not. Begin the lines of all servers at one moment"
+        : `with the assumed start, this line fails by ${rule}`;
+      return { file, line, checker, reason, cause: lacksSend ? "unloggedSend" : "missingLines" };
     }
 
     const [stop] = part.counts.uncertified ?? [];
@@ -158,7 +162,7 @@ function* tryPast(sections: readonly Section[], options: CallOptions): Work<Chec
         };
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
-    return { file: error.file, line: error.line, reason: error.problem };
+    return { file: error.file, line: error.line, reason: error.problem, cause: "missingLines" };
   }
 }
 

@@ -29,10 +29,8 @@ import {
 } from "../search/wire/certifier.ts";
 import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-import { WireChecker } from "../violations/wire/checker.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
 import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
-import type { Ended } from "../violations/wire/leaders.ts";
 import {
   HARMS,
   LATE_VOTERS,
@@ -40,6 +38,7 @@ import {
   UNSENT_CHANGE,
   WIRE_RULES,
 } from "../violations/wire/rules.ts";
+import { mayBeUnsentChange, suspectUnsentChange, takesVotersChange } from "./unsent-change.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {
@@ -106,7 +105,7 @@ function listReads(finding: WireFinding): Accusation["reads"] {
 export function* checkWire(sections: readonly Section[], options: WireOptions): Work<WireResult> {
   const certifier = new WireCertifier(sections, options);
   const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
-  const { reading, ...result } = yield* applyRulesOrAsk(sections, reader, options);
+  const { reading, mayChange, ...result } = yield* applyRulesOrAsk(sections, reader, options);
 
   // What a past cannot explain needs no answer.
   const mayHavePast = result.accusations.some(({ reads }) => reads.includes("start"));
@@ -114,7 +113,11 @@ export function* checkWire(sections: readonly Section[], options: WireOptions): 
   return {
     ...result,
     accusations: [...result.accusations, ...inAnyCase],
-    certify: () => certifier.certify(reading),
+    *certify() {
+      const certification = yield* certifier.certify(reading);
+      if (!mayChange || !takesVotersChange(reader.header)) return certification;
+      return yield* suspectUnsentChange(certification, sections, reading);
+    },
   };
 }
 
@@ -151,7 +154,9 @@ function* applyRules(
   sections: readonly Section[],
   reader: WireReader,
   options: WireOptions,
-): Work<Omit<WireResult, "certify"> & { readonly reading: RulesReading }> {
+): Work<
+  Omit<WireResult, "certify"> & { readonly reading: RulesReading; readonly mayChange: boolean }
+> {
   const first = sections[0] as Section;
   const read = { ...(yield* checkBestReading(sections, reader, options)), first, reader, options };
   const { checker, basis, notes } = read;
@@ -201,11 +206,12 @@ function* applyRules(
       },
     }),
   );
-  if (accusations.length > 0 || !options.needsEvents) return { name, counts, accusations, reading };
+  const result = { name, counts, accusations, reading, mayChange: read.ended.members.mayChange };
+  if (accusations.length > 0 || !options.needsEvents) return result;
 
   const { loaded } = pictureOf(name, reader.header, read.all);
   const verdict = { trace: name, eventsChecked: loaded.trace.events.length, divergence: null };
-  return { name, counts, accusations, reading, checked: { loaded, verdict, explanation: null } };
+  return { ...result, checked: { loaded, verdict, explanation: null } };
 }
 
 /** Reads these events again. The result finds only them. */
@@ -230,13 +236,14 @@ function* show(
   const evidence = finding.evidence.map(eventAt);
   const snapshots = snapshotsBefore(checker.facts, failing, evidence);
   const events = [...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
-  const background = yield* readBackground(reader, failing, events, finding.text);
-  const { drawn } = background;
+  const background = yield* readBackground(reader, failing, events, finding);
+  const { drawn, remarks, instead } = background;
   const picture = pictureOf(
     executionName(first, header),
     header,
     options.needsEvents ? all : drawn,
     finding.at,
+    remarks,
   );
 
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
@@ -250,24 +257,11 @@ function* show(
   const lastHints = mayBeLost ? [MAY_BE_LOST] : [];
   const fieldNames = { ...listFieldNames(first), ...options.fieldNames };
   const whole = { ...finding, evidence: [...events, ...background.causes].map(({ at }) => at) };
-  const faults = nameFaults(checker.facts, finding, allBroken, eventAt);
+  const faults = {
+    ...nameFaults(checker.facts, finding, allBroken, eventAt),
+    ...(instead && { instead }),
+  };
   return explained(whole, picture, drawn, { first, header, hints, lastHints, fieldNames, faults });
-}
-
-/**
- * Whether a leader lacks a majority that it would have with `votersChange` in the header. That
- * needs an even number of voters: only then does a removal make the majority smaller. The option
- * excuses other faults too, but they are not a reason to recommend it.
- */
-function* mayBeUnsentChange(reader: WireReader, { members }: Ended, finding: WireFinding) {
-  if (!finding.lacksMajority) return false;
-  const { header } = reader;
-  const takesOption = !header.isByHandler && header.commitQuorum === null;
-  if (!takesOption || members.showsChange || header.voters.length % 2 === 1) return false;
-  const checker = new WireChecker({ ...header, votersChange: true });
-  yield* reader.read((event) => checker.take(event));
-  checker.end();
-  return checker.facts.findings.countOf(finding.rule) === 0;
 }
 
 /** The question, if a finding may come only from what the trace leaves out. */

@@ -85,6 +85,6 @@ export function requireWholeSnapshots(
   Object.assign(place, { file: early.file, line: early.earlySnapshotLine });
   reject(
     `a snapshot covers entry ${early.machine.notInSnapshot}, which its state machine had not applied`,
-    LASTING,
+    { ...LASTING, cause: "earlySnapshot" },
   );
 }

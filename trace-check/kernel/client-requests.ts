@@ -71,7 +71,11 @@ export function candidatesFor(
 ): readonly Request[] {
   const own = ofLine.filter((request) => unanswered.has(request));
   if (own.length > 0) return own;
-  need(unanswered.size <= MAX_EQUAL_REQUESTS, "too many unanswered requests have the same command");
+  need(
+    unanswered.size <= MAX_EQUAL_REQUESTS,
+    "too many unanswered requests have the same command",
+    { cause: "exceedsLimit" },
+  );
   return unanswered.size > 0 ? [...unanswered] : [lastRejected ?? last];
 }
 

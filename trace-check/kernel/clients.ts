@@ -256,7 +256,8 @@ export class Clients {
     const isFree = (it: Copy) =>
       commandOf(it.entry) === command && (it.owner ?? request) === request;
     const copy =
-      request.copies.find(isFree) ?? reject(`entry ${index} was not appended for this request`);
+      request.copies.find(isFree) ??
+      reject(`entry ${index} was not appended for this request`, { cause: "unmatchedCommand" });
     copy.owner = request;
     spec.takeForClients("AnswerCommand", server, [command, index]);
 
@@ -310,7 +311,9 @@ export class Clients {
 
   /** A command has more entries than attempts. A session drops such copies, by their serial number. */
   #checkSurplus({ lastRejected, newest, mayBeForwarded, copies, attempts }: EqualRequests): void {
-    need(lastRejected === undefined, "a command is rejected, and has more entries than attempts");
+    need(lastRejected === undefined, "a command is rejected, and has more entries than attempts", {
+      cause: "repeatedAttempt",
+    });
     if (mayBeForwarded || this.#context.reader.mapping.hasMark("serial", newest.command)) return;
     const committed = copies.filter((copy) => isCommitted(this.#context, copy));
     need(committed.length <= attempts, "a command is committed more often than it was requested");

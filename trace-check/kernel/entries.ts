@@ -143,7 +143,9 @@ export class Entries {
       isSame(whole.configuration ?? firstLogged.configuration, firstLogged.configuration);
     if (isEntry) return;
     if (this.#logsCommands || content.isSkipped || content.isNull)
-      reject(`the applied value is not the committed entry ${index}`);
+      reject(`the applied value is not the committed entry ${index}`, {
+        cause: "unmatchedCommand",
+      });
     // The trace logs only the terms of entries. So the state machines are compared with each other.
     this.#omitsCommands = true;
     if (content.applied === undefined)
@@ -216,7 +218,10 @@ export class Entries {
     const content = this.contentOf(entry);
     content.isSkipped = true;
     if (content.firstLogged === undefined ? content.isApplied : !this.isEmpty(entry))
-      reject(`the state machine did not get entry ${index} in its turn`, LASTING);
+      reject(`the state machine did not get entry ${index} in its turn`, {
+        ...LASTING,
+        cause: "skippedEntry",
+      });
   }
 
   /** A server has applied this index. Each uncounted entry before it must be empty. */

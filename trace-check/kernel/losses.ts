@@ -25,6 +25,8 @@ export const LACKS_ENTRY =
   "this message needs an entry that no logged request has brought, " +
   "and the server's earlier pre-vote or rejection shows a log without it";
 
+const SHORTENED = { ...LASTING, cause: "shortenedLog" } as const;
+
 /** A request of a leader that a server has received. */
 interface Request {
   readonly term: number;
@@ -107,7 +109,7 @@ class Server {
     const ends = requests.map(({ end }) => end);
     const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : 0);
     this.promise(term, index);
-    need(Math.max(index, counted) <= this.ceiling.findLimit(term), LACKS_ENTRY, LASTING);
+    need(Math.max(index, counted) <= this.ceiling.findLimit(term), LACKS_ENTRY, SHORTENED);
   }
 }
 
@@ -161,7 +163,7 @@ export class Losses {
 
   /** Only the receiver logs this message. */
   takeUnlogged({ type, from, term, index }: SpecMessage): void {
-    if (type === "Ack") need(index <= this.findLimit(from, term), LACKS_ENTRY, LASTING);
+    if (type === "Ack") need(index <= this.findLimit(from, term), LACKS_ENTRY, SHORTENED);
   }
 
   /** The highest index that a server can acknowledge now. The search asks that too. */
@@ -218,7 +220,7 @@ export class Losses {
       server.acknowledge(message, this.#inSpec.get(logged)?.index);
     // A leader may write entries, and never send them.
     if (kind === "Ask" && this.#terms.get(indexTerm)?.leader !== from)
-      need(index <= server.ceiling.findLimit(term - 1, { isOwnLog: true }), LACKS_ENTRY, LASTING);
+      need(index <= server.ceiling.findLimit(term - 1, { isOwnLog: true }), LACKS_ENTRY, SHORTENED);
     if (kind === "Entries" || kind === "Commit") server.ceiling.grant(index + count, term);
     if (kind !== "Entries") return;
     this.#readLeaderLog(message);
@@ -229,7 +231,9 @@ export class Losses {
   finish(): void {
     for (const { committed, lost, lostAt } of this.#terms.values()) {
       if (lost <= committed) Object.assign(this.#place, lostAt);
-      need(lost > committed, "the server's log lacks a committed entry that it has acknowledged");
+      need(lost > committed, "the server's log lacks a committed entry that it has acknowledged", {
+        cause: "shortenedLog",
+      });
     }
   }
 

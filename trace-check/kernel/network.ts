@@ -163,7 +163,9 @@ export class Network {
     const isOwed = isReply(logged) && (sender.unanswered[message.to] ?? 0) > 0;
     const mayBeUnlogged = type === "Ask" || isOwed || (type === "Ack" && index === 0);
     const isSent = isLogged ? nameOf(logged.id ?? id) === nameOf(id) : mayBeUnlogged;
-    need(isSent && logged.commit === undefined, "no earlier line sends this message");
+    need(isSent && logged.commit === undefined, "no earlier line sends this message", {
+      cause: "unloggedSend",
+    });
     needSame("the term of a message", logged.term, message.term);
     this.#compareEnvelope(logged, message);
     this.#compareClaim(logged, message);

@@ -9,6 +9,7 @@ import type { Spec } from "./spec.ts";
 import { LASTING, need } from "./verdict.ts";
 
 const IS_AHEAD = "this line takes more for committed than its leader shows";
+const AHEAD = { ...LASTING, cause: "aheadOfLeader" } as const;
 
 interface Term {
   /** The most that is committed, by the lines of its leader. Undefined until one shows that. */
@@ -65,7 +66,7 @@ export class ShownCommits {
   /** The present line answers a request that no line has. No past can commit a new entry. */
   takeAnswer(server: number, index: number): void {
     const old = Math.max(this.#lastAtStart, this.#lastOld);
-    need(index <= Math.max(old, this.#supported, this.#spec.committed()), IS_AHEAD, LASTING);
+    need(index <= Math.max(old, this.#supported, this.#spec.committed()), IS_AHEAD, AHEAD);
     this.#claim(server, index);
   }
 
@@ -81,7 +82,7 @@ export class ShownCommits {
       if (limit === undefined) continue;
       const [first] = ahead;
       if (first) Object.assign(this.#lines.place, { file: first.file, line: first.line });
-      need(first === undefined, IS_AHEAD, LASTING);
+      need(first === undefined, IS_AHEAD, AHEAD);
     }
   }
 

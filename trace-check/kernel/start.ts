@@ -41,6 +41,7 @@ export function startOf(start: Start, header: Header, newCommand: () => number):
       need(
         end <= MAX_CERTIFIED_START,
         `a log begins with more than ${MAX_CERTIFIED_START} entries`,
+        { cause: "exceedsLimit" },
       );
       while (log.length < end) {
         const key = `${log.length} ${natural(term, "a term")}`;

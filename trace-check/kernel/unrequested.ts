@@ -62,7 +62,9 @@ export class UnrequestedEntries {
       this.#hasCommand ||
       this.#early.some(hasRejected) ||
       [...rejected.values()].some(([request, isLast]) => isLast && this.#mayBeChange(request));
-    need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it");
+    need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it", {
+      cause: "unmatchedCommand",
+    });
   }
 
   /** Compares what was presumed of an entry with what later lines have logged. */
@@ -74,6 +76,7 @@ export class UnrequestedEntries {
     need(
       copies.every(({ owner }) => owner === undefined),
       `no line shows the acknowledged command in entry ${index}`,
+      { cause: "unmatchedCommand" },
     );
     if (hasRejected(entry)) this.#hasCommand = true;
     else if (isSuspect || logged.length > 0 || isCommitted(this.#context, unlogged))

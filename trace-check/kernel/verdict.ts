@@ -52,6 +52,18 @@ export interface Certified {
   readonly assumed?: Assumed | undefined;
 }
 
+/** For some rejections, a report knows what to do. This changes no verdict. */
+export type RejectionCause =
+  | "unloggedSend"
+  | "aheadOfLeader"
+  | "shortenedLog"
+  | "skippedEntry"
+  | "unmatchedCommand"
+  | "earlySnapshot"
+  | "repeatedAttempt"
+  | "lostCharacters"
+  | "exceedsLimit";
+
 /** This certificate does not explain the trace. Another one may, so the trace may be correct. */
 export interface NotCertified {
   readonly isCertified: false;
@@ -59,6 +71,7 @@ export interface NotCertified {
   readonly line: number;
   /** The guard or the comparison that is false, as a sentence without a full stop. */
   readonly reason: string;
+  readonly cause?: RejectionCause;
 }
 
 export type Verdict = Certified | NotCertified;
@@ -66,8 +79,11 @@ export type Verdict = Certified | NotCertified;
 /** The kernel rejects the certificate. The message is the reason. */
 export class Rejection extends Error {
   override name = "Rejection";
+  override cause?: RejectionCause;
   isLasting = false;
 }
+
+type Mark = Partial<Pick<Rejection, "cause" | "isLasting">>;
 
 /**
  * Marks a rejection that no forgotten message can have caused. It only saves the search another pass
@@ -76,12 +92,12 @@ export class Rejection extends Error {
 export const LASTING = { isLasting: true } as const;
 
 /** Rejects the certificate. */
-export function reject(reason: string, mark?: typeof LASTING): never {
+export function reject(reason: string, mark?: Mark): never {
   throw Object.assign(new Rejection(reason), mark);
 }
 
 /** Rejects the certificate unless the condition holds. */
-export function need(condition: boolean, reason: string, mark?: typeof LASTING): asserts condition {
+export function need(condition: boolean, reason: string, mark?: Mark): asserts condition {
   if (!condition) reject(reason, mark);
 }
 

@@ -78,7 +78,8 @@ export class Kernel {
         error instanceof Rejection || error instanceof FormatError
           ? error.message
           : `the certificate is damaged (${error})`;
-      this.rejection = { isCertified: false, ...this.#place, reason };
+      const cause = error instanceof Rejection && error.cause;
+      this.rejection = { isCertified: false, ...this.#place, reason, ...(cause && { cause }) };
       this.isLasting = error instanceof Rejection && error.isLasting;
     }
     return undefined;

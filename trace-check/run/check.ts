@@ -141,6 +141,7 @@ class Check {
   readonly #rowNames = new WeakMap<Section, string>();
   #eventsWaiting = 0;
   #engineFaults = 0;
+  #hasFailure = false;
   #readWords: Words | undefined;
 
   constructor(options: CheckOptions) {
@@ -176,9 +177,10 @@ class Check {
       skipsCertificates,
       onCertificate,
     } = this.#options;
-    const tasks = items.map(({ files, execution }) => ({
+    const tasks = items.map(({ files, execution }, position) => ({
       files,
       execution,
+      hasTriedEntries: position > 0,
       from,
       lateStart,
       strict,
@@ -290,9 +292,11 @@ class Check {
       ...keeps,
       rules: this.#rules,
       keepsCertificate: !!options.onCertificate,
+      hasTriedEntries: this.#hasFailure,
     };
     const outcome = await runAsync(checkExecution(sections, settings));
     const { notes, part, harm = null } = outcome;
+    this.#hasFailure ||= outcome.broken !== undefined;
     if ("ready" in outcome) {
       await this.endBatch();
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });

@@ -1,9 +1,22 @@
 /** The file of `--expect`: each line has a pattern of names, what is expected, and a reason. */
 import { suggestion } from "../../src/support/suggest.ts";
 import type { RowCause } from "../report/explain/explain.ts";
+import { printable } from "../report/formats/result.ts";
 import { type Expectation, nameCauses, type TraceRow } from "../report/formats/rows.ts";
+import { nameFile } from "./row-names.ts";
+
+/** The rows of a run, and the files and folders that the user has named. */
+export interface Suite {
+  readonly rows: readonly TraceRow[];
+  readonly paths: readonly string[];
+}
 
 const FORM = "Write an entry like this: TestRestore*  IsCommitted  # the test replaces the log";
+
+/** A name in quotes is a string of JSON. */
+const QUOTED = /"(?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"/u.source;
+const ENTRY = new RegExp(`^(${QUOTED}(?=\\s)|\\S+)([^#]*)#?(.*)$`, "su");
+const EXACT_NAME = new RegExp(`^${QUOTED}$`, "u");
 
 /** With a pattern for all traces, these would leave a check that cannot fail. */
 const CATCH_ALLS = ["FAILED", "NO_VERDICT"];
@@ -21,7 +34,7 @@ export function parseExpectations(
     const trimmed = whole.trim();
     if (trimmed === "" || trimmed.startsWith("#")) continue;
 
-    const [, pattern = "", what = "", reason = ""] = /^(\S+)([^#]*)#?(.*)$/s.exec(trimmed) ?? [];
+    const [, pattern = "", what = "", reason = ""] = ENTRY.exec(trimmed) ?? [];
     const expects = what
       .replace("NO VERDICT", "NO_VERDICT")
       .split(",")
@@ -39,15 +52,32 @@ function findFault({ pattern, expects, reason }: Expectation): string | null {
   if (reason === "") return `the entry has no reason after a #. ${FORM}`;
   const odd = expects.find((name) => !/^\w+$/.test(name));
   if (odd !== undefined)
-    return `${JSON.stringify(odd)} is not one name. Put commas between rules, and write ? for a blank in the pattern`;
+    return `${JSON.stringify(odd)} is not one name. Put commas between rules, and put a name with a blank in double quotes`;
   if (expects.includes("PASSED")) return "a pass needs no entry. Remove it";
   if (ALL_TRACES.test(pattern) && expects.some((name) => CATCH_ALLS.includes(name)))
     return "the entry would accept anything in any trace. Name the test, or the rule";
   return null;
 }
 
+/** The named folder may be a temporary one. With several paths, it tells their traces apart. */
+function omitFolder(name: string, [first = "", ...others]: readonly string[]): string {
+  const folder = nameFile(first).replace(/\/*$/, "/");
+  return others.length === 0 && name.startsWith(folder) ? name.slice(folder.length) : name;
+}
+
+/** The texts that a pattern is held against. */
+function listSpellings({ name, execution }: TraceRow): readonly string[] {
+  const withoutEnding = name.replace(/\.(ndjson|jsonl|log)(\.gz)?(?=$|[#@])/, "");
+  return [name, withoutEnding, ...(execution === undefined ? [] : [execution])];
+}
+
 /** Returns a test of whether a pattern fits a row. */
-function compilePattern(pattern: string) {
+function compilePattern(pattern: string, paths: readonly string[]) {
+  if (EXACT_NAME.test(pattern)) {
+    const name: string = JSON.parse(pattern);
+    return (row: TraceRow): boolean => omitFolder(row.name, paths) === name;
+  }
+
   const source = pattern
     .replaceAll("\\", "/")
     .replace(/^\.\//, "")
@@ -57,19 +87,12 @@ function compilePattern(pattern: string) {
   // A pattern may leave out the first folders, so it fits wherever the traces are.
   const names = new RegExp(`(^|/)${source}$`, "s");
 
-  return (row: TraceRow): boolean => {
-    const spellings = [
-      row.name,
-      row.name.replace(/\.(ndjson|jsonl|log)(\.gz)?(?=$|[#@])/, ""),
-      row.execution,
-    ];
-    return spellings.some((it) => it !== undefined && names.test(it));
-  };
+  return (row: TraceRow): boolean => listSpellings(row).some((it) => names.test(it));
 }
 
 /** Returns a test of whether the entry expects a cause of a row. */
-export function compileEntry({ pattern, expects }: Expectation) {
-  const fitsName = compilePattern(pattern);
+export function compileEntry({ pattern, expects }: Expectation, { paths }: Suite) {
+  const fitsName = compilePattern(pattern, paths);
   return (row: TraceRow, { name, fits, rulesAtStake = [] }: RowCause): boolean => {
     const isRule = !OTHER_CAUSES.includes(name) || rulesAtStake.length > 0;
     const words = [name, fits, ...rulesAtStake, isRule && "FAILED"];
@@ -78,34 +101,54 @@ export function compileEntry({ pattern, expects }: Expectation) {
 }
 
 /** Whether the entry would accept anything in each of several files, as `test_* FAILED` may. */
-export function acceptsAll({ pattern, expects }: Expectation, rows: readonly TraceRow[]): boolean {
+export function acceptsAll({ pattern, expects }: Expectation, { rows, paths }: Suite): boolean {
   if (!expects.some((name) => CATCH_ALLS.includes(name))) return false;
   const countFiles = (some: readonly TraceRow[]) =>
     new Set(some.map(({ name }) => name.replace(/(#\d+)?(@[^/.]*)?$/, ""))).size;
   return (
-    countFiles(rows) > 1 && countFiles(rows.filter(compilePattern(pattern))) === countFiles(rows)
+    countFiles(rows) > 1 &&
+    countFiles(rows.filter(compilePattern(pattern, paths))) === countFiles(rows)
   );
 }
 
 /** Notes about entries that are too wide, or that misspell a cause of a red row. */
-export function reviewEntries(
-  entries: readonly Expectation[],
-  rows: readonly TraceRow[],
-): readonly string[] {
-  const red = rows.filter((row) => !row.accepted).flatMap(({ causes }) => nameCauses(causes));
+export function reviewEntries(entries: readonly Expectation[], suite: Suite): readonly string[] {
+  const red = suite.rows
+    .filter((row) => !row.accepted)
+    .flatMap(({ causes }) => [...nameCauses(causes), ...causes.map(({ name }) => name)]);
   return entries.flatMap((entry) => {
     const place = `line ${entry.line} of the expectations`;
-    if (acceptsAll(entry, rows))
+    if (acceptsAll(entry, suite))
       return `${place} is not used, because it would accept anything in each file. Name the test, or the rule`;
     const misspelled = entry.expects.filter((name) => !red.includes(name) && suggestion(name, red));
     return misspelled.map((name) => `${place} has ${name}${suggestion(name, red)}`);
   });
 }
 
-/** The entry that expects these causes of the trace with this name. Null if none can. */
-export function writeEntry(name: string, causes: readonly RowCause[]): string | null {
-  if (causes.length === 0 || causes.some((cause) => cause.name === "ERROR")) return null;
-  // A race shows in another test in each run.
-  const pattern = causes.every(({ fits }) => fits) ? "*" : name.replace(/^#|[\s*\p{C}]/gu, "?");
-  return `${pattern}  ${nameCauses(causes).join()}  # TODO: say why`;
+/** Returns a function that writes the entry for some causes of a row. That gives null if none can. */
+export function prepareEntries({ rows, paths }: Suite) {
+  // By each pattern without a wildcard: how many rows it fits.
+  const fitting = new Map<string, number>();
+  for (const row of rows)
+    for (const end of new Set(listSpellings(row).flatMap(listEnds)))
+      fitting.set(end, (fitting.get(end) ?? 0) + 1);
+
+  const writePattern = (row: TraceRow) => {
+    const name = omitFolder(row.name, paths);
+    const isPlain = fitting.get(name) === 1 && !/^[#"]|[\s*?\\\p{C}]/u.test(name);
+    // The escapes of `printable` are those of JSON.
+    return isPlain ? name : printable(JSON.stringify(name));
+  };
+
+  return (row: TraceRow, causes: readonly RowCause[]): string | null => {
+    if (causes.length === 0 || causes.some(({ name }) => name === "ERROR")) return null;
+    // A race shows in another test in each run.
+    const isKnown = causes.every(({ name, fits }) => fits && name !== "UNCERTIFIED");
+    return `${isKnown ? "*" : writePattern(row)}  ${nameCauses(causes).join()}  # TODO: say why`;
+  };
+}
+
+/** A path, and the same without each number of its first folders. */
+function listEnds(path: string): readonly string[] {
+  return path.split("/").map((_, first, parts) => parts.slice(first).join("/"));
 }

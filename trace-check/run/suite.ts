@@ -13,7 +13,7 @@ import {
   requireCoverage,
 } from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
-import { acceptsAll, compileEntry, reviewEntries, writeEntry } from "./expectations.ts";
+import { acceptsAll, compileEntry, prepareEntries, reviewEntries } from "./expectations.ts";
 import { nameFile } from "./row-names.ts";
 
 export interface SuiteOptions {
@@ -38,8 +38,8 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
 }
 
 /** Such a question needs its answer, and no expectation. */
-function needsMapping({ kind }: RowCause): boolean {
-  return kind === "names" || kind === "mapping";
+function needsMapping({ kind, fits }: RowCause): boolean {
+  return fits === "guessedName" || kind === "names" || kind === "mapping";
 }
 
 function adviseMapping(result: CheckResult, paths: readonly string[]): CheckResult {
@@ -82,9 +82,11 @@ function applyExpectations(
 ): CheckResult {
   if (hasCheckedNothing(result)) return result;
 
+  const suite = { rows: result.rows, paths };
+  const writeEntry = prepareEntries(suite);
   const entries = (expectations ?? []).map((entry) => ({
     entry: { ...entry },
-    expects: acceptsAll(entry, result.rows) ? () => false : compileEntry(entry),
+    expects: acceptsAll(entry, suite) ? () => false : compileEntry(entry, suite),
   }));
   const rows = result.rows.map((row) => {
     const used = entries.filter(({ expects }) => row.causes.some((cause) => expects(row, cause)));
@@ -95,22 +97,13 @@ function applyExpectations(
       const reasons = new Set(used.map(({ entry }) => entry.reason));
       return { ...row, accepted: true, expected: [...reasons].join("; ") };
     }
-    const entry =
-      row.accepted || open.some(needsMapping)
-        ? null
-        : writeEntry(omitFolder(row.name, paths), open);
+    const entry = row.accepted || open.some(needsMapping) ? null : writeEntry(row, open);
     return entry === null ? row : { ...row, entry };
   });
   return {
     ...result,
     rows,
-    notes: [...reviewEntries(expectations ?? [], rows), ...result.notes],
+    notes: [...reviewEntries(expectations ?? [], { rows, paths }), ...result.notes],
     ...(expectations && { expectations: entries.map(({ entry }) => entry) }),
   };
-}
-
-/** The named folder may be a temporary one. With several paths, it tells their traces apart. */
-function omitFolder(name: string, [first = "", ...others]: readonly string[]): string {
-  const folder = nameFile(first).replace(/\/*$/, "/");
-  return others.length === 0 && name.startsWith(folder) ? name.slice(folder.length) : name;
 }

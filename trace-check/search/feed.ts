@@ -4,6 +4,7 @@ import { Kernel } from "../kernel/verify.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { type Batches, receive } from "../read/files/work.ts";
+import type { UncertifiedCause } from "../verdict/uncertified.ts";
 import { firstPosition } from "../violations/wire/collections.ts";
 
 /** The kernel's verdict on one execution. */
@@ -11,6 +12,8 @@ export interface Certification {
   readonly verdict: Verdict;
   /** Null unless the kernel has accepted it, and it was kept. */
   readonly certificate: Certificate | null;
+  /** Why there is none, if the search knows more than the verdict. */
+  readonly cause?: UncertifiedCause | undefined;
 }
 
 /** Gets what the check of a trace is doing. It is called very often. */
@@ -56,7 +59,9 @@ export function finishKernel(kernel: Kernel, sections: readonly Section[]): Verd
   const loss = sections
     .flatMap(({ notices }) => [...notices])
     .find((it) => it.includes(" are not compared. Write"));
-  return loss === undefined ? kernel.finish() : rejectAtHeader(sections, loss);
+  return loss === undefined
+    ? kernel.finish()
+    : { ...rejectAtHeader(sections, loss), cause: "lostCharacters" };
 }
 
 export class Feed {

@@ -2,7 +2,6 @@
 
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import { findFaultInEntry } from "../../../trace-check/index.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import {
@@ -17,7 +16,7 @@ import { type FileReport, reportOptions } from "../report-files.ts";
 import { isStandardInput } from "../standard-input.ts";
 import { allowOption } from "./allow.ts";
 import { readExpectations } from "./expect.ts";
-import { MAPPING_OPTIONS, parseMappingOptions } from "./mapping.ts";
+import { MAPPING_OPTIONS, parseMappingOptions, parseReadOption } from "./mapping.ts";
 
 export const FORMATS = [
   "text",
@@ -107,9 +106,7 @@ export function parseCheckArguments(args: readonly string[]) {
       `--${unsupported} reads only Lockstep's own formats, but --from names another one: leave one out.`,
     );
   }
-  const read = values.read ?? [];
-  const fault = read.map(findFaultInEntry).find((it) => it !== null);
-  if (fault !== undefined) throw badInput(`--read ${fault}.`);
+  const read = parseReadOption(values.read);
   if (values.lint) requireCompatibleWithLint(format, values);
   if (values.resume !== undefined) requireCompatibleWithResume(format, fileReports);
   if (values.certificate !== undefined)

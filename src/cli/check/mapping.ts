@@ -4,6 +4,7 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs
 import { dirname, resolve } from "node:path";
 import {
   type CheckOptions,
+  findFaultInEntry,
   MappingFile,
   parseMappingFile,
   printable,
@@ -38,6 +39,13 @@ export function readMappingFile(file: string): readonly string[] {
   }
   const entries = parseMappingFile(decodeText(bytes));
   if ("fault" in entries) throw badInput(printable(`${file}:${entries.line}: ${entries.fault}.`));
+  return entries;
+}
+
+/** The entries of `--read`. @throws CommandError */
+export function parseReadOption(entries: readonly string[] = []): readonly string[] {
+  const fault = entries.map(findFaultInEntry).find((it) => it !== null);
+  if (fault !== undefined) throw badInput(`--read ${fault}.`);
   return entries;
 }
 

@@ -30,7 +30,7 @@ const SOFT = "#565d6d";
 const EDGE = "#b4bccb";
 const BAD = "#a4161a";
 
-/** The events that led to the divergence, from top to bottom, and why the last one is wrong. */
+/** The events that led to the divergence, from top to bottom, and why the red one is wrong. */
 export function divergenceSvg(timeline: Timeline, explanation: Explanation): string {
   const { servers, dots, arrows } = timeline;
   const width = 2 * MARGIN + Math.max(3, servers.length) * (BOX_WIDTH + COLUMN_GAP) - COLUMN_GAP;
@@ -38,7 +38,7 @@ export function divergenceSvg(timeline: Timeline, explanation: Explanation): str
   const end = Math.max(...[...boxes.values()].map(({ y, height }) => y + height)) + ROW_GAP;
   const verdict = verdictOf(explanation, width, end);
   const height = verdict.y + verdict.height + MARGIN;
-  const last = dots.at(-1);
+  const failing = dots[timeline.failing];
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" font-family="Helvetica, Arial, sans-serif" font-size="14">`,
     `<title>${escapeXml(`${explanation.did} ${explanation.instead}`)}</title>`,
@@ -56,9 +56,9 @@ export function divergenceSvg(timeline: Timeline, explanation: Explanation): str
     }),
     ...arrows.flatMap(({ from, to }) => {
       const [start, stop] = [boxes.get(from), boxes.get(to)];
-      return start && stop ? arrowSvg(start, stop, to === last ? BAD : SOFT) : [];
+      return start && stop ? arrowSvg(start, stop, to === failing ? BAD : SOFT) : [];
     }),
-    ...[...boxes].map(([dot, box]) => boxSvg(box, BOX_WIDTH, { isWrong: dot === last })),
+    ...[...boxes].map(([dot, box]) => boxSvg(box, BOX_WIDTH, { isWrong: dot === failing })),
     boxSvg(verdict, width - 2 * MARGIN, { isWrong: true, hasHead: true }),
     "</svg>\n",
   ].join("\n");

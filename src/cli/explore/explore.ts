@@ -7,8 +7,9 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { dirname, join, resolve } from "node:path";
-import { listTraces, type MalformedTrace } from "../../../trace-check/index.ts";
+import { listTraces, type MalformedTrace, type ViewerOptions } from "../../../trace-check/index.ts";
 import { identityOf, statsOf } from "../../support/folders.ts";
+import { parseReadOption, readMappingFile } from "../check/mapping.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
 import { optionsHelp, parseWords } from "../option-table.ts";
@@ -25,6 +26,9 @@ const OPTIONS = {
     its parts and lockstep.mjs into a folder, for any web server: its links work for everybody. With FILE.svg, draw the
     divergence of a trace, or the counterexample of any model, in place of the page`,
   "from etcd-raft": "the traces are those of etcd's raft",
+  "mapping FILE": "what the names in your traces mean, as for lockstep check",
+  "read FIELD=PATH...": "say what one of your names means, as a line of --mapping does",
+  "late-start": "the cluster may have run before the first line of a wire trace or a handler trace",
   "port N": "the port to serve it on; by default a free one; not with --out",
   "no-open": "open no browser",
   open: "open the page in a browser (the default)",
@@ -53,6 +57,7 @@ Examples:
   lockstep explore MyModel.cfg
   lockstep explore MyModel.cfg --out counterexample.svg
   lockstep explore --out explorer.html
+  lockstep explore my-trace.ndjson --mapping raft.mapping
   lockstep explore my-trace.ndjson --out site/
   lockstep explore my-trace.ndjson --out divergence.svg
 
@@ -70,15 +75,14 @@ export const exploreCommand: Command = {
     requireNonEmpty("--out", values.out);
     requireNonEmptyPaths(positionals);
     const output = values.out === undefined ? null : outputOf(values.out);
-    if (output !== null) await requireNoOverwriting(output.file, positionals);
+    if (output !== null) await requireNoOverwriting(output.file, positionals, values.mapping);
     const port = portOf(values.port, values.out);
-    const from =
-      values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
+    const reading = parseReading(values);
     const paths = await copyStandardInput(positionals);
     const traces =
       output !== null && isPicture(output)
-        ? await readPicture(paths, io, from)
-        : await readPage(paths, io, from);
+        ? await readPicture(paths, io, reading)
+        : await readPage(paths, io, reading);
     for (const { message } of traces.malformed) {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
@@ -87,6 +91,24 @@ export const exploreCommand: Command = {
     return traces.malformed.length === 0 ? EXIT.holds : EXIT.badInput;
   },
 };
+
+/** @throws CommandError */
+function parseReading(values: {
+  readonly from?: string | undefined;
+  readonly mapping?: string | undefined;
+  readonly read?: readonly string[] | undefined;
+  readonly "late-start"?: boolean | undefined;
+}): ViewerOptions {
+  const { from, mapping, read } = values;
+  requireNonEmpty("--mapping", mapping);
+  return {
+    from: from === undefined ? undefined : oneOf("--from", from, ["etcd-raft"] as const),
+    mapping: mapping === undefined ? undefined : readMappingFile(mapping),
+    mappingFile: mapping,
+    read: parseReadOption(read),
+    lateStart: values["late-start"],
+  };
+}
 
 /** Users' scripts may undo an earlier flag: `--json` by `--no-json`, and `--no-open` by `--open`. */
 function withLastOfOpposites(args: readonly string[]): readonly string[] {
@@ -123,9 +145,15 @@ function isPicture({ file }: Output): boolean {
   return /\.svg$/i.test(file);
 }
 
-async function requireNoOverwriting(file: string, paths: readonly string[]): Promise<void> {
+async function requireNoOverwriting(
+  file: string,
+  paths: readonly string[],
+  mapping: string | undefined,
+): Promise<void> {
   const traces = [...paths, ...(await listTraces(paths)).sources.map((source) => source.file)];
   const written = identityOf(file);
+  if (written !== null && mapping !== undefined && written === identityOf(mapping))
+    throw badInput(`--out ${file} is the mapping: name another file.`);
   if (written === null || !traces.map(identityOf).includes(written)) return;
   throw badInput(`--out ${file} is the trace that the page shows: name another file.`);
 }

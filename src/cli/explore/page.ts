@@ -8,6 +8,7 @@ import {
   notesOf,
   recordingOfChecked,
   timelineOf,
+  type ViewerOptions,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
 import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
@@ -34,7 +35,7 @@ export interface PageOfTraces {
 export async function readPage(
   traceFiles: readonly string[],
   io: CommandIo,
-  from?: "etcd-raft",
+  reading?: ViewerOptions,
 ): Promise<PageOfTraces> {
   const page = emptyPage();
   if (traceFiles.length === 0) return { page, malformed: [] };
@@ -43,7 +44,7 @@ export async function readPage(
     const { header, events } = parseTrace(text, found.name);
     return { page: withTrace(page, { ...found, header, events }), malformed: [] };
   }
-  const { checked, result } = await checkForViewer(traceFiles, from);
+  const { checked, result } = await checkForViewer(traceFiles, reading);
   const { malformed, traces } = result;
   // No trace could be checked, but the beginning of a malformed one may still be shown.
   if (checked === undefined) return await pageUpToErrors(page, traceFiles, malformed);
@@ -53,6 +54,12 @@ export async function readPage(
   // `recordingOfChecked` is null for a step trace, which the page replays itself.
   const shown = recordingOfChecked(checked) ?? embeddedSteps(checked.loaded.trace);
   return { page: withTrace(page, shown), malformed };
+}
+
+/** The first error. If options answer it, `explore` takes those of `check`. */
+function describeFirst([first]: readonly MalformedTrace[]): string | undefined {
+  if (first?.command === undefined || first.repeats) return first?.message;
+  return `${first.message}\nThen run: ${first.command}\nlockstep explore takes --mapping, --read and --late-start too.`;
 }
 
 /** If no trace can be read to its end, the page shows the steps before the first error. */
@@ -66,7 +73,7 @@ async function pageUpToErrors(
   const files = listed.sources.filter(({ file }) => statsOf(file)?.isFile());
   const { trace, malformed } = await loadReadableSteps(files);
   if (trace === null)
-    throw badInput(errorsOfCheck[0]?.message ?? "There is no trace in these paths.");
+    throw badInput(describeFirst(errorsOfCheck) ?? "There is no trace in these paths.");
   const all = [...listed.malformed, ...malformed];
   return { page: withTrace(page, { ...embeddedSteps(trace), malformed: all }), malformed: all };
 }
@@ -79,7 +86,7 @@ async function pageUpToErrors(
 export async function readPicture(
   traceFiles: readonly string[],
   io: CommandIo,
-  from?: "etcd-raft",
+  reading?: ViewerOptions,
 ): Promise<PageOfTraces> {
   if (traceFiles.some(isModelFile)) {
     const { report, violated } = await findViolation(traceFiles, io);
@@ -92,9 +99,9 @@ export async function readPicture(
   const needs =
     "An SVG file shows a divergence: name a trace that fails, a model, or --out FILE.html.";
   if (traceFiles.length === 0) throw badInput(needs);
-  const { checked, result } = await checkForViewer(traceFiles, from);
+  const { checked, result } = await checkForViewer(traceFiles, reading);
   if (checked?.explanation == null || checked.verdict.divergence === null) {
-    throw badInput(result.malformed[0]?.message ?? `No trace diverges. ${needs}`);
+    throw badInput(describeFirst(result.malformed) ?? `No trace diverges. ${needs}`);
   }
   const timeline = timelineOf(checked.loaded.trace, checked.verdict.divergence.event);
   return { page: divergenceSvg(timeline, checked.explanation), malformed: result.malformed };

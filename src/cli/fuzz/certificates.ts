@@ -1,11 +1,11 @@
 /** What the reports of `fuzz --exec` and `fuzz --maelstrom` say about certificates. */
 import {
   type AllowedRule,
+  listUncertified,
   type Outline,
   printable,
   type ReportedFailure,
   uncertifiedReport,
-  uncertifiedText,
 } from "../../../trace-check/index.ts";
 import { type RunCertificates, whyUncertified } from "../../fuzz/targets/adapter/certified-runs.ts";
 import type { EarlyEnd } from "../../fuzz/targets/adapter/early-ends.ts";
@@ -41,9 +41,7 @@ export function certificateLines({ runs, certificates }: PassedRuns): readonly s
   const others = tried < runs ? `, as a sample of all ${withCommas(runs)}` : "";
   return [
     `certified ${withCommas(certified)} of ${counted(tried, "run")} tried${others}`,
-    ...uncertified
-      .slice(0, MAX_NAMED)
-      .map((each) => printable(`no certificate: ${uncertifiedText(each)}`)),
+    ...listUncertified(uncertified.slice(0, MAX_NAMED)).map(printable),
   ];
 }
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { committed, HEADER, standingOf } from "../handlers/lines.ts";
+import { voteTwice } from "../suite/traces.ts";
 import { type Rewrite, rewritten } from "../wire/rewrite.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 import { check } from "./outcome.ts";
@@ -181,4 +182,14 @@ test.each<[string, Rewrite]>([
   const passes = async (isSafe: boolean) =>
     (await checkTraces({ lines: rewritten(run(isSafe), rewrite) })).passed;
   expect([await passes(true), await passes(false)]).toEqual([true, false]);
+});
+
+test("only the first failure of a run pays for the trials of other entries", async () => {
+  const wrong = { name: "wrong", lines: rename(run()) };
+  const mapping = RIGHT.replace("=decided", "=decided+1").replaceAll(" ", "\n");
+  const votesTwice = { name: "first", lines: rename(voteTwice(new Script()).lines) };
+  const isNoted = async (...traces: (typeof wrong)[]) =>
+    /would pass/.test(`${(await checkTraces(traces, { mapping })).notes}`);
+  expect(await isNoted(wrong, votesTwice)).toBe(true);
+  expect(await isNoted(votesTwice, wrong)).toBe(false);
 });

@@ -42,7 +42,7 @@ export async function check(lines: readonly unknown[] | string, mapping?: readon
   return {
     result,
     verdict: failure ? `${failure.property} in line ${failure.line}` : word,
-    reason: error?.message ?? open?.reason ?? "",
+    reason: error?.message ?? (open ? `${open.reason}. ${open.next}` : ""),
     proposal: parseMappingFile(file.write()) as readonly string[],
     canonical,
     verify: async () => (await verifyFiles([source], toSource(certificate)))[0],

@@ -64,10 +64,10 @@ describe("lockstep check --report html=FILE", () => {
       return head;
     });
     expect(await Promise.all(heads)).toEqual([
-      "Not every step is a step of Raft",
-      "Certified: every step is a step of Raft",
-      "No trace could be checked",
-      "Not every trace could be checked",
+      "FAILED: not every step is a step of Raft",
+      "PASSED: every step is a step of Raft",
+      "NO VERDICT: no trace could be checked",
+      "NO VERDICT: not every trace could be checked",
     ]);
     expect(await readFile(malformed, "utf8")).not.toContain("What the traces tried");
   });
@@ -174,7 +174,8 @@ describe.skipIf(CHROMIUM === null)(`the HTML report in a browser${WITHOUT_CHROMI
     const event: TraceEvent = { server: "s2", seq: 1, action: "Timeout" };
     const dot = { column: 1, event, text, position: 0, term: 1, role: "Follower" };
     const dots = [0, 1].map((row) => ({ ...dot, row }));
-    return { servers: ["s1", "s2", "s3", "s4", "s5"], dots, arrows: [] };
+    const servers = ["s1", "s2", "s3", "s4", "s5"];
+    return { servers, cluster: servers, dots, arrows: [], failing: 1 };
   }
 
   /** What a reader would have to scroll sideways for, or what paper would cut off. */

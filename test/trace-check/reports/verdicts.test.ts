@@ -157,7 +157,7 @@ describe("UNCERTIFIED", () => {
     ["github", /^::warning file=.*alone\.ndjson,line=6,title=no certificate::UNCERTIFIED/],
     ["markdown", /^## lockstep check: UNCERTIFIED.*### No certificate.*alone\.ndjson:6 {2}IsM/s],
     ["sarif", /"ruleId": "uncertified",\s+"ruleIndex": \d+,\s+"level": "warning".*"startLine": 6/s],
-    ["html", /<h1><span class="open".*Uncertified.*<h2>No certificate.*alone\.ndjson:6: IsM/s],
+    ["html", /<h1><span class="open".*UNCERTIFIED.*<h3>UNCERTIFIED.*alone\.ndjson:6: IsM/s],
   ])("is on its line in %s", async (format, pattern) => {
     expect((await check(good, alone, ALLOW, "--format", format)).stdout).toMatch(pattern);
   });

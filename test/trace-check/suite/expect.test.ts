@@ -71,7 +71,7 @@ test("no entry accepts a missing path, or a run without any verdict", async () =
 test.for([
   ["\na IsCommitted", "line 2: the entry has no reason"],
   ["a # why", "does not say what"],
-  ["a b IsCommitted # why", "write ? for a blank"],
+  ["a b IsCommitted # why", "a blank in double quotes"],
   ["*.ndjson FAILED # why", "anything in any trace"],
   ["expected.txt", "the text of the file"],
 ] as const)("%j is invalid", async ([text, message]) => {
@@ -88,4 +88,22 @@ test.for([
 ] as const)("%s stays red, and gets a note", async ([entry, note]) => {
   const folder = saveFiles({ "test_a.ndjson": voteTwice(), "test_b.ndjson": good() });
   await expect(assertCertified(folder, { expect: `${entry} # why` })).rejects.toThrow(note);
+});
+
+test("each proposed entry accepts only its own row", async () => {
+  const names = ["a.ndjson", "in/a.ndjson", "b c.ndjson", "b_c.ndjson", "#d.ndjson", "e.ndjson"];
+  const folder = saveFiles(Object.fromEntries(names.map((name) => [name, commitEarly()])));
+  const { rows } = await checkTraces(folder);
+  expect(rows.map(({ entry }) => entry?.split("  ")[0])).toEqual([
+    '"#d.ndjson"',
+    '"a.ndjson"',
+    '"b c.ndjson"',
+    "b_c.ndjson",
+    "e.ndjson",
+    "in/a.ndjson",
+  ]);
+  for (const { name, entry = "" } of rows) {
+    const report = await checkTraces(folder, { expect: entry });
+    expect(report.rows.flatMap((row) => (row.accepted ? row.name : []))).toEqual([name]);
+  }
 });

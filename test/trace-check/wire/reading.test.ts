@@ -132,11 +132,15 @@ test.each<[string, Script]>([
     "commits that need a change of the voters which no message shows",
     new Script("123", { voters: names("12") })
       .elect(1, "2", 1)
-      .copy(1, "3", 1, EMPTY, [entry(1)], 1),
+      .copy(1, "3", 1, EMPTY, [entry(1)])
+      .commit(1, 1, [1, 1]),
   ],
   [
     "what a single voter may have done without a message",
-    new Script("123", { voters: names("12") }).elect(1, "2", 1).apply(1, 1, "x"),
+    new Script("12")
+      .elect(1, "2", 1)
+      .copy(1, "2", 1, EMPTY, [change(1, "12")])
+      .apply(1, 2, "x"),
   ],
   [
     "entries of term 0, and what follows them",

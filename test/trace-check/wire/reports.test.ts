@@ -27,7 +27,7 @@ test.each(FORMATS)("a pass says that it is weaker with --format %s", async (form
 test("the timeline has an arrow for a message whose receipt is evidence", async () => {
   const file = join(import.meta.dirname, "samples/planted-figure-8.ndjson.gz");
   const { stdout } = await check("--format", "html", file);
-  expect(stdout).toContain("No correct Raft sends these messages");
+  expect(stdout).toContain("FAILED: no correct Raft sends these messages");
   expect(stdout).toContain("n2 sent an acknowledgement (term 5) to n3");
   expect(stdout).toMatch(/marker-end=/);
 });

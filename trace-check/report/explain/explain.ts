@@ -25,7 +25,7 @@ export type WithMeaning = { readonly meaning: Meaning | undefined };
 export interface RowCause extends FileLocation {
   /** A rule, `UNCERTIFIED` or `NO_VERDICT`. No entry can expect `ERROR`, such as a missing file. */
   readonly name: string;
-  /** The name of the known fault or the safe design that it fits. */
+  /** The name of the known fault or the safe design that it fits, or the cause of UNCERTIFIED. */
   readonly fits?: string;
   /** The rule that a guess has left open. An entry that names it accepts this cause too. */
   readonly rulesAtStake?: readonly string[];

@@ -158,12 +158,18 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
   return !isRequest && isPositiveReply(event.message) ? { role } : {};
 }
 
-/** Converts events to steps, for diagrams. These steps are never checked. A pre-vote is drawn only if it fails. */
+/**
+ * Converts events to steps, for diagrams. These steps are never checked. A pre-vote is drawn only if it
+ * fails.
+ *
+ * @param remarks by event, what its text adds
+ */
 export function pictureOf(
   name: string,
   header: WireHeader,
   all: readonly WireEvent[],
   failing?: At,
+  remarks?: ReadonlyMap<At, string>,
 ): Picture {
   const sends = new Map<string, WireEvent>();
   for (const event of all) if (event.kind === "sent") obtain(sends, keyOf(event), () => event);
@@ -192,7 +198,7 @@ export function pictureOf(
     header: { format: TRACE_FORMAT, version: 1, servers, variables: [], implementation } as const,
     isWire: true as const,
     events: steps,
-    summaries: events.map(eventText),
+    summaries: events.map((it) => [eventText(it), remarks?.get(it.at)].filter(Boolean).join(": ")),
   };
   const locationOf = (position: number) => {
     const { file, line } = events[position] as WireEvent;

@@ -5,6 +5,7 @@ import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unprov
 import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
+import type { UncertifiedCause } from "../../verdict/uncertified.ts";
 import { adviseOnUnread } from "./unread-advice.ts";
 
 /** A trace that breaks no rule, and has no certificate. It accuses nobody. */
@@ -15,6 +16,10 @@ export interface UncertifiedTrace {
   /** The line that no step was found for, from 1. It is 0 for the whole file. */
   readonly line: number;
   readonly reason: string;
+  /** The kind of the reason. An entry of `--expect` may name it. */
+  readonly cause: UncertifiedCause;
+  /** What to do, in sentences without the last full stop. */
+  readonly next: string;
   /** What answers it, if the reason is a question. */
   readonly kind?: QuestionKind;
 }
@@ -85,6 +90,17 @@ export function locationText({ file, line }: FileLocation): string {
 /** Where the certificate ends, and why. */
 export function uncertifiedText(trace: UncertifiedTrace): string {
   return `${locationText(trace)}: ${trace.reason}`;
+}
+
+/** The next step, after the name of the cause. */
+export function describeNextStep({ cause, next }: UncertifiedTrace): string {
+  return `to do (${cause}): ${next}`;
+}
+
+/** A line for each of these traces, and then the next step for each of their causes. */
+export function listUncertified(traces: readonly UncertifiedTrace[]): readonly string[] {
+  const places = traces.map((each) => `no certificate: ${uncertifiedText(each)}`);
+  return [...places, ...new Set(traces.map(describeNextStep))];
 }
 
 /** What the verdict UNCERTIFIED says, wherever it is reported. */

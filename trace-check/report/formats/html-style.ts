@@ -18,7 +18,8 @@ code { font: 0.875em/1.45 ui-monospace, "SF Mono", Menlo, monospace; overflow-wr
 p { margin: 0.5rem 0; max-width: 46rem; }
 .bad { color: var(--bad); } .good { color: var(--good); } .open { color: var(--vote); } .soft { color: var(--soft); }
 .place { color: var(--soft); font-size: 0.9375rem; margin: 0 0 1rem; max-width: none; }
-.counts { display: grid; grid-template-columns: repeat(auto-fit, minmax(7.5rem, 1fr)); gap: 0.75rem; margin: 0 0 1.5rem; }
+.counts { display: grid; grid-template-columns: repeat(auto-fit, minmax(7.5rem, 1fr)); gap: 0.75rem; margin: 1rem 0 1.5rem; }
+h1 ~ section:first-of-type { margin-top: 1rem; padding-top: 1.25rem; }
 .counts div { background: var(--card); border-radius: 8px; padding: 0.6rem 0.9rem; }
 .counts dt { color: var(--soft); font-size: 0.875rem; } .counts dd { margin: 0; font-size: 1.35rem; font-weight: 600; }
 .told { background: var(--card); border-radius: 8px; padding: 0.9rem 1.1rem; margin: 0; display: grid;
@@ -48,6 +49,7 @@ svg text { fill: var(--ink); } svg .server { font-weight: 600; font-size: 14px; 
 .dot { fill: var(--paper); stroke: var(--ink); stroke-width: 2; } .dot.full, .half { fill: var(--ink); }
 .wrong { stroke: var(--bad); stroke-width: 4; stroke-linecap: round; fill: none; } .wrong-disc { fill: var(--paper); }
 svg .wrong-label { fill: var(--bad); font-weight: 600; }
+@media (min-width: 60rem) { .picture svg { max-width: 100%; height: auto; } }
 @media (max-width: 40rem) { .told, .facts { grid-template-columns: 1fr; gap: 0.1rem; } .told dd, .facts dd { margin-bottom: 0.6rem; } }
 @page { margin: 14mm; }
 @media print {

@@ -10,7 +10,7 @@ import type { Value } from "../../search/steps/engine.ts";
 import type { Explanation } from "../explain/explain.ts";
 import type { Reason } from "../explain/reasons.ts";
 import { isCoveredByProof } from "./allowed.ts";
-import { uncertifiedText } from "./certification.ts";
+import { describeNextStep, uncertifiedText } from "./certification.ts";
 import { STYLE } from "./html-style.ts";
 import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
 import {
@@ -25,7 +25,7 @@ import { groupRows } from "./row-details.ts";
 import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
-import { basisLines } from "./summary.ts";
+import { basisLines, countVerdicts } from "./summary.ts";
 import { factsOf, headlineOf } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
@@ -51,54 +51,65 @@ const MARKS = {
   "NO VERDICT": ["bad", "✗"],
 } as const;
 
-/** @param pictured the divergences of the result, or only the first ones if there are many */
-export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
-  const { traces, valid, invalid, malformed, events, otherFailures = [] } = result;
+/** @param all the divergences of the result, or only the first ones if there are many */
+export function htmlReport(result: CheckResult, all: readonly PicturedDivergence[]): string {
+  const { traces, invalid, malformed, otherFailures = [] } = result;
   const [mark, sign] = chooseMark(result);
-  const headline = titleOf(result);
-  const counts = {
-    Traces: traces,
-    Valid: valid,
-    Certified: result.certifiedTraces,
-    Diverging: invalid,
-    Malformed: malformed.length,
-  };
-  const cells = Object.entries({ ...counts, "Events checked": events }).map(([name, value]) =>
-    row(name, withCommas(value)),
-  );
-  const notes = [...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)];
-  const links = pictured.map(
-    ({ divergence: { did, file, line } }, position) =>
-      `<li><a href="#divergence-${position + 1}">${text(did)}</a> <span class="soft">${code(`${file}:${line}`)}</span></li>`,
-  );
-  const more = counted(invalid - pictured.length, "more divergence is", "more divergences are");
+  const headline = `${verdictWordOf(result)}${isAsExpected(result) ? ", as expected" : ""}: ${titleOf(result)}`;
+  const pictured = putUnexpectedFirst(all, result);
+  const more = counted(invalid - pictured.length, "more failure is", "more failures are");
   return [
     '<!doctype html>\n<html lang="en">',
     '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
     `<title>lockstep check: ${headline}</title>`,
     `<style>${STYLE}</style></head>\n<body><main>`,
     `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
-    `<dl class="counts"><div>${[...cells, row("Checked by", text(result.engine))].join("</div><div>")}</div></dl>`,
-    rowsHtml(result, pictured),
-    uncertifiedHtml(result),
-    ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
-    links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
-    ...malformed.map(
-      ({ message, command, repeats }, position) =>
-        `<section aria-label="Malformed trace ${position + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p>${command && !repeats ? `<p>Then run: ${code(command)}</p>` : ""}</section>`,
-    ),
+    pictured.length > 0 && result.rows.length > 1
+      ? `<p><a href="#traces">All ${counted(result.rows.length, "trace")}</a> are listed below the failures.</p>`
+      : "",
+    ...pictured.map(divergenceHtml),
+    invalid > pictured.length
+      ? `<p>${more} left out here; the text and JSON reports have them all.</p>`
+      : "",
     ...otherFailures
       .filter(({ kind }) => kind !== "certificate")
       .map(
         ({ message, details }) =>
           `<section aria-label="${text(message)}"><h2>Failed: ${text(message)}</h2><p>${details.map(code).join("<br>")}</p></section>`,
       ),
-    ...pictured.map(divergenceHtml),
-    invalid > pictured.length
-      ? `<p>${more} left out here; the text and JSON reports have them all.</p>`
-      : "",
+    tracesHtml(result, pictured),
+    ...malformed.map(
+      ({ message, command, repeats }, position) =>
+        `<section aria-label="Question ${position + 1}"><h2>NO VERDICT</h2><p>${code(message)}</p>${command && !repeats ? `<p>Then run: ${code(command)}</p>` : ""}</section>`,
+    ),
     ...(traces === 0 ? [] : coverageHtml(result)),
     "</main></body></html>\n",
+  ].join("\n");
+}
+
+/** A failure that `--expect` accepts is not the reason for a red build. */
+function putUnexpectedFirst(all: readonly PicturedDivergence[], { rows }: CheckResult) {
+  const places = rows.flatMap(({ accepted, causes }) => (accepted ? [] : causes.slice(0, 1)));
+  const isRed = ({ divergence: { file, line } }: PicturedDivergence) =>
+    Number(places.some((it) => it.file === file && it.line === line));
+  return all.toSorted((a, b) => isRed(b) - isRed(a));
+}
+
+/** The counts of the verdicts, the rows, and what the verdicts rest on. */
+function tracesHtml(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
+  const counts = Object.entries({ ...countVerdicts(result), "Events checked": result.events });
+  const cells = [
+    ...counts.map(([name, value]) => row(name, withCommas(value))),
+    row("Checked by", text(result.engine)),
+  ];
+  const notes = [...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)];
+  return [
+    '<section aria-label="The traces"><h2 id="traces">The traces</h2>',
+    `<dl class="counts"><div>${cells.join("</div><div>")}</div></dl>`,
+    rowsHtml(result, pictured),
+    uncertifiedHtml(result),
+    ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
+    "</section>",
   ].join("\n");
 }
 
@@ -134,38 +145,36 @@ function rowsHtml(result: CheckResult, pictured: readonly PicturedDivergence[]):
       cells.length > 0 &&
       table("Traces that have not passed", ["Trace", "Verdict", "Cause"], cells),
     passed.length > 0 &&
-      `<details><summary>Certified: ${counted(passed.length, "trace")}</summary><ul>${passed.join("")}</ul></details>`,
+      `<details><summary>PASSED: ${counted(passed.length, "trace")}</summary><ul>${passed.join("")}</ul></details>`,
     advice && `<p>${text(advice)}</p><p>${entries.map((it) => code(it.trim())).join("<br>")}</p>`,
   ]
     .filter(Boolean)
     .join("\n");
 }
 
-/** The verdict in one line of HTML. The most serious problem decides. */
+/** What follows the verdict in the heading. The most serious problem decides. */
 function titleOf(result: CheckResult): string {
   const { traces, invalid, malformed, otherFailures = [] } = result;
   const { byMessages = 0 } = result.basis;
-  if (isAsExpected(result)) return "Not every trace has passed, as expected";
-  if (invalid > 0 && byMessages === traces) return "No correct Raft sends these messages";
-  if (invalid > 0) return "Not every step is a step of Raft";
-  if (hasOther(result, "certificate")) return "Uncertified, and a certificate is required";
-  if (otherFailures[0]) return `Failed: ${text(otherFailures[0].message)}`;
-  if (traces === 0) return "No trace could be checked";
-  if (malformed.length > 0) return "Not every trace could be checked";
-  if (!isCoveredByProof(result.allowed))
-    return "Uncertified: the proof does not cover a verdict with allowed rules";
-  if (verdictWordOf(result) !== "PASSED")
-    return "Uncertified: nothing failed, but no certificate was found";
-  return byMessages > 0
-    ? "Certified: a safe Raft can send these messages"
-    : "Certified: every step is a step of Raft";
+  if (isAsExpected(result)) return "not every trace has passed";
+  if (invalid > 0 && byMessages === traces) return "no correct Raft sends these messages";
+  if (invalid > 0) return "not every step is a step of Raft";
+  if (otherFailures[0]) return text(otherFailures[0].message);
+  if (traces === 0) return "no trace could be checked";
+  if (malformed.length > 0) return "not every trace could be checked";
+  if (!isCoveredByProof(result.allowed)) return "the proof does not cover allowed rules";
+  if (verdictWordOf(result) !== "PASSED") return "nothing failed, but no certificate was found";
+  return byMessages > 0 ? "a safe Raft can send these messages" : "every step is a step of Raft";
 }
 
 /** The list of the traces without a certificate. Empty if there are none. */
 function uncertifiedHtml({ uncertified }: CheckResult): string {
   if (uncertified.length === 0) return "";
-  const items = uncertified.map((each) => `<li>${code(printable(uncertifiedText(each)))}</li>`);
-  return `<h2>No certificate</h2><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul>`;
+  const items = uncertified.map(
+    (each) =>
+      `<li>${code(printable(uncertifiedText(each)))}<br>${text(describeNextStep(each))}.</li>`,
+  );
+  return `<h3>UNCERTIFIED</h3><p>These traces do not fail. Each has no certificate because of this line:</p><ul>${items.join("")}</ul>`;
 }
 
 /** The section of one divergence: its reasons, its picture, and its facts. */
@@ -174,7 +183,7 @@ function divergenceHtml(
   position: number,
 ): string {
   const { server, seq, action, file, line, kind, findings } = divergence;
-  const short = shortenNames(timeline.servers);
+  const short = shortenNames(timeline);
   const id = `divergence-${position + 1}`;
   const named = `${server} #${seq} ${action} in ${file}`;
   const picture = `How ${named} came about: ${counted(timeline.dots.length, "event")} of ${counted(timeline.servers.length, "server")}. The table below says the same.`;

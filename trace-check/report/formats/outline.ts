@@ -3,7 +3,12 @@
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
-import { locationText, UNCERTIFIED_MEANS, type UncertifiedTrace } from "./certification.ts";
+import {
+  describeNextStep,
+  locationText,
+  UNCERTIFIED_MEANS,
+  type UncertifiedTrace,
+} from "./certification.ts";
 import { type CheckResult, notesOf, type OtherFailure, printable } from "./result.ts";
 import { type DetailedRow, detailRows } from "./row-details.ts";
 import { proposeEntries, tabulateRows } from "./rows-text.ts";
@@ -120,7 +125,8 @@ function otherReport({ kind, file, message, details }: OtherFailure): ReportedFa
 }
 
 /** A trace without a certificate, for CI. */
-export function uncertifiedReport({ file, line, reason }: UncertifiedTrace): ReportedFailure {
+export function uncertifiedReport(trace: UncertifiedTrace): ReportedFailure {
+  const { file, line, reason } = trace;
   const text = printable(`UNCERTIFIED  ${locationText({ file, line })}  ${reason}`);
   return {
     file,
@@ -128,7 +134,7 @@ export function uncertifiedReport({ file, line, reason }: UncertifiedTrace): Rep
     kind: "uncertified",
     title: "no certificate",
     brief: printable(`uncertified: ${reason}`),
-    text: `${text}\nThis means that ${UNCERTIFIED_MEANS}.`,
+    text: `${text}\n${describeNextStep(trace)}\nThis means that ${UNCERTIFIED_MEANS}.`,
   };
 }
 

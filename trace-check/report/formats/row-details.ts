@@ -71,5 +71,8 @@ export function groupRows(result: CheckResult): readonly RowGroup[] {
 
 /** Of a question it has the first sentence, because the others have places and details. */
 function describeCause({ verdict, causes }: TraceRow): string {
-  return (verdict === "FAILED" ? nameCauses(causes)[0] : causes[0]?.text.split(". ", 1)[0]) ?? "";
+  const [name = ""] = nameCauses(causes);
+  const sentence = causes[0]?.text.split(". ", 1)[0] ?? "";
+  if (verdict === "FAILED") return name;
+  return verdict === "UNCERTIFIED" && name !== "" ? `${name}: ${sentence}` : sentence;
 }

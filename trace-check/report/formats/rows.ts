@@ -46,8 +46,9 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
-    ...uncertified.map(({ file, line, reason, kind }) => ({
+    ...uncertified.map(({ file, line, reason, kind, cause }) => ({
       name: "UNCERTIFIED",
+      fits: cause,
       ...(kind && { kind }),
       file,
       line,

@@ -27,7 +27,7 @@ export interface TextOptions {
 
 /** A certified pass has at most this many lines, unless tables are asked for. */
 const MAX_LINES = 6;
-/** A short report names at most this many traces without a certificate. */
+/** A short report names this many traces without a certificate, and one for each further cause. */
 const MAX_UNCERTIFIED = 3;
 
 /** The report of PASSED and of UNCERTIFIED. The verdict comes first. */
@@ -102,11 +102,15 @@ function fitted(lines: readonly string[], room: number): readonly string[] {
   return [...shown, `${counted(lines.length - shown.length, "more note")}: add --verbose`];
 }
 
-function someUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
-  const all = uncertifiedLines(result);
-  if (isVerbose || all.length <= MAX_UNCERTIFIED) return all;
-  const left = counted(all.length - MAX_UNCERTIFIED, "more trace");
-  return [...all.slice(0, MAX_UNCERTIFIED), `no certificate: ${left}; --verbose names them`];
+/** Each cause is shown, also if its first trace comes late. */
+function someUncertified({ uncertified: all }: CheckResult, isVerbose: boolean): readonly string[] {
+  const firsts = new Map(all.toReversed().map((each) => [each.cause, each]));
+  const uncertified = all.filter(
+    (each, position) => isVerbose || position < MAX_UNCERTIFIED || firsts.get(each.cause) === each,
+  );
+  const left = all.length - uncertified.length;
+  const more = `no certificate: ${counted(left, "more trace")}; --verbose names them`;
+  return [...uncertifiedLines({ uncertified }), ...(left > 0 ? [more] : [])];
 }
 
 /** The paragraphs of `--verbose`. `--coverage` asks for those about actions and rules. */

@@ -4,7 +4,7 @@ import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { CORE_VARIABLES } from "../../read/basis.ts";
 import { allowedLines } from "./allowed.ts";
-import { UNCERTIFIED_MEANS, uncertifiedText, unreadText } from "./certification.ts";
+import { listUncertified, UNCERTIFIED_MEANS, unreadText } from "./certification.ts";
 import { type CheckResult, isAsExpected, littleSeen, printable, verdictWordOf } from "./result.ts";
 import { describeExpectations } from "./rows-text.ts";
 
@@ -40,8 +40,26 @@ export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
   return `${head}: ${parts.join("; ")}`;
 }
 
+/** How many traces have each verdict. */
+export function countVerdicts({ invalid, valid, certifiedTraces, rows }: CheckResult) {
+  return {
+    FAILED: invalid,
+    "NO VERDICT": rows.filter(({ verdict }) => verdict === "NO VERDICT").length,
+    UNCERTIFIED: valid - certifiedTraces,
+    PASSED: certifiedTraces,
+  };
+}
+
+/** Only the verdict of the run is in capitals, because scripts look for it. */
+function describeCounts(result: CheckResult): string {
+  const counts = Object.entries(countVerdicts(result)).filter(([, count]) => count > 0);
+  const total = counts.reduce((sum, [, count]) => sum + count, 0);
+  const parts = counts.map(([word, count]) => `${withCommas(count)} ${word.toLowerCase()}`);
+  return [counted(total, "trace"), ...parts].join(", ");
+}
+
 function countsOf(result: CheckResult): readonly string[] {
-  const { traces, valid, invalid, malformed, certifiedTraces, otherFailures = [] } = result;
+  const { traces, malformed, certifiedTraces, otherFailures = [] } = result;
   const all = counted(traces, "trace");
   switch (verdictWordOf(result)) {
     case "PASSED":
@@ -49,10 +67,7 @@ function countsOf(result: CheckResult): readonly string[] {
     case "UNCERTIFIED":
       return [`${withCommas(traces - certifiedTraces)} of ${all}`];
     case "FAILED":
-      return [
-        `${all}, ${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`,
-        ...(valid === 0 ? [] : [`${withCommas(certifiedTraces)} certified`]),
-      ];
+      return [describeCounts(result)];
     case "NO VERDICT":
       if (malformed.length === 0) return otherFailures.length > 0 ? [] : ["there is no trace"];
       return [
@@ -74,9 +89,11 @@ export function meaningLines(result: CheckResult): readonly string[] {
   return word === "PASSED" ? [`means: ${PASSED_MEANS}`] : [];
 }
 
-/** A line for each trace without a certificate. */
-export function uncertifiedLines({ uncertified }: CheckResult): readonly string[] {
-  return uncertified.map((each) => printable(`no certificate: ${uncertifiedText(each)}`));
+/** A line for each trace without a certificate, and the next steps. */
+export function uncertifiedLines({
+  uncertified,
+}: Pick<CheckResult, "uncertified">): readonly string[] {
+  return listUncertified(uncertified).map(printable);
 }
 
 const MAX_SERVERS_LENGTH = 60;

@@ -37,20 +37,21 @@ interface Layout {
   readonly tops: readonly number[];
   readonly width: number;
   readonly height: number;
+  readonly failing: number;
 }
 
 const xOf = ({ column }: Pick<Dot, "column">) => LEFT + COLUMN * column + COLUMN / 2;
 const yOf = ({ row }: Dot, { tops }: Layout) => (tops[row] ?? 0) + ROW / 2;
 
 /**
- * The picture of a timeline. Its last event is the one that diverges.
+ * The picture of a timeline.
  *
  * @param id unique in its document
  * @param title what a screen reader says of the picture
  */
 export function timelineSvg(timeline: Timeline, id: string, title: string): string {
   const { servers, dots, arrows } = timeline;
-  const short = shortenNames(servers);
+  const short = shortenNames(timeline);
   const layout = layoutOf(timeline, short);
   const { gutter } = layout;
   const key = Array.from(short, ([long, name]) => `${name} is ${long}`);
@@ -83,7 +84,10 @@ export function timelineSvg(timeline: Timeline, id: string, title: string): stri
 }
 
 /** A row has room for two lines, and grows with a longer label. */
-function layoutOf({ servers, dots }: Timeline, short: ReadonlyMap<string, string>): Layout {
+function layoutOf(
+  { servers, dots, failing }: Timeline,
+  short: ReadonlyMap<string, string>,
+): Layout {
   const gutter = LEFT + COLUMN * servers.length;
   const labels = dots.map(({ text }) =>
     wrapped(withShortNames(text, short), MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
@@ -92,11 +96,7 @@ function layoutOf({ servers, dots }: Timeline, short: ReadonlyMap<string, string
   for (const { length } of labels)
     tops.push((tops.at(-1) ?? 0) + ROW + LINE * Math.max(0, length - 2));
   const width = Math.ceil(gutter + 24 + LETTER * Math.max(...labels.flat().map((it) => it.length)));
-  return { gutter, labels, tops, width, height: (tops.at(-1) ?? 0) + 16 };
-}
-
-function isLast({ row }: Dot, { labels }: Layout): boolean {
-  return row === labels.length - 1;
+  return { gutter, labels, tops, width, failing, height: (tops.at(-1) ?? 0) + 16 };
 }
 
 /** A band for each stretch of a server's events in one term. */
@@ -142,7 +142,8 @@ function arrowSvg(
 ): string {
   const side = Math.sign(to.column - from.column);
   const usual = type.startsWith("RequestVote") ? "message vote" : "message";
-  const [style, head] = isLast(to, layout) ? ["message of-last", "wrong-head"] : [usual, "head"];
+  const [style, head] =
+    to.row === layout.failing ? ["message of-last", "wrong-head"] : [usual, "head"];
   const start = [xOf(from) + side * RADIUS, yOf(from, layout)];
   const end = [xOf(to) - side * (RADIUS + 3), yOf(to, layout)];
   return lineSvg(start, end, style, ` marker-end="url(#${id}-${head})"`);
@@ -155,7 +156,8 @@ function dotSvg(dot: Dot, layout: Layout): string {
   const spans = lines.map(
     (it, at) => `<tspan x="${layout.gutter + 12}" y="${top + LINE * at}">${escapeXml(it)}</tspan>`,
   );
-  const [mark, label] = isLast(dot, layout) ? ["wrong", "label wrong-label"] : [dot.role, "label"];
+  const [mark, label] =
+    dot.row === layout.failing ? ["wrong", "label wrong-label"] : [dot.role, "label"];
   return `${markSvg([xOf(dot), yOf(dot, layout)], mark)}<text class="${label}">${spans.join(" ")}</text>`;
 }
 
@@ -189,9 +191,9 @@ export function legendHtml(): string {
     mark("Leader", "leader"),
     mark("Candidate", "candidate"),
     mark("Follower", "follower"),
-    mark("wrong", "the event that diverges"),
+    mark("wrong", "the event that fails"),
     line(" vote", "about a vote"),
     line("", "about entries"),
-    line(" of-last", "what the diverging event received"),
+    line(" of-last", "what that event received"),
   ].join("")}</ul>`;
 }

@@ -22,8 +22,13 @@ export interface Dot {
 }
 
 export interface Timeline {
+  /** Only those that have an event in the picture. */
   readonly servers: readonly string[];
+  /** All servers of the header. */
+  readonly cluster: readonly string[];
   readonly dots: readonly Dot[];
+  /** The row of the event that fails. */
+  readonly failing: number;
   /** The messages that were sent and received in the picture. */
   readonly arrows: readonly { readonly from: Dot; readonly to: Dot; readonly type: string }[];
 }
@@ -33,9 +38,13 @@ const MAX_DOTS = 24;
 
 /** The diverging event and its causes, each with the term and role of its server. */
 export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
-  const { servers, variables } = trace.header;
+  const { variables } = trace.header;
   const causes = trace.causes ?? causesOf(trace.events, divergence, MAX_DOTS - 1, variables);
   const positions = [...causes, divergence];
+  // A rule for messages may rest on a later line, and that order may be the very cause.
+  if (trace.isWire) positions.sort((a, b) => a - b);
+  const drawn = new Set(positions.map((position) => trace.events[position]?.server));
+  const servers = trace.header.servers.filter((server) => drawn.has(server));
   const dots = positions.map((position, row): Dot => {
     const event = trace.events[position] as TraceEvent;
     const { currentTerm, role } = standingAfter(trace, position);
@@ -50,7 +59,8 @@ export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
       return message === undefined ? [] : { from, type: message.type, to };
     }),
   );
-  return { servers, dots, arrows };
+  const failing = positions.indexOf(divergence);
+  return { servers, cluster: trace.header.servers, dots, arrows, failing };
 }
 
 /** The term and role of an event's server after that event. */

@@ -82,11 +82,12 @@ export function* searchCompleted(
   } catch (stuck) {
     if (!(stuck instanceof Stuck) || stuck.position < 0) throw stuck;
     const line = all[stuck.position];
-    if (typeof line === "number") throw new Stuck(line, stuck.reason);
+    if (typeof line === "number") throw new Stuck(line, stuck.reason, stuck.cause);
     const next = all.slice(stuck.position).find((it) => typeof it === "number");
     throw new Stuck(
       next ?? -1,
       `no run was found for the missing lines before this one: ${stuck.reason}`,
+      "missingLines",
     );
   }
 }
@@ -102,8 +103,7 @@ function* requireEndedSenders(parts: Part["moves"], packed: PackedLines): Part["
     if (moves[0]?.[0] === "lost") {
       const [, sender, , [receipt]] = moves[0] as Extract<Move, { 0: "lost" }>;
       for (let position = receipt + 1; position < packed.length; position++)
-        if (packed.read(position).server === sender)
-          throw new Stuck(receipt, "no earlier line sends this message");
+        if (packed.read(position).server === sender) throw Stuck.withoutSend(receipt);
     }
     yield moves;
   }

@@ -1,7 +1,7 @@
 /** Certifies a wire trace, or a handler trace that has only messages. */
 
 import { withCommas } from "../../../src/support/counted.ts";
-import { collectGarbage, requireHeap } from "../../../src/support/heap.ts";
+import { collectGarbage, HeapFullError, requireHeap } from "../../../src/support/heap.ts";
 import { errorText } from "../../../src/support/unknown.ts";
 import type { Numbering, Reading, Start } from "../../kernel/certificate.ts";
 import { isSame } from "../../kernel/json.ts";
@@ -84,9 +84,9 @@ export class WireCertifier {
       for (let before: Attempt | undefined; ; ) {
         if (window >= this.#feed.count) window = Number.POSITIVE_INFINITY;
         const best = yield* chooseBest(this.#searchEach(numberings, window, rules));
-        const { verdict, certificate, isLasting } = best;
+        const { verdict, certificate, cause, isLasting } = best;
         if (verdict.isCertified || isLasting || !Number.isFinite(window))
-          return { verdict, certificate };
+          return { verdict, certificate, cause };
 
         // If a far larger window has changed nothing, the next would hardly do better.
         window *= isSame(verdict, before?.verdict) ? Number.POSITIVE_INFINITY : 32;
@@ -94,7 +94,9 @@ export class WireCertifier {
       }
     } catch (error) {
       // No rule is broken. So whatever stops the search costs only the certificate.
-      return { verdict: rejectAtHeader(this.#source, errorText(error)), certificate: null };
+      const verdict = rejectAtHeader(this.#source, errorText(error));
+      const cause = error instanceof HeapFullError ? "exceedsLimit" : undefined;
+      return { verdict, certificate: null, cause };
     }
   }
 
@@ -203,12 +205,12 @@ export class WireCertifier {
     return { verdict, certificate: { ...certificate, mapping: this.#source[0]?.mapping } };
   }
 
-  #report({ position, reason }: Stuck): Certification {
+  #report({ position, reason, cause }: Stuck): Certification {
     const verdict = rejectAtHeader(this.#source, reason);
-    if (position < 0) return { verdict, certificate: null };
+    if (position < 0) return { verdict, certificate: null, cause };
     const { lines } = this.#kernel;
     lines.goToPacked(position);
-    return { verdict: { ...verdict, ...lines.place }, certificate: null };
+    return { verdict: { ...verdict, ...lines.place }, certificate: null, cause };
   }
 }
 

@@ -195,7 +195,7 @@ export class DecisionReader {
     if (voteRequest === undefined && mayBePreVote) return undefined;
     // Its candidate had seen the end of the election before this vote was sent.
     if (this.#voteRequestOf(message.to, message.term, { isLate: true })) return undefined;
-    if (voteRequest === undefined) throw new Stuck(position, NO_REQUEST);
+    if (voteRequest === undefined) throw new Stuck(position, NO_REQUEST, "unloggedRequest");
     const decision = this.#plain(send, voteRequest.message.term, voteRequest.position, position);
     decision.claim = voteRequest.message;
     return decision;
@@ -209,7 +209,7 @@ export class DecisionReader {
     if (isOptional && !send.isDelivered) return undefined;
     const term = named === undefined ? message.term : termAmong(named, message);
     if (term === undefined && isOptional) return undefined;
-    if (term === undefined) throw new Stuck(position, NO_REQUEST);
+    if (term === undefined) throw new Stuck(position, NO_REQUEST, "unloggedRequest");
     const requests = named?.filter((it) => it.message.term === term);
     const readings =
       message.index === undefined

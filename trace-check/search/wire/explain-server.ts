@@ -48,7 +48,11 @@ export function explainServer(server: Server, count: number): State | Stuck {
     const next = getPast(run, stuck);
     if (next === stuck && run.linesLeft > 0) return stuck;
     if (next === stuck)
-      return new Stuck(stuck.position, `${stuck.reason}, and the search has reached its limit`);
+      return new Stuck(
+        stuck.position,
+        `${stuck.reason}, and the search has reached its limit`,
+        stuck.cause,
+      );
     stuck = next;
   }
   return run.afterCount ?? server.state;

@@ -70,7 +70,9 @@ export class History {
   #extend(log: Entry, index: number, term: number): Entry {
     this.#entriesLeft -= Math.max(0, index - log.index);
     if (this.#entriesLeft < 0)
-      reject(`the logs have more than ${MAX_UNSENT_ENTRIES} entries that no message carries`);
+      reject(`the logs have more than ${MAX_UNSENT_ENTRIES} entries that no message carries`, {
+        cause: "exceedsLimit",
+      });
     let last = log;
     while (last.index < index) last = new Entry(last, term);
     return last;

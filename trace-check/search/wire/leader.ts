@@ -115,7 +115,11 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
   if (next === now) server.take("Propose");
   else {
     if (!entry.isLogged && !history.header.votersChange)
-      throw new Stuck(server.now, `entry ${entry.index} ${NEEDS_VOTERS_CHANGE}`);
+      throw new Stuck(
+        server.now,
+        `entry ${entry.index} ${NEEDS_VOTERS_CHANGE}`,
+        "unexplainedCommit",
+      );
     if (!mayFollow(now, next)) return "MayFollow";
     // After the change, the configuration before the latest one commits nothing more.
     commitMost(server);

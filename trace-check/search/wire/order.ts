@@ -73,7 +73,7 @@ export class CausalOrder {
     );
     if (first !== undefined) return this.#lost.add(...first);
     const { position } = this.#findFirst(() => true) as Line;
-    throw new Stuck(position, "no earlier line sends this message");
+    throw Stuck.withoutSend(position);
   }
 }
 

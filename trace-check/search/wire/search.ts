@@ -95,7 +95,7 @@ export function* searchWire(
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     const [receipt] = lines.find(({ position }) => position === error.position)?.lost?.[3] ?? [];
-    throw receipt === undefined ? error : new Stuck(receipt, "no earlier line sends this message");
+    throw receipt === undefined ? error : Stuck.withoutSend(receipt);
   }
 }
 
@@ -109,7 +109,7 @@ function firstThatWorks<Guess, Result>(
     try {
       return attempt(guess);
     } catch (error) {
-      const stuck = error instanceof Rejection ? new Stuck(-1, error.message) : error;
+      const stuck = error instanceof Rejection ? new Stuck(-1, error.message, error.cause) : error;
       if (!(stuck instanceof Stuck)) throw error;
       if (furthest === undefined || stuck.position > furthest.position) furthest = stuck;
     }

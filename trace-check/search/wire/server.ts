@@ -129,7 +129,7 @@ export class Server {
 
   /** @throws Stuck always */
   fail(action: string, guard: string, promised?: Entry): never {
-    throw new Stuck(this.now, `the spec does not enable ${action}: ${guard} is false`, promised);
+    throw Stuck.atGuard(this.now, action, guard, promised);
   }
 
   stepDown(): void {

@@ -26,6 +26,8 @@ export interface MappingOptions {
   readonly mapping?: readonly string[] | undefined;
   /** The file that `mapping` comes from, for the command in a question. */
   readonly mappingFile?: string | undefined;
+  /** Whether another failure of the run looks for a wrong entry. Such an entry fails most traces. */
+  readonly hasTriedEntries?: boolean | undefined;
   /** Gets the proposed mapping of each execution. */
   readonly onProposal?: ((proposal: ReviewedProposal) => void) | undefined;
   /** The file that `onProposal` writes. The command in a question then names it. */
@@ -78,7 +80,7 @@ export function* surveyNames(
     reading ?? {},
     { unknowns: listUnread(census) },
     yield* doubtIgnores(sample, trials, ofFile),
-    yield* doubtNumbers(census, trials),
+    yield* doubtNumbers(census, trials, options.hasTriedEntries),
   ]);
   return { sections: trial.sections, ...doubts };
 }

@@ -14,6 +14,8 @@ const FIRST_LINES = 2000;
 export interface Effort {
   /** Whether to end at the first broken rule. Such a trial can only show that a trace passes. */
   readonly skipsHarm?: boolean;
+  /** Whether to check only the rules. */
+  readonly skipsCertificates?: boolean | undefined;
 }
 
 /** Checks canonical sections. */
@@ -53,6 +55,8 @@ export interface Trials {
   run(entries: readonly Rule[]): Work<Trial>;
   /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
   challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Work<Trial>;
+  /** Only the rules, on so many lines of each file. */
+  runFirst(count: number, entries: readonly Rule[]): Work<Trial>;
 }
 
 /** Makes the first trial. @throws TraceFormatError if a header is invalid */
@@ -103,12 +107,22 @@ function* openTrials(
   const run = (entries: readonly Rule[], effort?: Effort) =>
     tryOn(logged, entries, lenient, effort);
 
-  let head: readonly Section[] | null | undefined;
+  const heads = new Map<number, readonly Section[]>();
+  function* getHead(count: number) {
+    const head = heads.get(count) ?? (yield* takeHead(logged, count));
+    heads.set(count, head);
+    return head;
+  }
+  function* runFirst(count: number, entries: readonly Rule[]) {
+    const effort = { skipsHarm: true, skipsCertificates: true };
+    return yield* tryOn(yield* getHead(count), entries, lenient, effort);
+  }
+
   const challenge = function* (rival: Trial, entries: readonly Rule[], effort?: Effort) {
     if (rival.result !== "failed" || rival.line > FIRST_LINES) return yield* run(entries, effort);
-    if (head === undefined) head = yield* takeHead(logged);
-    const lines = head;
-    if (lines === null) return yield* run(entries, effort);
+    if (!logged.some(({ lineCount }) => lineCount > 2 * FIRST_LINES))
+      return yield* run(entries, effort);
+    const lines = yield* getHead(FIRST_LINES);
 
     const trial = yield* tryOn(lines, entries, lenient, effort);
     if (trial.result !== "failed" || trial.line > rival.line) return yield* run(entries, effort);
@@ -117,27 +131,26 @@ function* openTrials(
     const control = yield* tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
     return control.line === rival.line ? trial : yield* run(entries, effort);
   };
-  return { stated, spelling, plain: yield* tryOn(logged, stated, spelling), run, challenge };
+  const plain = yield* tryOn(logged, stated, spelling);
+  return { stated, spelling, plain, run, challenge, runFirst };
 }
 
-/** The first lines of each file. Null if the files have too few more to gain by it. */
-function* takeHead(logged: readonly Section[]): Work<readonly Section[] | null> {
+/** The first lines of each file. */
+function* takeHead(logged: readonly Section[], count: number): Work<readonly Section[]> {
   const head: Section[] = [];
-  let isLong = false;
   for (const section of logged) {
     let lines: readonly ParsedLine[] = [];
     for (const batch of section.read(() => {})) {
       lines = lines.concat(yield* receive(batch));
-      if (lines.length > 2 * FIRST_LINES) break;
+      if (lines.length >= count) break;
     }
 
-    isLong ||= lines.length > 2 * FIRST_LINES;
     const read = function* () {
-      yield lines.slice(0, FIRST_LINES);
+      yield lines.slice(0, count);
     };
     head.push({ ...section, read });
   }
-  return isLong ? head : null;
+  return head;
 }
 
 function findEnding({ findings, stuck }: Probed): Ending {

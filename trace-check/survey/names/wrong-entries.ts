@@ -15,9 +15,14 @@ import { listUses } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
 import type { Trials } from "./trial.ts";
 
-/** These bound the cost. A trial counts up to the line of the failure. */
-const MAX_TRIALS = 60;
-const MAX_LINES = 100_000;
+/** The trials read half as many lines as the trace has, and at least so many. */
+const MIN_LINES_TO_READ = 1000;
+
+/** Most changes break a rule within so many lines. */
+const FIRST_LINES = 24;
+
+/** A trial reads so many lines beyond the failure, before it reads the whole trace. */
+const LINES_AFTER_FAILURE = 16;
 
 /** For some entries: the entries that take their place. */
 type Change = ReadonlyMap<Rule, Rule>;
@@ -28,11 +33,17 @@ interface Used {
   readonly objects: readonly Sighting[];
 }
 
-/** The note for a trace that fails with the user's entries, if one of them looks wrong. */
+/**
+ * The note for a trace that fails with the user's entries, if one of them looks wrong.
+ *
+ * @param skipsTrials whether to look only at the values
+ */
 export function* doubtNumbers(
   census: Census,
-  { plain, stated, challenge }: Trials,
+  trials: Trials,
+  skipsTrials = false,
 ): Work<Partial<Doubts>> {
+  const { plain, stated } = trials;
   if (plain.result !== "failed") return {};
 
   const numbers = listNumbers(census);
@@ -45,16 +56,53 @@ export function* doubtNumbers(
     ...ordered.flatMap(listShifts),
   ];
 
-  for (const change of changes.slice(0, Math.min(MAX_TRIALS, Math.ceil(MAX_LINES / plain.line)))) {
-    const entries = stated.map((rule) => change.get(rule) ?? rule);
-    if ((yield* challenge(plain, entries, { skipsHarm: true })).result !== "certified") continue;
-
+  const change = skipsTrials ? undefined : yield* findPassingChange(changes, trials);
+  if (change !== undefined) {
     const note = `compare ${name(change.keys())} with your code: with ${name(change.values())}, the trace would pass. If your mapping is right, the failure stands`;
     return { notes: [note] };
   }
 
   const note = `compare ${name(odd.map(({ rule }) => rule))} with your code: many values do not fit the fields beside them`;
   return { notes: odd.length === 0 ? [] : [note] };
+}
+
+/** A wrong entry mostly shows in its first uses. So a late failure leaves room for few trials. */
+function* findPassingChange(
+  changes: readonly Change[],
+  { plain, stated, runFirst, challenge }: Trials,
+): Work<Change | undefined> {
+  const countFirst = (count: number) =>
+    plain.sections.reduce((sum, { lineCount }) => sum + Math.min(count, lineCount), 0);
+  const size = countFirst(Number.POSITIVE_INFINITY);
+  let left = Math.max(MIN_LINES_TO_READ, size / 2);
+
+  // A cut of several files can break a rule by itself. It is of use only if it does not.
+  const cuts: number[] = [];
+  const last = plain.line + LINES_AFTER_FAILURE;
+  for (const count of plain.line > FIRST_LINES ? [FIRST_LINES, last] : [last]) {
+    if (countFirst(count) >= Math.min(size, left)) break;
+    const { line } = plain.sections.length > 1 ? yield* runFirst(count, stated) : plain;
+    if (line === 0 || line === plain.line) cuts.push(count);
+  }
+
+  function* passesCuts(entries: readonly Rule[]) {
+    for (const count of cuts) {
+      left -= countFirst(count);
+      if ((yield* runFirst(count, entries)).result === "failed") return false;
+    }
+    return true;
+  }
+
+  for (const change of changes) {
+    if (left <= 0) break;
+    const entries = stated.map((rule) => change.get(rule) ?? rule);
+    if (!(yield* passesCuts(entries))) continue;
+
+    left -= size;
+    const { result } = yield* challenge(plain, entries, { skipsHarm: true });
+    if (result === "certified") return change;
+  }
+  return undefined;
 }
 
 function name(rules: Iterable<Rule>): string {

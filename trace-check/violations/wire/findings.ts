@@ -17,6 +17,8 @@ export interface WireFinding {
   readonly evidence: readonly At[];
   /** What they show, in one sentence without its full stop. */
   readonly text: string;
+  /** The index of the entry that the server has promised to keep, and lacks. */
+  readonly lost?: number;
   /** Whether an applied command differs from its committed entry. That is harm. */
   readonly isWrongCommand?: boolean;
   /** Whether two lines apply different commands at one index. That rests on no message. */

@@ -193,5 +193,6 @@ function accuse(
   const does = isOwn ? "claims a log that" : `votes for ${candidate}, whose log`;
   const text = `${server.name} has acknowledged ${nameOf(kept)}, and in term ${term} it ${does} ${end}`;
   const rule = isOwn ? "KeepsPromise" : "LogIsUpToDate";
-  facts.findings.add({ rule, term, at, evidence: [...eventsOf(kept.promise), request.at], text });
+  const evidence = [...eventsOf(kept.promise), request.at];
+  facts.findings.add({ rule, term, at, evidence, text, lost: kept.index });
 }

@@ -62,7 +62,7 @@ export class Members {
 
     // After a late start, a server that does not vote may have been removed in the missing lines.
     const others = header.servers.filter((name) => !header.voters.includes(name));
-    const hasOldChange = header.lateStart && others.length > 0;
+    const hasOldChange = header.lateStart === true && others.length > 0;
     this.showsChange = header.votersChange || all.length > 1 || hasOldChange;
     this.#joiners = others.filter((name) => facts.participants.has(name));
     this.mayChange = this.showsChange || this.#joiners.length > 0;

@@ -86,8 +86,13 @@ export async function certifyRun(
   // The run has passed, so any other verdict is a fault of Lockstep. It must not accuse the Raft.
   const { file } = trace;
   const { line = 0 } = result.divergences[0] ?? result.malformed[0] ?? {};
-  const reason = "lockstep check does not pass this run. Please report it with the trace";
-  const [first = { trace: file, file, line, reason }] = result.uncertified;
+  const reason = "lockstep check does not pass this run";
+  const why = {
+    reason,
+    cause: "unexplainedLine",
+    next: "Please report it with the trace",
+  } as const;
+  const [first = { trace: file, file, line, ...why }] = result.uncertified;
   return { tried: 1, certified: 0, uncertified: [first] };
 }
 

@@ -12,13 +12,13 @@ export interface CheckedDrop {
 }
 
 async function checkDrop(sources: readonly Source[]): Promise<CheckedDrop> {
-  const asOurs = await checkForViewer(sources, undefined);
+  const asOurs = await checkForViewer(sources);
   // A page has no options, so it follows the advice of trace-check/run/executions.ts itself.
   const isOfEtcd = asOurs.result.malformed.some(({ message }) =>
     message.includes("--from etcd-raft"),
   );
   const { checked, result } =
-    isOfEtcd && !asOurs.checked ? await checkForViewer(sources, "etcd-raft") : asOurs;
+    isOfEtcd && !asOurs.checked ? await checkForViewer(sources, { from: "etcd-raft" }) : asOurs;
   const shown = checked
     ? (recordingOfChecked(checked) ?? embeddedSteps(checked.loaded.trace))
     : null;

@@ -1,0 +1,65 @@
+/** Each UNCERTIFIED has a named cause and a next step. An entry with that name accepts no other. */
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../trace-check/index.ts";
+import { NEXT_STEPS } from "../../../trace-check/verdict/uncertified.ts";
+import { readDocument } from "../../docs/documents.ts";
+import { check } from "../reports/run-check.ts";
+import { rewritten } from "../wire/rewrite.ts";
+import { change, EMPTY, entry, Script } from "../wire/script.ts";
+import { good, saveFiles, toText } from "./traces.ts";
+
+const allowed = () =>
+  new Script("123", { allow: ["VoteIsFree"] }).elect(1, "3", 1).elect(2, "3", 1);
+
+/** The leader of two removes its follower, and commits that alone. */
+const removesFollower = (header = {}) =>
+  new Script("12", header)
+    .elect(1, "2", 1)
+    .copy(1, "2", 1, EMPTY, [change(1, "12")])
+    .commit(1, 1, [1, 1])
+    .apply(1, 1, "change")
+    .apply(1, 2, "remove n2");
+
+/** Two of four commit an entry that is no change. */
+function commitsWithHalf(): Script {
+  const script = new Script("1234", { votersChange: true }).elect(1, "234", 1);
+  return script.copy(1, "2", 1, EMPTY, [entry(1)]).commit(1, 1, [1, 1]);
+}
+
+const guessed = () => ({
+  lines: rewritten(good().lines, ({ voteGranted: ok, ...it }) => ({ ...it, ok })),
+});
+
+test.each([
+  ["allowedRule", allowed()],
+  ["unsentChange", removesFollower()],
+  ["unexplainedCommit", commitsWithHalf()],
+] as const)("%s is printed, proposed and accepted", async (cause, script) => {
+  const folder = saveFiles({ "a.ndjson": script });
+  const { stdout } = await check("--require-certificate", folder);
+  expect(stdout).toContain(`to do (${cause}): ${NEXT_STEPS[cause]}`);
+  expect(stdout).toContain(`a.ndjson  ${cause}  # TODO`);
+
+  const accepts = async (name: string) =>
+    (await checkTraces(folder, { requireCertificate: true, expect: `a ${name} # why` })).accepted;
+  expect(await accepts(cause)).toBe(true);
+  expect(await accepts("UNCERTIFIED")).toBe(true);
+  expect(await accepts("missingLines")).toBe(false);
+  expect(await accepts("FAILED")).toBe(false);
+});
+
+test("the advice for unsentChange gives a certificate", async () => {
+  expect((await checkTraces(removesFollower({ votersChange: true }))).certified).toBe(true);
+});
+
+test("a trace that needs a mapping gets no entry", async () => {
+  const folder = saveFiles({ "a.ndjson": toText(guessed()) });
+  const { rows } = await checkTraces(folder, { requireCertificate: true });
+  expect(rows).toMatchObject([{ accepted: false, causes: [{ fits: "guessedName" }] }]);
+  expect(rows[0]?.entry).toBeUndefined();
+});
+
+test("the manual lists each cause", () => {
+  const manual = readDocument("docs/verdict.md");
+  expect(Object.keys(NEXT_STEPS).filter((it) => !manual.includes(`\`${it}\``))).toEqual([]);
+});
