@@ -181,7 +181,7 @@ function* runPass(
   };
   const isAllKnown = !hasOtherRequests && !batches && !low?.size;
   const allowForOmissions = (read: Call): Call => {
-    const logged = omissions?.snapshots.complete(read) ?? read;
+    const logged = omissions?.tails.keepKnown(omissions.snapshots.complete(read)) ?? read;
     if (isAllKnown && !omissions?.restarts.isAt(logged)) return logged;
     const reads = logged.asked?.filter(({ command }) => command === null);
     const call = {

@@ -2,28 +2,32 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { DecodedCall } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
-import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
+import { extendHeaders } from "../read/late-start.ts";
+import { Guessed } from "../verdict/question.ts";
 import type { ChecksOptions, Found } from "./checked.ts";
 import { checkWire } from "./wire.ts";
 
-/** The rules that are broken beyond doubt. @param header what to add to each header */
+/**
+ * The rules that are broken beyond doubt, or unless the log has another numbering.
+ *
+ * @param header what to add to each header
+ */
 export function* accuseMessages(
   sections: readonly Section[],
   options: ChecksOptions,
   header: { readonly votersChange: boolean; readonly lateStart?: boolean },
 ): Work<readonly Found[]> {
-  const asMessages = sections.map((section) => ({
+  const asMessages = extendHeaders(sections, header).map((section) => ({
     ...section,
-    header: { ...section.header, value: { ...fieldsOf(section.header.value), ...header } },
     *read() {
       yield* mapBatches(section.read(), (lines) => lines.map(keepMessages));
     },
   }));
   try {
     const { accusations } = yield* checkWire(asMessages, { ...options, skipsCertificates: true });
-    return accusations.filter(({ doubt }) => doubt === null);
+    return accusations.filter(({ doubt }) => doubt === null || doubt instanceof Guessed);
   } catch (error) {
     if (error instanceof TraceFormatError) return [];
     throw error;

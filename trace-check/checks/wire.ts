@@ -5,7 +5,7 @@ import type { Section } from "../read/files/sections.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { ResultOf, Work } from "../read/files/work.ts";
 import { executionName, groupOf } from "../read/handlers/groups.ts";
-import { markLateStart } from "../read/late-start.ts";
+import { extendHeaders, markLateStart } from "../read/late-start.ts";
 import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";
@@ -27,6 +27,7 @@ import {
   WireCertifier,
   type WireCertifierOptions,
 } from "../search/wire/certifier.ts";
+import { askAboutFirstIndex } from "../survey/numbering.ts";
 import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
@@ -105,14 +106,18 @@ function listReads(finding: WireFinding): Accusation["reads"] {
 export function* checkWire(sections: readonly Section[], options: WireOptions): Work<WireResult> {
   const certifier = new WireCertifier(sections, options);
   const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
-  const { reading, mayChange, ...result } = yield* applyRulesOrAsk(sections, reader, options);
+  const applied = yield* applyRulesOrAsk(sections, reader, options);
+  const { reading, mayChange, isNumbered, ...result } = applied;
+  const accusations = isNumbered
+    ? result.accusations
+    : yield* doubtNumbering(sections, options, result.accusations);
 
   // What a past cannot explain needs no answer.
   const mayHavePast = result.accusations.some(({ reads }) => reads.includes("start"));
   const inAnyCase = mayHavePast ? yield* accuseAsLate(sections, options) : [];
   return {
     ...result,
-    accusations: [...result.accusations, ...inAnyCase],
+    accusations: [...accusations, ...inAnyCase],
     *certify() {
       const certification = yield* certifier.certify(reading);
       if (!mayChange || !takesVotersChange(reader.header)) return certification;
@@ -129,6 +134,19 @@ function* applyRulesOrAsk(sections: readonly Section[], reader: WireReader, opti
     const lacksRequest = error instanceof TraceFormatError && error.field.endsWith(".id");
     throw (lacksRequest && options.lateQuestion) || error;
   }
+}
+
+/** If the first entry has index 0, a leaderCommit may be the number of committed entries. */
+function* doubtNumbering(
+  sections: readonly Section[],
+  options: WireOptions,
+  accusations: readonly WireAccusation[],
+) {
+  if (!accusations.some(({ doubt }) => doubt === null)) return accusations;
+  const fromZero = extendHeaders(sections, { firstIndex: 0 });
+  const others = (yield* applyRules(fromZero, new WireReader(fromZero), options)).accusations;
+  if (others.length > 0) return accusations;
+  return accusations.map((it) => ({ ...it, doubt: it.doubt ?? askAboutFirstIndex(it) }));
 }
 
 function* accuseAsLate(sections: readonly Section[], options: WireOptions) {
@@ -155,7 +173,7 @@ function* applyRules(
   reader: WireReader,
   options: WireOptions,
 ): Work<
-  Omit<WireResult, "certify"> & { readonly reading: RulesReading; readonly mayChange: boolean }
+  Omit<WireResult, "certify"> & { reading: RulesReading; mayChange: boolean; isNumbered: boolean }
 > {
   const first = sections[0] as Section;
   const read = { ...(yield* checkBestReading(sections, reader, options)), first, reader, options };
@@ -206,7 +224,9 @@ function* applyRules(
       },
     }),
   );
-  const result = { name, counts, accusations, reading, mayChange: read.ended.members.mayChange };
+  const isNumbered = !reader.header.lateStart || checker.facts.numbering.isShown;
+  const { mayChange } = read.ended.members;
+  const result = { name, counts, accusations, reading, mayChange, isNumbered };
   if (accusations.length > 0 || !options.needsEvents) return result;
 
   const { loaded } = pictureOf(name, reader.header, read.all);

@@ -13,10 +13,15 @@ export const LATE_START = {
 
 /** The same sections, with `lateStart` in their headers. */
 export function markLateStart(sections: readonly Section[]): readonly Section[] {
+  return extendHeaders(sections, { lateStart: true });
+}
+
+/** The same sections, with these fields in each header of a handler trace or a wire trace. */
+export function extendHeaders(sections: readonly Section[], fields: object): readonly Section[] {
   return sections.map((section) => {
     const { format } = fieldsOf(section.header.value);
     if (format !== WIRE_FORMAT && format !== HANDLER_FORMAT) return section;
-    const value = { ...fieldsOf(section.header.value), lateStart: true };
+    const value = { ...fieldsOf(section.header.value), ...fields };
     return { ...section, header: { ...section.header, value } };
   });
 }

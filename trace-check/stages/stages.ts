@@ -146,9 +146,17 @@ function* checkLines(
   const ofMessages = yield* checkBehindGuess(sections, lines, options, checked);
   const harm = options.skipsHarm ? [] : yield* checkHarm(sections, { lines, omissions }, checked);
 
+  // Harm that shows only in a log which may be a tail must still get its question.
+  const ofTails = seen.filter((it) => omissions?.tails.askAbout(it));
+
   const ofLogger = (omissions?.unknowns ?? []).map(exceptAmongKnown);
   const unknowns = [...numbering.unknowns, ...joined, ...lines.unknowns, ...ofLogger];
   const later =
     ofMessages[0]?.kind === "rule" ? [...ofMessages, ...harm] : [...harm, ...ofMessages];
-  return { ...checked, findings: [...findings, ...later], unknowns, notes };
+  return {
+    ...checked,
+    findings: [...findings, ...later, ...ofTails.map(({ isAmongKnown, ...it }) => it)],
+    unknowns,
+    notes,
+  };
 }

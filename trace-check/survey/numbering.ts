@@ -254,11 +254,7 @@ export class Numbering {
           : 'If that is so, write "snapshotIndex":-1 in each initial state. If the first entry has index 1, write "firstIndex":1 in the header',
       });
 
-    const seems = likely && `. The lines fit better if it has index ${likely === FROM_ONE ? 1 : 0}`;
-    return new Guessed(place, {
-      problem: `no line shows whether the first entry has index 0 or 1, and that decides which line is wrong${seems ?? ""}`,
-      remedy: 'Write "firstIndex":0 or "firstIndex":1 in the header',
-    });
+    return askAboutFirstIndex(place, likely && Number(likely === FROM_ONE));
   }
 
   #doubtLastApplied(place: FileLocation): Unknown {
@@ -322,6 +318,15 @@ export class Numbering {
       askAbout: (accusation) => (isRepeat(accusation) ? null : question),
     };
   }
+}
+
+/** The question about a failure that another numbering would end. */
+export function askAboutFirstIndex(place: FileLocation, likely?: number): Guessed {
+  const seems = likely === undefined ? "" : `. The lines fit better if it has index ${likely}`;
+  return new Guessed(place, {
+    problem: `no line shows whether the first entry has index 0 or 1, and that decides which line is wrong${seems}`,
+    remedy: 'Write "firstIndex":0 or "firstIndex":1 in the header',
+  });
 }
 
 function findPath(place: string, rules: Iterable<Rule> = []): string | undefined {

@@ -7,6 +7,7 @@ import { CallReader } from "../read/handlers/read-call.ts";
 import { Batches } from "./batches.ts";
 import { Cuts } from "./joined-runs.ts";
 import { type LineSurvey, unlessInvalid } from "./lines.ts";
+import { LogTails } from "./log-tails.ts";
 import { OmittedSnapshots } from "./omitted-snapshots.ts";
 import { RequestForms } from "./requests.ts";
 import { UnloggedHandlers } from "./unlogged-handlers.ts";
@@ -17,7 +18,7 @@ export type Omissions = ResultOf<typeof surveyOmissions>;
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
 export function* surveyOmissions(
   sections: readonly Section[],
-  { header, numbering, shown }: LineSurvey,
+  { header, numbering, shown, start }: LineSurvey,
   { isSimulated = false }: { readonly isSimulated?: boolean | undefined },
 ) {
   const stated = [...(sections[0]?.mapping?.stated ?? [])];
@@ -27,6 +28,7 @@ export function* surveyOmissions(
   const handlers = new UnloggedHandlers();
   const requests = new RequestForms();
   const snapshots = new OmittedSnapshots();
+  const tails = new LogTails(header, start.seemsLate);
   const batches = new Batches(header, shown);
   const indexing = Indexing.of(sections, numbering.settled.fromZero);
   const files = sections.map((section) => new Cuts(section));
@@ -41,7 +43,9 @@ export function* surveyOmissions(
       if (!isSimulated) snapshots.takeCall(value, place);
       requests.takeCall(value, place);
 
-      const call = indexing.fromOne(reader.read(value, line));
+      const logged = reader.read(value, line);
+      if (!isSimulated) tails.take(logged);
+      const call = indexing.fromOne(logged);
       shown.takeCall(call);
       batches.take(call);
     };
@@ -64,7 +68,7 @@ export function* surveyOmissions(
 
   const open = batches.findOpen();
   const low = numbering.listLowFields();
-  const parts = { snapshots, restarts, handlers, requests };
+  const parts = { snapshots, tails, restarts, handlers, requests };
   const unknowns = [...(open ? [open] : []), ...Object.values(parts), ...low.values()];
   return { ...parts, batches: open, low, files, unknowns };
 }

@@ -144,19 +144,22 @@ function isOfLeader({ type }: LoggedMessage): boolean {
 }
 
 /** What a first call shows that a new server cannot have; null for nothing. */
-function describePast({ state, received, sent }: Call, isSoleVoter: boolean): string | null {
+function describePast(call: Call, isSoleVoter: boolean): string | null {
+  const { state, received, sent, asked = [], isRestart } = call;
   if (received?.type.endsWith("Response")) return "gets a reply, and no line has the request";
-  // It needs no message to lead and to append.
-  if (isSoleVoter) return null;
 
+  // A sole voter needs no message to lead. It may append its members, a no-op and what it is asked.
   const asks = sent.some(({ type }) => type === "RequestVoteRequest");
-  if (!asks && (state.role === "Leader" || sent.some(isOfLeader))) return "leads already";
+  const leads = state.role === "Leader" || sent.some(isOfLeader);
+  if (leads && !asks && !isSoleVoter) return "leads already";
+  const own = isSoleVoter && !isRestart ? 2 + asked.length : 0;
 
   if (received?.type === "InstallSnapshotRequest") return null;
   // An entry of term 0 is a placeholder.
   const { from = 1, entries = [] } = state.log ?? {};
   const inLog = Math.max(0, from - 1) + entries.filter(({ term }) => term !== 0).length;
   const byEnd = state.lastLogTerm === 0 ? 0 : (state.lastLogIndex ?? 0);
-  const hasMore = Math.max(inLog, byEnd) > (received?.entries?.length ?? 0);
+  const byCommit = isSoleVoter ? (state.commitIndex ?? 0) : 0;
+  const hasMore = Math.max(inLog, byEnd, byCommit) > own + (received?.entries?.length ?? 0);
   return hasMore ? "has entries that no line has given it" : null;
 }

@@ -139,3 +139,37 @@ test("the minimal trace of a failure without `log` fails too", async () => {
   const [{ minimal }] = JSON.parse(first.stdout).divergences;
   expect((await checkTraces(minimal.file)).divergences).toMatchObject([{ property: "IsMajority" }]);
 });
+
+test("after a late start, firstIndex decides whether a leaderCommit is one too high", async () => {
+  const [header, ...calls] = read("ask-late-start-counts-committed-entries");
+  const declare = (firstIndex?: number) =>
+    findVerdict([{ lines: [{ ...header, firstIndex }, ...calls] }]);
+  expect((await declare()).why).toContain('"firstIndex":0');
+  expect((await declare(0)).verdict).toMatch(/PASSED|UNCERTIFIED/);
+  expect(await declare(1)).toEqual({ verdict: "FAILED", why: "OneEntryPerIndex" });
+});
+
+test.each(["ask-snapshots-without-snapshot-index", "ask-late-start-without-snapshot-index"])(
+  "%s fails once it says that it has no snapshot",
+  async (name) => {
+    const lines = read(name);
+    expect((await findVerdict([{ lines }])).why).toContain("snapshotIndex");
+    const whole = lines.map((it) =>
+      it.state ? { ...it, state: { ...it.state, snapshotIndex: 0 } } : it,
+    );
+    expect((await findVerdict([{ lines: whole }])).verdict).toBe("FAILED");
+  },
+);
+
+test("a log that may be a tail excuses no second leader", async () => {
+  const [header, ...calls] = read("ask-snapshots-without-snapshot-index");
+  const rival = { server: "birch", state: { ...calls.at(-1)?.state, log: [] } };
+  const lines = [{ ...header, servers: ["ash", "birch"], voters: ["ash"] }, ...calls, rival];
+  expect((await findVerdict([{ lines }])).verdict).toBe("FAILED");
+});
+
+test("a sole voter that has run before is not accused with lateStart", async () => {
+  const [header, ...calls] = read("ask-sole-voter-begins-late");
+  const lines = [{ ...header, lateStart: true, firstIndex: 0 }, ...calls];
+  expect((await findVerdict([{ lines }])).verdict).toMatch(/PASSED|UNCERTIFIED/);
+});

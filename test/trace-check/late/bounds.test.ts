@@ -27,7 +27,7 @@ function commitUpTo(script: Script, end: number): Script {
 
 describe.each([
   ["a gap in each server's lines", () => lose(begin(), "12345")],
-  ["a late start", () => new Script("12345", { lateStart: true })],
+  ["a late start", () => new Script("12345", { lateStart: true, firstIndex: 1 })],
 ])("twelve commits after %s", (_, open) => {
   test.each<[rule: string, goOn: (script: Script, isSafe: boolean) => unknown]>([
     [

@@ -33,7 +33,9 @@ test("a leader must not write where an entry is committed, although no line show
   expect(await decide(...writeBehind(40))).toBe("PASSED");
   expect(await decide(...writeBehind(20))).toMatch(/^FAILED OneEntryPerIndex/);
 
-  const { lines } = new Script().commit(1, 7, [40, 7]).copy(3, "2", 8, [20, 6], [entry(8)]);
+  const { lines } = new Script("123", { firstIndex: 1 })
+    .commit(1, 7, [40, 7])
+    .copy(3, "2", 8, [20, 6], [entry(8)]);
   expect(await decide(...lines)).toMatch(/^FAILED OneEntryPerIndex/);
 });
 
@@ -41,7 +43,7 @@ test("the messages of calls are checked also if no past is found", async () => {
   const request = { type: "AppendEntriesRequest", to: "n2", prevLogIndex: 2, prevLogTerm: 7 };
   const log = [...LOG.slice(0, 2), entry(8)];
   const verdict = await decide(
-    HEADER,
+    { ...HEADER, firstIndex: 1 },
     call("n1", 3, { sent: [{ ...request, term: 7, entries: [LOG[2]], leaderCommit: 3 }] }),
     call("n2", 3),
     call(

@@ -52,7 +52,7 @@ test.each<[rule: string, run: (isSafe: boolean) => Script]>([
   [
     "IsCommitted",
     (isSafe) =>
-      and(running(), (it) => {
+      and(running({ firstIndex: 1 }), (it) => {
         const request = it.append(1, 2, 7, [42, 7], [entry(7)], 42);
         if (isSafe) it.accept(request);
         it.commit(1, 7, [43, 7]);
@@ -186,7 +186,7 @@ test("a pass says if its first voters are not those of the header", async () => 
 
 test("commands that are numbered without old empty entries accuse nobody", async () => {
   const apply = (index: number, command: string) =>
-    new Script()
+    new Script("123", { firstIndex: 1 })
       .copy(1, "23", 7, [40, 7], [entry(7, "a"), entry(7, "b")], 40)
       .commit(1, 7, [42, 7])
       .apply(1, index, "a")

@@ -50,6 +50,12 @@ export class Numbering {
     return Math.min(index, this.#lowestWritten - 1);
   }
 
+  /** Whether the header or an empty log shows the index of the first entry. */
+  get isShown(): boolean {
+    const hasEmpty = this.#empty >= 0 || this.#hasMinusOne || Number.isFinite(this.#emptyInVotes);
+    return this.#firstIndex !== undefined || hasEmpty;
+  }
+
   /** The index of the empty log. */
   get empty(): number {
     const isFromZero = this.#hasMinusOne || this.#firstIndex === 0;

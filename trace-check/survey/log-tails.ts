@@ -1,0 +1,85 @@
+/**
+ * Without snapshotIndex, a whole `log` begins at the first entry. That is only a default: a program
+ * with snapshots keeps just the tail of its log, and its logger may never say where that begins.
+ * Such a server drops its first entries, and then works on with indexes beyond its log.
+ */
+import type { Call, HandlerHeader, LoggedEntry } from "../read/handlers/call.ts";
+import { ALL_VALUES, type Doubted } from "../verdict/doubt.ts";
+import type { Accusation, Unknown } from "../verdict/findings.ts";
+import { Guessed } from "../verdict/question.ts";
+
+const readProgress = ({ state }: Call) => state.commitIndex ?? state.lastApplied ?? -1;
+
+export class LogTails implements Unknown {
+  readonly doubts: Doubted = ALL_VALUES;
+  readonly #isLate: boolean;
+  #firstIndex: number;
+  #isIndexLogged = false;
+  /** By server: its last whole log, and the first call in which that has lost its front. */
+  readonly #logs = new Map<string, readonly LoggedEntry[]>();
+  readonly #drops = new Map<string, Call>();
+  /** The first call that shows a tail. All servers have the same logger. */
+  #sign: Call | undefined;
+
+  /** @param isLate whether a snapshot may lie before the first line */
+  constructor({ firstIndex = 1 }: HandlerHeader, isLate: boolean) {
+    this.#firstIndex = firstIndex;
+    this.#isLate = isLate;
+  }
+
+  /** Takes the calls of each server in their order, with their indexes as they are logged. */
+  take(call: Call): void {
+    const { server, state } = call;
+    this.#isIndexLogged ||= state.snapshotIndex !== undefined;
+    if (readProgress(call) === -1 && state.commitIndex !== undefined) this.#firstIndex = 0;
+    if (this.#isIndexLogged || !state.log?.isWhole) return;
+
+    const { entries } = state.log;
+    if (!this.#drops.has(server) && this.#losesFront(call, entries)) this.#drops.set(server, call);
+    this.#logs.set(server, entries);
+    if (this.#worksBeyond(call, entries.length)) this.#sign ??= call;
+  }
+
+  /** The call without a log that may be a tail. Harm must show in the other values. */
+  keepKnown(call: Call): Call {
+    return this.#mayHaveTail(call) ? { ...call, state: { ...call.state, log: undefined } } : call;
+  }
+
+  askAbout({ call }: Accusation): Guessed | null {
+    if (!call || !this.#sign || !this.#mayHaveTail(call)) return null;
+    return new Guessed(this.#sign, {
+      field: "state.snapshotIndex",
+      problem: "no line has it, but this log seems to begin behind a snapshot",
+      remedy:
+        'Write snapshotIndex in each line that has the whole log. Without snapshots, write "snapshotIndex":0',
+    });
+  }
+
+  #mayHaveTail({ server, line }: Call): boolean {
+    if (this.#isIndexLogged || this.#sign === undefined) return false;
+    return this.#isLate || (this.#drops.get(server)?.line ?? Infinity) <= line;
+  }
+
+  /** No snapshot is taken in a restart, and a leader's request may replace the first entry. */
+  #losesFront({ server, received, isRestart }: Call, entries: readonly LoggedEntry[]): boolean {
+    if (received?.type === "InstallSnapshotRequest" && entries.length === 0) return true;
+    if (isRestart || (received?.prevLogIndex ?? Infinity) < this.#firstIndex) return false;
+
+    const before = this.#logs.get(server) ?? [];
+    const isOther = before.length > 0 && JSON.stringify(before[0]) !== JSON.stringify(entries[0]);
+    // Entries without commands may all look the same.
+    return isOther || (entries.length < before.length && received?.prevLogIndex === undefined);
+  }
+
+  /** A server that has really lost entries may keep its commit index, but sends no higher index. */
+  #worksBeyond(call: Call, length: number): boolean {
+    const drop = this.#drops.get(call.server);
+    if (!this.#isLate && drop === undefined) return false;
+
+    const progress = readProgress(call);
+    const hasRisen = this.#isLate || (drop !== undefined && progress > readProgress(drop));
+    const ends = call.sent.map((it) => it.lastLogIndex ?? it.prevLogIndex ?? it.matchIndex);
+    const indexes = [call.state.lastLogIndex, ...ends, hasRisen ? progress : -1];
+    return indexes.some((index = -1) => index >= this.#firstIndex + length);
+  }
+}
