@@ -25,7 +25,7 @@ export { propose } from "./read/mapping/guess/propose.ts";
 export * from "./read/mapping/rpc-spellings.ts";
 export { writeType } from "./read/mapping/spellings.ts";
 export { listFieldsIn } from "./read/mapping/values.ts";
-export { MappingFile, writeSection } from "./read/mapping/write.ts";
+export { writeSection } from "./read/mapping/write.ts";
 export { Receipts } from "./read/steps/receipts.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
@@ -54,6 +54,7 @@ export {
   type ReportedFailure,
   uncertifiedReport,
 } from "./report/formats/outline.ts";
+export { proposalText } from "./report/formats/proposal-text.ts";
 export {
   lastLogsHtml,
   recordingOf,
@@ -87,6 +88,7 @@ export {
 } from "./run/library.ts";
 export { lintFile } from "./run/lint.ts";
 export { minimiseCalls } from "./run/minimise-calls.ts";
+export { MappingProposer } from "./run/propose-mapping.ts";
 export { concludeRun } from "./run/suite.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./run/threads.ts";

@@ -26,7 +26,7 @@ export type { Reason, Reasons } from "./report/explain/reasons.ts";
 export type { UncertifiedTrace } from "./report/formats/certification.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
 export type { RecordedCall, Recording, ServerChange } from "./report/formats/recording.ts";
-export type { CheckResult, OtherFailure } from "./report/formats/result.ts";
+export type { CheckResult, MappingProposal, OtherFailure } from "./report/formats/result.ts";
 export type { Expectation, TraceRow } from "./report/formats/rows.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";
 export type { Difference, NoteKind } from "./search/safe-raft/notes.ts";

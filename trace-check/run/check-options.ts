@@ -1,6 +1,7 @@
 /** What a caller gives to `checkPaths`, and what it gets for each trace. */
 
 import type { CertifiedPart } from "../checks/certifying.ts";
+import type { Section } from "../read/files/sections.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
@@ -31,6 +32,10 @@ export interface CheckOptions extends ConformanceOptions {
   readonly skipsCertificates?: boolean;
   /** Gets the lines of each certificate that the kernel has accepted. A step trace needs none. */
   readonly onCertificate?: (lines: Iterable<string>) => void;
+  /** Gets each wire trace and handler trace as it is logged, before its check. */
+  readonly onExecution?: (sections: readonly Section[]) => Promise<void>;
+  /** Is called at the first question about names, with the command that settles those of all files. */
+  readonly onNamesQuestion?: (command: string) => void;
   /** Is called often inside a trace. `text` says how far the check is. */
   readonly onStage?: OnStage;
   /** Is called after each trace, with the totals so far. */

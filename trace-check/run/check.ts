@@ -19,17 +19,19 @@ import { explain } from "../report/explain/explain.ts";
 import { rulesIn, type Words } from "../report/explain/meanings.ts";
 import { readWords } from "../report/explain/words.ts";
 import { type CheckResult, Tally } from "../report/formats/result.ts";
-import { createPathRows, createRow, type RowName } from "../report/formats/rows.ts";
+import { createPathRows, createRow, type RowName, type TraceRow } from "../report/formats/rows.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { countsOf, runOf } from "../search/calls/summary.ts";
 import { emptyRuleCounts } from "../search/steps/coverage.ts";
 import { EngineError, type Verdict } from "../search/steps/engine.ts";
 import { checkLoadedTrace } from "../search/steps/watch.ts";
+import { adviseWriting } from "../stages/advice.ts";
 import { adviseUnpacking, completeQuestion } from "../stages/questions.ts";
 import { checkExecution } from "../stages/stages.ts";
 import { checkExactSteps } from "../steps/exact-steps.ts";
 import { stepCounter } from "../steps/step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "../steps/steps.ts";
+import { SharedGuesses } from "../survey/names/shared.ts";
 import type { SeenHarm } from "../verdict/findings.ts";
 import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
@@ -85,8 +87,10 @@ export async function checkPaths(
   options: CheckOptions,
 ): Promise<CheckResult> {
   const started = process.uptime();
-  const check = new Check(options);
   const { sources, ...unread } = await listTraces(paths);
+  const folder = paths.map((path) => (typeof path === "string" ? path : path.file));
+  const isFolder = sources.length > 1;
+  const check = new Check(isFolder ? { folder, shared: new SharedGuesses(), ...options } : options);
   const executions = new Map<string, Section[]>();
   check.tally.add({ ...unread, rows: createPathRows(unread.malformed) });
   const singleFiles = sources.map((source) => ({
@@ -142,6 +146,7 @@ class Check {
   #eventsWaiting = 0;
   #engineFaults = 0;
   #hasFailure = false;
+  #hasAsked = false;
   #readWords: Words | undefined;
 
   constructor(options: CheckOptions) {
@@ -172,7 +177,8 @@ class Check {
       read: entries,
       mapping,
       mappingFile,
-      onProposal,
+      onExecution,
+      shared,
       onCanonical,
       skipsCertificates,
       onCertificate,
@@ -191,13 +197,15 @@ class Check {
       rules: this.#rules,
       minimises: this.#options.minimise !== undefined,
     }));
+    // The shared guesses are in this thread, so it takes all traces after the first with such names.
+    const isOver = () => shared?.isEmpty === false;
     // A thread always certifies, and sends back neither a certificate nor a mapping.
     const answers =
-      skipsCertificates || onCertificate || onProposal || onCanonical
+      skipsCertificates || onCertificate || onExecution || onCanonical
         ? []
-        : inThreads(tasks, this.#workers, { onStage: this.#options.onStage });
+        : inThreads(tasks, this.#workers, { onStage: this.#options.onStage, isOver });
     for (const [position, item] of items.entries()) {
-      const answer = await answers[position];
+      const answer = isOver() ? null : await answers[position];
       const [file = ""] = item.files;
       const checked = answer?.failure && unpackTrace(answer.failure);
       if (answer) await this.#report(nameByFile(file, item.execution), answer.counts, checked);
@@ -294,6 +302,7 @@ class Check {
       keepsCertificate: !!options.onCertificate,
       hasTriedEntries: this.#hasFailure,
     };
+    await options.onExecution?.(sections);
     const outcome = await runAsync(checkExecution(sections, settings));
     const { notes, part, harm = null } = outcome;
     this.#hasFailure ||= outcome.broken !== undefined;
@@ -403,7 +412,7 @@ class Check {
       traces: 1,
       divergences,
       malformed: trace.questions ?? [],
-      rows: [row],
+      rows: [this.#watch(row)],
     });
     if (part.lines !== undefined) onCertificate?.(part.lines());
     if (checked !== undefined) onVerdict?.({ ...checked, explanation, certificates: part.counts });
@@ -433,7 +442,16 @@ class Check {
   }
 
   #leaveOpen({ row }: Named, questions: readonly MalformedTrace[]): void {
-    this.tally.add({ malformed: questions, rows: [createRow(row, { questions })] });
+    this.tally.add({ malformed: questions, rows: [this.#watch(createRow(row, { questions }))] });
+  }
+
+  /** A long check need not end before the user hears that its names must be settled. */
+  #watch(row: TraceRow): TraceRow {
+    const { folder, proposalFile, onNamesQuestion } = this.#options;
+    if (this.#hasAsked || !folder || proposalFile || row.causes[0]?.kind !== "names") return row;
+    this.#hasAsked = true;
+    onNamesQuestion?.(adviseWriting(folder, this.#options));
+    return row;
   }
 
   /** @throws the error if it ends the whole check */

@@ -12,12 +12,12 @@ import { markLateStart } from "../read/late-start.ts";
 import { fieldNamed } from "../read/lenient/spelling.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
 import { isWireHeader } from "../read/wire/format.ts";
+import type { CommandOptions } from "../stages/advice.ts";
 import { checkExactExecution } from "../steps/exact-steps.ts";
 import { checkSteps } from "../steps/steps.ts";
-import type { MappingOptions } from "../survey/names/survey.ts";
 
 /** How traces are read and checked. */
-export interface ConformanceOptions extends MappingOptions {
+export interface ConformanceOptions extends CommandOptions {
   /** Reads another program's own format. By default, files are step traces or handler traces. */
   readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */

@@ -5,7 +5,6 @@
 
 import type { RowCause } from "../report/explain/explain.ts";
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
-import { quoteWord } from "../report/explain/text.ts";
 import {
   type CheckResult,
   hasCheckedNothing,
@@ -34,22 +33,12 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
   return isOneFile && !options.expectations
     ? result
-    : applyExpectations(suspectSetUp(adviseMapping(result, options.paths)), options);
+    : applyExpectations(suspectSetUp(result), options);
 }
 
 /** Such a question needs its answer, and no expectation. */
 function needsMapping({ kind, fits }: RowCause): boolean {
   return fits === "guessedName" || kind === "names" || kind === "mapping";
-}
-
-function adviseMapping(result: CheckResult, paths: readonly string[]): CheckResult {
-  if (result.rows.filter(({ causes }) => causes.some(({ kind }) => kind === "names")).length < 2)
-    return result;
-  const command = `lockstep check --write-mapping raft.mapping ${paths.map(quoteWord).join(" ")}`;
-  return {
-    ...result,
-    notes: [`to settle the names of all traces at once, run ${command}`, ...result.notes],
-  };
 }
 
 function suspectSetUp(result: CheckResult): CheckResult {

@@ -75,10 +75,12 @@ async function checkCallsOrMessages(
   sections: readonly Section[],
   task: Task,
   onStage: OnStage | undefined,
-): Promise<Answer> {
+): Promise<Answer | null> {
   const options = { ...task, onStage, keepsCalls: task.minimises === true };
   const outcome = await runAsync(checkExecution(sections, options));
   const { notes, part, broken, harm = null } = outcome;
+  // The main thread asks about names, because it keeps the guesses for the other traces.
+  if (part.counts.uncertified?.[0]?.kind === "names") return null;
   const own = "ready" in outcome ? outcome.ready.counts : countsOf(outcome.checker);
   const counts = { ...own, notes, ...part.counts };
   if (!broken) return { counts };

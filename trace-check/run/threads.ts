@@ -44,12 +44,18 @@ export function inThreads(
   workers: number,
   {
     onStage,
+    isOver = () => false,
     module = SINGLE_FILE === null
       ? new URL("./threads.js", import.meta.url)
       : new URL(import.meta.url),
-  }: { readonly onStage?: OnStage | undefined; readonly module?: URL } = {},
+  }: {
+    readonly onStage?: OnStage | undefined;
+    /** Whether no further answer is wanted. */
+    readonly isOver?: () => boolean;
+    readonly module?: URL;
+  } = {},
 ): readonly Promise<TaskResult>[] {
-  if (workers < 2 || tasks.length < 2 || !existsSync(module)) return [];
+  if (workers < 2 || isOver() || tasks.length < 2 || !existsSync(module)) return [];
   const stats = tasks.flatMap(({ files }) => files.map(statsOf));
   const bytes = stats.reduce((sum, each) => sum + (each?.size ?? 0), 0);
   // A pipe can be read only once.
@@ -59,7 +65,11 @@ export function inThreads(
   const answers = tasks.map(
     (task) => new Promise<TaskResult>((resolve) => waiting.push({ task, resolve })),
   );
-  for (const _ of tasks.slice(0, workers)) startWorker(module, waiting, onStage);
+  const take = () => {
+    if (isOver()) for (const { resolve } of waiting.splice(0)) resolve(null);
+    return waiting.shift();
+  };
+  for (const _ of tasks.slice(0, workers)) startWorker(module, { waiting, take }, onStage);
   return answers;
 }
 
@@ -68,12 +78,17 @@ interface WaitingTask {
   readonly resolve: (result: TaskResult) => void;
 }
 
+interface Queue {
+  readonly waiting: readonly WaitingTask[];
+  take(): WaitingTask | undefined;
+}
+
 /** Starts a thread that takes tasks until none is waiting. If it dies, a new one takes the rest. */
-function startWorker(module: URL, waiting: WaitingTask[], onStage: OnStage | undefined): void {
+function startWorker(module: URL, queue: Queue, onStage: OnStage | undefined): void {
   const worker = new Worker(module, { workerData: ROLE, resourceLimits: LARGE_YOUNG_GENERATION });
   let current: WaitingTask | undefined;
   const takeNext = () => {
-    current = waiting.shift();
+    current = queue.take();
     if (current === undefined) void worker.terminate();
     else worker.postMessage(current.task);
   };
@@ -86,7 +101,7 @@ function startWorker(module: URL, waiting: WaitingTask[], onStage: OnStage | und
   worker.on("error", () => {});
   worker.on("exit", () => {
     current?.resolve(null);
-    if (waiting.length > 0) startWorker(module, waiting, onStage);
+    if (queue.waiting.length > 0) startWorker(module, queue, onStage);
   });
   takeNext();
 }

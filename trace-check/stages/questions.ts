@@ -6,9 +6,11 @@ import { UNENDED_STEP } from "../kernel/forms.ts";
 import { parseRecord, TRACE_FILTER } from "../read/files/logs.ts";
 import type { Section } from "../read/files/sections.ts";
 import { type MalformedTrace, malformedBy, NeedsUnpacking } from "../read/files/traces.ts";
+import { runAsync } from "../read/files/work.ts";
 import { quoteWord } from "../report/explain/text.ts";
-import type { MappingOptions } from "../survey/names/survey.ts";
-import { type Answer, Question } from "../verdict/question.ts";
+import { Question } from "../verdict/question.ts";
+import { type CommandOptions, findNextCommand, listFiles, writeCommand } from "./advice.ts";
+import { decideExecution } from "./stages.ts";
 
 const MAX_LINE_LENGTH = 300;
 
@@ -17,14 +19,6 @@ const UNENDED = {
   problem: UNENDED_STEP,
   remedy: "The rest of the test is not logged. End the step, also if it fails",
 };
-
-/** The options that change a verdict. */
-export interface CommandOptions extends MappingOptions {
-  readonly from?: string | undefined;
-  readonly strict?: boolean | undefined;
-  readonly lateStart?: boolean | undefined;
-  readonly allow?: readonly string[] | undefined;
-}
 
 /** @param sections of the execution that has no verdict */
 export async function completeQuestion(
@@ -37,14 +31,16 @@ export async function completeQuestion(
   const question: Partial<Question> = error instanceof Question ? error : {};
   const { atStake, rulesAtStake } = question;
   const logged = await findLine(sections, error);
+  const isOther = isOtherRecord(error, logged);
+  const command = await runAsync(findNextCommand(error, sections, options, decideExecution));
   return {
     ...(logged !== undefined && { logged: truncate(logged, MAX_LINE_LENGTH) }),
     ...(atStake !== undefined && { atStake }),
     ...(rulesAtStake !== undefined && { rulesAtStake }),
-    command: writeCommand(listFiles(sections), options, question.answer),
-    ...(question.answer === undefined && !isOtherRecord(error, logged) && { repeats: true }),
+    command: command ?? writeCommand(listFiles(sections), { ...options, proposalFile: undefined }),
+    ...(command === null && !isOther && { repeats: true }),
     ...(logged?.includes(UNENDED.problem) && malformedBy(new Question(error, UNENDED), error.file)),
-    ...(isOtherRecord(error, logged) && askToFilter(error, sections, options)),
+    ...(isOther && askToFilter(error, sections, options)),
   };
 }
 
@@ -55,7 +51,7 @@ export function adviseUnpacking(error: unknown, options: CommandOptions): Partia
 }
 
 function writePipe(filter: string, files: readonly string[], options: CommandOptions): string {
-  return `${filter} ${[...new Set(files)].map(quoteWord).join(" ")} | ${writeCommand(["-"], options)}`;
+  return `${filter} ${[...new Set(files)].map(quoteWord).join(" ")} | ${writeCommand(["-"], { ...options, proposalFile: undefined })}`;
 }
 
 /** Whether the invalid line has no field of a trace, under any name. A trace would have a term. */
@@ -82,22 +78,6 @@ function askToFilter(
   return { ...malformedBy(new Question(place, { problem, remedy }), place.file), command };
 }
 
-/** A question as the reason of UNCERTIFIED. */
-export function writeInOneLine(
-  question: Question,
-  sections: readonly Section[],
-  options: CommandOptions,
-) {
-  const { file, line, problem, remedy, kind } = question;
-  const command = writeCommand(listFiles(sections), options, question.answer);
-  return {
-    file,
-    line,
-    ...(kind && { kind }),
-    reason: `${problem}. ${remedy}, then run: ${command}`,
-  };
-}
-
 async function findLine(sections: readonly Section[], { file, line }: TraceFormatError) {
   const section = sections.findLast((it) => it.file === file && it.header.line < line);
   try {
@@ -110,27 +90,4 @@ async function findLine(sections: readonly Section[], { file, line }: TraceForma
     if (!(error instanceof TraceFormatError)) throw error;
   }
   return undefined;
-}
-
-function listFiles(sections: readonly Section[]): readonly string[] {
-  return [...new Set(sections.map(({ file }) => file))];
-}
-
-/** The check of this execution, with the options that change its verdict. */
-function writeCommand(
-  paths: readonly string[],
-  { from, strict, lateStart, allow = [], read = [], mapping, mappingFile = "FILE" }: CommandOptions,
-  { read: added = [], corrections, lateStart: isLate }: Answer = {},
-): string {
-  const words = [
-    ...(from === undefined ? [] : ["--from", from]),
-    ...(strict ? ["--strict"] : []),
-    ...(lateStart || isLate ? ["--late-start"] : []),
-    ...allow.flatMap((rule) => ["--allow", rule]),
-    ...(mapping === undefined ? [] : ["--mapping", mappingFile]),
-    ...read.flatMap((entry) => ["--read", corrections?.get(entry) ?? entry]),
-    ...[...new Set(added)].flatMap((entry) => ["--read", entry]),
-    ...paths,
-  ];
-  return `lockstep check ${words.map(quoteWord).join(" ")}`;
 }

@@ -15,18 +15,19 @@ import {
 import { locateStop } from "../checks/longest-prefix.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
+import { isWireHeader } from "../read/wire/format.ts";
 import { surveyEntries } from "../survey/entries.ts";
 import { doubtJoinedRuns } from "../survey/joined-runs.ts";
 import { surveyLines } from "../survey/lines.ts";
 import { surveyNames } from "../survey/names/survey.ts";
-import type { Effort, Probe } from "../survey/names/trial.ts";
+import type { Effort, Probe, Probed } from "../survey/names/trial.ts";
 import type { Settled } from "../survey/numbering.ts";
 import { surveyOmissions } from "../survey/omissions.ts";
 import { decide } from "../verdict/decide.ts";
 import { exceptAmongKnown, type Unknown, weigh } from "../verdict/findings.ts";
+import { type CommandOptions, writeInOneLine } from "./advice.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { Progress } from "./progress.ts";
-import { type CommandOptions, writeInOneLine } from "./questions.ts";
 
 /**
  * Checks a handler trace or a wire trace.
@@ -46,7 +47,11 @@ export function* checkExecution(
   };
   progress.begin("finding the lines for the report");
   let { part } = checked;
-  if (unconfirmed) part = leaveUncertified(sections, writeInOneLine(unconfirmed, logged, options));
+  if (unconfirmed && decision.verdict === "UNCERTIFIED")
+    part = leaveUncertified(
+      sections,
+      yield* writeInOneLine(unconfirmed, logged, options, decideExecution),
+    );
   else if (decision.verdict === "UNCERTIFIED" && options.from === undefined)
     part = yield* locateStop(sections, part, certify);
   return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
@@ -61,10 +66,12 @@ export function* decideExecution(
 
   // The survey tries mappings. The check of the one that it chooses is not made again.
   const tried = new WeakMap<readonly Section[], Checked>();
+  const withoutCertificate = new WeakMap<readonly Section[], Checked>();
   const probe: Probe = function* (sections, effort) {
     const checked = yield* checkLines(sections, { ...options, ...effort }, progress);
-    if (!effort.skipsHarm) tried.set(sections, checked);
-    return { findings: weighFindings(checked), stuck: checked.part.counts.uncertified?.[0] };
+    if (!effort.skipsHarm)
+      (effort.skipsCertificates ? withoutCertificate : tried).set(sections, checked);
+    return summarize(checked);
   };
 
   // Survey the names. The user's entries and the known spellings count as logged. Other names are
@@ -81,13 +88,25 @@ export function* decideExecution(
   // fault. That is the usual case for a wire trace in its own names: without the guesses its fields
   // would count as 0, so it is read with those by name. If it then breaks no rule, nothing is found.
   const checked = unconfirmed
-    ? yield* checkLines(sections, { ...options, skipsCertificates: true }, progress)
+    ? (withoutCertificate.get(sections) ??
+      (yield* checkLines(sections, { ...options, skipsCertificates: true }, progress)))
     : (tried.get(sections) ?? (yield* checkLines(sections, options, progress)));
 
   // Decide. An accusation that rests on an unknown is only a question.
   const decision = decide([...names.findings, ...weighFindings(checked, names.unknowns)]);
 
   return { decision, names, checked, progress };
+}
+
+/** Tries mappings outside the check of a trace. */
+export function createProbe(options: ChecksOptions): Probe {
+  return function* (sections, effort) {
+    return summarize(yield* checkLines(sections, { ...options, ...effort }));
+  };
+}
+
+function summarize(checked: Checked): Probed {
+  return { findings: weighFindings(checked), stuck: checked.part.counts.uncertified?.[0] };
 }
 
 /** The one place that holds the findings against what is unknown. A doubt about a name comes first. */
@@ -108,6 +127,8 @@ function* checkLines(
 ): Work<Checked> {
   // The format of etcd's raft leaves nothing open that its user could log.
   if (options.from !== undefined) return yield* checkRules(sections, options);
+  if (options.skipsSurvey && isWireHeader(sections[0]?.header.value))
+    return yield* checkRules(sections, options);
 
   // 1. Survey the first lines: the start, the numbering, the form of commands, and unlogged entries.
   progress?.begin("surveying the lines");

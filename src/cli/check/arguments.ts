@@ -46,8 +46,8 @@ export const CHECK_OPTIONS = {
   "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
     spelling is an error`,
   "write-mapping FILE": `guess which of your names mean Raft's term, prevLogIndex and so on, and
-    save the guesses to a new FILE, for --mapping. If --mapping names the same
-    file, add what it lacks`,
+    save the guesses to a new FILE, for --mapping. It tries FILE on the traces. If --mapping names
+    the same file, add what it lacks`,
   "read FIELD=PATH...": `say what one of your names means, as a line of --mapping does:
     term=epoch for a field, or sync=AppendEntriesRequest for a type of message`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",

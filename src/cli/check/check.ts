@@ -11,6 +11,8 @@ import {
   lintFile,
   notesOf,
   PLAIN,
+  printable,
+  proposalText,
   stoppedResult,
   summary,
   verdictOf,
@@ -37,7 +39,7 @@ import {
 import { certificateWriter } from "./certificate.ts";
 import { engineNamed, styleOf } from "./engine.ts";
 import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
-import { openMappingWriters } from "./mapping.ts";
+import { findFreeMappingFile, openMappingWriters } from "./mapping.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
 import { requireNoOverwriting } from "./overwriting.ts";
@@ -45,6 +47,8 @@ import { type Report, reportTo } from "./reports.ts";
 import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resumable.ts";
 
 const SECONDS_BETWEEN_PROGRESS = 1;
+/** From so many files on, a question about names is printed at once. */
+const MANY_FILES = 10;
 /** A check of fewer bytes is too short to gain from `tuneV8`. */
 const SMALL_BYTES = 32 * 1024;
 
@@ -153,6 +157,8 @@ async function checkAndReport(
   }
   const result = concludeRun(checked.result, options);
   for (const report of reports) report.finish?.(result, checked.pictured);
+  if (result.proposal)
+    (format === "text" ? io.stdout : io.stderr)(`\n${proposalText(result.proposal)}`);
   for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
   return EXIT[verdictOf(result)];
@@ -204,6 +210,7 @@ async function checkFiles(
     read,
     mapping,
     mappingFile: options.mappingFile,
+    freeFile: findFreeMappingFile(),
     engine: engineNamed(engine, options.workers, io),
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),
@@ -224,15 +231,22 @@ async function checkFiles(
         for (const report of reports) report.take?.(checked);
       },
       onStage: createStageReporter(io),
+      onNamesQuestion: (command) => {
+        if (files.length < MANY_FILES) return;
+        io.stderr(
+          `these traces need a mapping. You need not wait for the others: ${printable(command)}\n`,
+        );
+      },
       onProgress: (traces, events) =>
         reportProgress(
           () =>
             `checked ${counted(traces, "trace")} of ${counted(files.length, "file")}, ${counted(events, "event")}`,
         ),
     });
-    for (const line of writers.finish()) io.stderr(`${line}\n`);
+    const { lines, ...written } = await writers.finish();
+    for (const line of lines) io.stderr(`${line}\n`);
     const notes = [...result.notes, ...(certificates?.notesOn(result) ?? [])];
-    return { result: { ...result, notes }, pictured: [] };
+    return { result: { ...result, ...written, notes }, pictured: [] };
   }
 
   const checkedBy = {

@@ -4,8 +4,9 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs
 import { dirname, resolve } from "node:path";
 import {
   type CheckOptions,
+  type CheckResult,
   findFaultInEntry,
-  MappingFile,
+  MappingProposer,
   parseMappingFile,
   printable,
   type Section,
@@ -49,6 +50,14 @@ export function parseReadOption(entries: readonly string[] = []): readonly strin
   return entries;
 }
 
+/** `--write-mapping` overwrites no file, so the advice to run it needs a new name. */
+export function findFreeMappingFile(): string {
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? "raft.mapping" : `raft-${number}.mapping`;
+    if (!existsSync(name)) return name;
+  }
+}
+
 /** @throws CommandError */
 export function parseMappingOptions(values: Values, reports: readonly { readonly file: string }[]) {
   for (const name of MAPPING_OPTIONS) requireNonEmpty(`--${name}`, values[name]);
@@ -82,10 +91,14 @@ export function parseMappingOptions(values: Values, reports: readonly { readonly
 
 /** @param traces the files that are checked @throws CommandError */
 export function openMappingWriters(
-  { mapping, proposalFile, extendsMapping, canonicalFile }: ReturnType<typeof parseMappingOptions>,
+  options: ReturnType<typeof parseMappingOptions> &
+    Pick<CheckOptions, "strict" | "lateStart" | "allow" | "read"> & {
+      readonly paths: readonly string[];
+    },
   traces: readonly string[],
   files: ReportFiles,
 ) {
+  const { paths, proposalFile, extendsMapping, canonicalFile } = options;
   const inputs = new Set(
     canonicalFile === undefined ? [] : traces.flatMap((it) => identityOf(it) ?? []),
   );
@@ -107,7 +120,10 @@ export function openMappingWriters(
       files.fail(file, error);
     }
   };
-  const proposals = new MappingFile();
+  const proposer =
+    proposalFile === undefined
+      ? null
+      : new MappingProposer(paths, proposalFile, options, extendsMapping);
   const notes = new Set<string>();
   const writeCanonical = async (sections: readonly Section[], isGuessed: boolean) => {
     // One file would claim an order between the servers of an execution, so they stay apart.
@@ -126,24 +142,23 @@ export function openMappingWriters(
       }
     }
   };
-  const hooks: Pick<CheckOptions, "proposalFile" | "onProposal" | "onCanonical"> = {
+  const hooks: Pick<CheckOptions, "proposalFile" | "onExecution" | "onCanonical"> = {
     proposalFile,
-    onProposal: proposalFile === undefined ? undefined : (it) => proposals.add(it),
+    ...(proposer && { onExecution: proposer.add }),
     onCanonical: canonicalFile === undefined ? undefined : writeCanonical,
   };
-  /** Writes the mapping, and returns the lines that say where the files are. */
-  const finish = (): readonly string[] => {
-    if (proposalFile !== undefined && proposals.traces > 0) {
-      write(proposalFile, proposals.write(extendsMapping ? mapping : undefined));
-      notes.add(
-        `the proposed mapping is in ${proposalFile}. Compare it with your code, and then check with --mapping ${proposalFile}`,
-      );
-      if (proposals.advice !== undefined) notes.add(proposals.advice);
-    }
+  /** Writes the mapping. The lines say where the other files are. */
+  const finish = async (): Promise<
+    { lines: readonly string[] } & Pick<CheckResult, "proposal">
+  > => {
+    const proposed = await proposer?.finish();
+    if (proposed) write(proposed.proposal.file, proposed.text);
+
     const wanted = proposalFile ?? canonicalFile;
-    if (wanted !== undefined && notes.size === 0)
-      return [`${wanted} was not written: no wire trace or handler trace could be read`];
-    return files.error === null ? [...notes] : [];
+    if (wanted !== undefined && !proposed && notes.size === 0)
+      return { lines: [`${wanted} was not written: no wire trace or handler trace could be read`] };
+    if (files.error !== null) return { lines: [] };
+    return { lines: [...notes], ...(proposed && { proposal: proposed.proposal }) };
   };
   return { hooks, finish };
 }

@@ -41,9 +41,10 @@ test("a request to join is not guessed to be a RequestVote, if another type is n
     script.send(1, 3, { type: "enrol_peer", term: 2, last_log_idx: 3, last_log_term: 0 }),
   );
   const { lines } = script;
-  expect((await checkTraces({ lines })).malformed[0]?.command).toContain(
-    "--read enrol_peer=ignore",
-  );
+  expect((await checkTraces({ lines })).malformed[0]).toMatchObject({
+    problem: expect.stringContaining("enrol_peer=ignore"),
+    command: expect.stringContaining("--write-mapping"),
+  });
   expect(describeVerdict(await checkTraces({ lines }, { read: ["enrol_peer=ignore"] }))).toBe(
     "PASSED",
   );

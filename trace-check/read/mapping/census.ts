@@ -55,9 +55,10 @@ export function takeCensus(
 ): Census {
   const header = fieldsOf(sample[0]?.header);
   const isWire = isWireHeader(header);
-  const servers = Array.isArray(header.servers) ? header.servers.map(nameOf) : [];
+  const named = sample.map((it) => fieldsOf(it.header).servers).filter(Array.isArray);
+  const servers = [...new Set(named.flat().map(nameOf))];
 
-  const mapping = openMapping(header, entries, { ...options, mode: "lenient" });
+  const mapping = openMapping({ ...header, servers }, entries, { ...options, mode: "lenient" });
   mapping.needsRequests = true;
 
   const sightings = sample.flatMap((file) => new Observer(mapping, isWire).observe(file));
@@ -74,6 +75,14 @@ export function listSightings({ groups }: Census, place?: Place): readonly Sight
 export function hasKind({ groups }: Census, kind: string): boolean {
   return groups.some((group) => group.kind === kind);
 }
+
+/** The messages that every run needs. */
+export const BASIC_KINDS: readonly string[] = [
+  "RequestVoteRequest",
+  "RequestVoteResponse",
+  "AppendEntriesRequest",
+  "AppendEntriesResponse",
+];
 
 /** Whether only the keys of a message have decided its kind, because its name says nothing. */
 export function isReadByKeys({ plan: { selector } }: Sighting): boolean {

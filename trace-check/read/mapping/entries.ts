@@ -3,6 +3,9 @@ import { suggestion } from "../../../src/support/suggest.ts";
 import { KINDS, listFields, PLACES, type Place, ROLES } from "../../kernel/canonical.ts";
 import { listTargets, parseRule } from "../../kernel/notation.ts";
 
+/** The right side of a line that `--write-mapping` has left to the user. */
+export const BLANK = "?";
+
 /** Why a text is not an entry of a mapping. Null if it is one. */
 export function findFaultInEntry(text: string): string | null {
   if (parseRule(text) !== undefined) return null;
@@ -31,6 +34,11 @@ export function parseMappingFile(
       .trim()
       .replace(/\s*=\s*/, "=");
     if (entry === "") continue;
+    if (entry.endsWith(`=${BLANK}`))
+      return {
+        line: position + 1,
+        fault: `${entry} is still to be filled in, as its comment says`,
+      };
     const { field, selector } = parseRule(entry) ?? {};
     const name = field === "kind" || field === "word" ? `${field} ${selector?.text}` : entry;
     const earlier = meanings.get(name) ?? entry;

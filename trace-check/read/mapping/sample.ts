@@ -16,17 +16,24 @@ export type Sample = readonly {
   readonly lines: readonly ParsedLine[];
 }[];
 
-/** Reads the files to their ends. Their order does not change the sample. */
-export function* takeSample(sections: readonly Section[]): Work<Sample> {
+/**
+ * Reads the files to their ends. Their order does not change the sample.
+ *
+ * @param forms those that other samples have already
+ */
+export function* takeSample(
+  sections: readonly Section[],
+  forms = new Forms(),
+  firstLines = FIRST_LINES,
+): Work<Sample> {
   const byName = sections.toSorted((a, b) => Number(a.file > b.file) - Number(a.file < b.file));
-  const forms = new Forms();
 
   const sample = [];
   for (const { file, header, read } of byName) {
     const lines: ParsedLine[] = [];
     for (const batch of read(() => {}))
       for (const line of yield* receive(batch))
-        if (forms.add(line) || lines.length < FIRST_LINES) lines.push(line);
+        if (forms.add(line) || lines.length < firstLines) lines.push(line);
     sample.push({ file, header: header.value, lines });
   }
   return sample;
@@ -39,6 +46,10 @@ const holdsWord = remember((key: string) =>
 /** The form of a part of a line is its keys, its flags, its words, and which numbers are 0. */
 export class Forms {
   readonly #seen = new Set<string>();
+
+  get size(): number {
+    return this.#seen.size;
+  }
 
   /** Returns whether some part of the line has a new form. */
   add({ value }: ParsedLine): boolean {

@@ -4,7 +4,7 @@ import { withArticle } from "../../../src/support/counted.ts";
 import { closestName } from "../../../src/support/suggest.ts";
 import { FormatError } from "../../../src/trace/error.ts";
 import { listFields, type Place, ROLES } from "../../kernel/canonical.ts";
-import { type Fields, nameOf } from "../../kernel/json.ts";
+import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
 import { MAX_NAMES, type Speller } from "../../kernel/mapping.ts";
 import { escapeName, NO_TYPE, type Path, writeKeys, writePath } from "../../kernel/notation.ts";
 import type { Plan, Subject } from "../../kernel/plan.ts";
@@ -240,7 +240,9 @@ export class KnownSpellings implements Speller {
       return same;
     }
 
-    if (kind !== undefined && CALLER.test(letters) && !keepsRest) {
+    // An object is not the name of a server. A guess may find that name inside it.
+    const mayNameServer = !isObject(object[key]);
+    if (kind !== undefined && CALLER.test(letters) && !keepsRest && mayNameServer) {
       const isSender = this.#servers.includes(nameOf(object[key])) || !(has("from") || has("to"));
       return kind.endsWith("Request") && isSender ? "from" : "ignore";
     }
@@ -250,6 +252,7 @@ export class KnownSpellings implements Speller {
     const [field] =
       Object.entries(ALIASES[place] ?? {}).find(([, all]) => all.split(" ").includes(letters)) ??
       [];
+    if ((field === "from" || field === "to") && !mayNameServer) return undefined;
     return field === "ignore" || fields.includes(`${field}`) ? field : undefined;
   }
 

@@ -1,111 +1,64 @@
 /** Writes a mapping and a canonical trace as text. */
 import { truncate } from "../../../src/support/text.ts";
-import { EXACT_NUMBER, isObject } from "../../kernel/json.ts";
+import { EXACT_NUMBER } from "../../kernel/json.ts";
 import { canonicalJson } from "../files/json.ts";
 import type { Section } from "../files/sections.ts";
-import { type Census, hasUnknownType } from "./census.ts";
-import { type Guess, makeGuess } from "./guess/guess.ts";
-import type { Proposal } from "./guess/propose.ts";
-import { listFieldsIn } from "./values.ts";
+import { BLANK } from "./entries.ts";
+import type { Guess } from "./guess/guess.ts";
+import type { Blank, Leftovers } from "./leftovers.ts";
 
-const MAX_EXAMPLE_LENGTH = 100;
+const MAX_EXAMPLE_LENGTH = 160;
 
-/** A proposal, with what its trials have shown. */
-export interface ReviewedProposal extends Proposal {
-  /** Why the trace does not pass with it, as a clause. */
-  readonly failure: string | null;
-  /** The same for each possible entry that was tried, by its text. */
-  readonly remarks: ReadonlyMap<string, string>;
+/** A proposed mapping, before it becomes text. */
+export interface Draft extends Leftovers {
+  /** The entries of `--read`, and of another mapping. */
+  readonly stated: readonly string[];
+  readonly guesses: readonly Guess[];
+  /** The spellings that need no entry. */
+  readonly known: readonly string[];
   /** Whether neither the header nor the lines show how the log is numbered. */
-  readonly needsFirstIndex?: boolean;
+  readonly needsFirstIndex: boolean;
 }
 
-const NEEDS_FIRST_INDEX =
+export const NEEDS_FIRST_INDEX =
   'no line shows whether the first entry has index 0 or 1. Write "firstIndex":0 or "firstIndex":1 in the header';
 
-const HEADINGS = {
-  trial:
-    "The traces do not pass with this mapping. The cause is a fault of your Raft, or a wrong line below.",
-  header: "For the header of the trace.",
-  stated: "From --read and from the header.",
-  guessed:
-    "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
-  unknown: "Not known, so ignored. If one of these is a field of Raft, say which.",
-  known: "Known spellings. They need no entry.",
-};
+const TITLE = "# A mapping for lockstep check --mapping. docs/mapping.md has the notation.\n";
 
-/** Collects the proposals for several traces in one file. */
-export class MappingFile {
-  traces = 0;
-  /** What no entry can say. */
-  advice: string | undefined;
-  readonly #lines = new Map<string, readonly [part: keyof typeof HEADINGS, text: string]>();
-  /** The entries that would ignore a type which another trace has explained. */
-  readonly #outdated = new Set<string>();
-
-  add({ guesses, possible, census, failure, remarks, needsFirstIndex }: ReviewedProposal): void {
-    this.traces++;
-    if (needsFirstIndex) this.advice = NEEDS_FIRST_INDEX;
-    if (needsFirstIndex) this.#put("header", `# ${NEEDS_FIRST_INDEX}.`);
-    const { statedTexts, known, speller } = census.mapping;
-    if (failure !== null)
-      this.#put("trial", "# trial", `# With it, ${failure.replace(/\s/g, " ")}.`);
-
-    for (const guess of guesses) {
-      this.#put("guessed", guess.text, `${guess.text}  # guess, as in ${writeExample(guess)}`);
-      if (guess.field === "kind") this.#outdated.add(`${guess.selector?.text}=ignore`);
-    }
-    for (const text of statedTexts) this.#put("stated", text);
-
-    for (const it of ignoreUnknown(census))
-      this.#put("unknown", it.text, `${it.text}  # as in ${writeExample(it)}`);
-    for (const { text } of possible)
-      if (remarks.has(text))
-        this.#put("unknown", `# ${text}`, `# Not proposed: with ${text}, ${remarks.get(text)}`);
-
-    for (const { text, selector, right } of known.values()) {
-      const isOurs = selector?.text === "Other" || right === "seq";
-      if (!speller.unknown.has(text) && !isOurs) this.#put("known", `# ${text}`);
-    }
-  }
-
-  #put(part: keyof typeof HEADINGS, entry: string, text = entry): void {
-    if (!this.#lines.has(entry)) this.#lines.set(entry, [part, text]);
-  }
-
-  /** @param present the entries that the file has already */
-  write(present?: readonly string[]): string {
-    const parts = Object.entries(HEADINGS).flatMap(([part, heading]) => {
-      const lines = [...this.#lines].filter(
-        ([entry, [it]]) => it === part && !present?.includes(entry) && !this.#outdated.has(entry),
-      );
-      if (lines.length === 0 || (present && part === "known")) return [];
-      return `\n# ${heading}\n${lines.map(([, [, text]]) => `${text}\n`).join("")}`;
-    });
-    const title = "# A mapping for lockstep check --mapping. docs/mapping.md has the notation.\n";
-    return (present ? "" : title) + parts.join("");
-  }
+/** The text of a mapping's file. @param isAddition whether it goes behind the user's entries */
+export function writeDraft(draft: Draft, isAddition: boolean): string {
+  const { stated, guesses, ignores, blanks, known, needsFirstIndex } = draft;
+  const parts: readonly (readonly [heading: string, lines: readonly string[]])[] = [
+    [`FILL IN. Replace each ${BLANK} by what your code does.`, blanks.map(writeBlank)],
+    ["For the header of the trace.", needsFirstIndex ? [`# ${NEEDS_FIRST_INDEX}.`] : []],
+    [
+      "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
+      guesses.map((it) => `${it.text}  # guess, as in ${writeExample(it)}`),
+    ],
+    [
+      "Not known, so ignored. If one of these is a field of Raft, say which.",
+      ignores.map((it) => `${it.text}  # as in ${writeExample(it)}`),
+    ],
+    ["From the options.", stated],
+    ["Known spellings. They need no entry.", isAddition ? [] : known.map((it) => `# ${it}`)],
+  ];
+  const texts = parts.flatMap(([heading, lines]) =>
+    lines.length === 0 ? [] : `\n# ${heading}\n${lines.join("\n")}\n`,
+  );
+  return (isAddition ? "" : TITLE) + texts.join("");
 }
 
-function writeExample({ example }: Guess): string {
+/** A line to fill in: why, what fits, and an example from the trace. */
+export function writeBlank(blank: Blank): string {
+  const { left, choices, denial, reason } = blank;
+  const fitting = choices.length === 0 ? "its kind" : choices.join(" or ");
+  const otherwise = denial === undefined ? "delete this line" : `write ${denial}`;
+  const comment = `${reason}. Write ${fitting} if that is right, or else ${otherwise}. As in ${writeExample(blank)}`;
+  return `${left}=${BLANK}  # ${comment.replace(/\s/g, " ")}`;
+}
+
+function writeExample({ example }: { readonly example: unknown }): string {
   return truncate(canonicalJson(example), MAX_EXAMPLE_LENGTH);
-}
-
-/** For each name that is still unknown, an entry that ignores it. */
-function ignoreUnknown(census: Census): readonly Guess[] {
-  return census.groups.flatMap(({ kind, prefix, sightings }) => {
-    const other = sightings.find((it) => hasUnknownType(it, census));
-    if (other !== undefined) return makeGuess(`${prefix.slice(0, -1)}=ignore`, other.logged);
-
-    // Another run may have a rejection inside an object of a reply. That must not be ignored too.
-    const open = ([path, value]: [string, unknown]): (readonly [string, unknown])[] =>
-      kind?.endsWith("Response") && isObject(value) && Object.keys(value).length > 0
-        ? listFieldsIn(value).map(([key, it]) => [`${path}.${key}`, it])
-        : [[path, value]];
-
-    const fields = new Map(sightings.flatMap(({ unknown }) => [...unknown].flatMap(open)));
-    return [...fields].map(([path, value]) => makeGuess(`${prefix}ignore=${path}`, value));
-  });
 }
 
 /** The header and the lines of a section as NDJSON, in batches. @throws TraceFormatError */

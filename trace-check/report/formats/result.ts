@@ -40,6 +40,24 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly rows: readonly TraceRow[];
   /** The entries of `--expect`. */
   readonly expectations?: readonly Expectation[];
+  readonly proposal?: MappingProposal;
+}
+
+/** What `--write-mapping` has written. It changes no verdict. */
+export interface MappingProposal {
+  readonly file: string;
+  /** How many entries are guessed, and how many ignore a name. */
+  readonly guesses: number;
+  readonly ignored: number;
+  /** The lines that the user must fill in. A file that has any cannot be tried. */
+  readonly blanks: readonly string[];
+  /** What the traces would get with the file, and the first question among that. */
+  readonly rows: readonly TraceRow[];
+  readonly question?: MalformedTrace;
+  /** What no entry can say. */
+  readonly note?: string;
+  /** The check with the file, if it has got further. */
+  readonly command?: string;
 }
 
 /** Why a check fails, although no single trace is at fault. */

@@ -14,8 +14,12 @@ export function tabulateRows(result: CheckResult, isVerbose: boolean): readonly 
   const { rows, expectations } = result;
   if (rows.length < 2 && expectations === undefined) return [];
   if (!isVerbose && rows.every(({ verdict }) => verdict === "PASSED")) return [];
+  return listGroups(result, isVerbose);
+}
 
-  const width = withCommas(rows.length).length;
+/** One line for each cause, and below it the names of its traces. */
+export function listGroups(result: CheckResult, isVerbose: boolean): readonly string[] {
+  const width = withCommas(result.rows.length).length;
   const lines = groupRows(result).flatMap(({ verdict, cause, rows: own }) => {
     // Only the verdict of the run is in capitals, because scripts look for it.
     const head = `${withCommas(own.length).padStart(width)} ${verdict.toLowerCase()}  ${truncate(cause, MAX_CAUSE_LENGTH)}`;

@@ -105,8 +105,12 @@ function fitted(lines: readonly string[], room: number): readonly string[] {
 /** Each cause is shown, also if its first trace comes late. */
 function someUncertified({ uncertified: all }: CheckResult, isVerbose: boolean): readonly string[] {
   const firsts = new Map(all.toReversed().map((each) => [each.cause, each]));
+  // One answer settles the names of all traces, so that question is asked once.
   const uncertified = all.filter(
-    (each, position) => isVerbose || position < MAX_UNCERTIFIED || firsts.get(each.cause) === each,
+    (each, position) =>
+      isVerbose ||
+      (position < MAX_UNCERTIFIED && each.kind !== "names") ||
+      firsts.get(each.cause) === each,
   );
   const left = all.length - uncertified.length;
   const more = `no certificate: ${counted(left, "more trace")}; --verbose names them`;

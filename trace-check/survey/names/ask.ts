@@ -1,10 +1,9 @@
 /** The parts of a question about names: a line that has the name, and the options that answer it. */
 import { joined } from "../../../src/support/text.ts";
-import { type Rule, readPath, writePath } from "../../kernel/notation.ts";
+import { type Rule, readPath } from "../../kernel/notation.ts";
 import { type FileLocation, WHOLE_FILE } from "../../read/files/traces.ts";
 import { type Census, listSightings, type Sighting } from "../../read/mapping/census.ts";
-import { writePrefix } from "../../read/mapping/spellings.ts";
-import { Question } from "../../verdict/question.ts";
+import { type Answer, Question } from "../../verdict/question.ts";
 import type { TriedProposal } from "./refine.ts";
 
 /** A sentence names at most so many. The command has all. */
@@ -35,36 +34,46 @@ export function locate({ place, selector, source }: Rule, census: Census): FileL
 
 /** Asks whether a proposal is right. @param file where it is written */
 export function askToConfirm(proposal: TriedProposal, file: string | undefined): Question {
-  const { guesses, suspects, census } = proposal;
+  const { guesses, suspects, picked, trial, census } = proposal;
   const [first] = [...guesses, ...suspects];
   if (first === undefined) throw new RangeError("nothing was guessed");
 
-  const entries = [...guesses.map(({ text }) => text), ...suspects.map(writeIgnore)];
-  return new Question(locate(first, census), {
+  // A command must not settle what only the verdict speaks for, or accuse by mere values.
+  const mayAccuse = trial.result === "failed" && guesses.some((it) => it.evidence !== "name");
+  const isPlain = suspects.length + picked.length === 0 && !mayAccuse;
+  const answer = isPlain ? { read: guesses.map(({ text }) => text) } : undefined;
+  return askAboutGuesses(locate(first, census), describeProposal(proposal), file, answer);
+}
+
+/** The question about guessed names. @param file where they are written */
+export function askAboutGuesses(
+  location: FileLocation,
+  problem: string,
+  file: string | undefined,
+  answer?: Answer,
+): Question {
+  return new Question(location, {
     kind: "names",
-    problem: describeProposal(proposal),
-    remedy: `Compare ${file ?? "the entries in the command"} with your code`,
-    answer: { read: entries },
+    problem,
+    remedy: `Compare ${file ?? "the guesses"} with your code`,
+    answer,
     atStake: "Lockstep has only guessed what these names mean, so it gives no verdict.",
   });
 }
 
-function describeProposal({ guesses, suspects: [suspect], remarks, trial }: TriedProposal): string {
-  const sentences: string[] = [];
-  if (guesses.length > 0) {
-    sentences.push(guesses.length === 1 ? "a name is only guessed" : "some names are only guessed");
-    sentences.push(`With ${nameSome(guesses.map(({ text }) => text))}, ${trial.clause}`);
-  } else sentences.push("an unknown name may be one of Raft's");
+/** Names some guesses. @param clause how the trace ends with them */
+export function describeGuesses(guesses: readonly Rule[], clause: string): string {
+  const subject = guesses.length === 1 ? "a name is" : "some names are";
+  return `${subject} only guessed. With ${nameSome(guesses.map(({ text }) => text))}, ${clause}`;
+}
 
+function describeProposal({ guesses, suspects: [suspect], remarks, trial }: TriedProposal): string {
+  const sentences = [
+    guesses.length > 0
+      ? describeGuesses(guesses, trial.clause)
+      : "an unknown name may be one of Raft's",
+  ];
   if (suspect !== undefined && trial.result === "certified")
     sentences.push(`With ${suspect.text}, ${remarks.get(suspect.text) ?? "it may fail"}`);
   return sentences.join(". ");
-}
-
-/** The entry that ignores the name which this one would read. */
-function writeIgnore({ place, field, selector, source }: Rule): string {
-  if (field === "kind") return `${selector?.text}=ignore`;
-
-  const keys = source.paths.map((path) => writePath(path.slice(0, 1)));
-  return `${writePrefix(place, selector?.text)}ignore=${keys}`;
 }

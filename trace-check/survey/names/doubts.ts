@@ -1,4 +1,5 @@
 /** What the survey of names gives to the later stages. */
+import type { Section } from "../../read/files/sections.ts";
 import type { InvalidInput, Unknown } from "../../verdict/findings.ts";
 import type { Question } from "../../verdict/question.ts";
 
@@ -10,6 +11,11 @@ export interface Doubts {
   /** A name that could excuse a fault. No certificate is sought until the user has answered. */
   readonly unconfirmed: Question | null;
   readonly notes: readonly string[];
+}
+
+export interface Names extends Doubts {
+  /** The canonical sections. */
+  readonly sections: readonly Section[];
 }
 
 /** The question of an earlier part comes first. */

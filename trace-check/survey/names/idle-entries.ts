@@ -180,7 +180,8 @@ function describeMissingPath(
   objects: readonly Sighting[],
   { mapping }: Census,
 ): Misfit | null {
-  const stated = [...mapping.stated].flatMap((it) => it.source.paths.map(writePath));
+  const reading = [...mapping.stated].filter((it) => !isIgnoring(it) || field === "ignore");
+  const stated = reading.flatMap((it) => it.source.paths.map(writePath));
   const paths = new Set(
     objects.flatMap(({ logged }) => listValuesIn(logged).map(([path]) => path)),
   );

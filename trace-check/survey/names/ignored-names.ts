@@ -24,7 +24,7 @@ export function* doubtIgnores(
   const binding = stated.filter((rule) => !ofFile.includes(rule) || !mayBeProposed(rule));
   if (plain.result !== "failed" || binding.length === stated.length) return {};
 
-  const proposal = yield* findProposal(sample, binding, trials, mayExplainFailure);
+  const proposal = yield* findProposal(sample, binding, trials, { matters: mayExplainFailure });
   const { guesses, trial, census } = proposal;
   const explaining = guesses.filter(mayExplainFailure);
   if (explaining[0] === undefined || !isBetter(trial, plain)) return {};

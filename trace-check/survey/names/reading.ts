@@ -1,7 +1,9 @@
 /** Whether the check reads a trace with the guesses, and what then rests on them. */
 
 import type { Work } from "../../read/files/work.ts";
+import { BASIC_KINDS } from "../../read/mapping/census.ts";
 import { type Guess, isAnswer } from "../../read/mapping/guess/guess.ts";
+import { isWireHeader } from "../../read/wire/format.ts";
 import { ALL_VALUES, readsAny } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { askToConfirm, listUses } from "./ask.ts";
@@ -9,14 +11,6 @@ import type { Doubts } from "./doubts.ts";
 import { isWellFounded, listDoubted, makesPreVote, onlyAdds } from "./effects.ts";
 import type { TriedProposal } from "./refine.ts";
 import { passes, type Trial, type Trials } from "./trial.ts";
-
-/** The messages that every run needs. */
-const BASIC_KINDS: readonly string[] = [
-  "RequestVoteRequest",
-  "RequestVoteResponse",
-  "AppendEntriesRequest",
-  "AppendEntriesResponse",
-];
 
 interface Reading extends Partial<Doubts> {
   /** Its sections are checked. */
@@ -67,13 +61,21 @@ export function* chooseReading(
   };
 }
 
-function onlyFillsGaps({ guesses, census, trial }: TriedProposal, plain: Trial): boolean {
+/** Whether a trace that does not pass without the guesses is only UNCERTIFIED. */
+export function onlyFillsGaps(
+  { guesses, trial }: Pick<TriedProposal, "guesses" | "trial">,
+  plain: Trial,
+): boolean {
+  const isWire = isWireHeader(trial.sections[0]?.header.value);
   const dropsEvidence = plain.result === "failed" && guesses.some(makesPreVote);
-  return census.isWire && passes(trial) && guesses.every(isWellFounded) && !dropsEvidence;
+  return isWire && passes(trial) && guesses.every(isWellFounded) && !dropsEvidence;
 }
 
 /** Whether an accusation that was found without the guesses holds whatever the names mean. */
-export function stands(accusation: Accusation, { guesses, trial }: TriedProposal): boolean {
+export function stands(
+  accusation: Accusation,
+  { guesses, trial }: Pick<TriedProposal, "guesses" | "trial">,
+): boolean {
   const { kind, rule, file, line } = accusation;
   const recurs = trial.accusations.some(
     (it) => it.rule === rule && it.file === file && it.line === line,

@@ -1,34 +1,43 @@
 /** Improves the guesser's proposal by trials, one change at a time. */
 
 import type { Rule } from "../../kernel/notation.ts";
-import { QuietTrace } from "../../read/files/traces.ts";
 import type { Work } from "../../read/files/work.ts";
 import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { type Lessons, type Proposal, propose } from "../../read/mapping/guess/propose.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
-import type { ReviewedProposal } from "../../read/mapping/write.ts";
 import { mayExplainFailure, mayShowFault } from "./effects.ts";
-import { isBetter, passes, type Trial, type Trials } from "./trial.ts";
+import { isBetter, type Trial, type Trials } from "./trial.ts";
 
 const MAX_CHANGES = 12;
 
-export interface TriedProposal extends ReviewedProposal {
+export interface TriedProposal extends Proposal {
   readonly trial: Trial;
+  /** The guesses that a trial has put in or taken out, because the trace then gets further. */
+  readonly picked: readonly Guess[];
+  /** How the trace ends before any is picked, as a clause. */
+  readonly unpicked: string;
+  /** The same for each possible entry that was tried and did not pass, by its text. */
+  readonly remarks: ReadonlyMap<string, string>;
   /** The possible entries that may show a fault, and that no trial has cleared. */
   readonly suspects: readonly Guess[];
+}
+
+interface Scope {
+  /** Guesses get a trial only if this holds for one of them. */
+  readonly matters?: (guess: Guess) => boolean;
+  /** Whether a trace that is certified is also tried with the entries that may show a fault. */
+  readonly clearsSuspects?: boolean;
 }
 
 /**
  * A guess by name always stays, because a failure with it may be a real fault. A guess by values
  * may give way to another path. An entry without evidence is taken only if it helps.
- *
- * @param matters guesses get a trial only if this holds for one of them
  */
 export function* findProposal(
   sample: Sample,
   stated: readonly Rule[],
   trials: Trials,
-  matters: (guess: Guess) => boolean = () => true,
+  { matters = () => true, clearsSuspects = true }: Scope = {},
 ): Work<TriedProposal> {
   let lessons: Lessons = trials.spelling;
   let best = propose(sample, stated, lessons);
@@ -36,9 +45,10 @@ export function* findProposal(
     ? yield* trials.run([...best.guesses, ...stated])
     : trials.plain;
 
+  const [first, unpicked] = [best.guesses, trial.clause];
   const tried = new Set<string>();
   const remarks = new Map<string, string>();
-  while (tried.size < MAX_CHANGES) {
+  while (tried.size < MAX_CHANGES && (clearsSuspects || trial.result !== "certified")) {
     const change = listChanges(best, trial).find(({ text }) => !tried.has(text));
     if (change === undefined) break;
     tried.add(change.text);
@@ -58,16 +68,15 @@ export function* findProposal(
   }
 
   const suspects = listSuspects(best).filter(({ text }) => remarks.has(text) || !tried.has(text));
-  const isQuiet = trial.findings.some(
-    (it) => it.kind === "invalid" && it.question instanceof QuietTrace,
+  const picked = [...subtract(best.guesses, first), ...subtract(first, best.guesses)];
+  return { ...best, trial, remarks, suspects, picked, unpicked };
+}
+
+/** A guess by name may follow from a picked one, but no trial has chosen it. */
+function subtract(guesses: readonly Guess[], others: readonly Guess[]): readonly Guess[] {
+  return guesses.filter(
+    ({ text, evidence }) => evidence !== "name" && !others.some((it) => it.text === text),
   );
-  return {
-    ...best,
-    trial,
-    remarks,
-    suspects,
-    failure: passes(trial) || isQuiet ? null : trial.clause,
-  };
 }
 
 /**

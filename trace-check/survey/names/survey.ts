@@ -1,20 +1,20 @@
 /** The survey of names: how an execution is read, and what that reading leaves open. */
-import { requireRule } from "../../kernel/mapping.ts";
-import type { Rule } from "../../kernel/notation.ts";
+import { closestName } from "../../../src/support/suggest.ts";
+import { isIgnoring, requireRule } from "../../kernel/mapping.ts";
+import { type Rule, writePath } from "../../kernel/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import { type Work, waitFor } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import { takeCensus } from "../../read/mapping/census.ts";
 import { convertReplyNames, namesReply } from "../../read/mapping/released.ts";
 import { takeSample } from "../../read/mapping/sample.ts";
-import type { ReviewedProposal } from "../../read/mapping/write.ts";
-import { surveyLines } from "../lines.ts";
-import { combine, type Doubts } from "./doubts.ts";
+import { combine, type Names } from "./doubts.ts";
 import { doubtIdleEntries } from "./idle-entries.ts";
 import { doubtIgnores } from "./ignored-names.ts";
 import { doubtLibrary } from "./library-limits.ts";
 import { chooseReading } from "./reading.ts";
 import { findProposal } from "./refine.ts";
+import type { SharedGuesses } from "./shared.ts";
 import { type Probe, type Trial, tryKnownNames } from "./trial.ts";
 import { listUnread } from "./unread.ts";
 import { doubtNumbers } from "./wrong-entries.ts";
@@ -28,19 +28,14 @@ export interface MappingOptions {
   readonly mappingFile?: string | undefined;
   /** Whether another failure of the run looks for a wrong entry. Such an entry fails most traces. */
   readonly hasTriedEntries?: boolean | undefined;
-  /** Gets the proposed mapping of each execution. */
-  readonly onProposal?: ((proposal: ReviewedProposal) => void) | undefined;
-  /** The file that `onProposal` writes. The command in a question then names it. */
+  /** The file of `--write-mapping`. With it, names that `mapping` lacks are guessed. */
   readonly proposalFile?: string | undefined;
+  /** The guesses of the earlier traces of this run. */
+  readonly shared?: SharedGuesses | undefined;
   /** Gets the canonical sections of each execution, and whether a guess has gone into them. */
   readonly onCanonical?:
     | ((sections: readonly Section[], isGuessed: boolean) => Promise<void>)
     | undefined;
-}
-
-export interface Names extends Doubts {
-  /** The canonical sections. */
-  readonly sections: readonly Section[];
 }
 
 /** @throws TraceFormatError if a header is invalid */
@@ -52,31 +47,32 @@ export function* surveyNames(
   // The format of etcd's raft has fixed names.
   if (options.from !== undefined) return { sections: logged, ...combine([]) };
 
-  // Any line may have a new name, and only reading it shows that. So this trial takes all lines.
-  const { mapping, onProposal, onCanonical } = options;
+  const { mapping, proposalFile, shared, onCanonical } = options;
   const { stated, ofFile } = yield* parseEntries(logged, options);
-  const mayGuess = mapping === undefined || onProposal !== undefined;
+  const mayGuess = mapping === undefined || proposalFile !== undefined;
+  const asBefore =
+    shared && !onCanonical && (yield* shared.apply(logged, stated, probe, proposalFile));
+  if (asBefore) return asBefore;
+
+  // Any line may have a new name, and only reading it shows that. So this trial takes all lines.
   const trials = yield* tryKnownNames(logged, stated, mayGuess ? undefined : "strict", probe);
   const { plain } = trials;
-  if (isClear(plain, ofFile) && !onProposal && !onCanonical)
-    return { sections: plain.sections, ...combine([]) };
+  if (isClear(plain, ofFile) && !onCanonical) return { sections: plain.sections, ...combine([]) };
 
   const sample = yield* takeSample(logged);
   const census = takeCensus(sample, stated, trials.spelling);
   const proposal = mayGuess ? yield* findProposal(sample, stated, trials) : null;
   const guessed = proposal?.trial ?? plain;
-  if (proposal !== null && onProposal) {
-    const { numbering } = yield* surveyLines(guessed.sections);
-    onProposal({ ...proposal, needsFirstIndex: numbering.needsHeader });
-  }
   if (onCanonical) yield* waitFor(onCanonical(guessed.sections, guessed !== plain));
 
   // The user gets one question. A wrong entry comes first, because it leaves a name to be guessed.
-  const reading = proposal && (yield* chooseReading(proposal, trials, options.proposalFile));
+  const reading = proposal && (yield* chooseReading(proposal, trials, proposalFile));
   const trial = reading?.trial ?? plain;
+  const ofEntries = yield* doubtIdleEntries(census, trials, { trial, guessed, ofFile });
+  if (proposal && reading && !ofEntries.unconfirmed) shared?.add(proposal, reading);
   const doubts = combine([
     yield* doubtLibrary(logged, plain),
-    yield* doubtIdleEntries(census, trials, { trial, guessed, ofFile }),
+    ofEntries,
     reading ?? {},
     { unknowns: listUnread(census) },
     yield* doubtIgnores(sample, trials, ofFile),
@@ -86,7 +82,10 @@ export function* surveyNames(
 }
 
 /** The user's entries, and those of them that only the file of a whole mapping has. */
-function* parseEntries(logged: readonly Section[], { mapping = [], read = [] }: MappingOptions) {
+export function* parseEntries(
+  logged: readonly Section[],
+  { mapping = [], read = [] }: MappingOptions,
+) {
   const ofHeaders = readHeaderEntries(logged).map(requireRule);
   const ofFile = mapping.map(requireRule);
   const all = [...ofHeaders, ...ofFile, ...read.map(requireRule)];
@@ -107,5 +106,15 @@ function isClear(
   // In a whole mapping, a misspelled path leaves a name unknown. But these entries fail in silence.
   const mayBeIdle = (rule: Rule) =>
     !ofFile.includes(rule) || rule.place === "entry" || rule.source.fallback !== undefined;
-  return ![...stated].some(mayBeIdle);
+  return ![...stated].some(mayBeIdle) && !mayMisspellIgnored(ofFile);
+}
+
+/** A user who fills in a line names a path that the file also ignores. A slip leaves nothing unknown. */
+function mayMisspellIgnored(entries: readonly Rule[]): boolean {
+  const listPaths = (rules: readonly Rule[]) =>
+    rules.flatMap(({ source }) => source.paths.map(writePath));
+  const ignored = listPaths(entries.filter(isIgnoring));
+  const read = listPaths(entries.filter((it) => !isIgnoring(it) && it.right !== it.field));
+  const unread = ignored.filter((path) => !read.includes(path));
+  return read.some((path) => !ignored.includes(path) && closestName(path, unread) !== null);
 }

@@ -1,7 +1,7 @@
 /** A trial shows how far a trace gets with one mapping. It gives no verdict. */
 import type { Rule } from "../../kernel/notation.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
-import type { FileLocation } from "../../read/files/traces.ts";
+import { type FileLocation, QuietTrace } from "../../read/files/traces.ts";
 import { receive, type Work } from "../../read/files/work.ts";
 import { mapSections, type OpenMapping, openMapping } from "../../read/mapping/canonical.ts";
 import type { SpellingOptions } from "../../read/mapping/spellings.ts";
@@ -14,9 +14,21 @@ const FIRST_LINES = 2000;
 export interface Effort {
   /** Whether to end at the first broken rule. Such a trial can only show that a trace passes. */
   readonly skipsHarm?: boolean;
-  /** Whether to check only the rules. */
+  /** Whether to seek no slip of the logger behind a failure. */
+  readonly omitsNothing?: boolean | undefined;
+  /** Whether a wire trace goes straight to the rules. Its survey only explains what they find. */
+  readonly skipsSurvey?: boolean;
+  /** A trial that breaks no rule then counts as certified. */
   readonly skipsCertificates?: boolean | undefined;
 }
+
+/** It shows only whether a trace has a line that stops the check. */
+export const SHALLOW: Effort = {
+  skipsHarm: true,
+  omitsNothing: true,
+  skipsCertificates: true,
+  skipsSurvey: true,
+};
 
 /** Checks canonical sections. */
 export type Probe = (sections: readonly Section[], effort: Effort) => Work<Probed>;
@@ -28,7 +40,7 @@ export interface Probed {
 }
 
 /** The worst comes first. An open trial ends with a question. */
-const RESULTS = ["open", "failed", "uncertified", "certified"] as const;
+export const RESULTS = ["open", "failed", "uncertified", "certified"] as const;
 
 interface Ending {
   readonly result: (typeof RESULTS)[number];
@@ -52,7 +64,7 @@ export interface Trials {
   readonly spelling: SpellingOptions;
   /** The trial with those entries and the known spellings, and without a guess. */
   readonly plain: Trial;
-  run(entries: readonly Rule[]): Work<Trial>;
+  run(entries: readonly Rule[], effort?: Effort): Work<Trial>;
   /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
   challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Work<Trial>;
   /** Only the rules, on so many lines of each file. */
@@ -65,15 +77,16 @@ export function* tryKnownNames(
   stated: readonly Rule[],
   mode: SpellingOptions["mode"],
   probe: Probe,
+  effort: Effort = {},
 ): Work<Trials> {
-  const usual = yield* openTrials(logged, stated, { mode }, probe);
+  const usual = yield* openTrials(logged, stated, { mode }, probe, effort);
   const { result, mapping } = usual.plain;
   const { used, readsState } = mapping.speller.libraries;
   if (used.size === 0 || result === "certified" || (result === "failed" && !readsState))
     return usual;
 
   // A program may use a library's names for something else.
-  const other = yield* openTrials(logged, stated, { mode, withoutLibraries: true }, probe);
+  const other = yield* openTrials(logged, stated, { mode, withoutLibraries: true }, probe, effort);
   return other.plain.result === "certified" ? other : usual;
 }
 
@@ -82,6 +95,7 @@ function* openTrials(
   stated: readonly Rule[],
   spelling: SpellingOptions,
   probe: Probe,
+  firstEffort: Effort,
 ): Work<Trials> {
   const tryOn = function* (
     lines: readonly Section[],
@@ -131,7 +145,7 @@ function* openTrials(
     const control = yield* tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
     return control.line === rival.line ? trial : yield* run(entries, effort);
   };
-  const plain = yield* tryOn(logged, stated, spelling);
+  const plain = yield* tryOn(logged, stated, spelling, firstEffort);
   return { stated, spelling, plain, run, challenge, runFirst };
 }
 
@@ -179,6 +193,11 @@ function findEnding({ findings, stuck }: Probed): Ending {
 /** Whether a trial has read all lines, and has found nothing. */
 export function passes({ result }: Trial): boolean {
   return result === "certified" || result === "uncertified";
+}
+
+/** Whether a trial has found nothing to check. */
+export function isQuiet({ findings }: Pick<Trial, "findings">): boolean {
+  return findings.some((it) => it.kind === "invalid" && it.question instanceof QuietTrace);
 }
 
 /** Whether one trial gets further than another. To turn a question into a failure does not count. */

@@ -34,7 +34,7 @@ export type OpenObject = readonly [Sighting, Leaves];
 export function hasField({ read, plan }: Sighting, field: string): boolean {
   const value = read[field];
   if (value === undefined) return false;
-  if (field === "log" || field === "votedFor") return !isObject(value);
+  if (["log", "votedFor", "from", "to"].includes(field)) return !isObject(value);
 
   const type = findValueType(plan.place, field);
   if (type === undefined) return value !== null;

@@ -46,6 +46,14 @@ function guessPayload(
   );
 
   if (entries.some(({ read }) => "command" in read)) {
+    // A program may log its entries in two forms, such as one for messages and one for the log.
+    const isOtherForm = ({ logged }: Sighting) =>
+      Object.hasOwn(logged, `${payload}`)
+        ? !("term" in logged || "command" in logged)
+        : "command" in logged;
+    if (payload !== undefined && isAlone && entries.every(isOtherForm))
+      return [makeGuess(`entry.command=${payload}`, others.get(payload), "values")];
+
     const path = entries[0]?.plan.rules.findLast(({ field }) => field === "command")?.right;
     return path !== undefined && payload === undefined ? guessEmpty(census, path, "command") : [];
   }

@@ -25,6 +25,14 @@ const NEEDED = `term voteGranted success entries leaderCommit prevLogIndex prevL
 /** A trace need not have these. But if it has one that is not read, a correct server looks wrong. */
 const WORTH_A_TRIAL = ["snapshotIndex", "log", "command"];
 
+/** A trace need not have these either. But if it has one that is not read, a fault may stay unseen. */
+const MAY_SHOW_FAULT = "matchIndex currentTerm votedFor role log commitIndex lastApplied".split(
+  " ",
+);
+
+/** With learners and pre-candidates. */
+const MAX_ROLES = 6;
+
 /** A field that some objects of a group may have under another name. */
 interface Gap extends Group {
   readonly field: string;
@@ -82,6 +90,39 @@ export function guessFields(
   return hasNamed ? guesses : [...guesses, ...byValues.slice(0, 1)];
 }
 
+/** The fields that no object of a group has, each with the unknown paths that have its form. */
+export function listUnfilled(group: Group, census: Census): readonly (readonly Guess[])[] {
+  if (group.kind === "Other" || group.kind === "PreVote") return [];
+  const objects = listOpenObjects(group.sightings);
+  const matters = ({ field, isLacking, isLogged }: Gap) =>
+    isLacking || (!isLogged && MAY_SHOW_FAULT.includes(field));
+
+  return listGaps(group, census)
+    .filter(matters)
+    .map((gap) =>
+      listCandidates(gap.field, objects)
+        .filter((it) => mayBe(gap, it))
+        .flatMap((it) => makeOption(gap, it, census)?.guess ?? guessCodedRole(gap, it)),
+    )
+    .filter((guesses) => guesses.length > 0);
+}
+
+/** A run may have only rejections. But a number that is always 0 claims nothing. */
+function mayBe({ field, place }: Gap, candidate: Candidate): boolean {
+  if (isAnswer(field) || field === "role") return true;
+  const isOfPeer = /\b(port|addr\w*|host)\b/.test(candidate.words);
+  const isZero = field !== "votedFor" && isAlwaysZero(candidate);
+  return !isOfPeer && !isZero && (place !== "state" || isPlausible(field, candidate));
+}
+
+/** A role may be a number, or a word of the program's own. */
+function guessCodedRole({ field, prefix }: Gap, { path, values }: Candidate): readonly Guess[] {
+  const codes = new Set(values.map(([value]) => value));
+  const isCode = (it: unknown) => typeof it === "string" || typeof it === "number";
+  const fits = field === "role" && codes.size <= MAX_ROLES && [...codes].every(isCode);
+  return fits ? [makeGuess(`${prefix}role=${path}`, values[0]?.[0], "none")] : [];
+}
+
 function listGaps(group: Group, census: Census): readonly Gap[] {
   const { place, kind, sightings } = group;
   const fields = kind ? KINDS[kind] : listFields(place);
@@ -94,7 +135,9 @@ function listGaps(group: Group, census: Census): readonly Gap[] {
       place === "state" || (kind === "InstallSnapshotResponse" && field !== "term");
     const isNeeded = NEEDED.includes(field) && !isOptional;
     const hasDefault = census.isWire && kind !== undefined && (isNeeded || field === "matchIndex");
-    const isLogged = sightings.some((it) => hasField(it, field));
+    // No entry can lack its term. But a program may log its entries in two forms.
+    const isInAll = place === "entry" && field === "term";
+    const isLogged = sightings[isInAll ? "every" : "some"]((it) => hasField(it, field));
 
     if ((isLogged && !hasDefault) || isEndKnown(field, group) || isStated(field, group, census))
       return [];
@@ -217,7 +260,8 @@ function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {
   return ordered.flatMap((option): readonly Guess[] => {
     // Each object has a term. Only that of an entry may be 0.
     const terms = option.values.filter(([value]) => kind === undefined || Number(value) > 0);
-    if (field === "term" && terms.length < sightings.length) return [];
+    const lacking = sightings.filter((it) => !hasField(it, field));
+    if (field === "term" && terms.length < (kind ? sightings : lacking).length) return [];
 
     const fits = gap.isLacking && !isAlwaysZero(option) && isPlausible(field, option);
     if (!fits) return isWorthTrial(gap, option) ? [option.guess] : [];

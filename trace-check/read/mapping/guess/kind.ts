@@ -1,6 +1,7 @@
 /** Guesses what one message is. Its name decides if it can, and otherwise its fields or its request. */
 import type { MessageKind } from "../../../kernel/canonical.ts";
 import { isObject } from "../../../kernel/json.ts";
+import { escapeName, parsePath } from "../../../kernel/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import type { Sighting } from "../census.ts";
 import { remember } from "../remember.ts";
@@ -74,9 +75,9 @@ const guessByShape = remember((shape: Shape): MessageKind | undefined => {
 }, JSON.stringify);
 
 function readSigns(shape: Shape): Signs {
-  const tags = shape.label.split("/");
+  const tags = shape.label.split("/").map((it) => parsePath(escapeName(it, /\./g))[0]);
   const fields = shape.fields.map(({ path, type }) => {
-    const names = path.split(".").filter((it) => !tags.includes(it));
+    const names = parsePath(path).filter((it) => !tags.includes(it));
     return { type, words: splitName(names.join(".")) };
   });
   const listWords = (type: string) => fields.flatMap((it) => (it.type === type ? it.words : []));

@@ -1,11 +1,11 @@
 /** Writes the entries for unknown types of messages. `kind.ts` guesses what each message is. */
 import { isKind, type MessageKind } from "../../../kernel/canonical.ts";
-import { isObject } from "../../../kernel/json.ts";
-import { NO_TYPE, writeKeys } from "../../../kernel/notation.ts";
+import { type Fields, isObject } from "../../../kernel/json.ts";
+import { NO_TYPE, parsePath, writeKeys } from "../../../kernel/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import { type Census, hasKind, isReadByKeys, listSightings, type Sighting } from "../census.ts";
 import { writeLabel, writeType } from "../spellings.ts";
-import { groupBy, isNumber, listValuesIn } from "../values.ts";
+import { groupBy, isNumber, listFieldsIn, listValuesIn } from "../values.ts";
 import { splitName } from "../words.ts";
 import { type Evidence, type Guess, hasEvidence, makeGuess, makesReply } from "./guess.ts";
 import { findTopic, guessKind } from "./kind.ts";
@@ -37,7 +37,10 @@ export function guessTypes(census: Census, earlier: readonly Guess[]): readonly 
   const typeField = guessTypeField(messages.filter(({ name }) => name === NO_TYPE));
   if (typeField !== undefined && mapping.typeRules.message.length === 0) return [typeField];
 
-  const byLabel = groupBy(messages, (it) => [it.name, ...listTags(it)].map(writeType).join("/"));
+  const variants = findVariants(messages);
+  const byLabel = groupBy(messages, (it) =>
+    [it.name, ...listTags(it, variants)].map(writeType).join("/"),
+  );
   const isCertain = ({ plan, name }: Sighting) =>
     !/heart/i.test(name) &&
     !earlier.some((it) => it.field === "kind" && it.selector === plan.selector);
@@ -98,21 +101,38 @@ function guessTypeField(messages: readonly Sighting[]): Guess | undefined {
   return undefined;
 }
 
+/** The paths of an enum's variants, as in {"message":{"push":{…}}}: each is alone in its object. */
+function findVariants(messages: readonly Sighting[]): ReadonlySet<string> {
+  const holders = messages
+    .filter(({ name }) => findTopic(name) === undefined)
+    .flatMap(({ logged }) => listFieldsIn(logged))
+    .filter((it): it is readonly [string, Fields] => isObject(it[1]));
+
+  const paths = [...groupBy(holders, ([path]) => path)].flatMap(([path, all]) => {
+    const inner = all.map(([, value]) => listFieldsIn(value));
+    if (!inner.every(([first, second]) => isObject(first?.[1]) && second === undefined)) return [];
+    const keys = new Set(inner.map(([first]) => `${path}.${first?.[0]}`));
+    return keys.size > 1 ? [...keys] : [];
+  });
+  return new Set(paths);
+}
+
 /** The words inside a wrapper that say what a message is, as in {"Vote":{}} or {"kind":"vote"}. */
-function listTags({ logged, name }: Sighting): readonly string[] {
+function listTags({ logged, name }: Sighting, variants: ReadonlySet<string>): readonly string[] {
   if (findTopic(name) !== undefined) return [];
   const leaves = listValuesIn(logged);
   const hasTerm = leaves.some(([path]) => /\..*term/i.test(path));
   const isTelling = (tag: string) => /^[A-Z][a-z]/.test(tag) || findTopic(tag);
 
   const tags = leaves.flatMap(([path, value]) => {
-    const key = path.slice(path.lastIndexOf(".") + 1);
+    const key = `${parsePath(path).at(-1)}`;
     const words = splitName(key);
     if (typeof value === "string") {
       const isInner = hasTerm && /^[^.]*\.(kind|method)$/.test(path);
       return TAG.test(words) && value !== name && (isInner || isTelling(value)) ? value : [];
     }
 
+    if (variants.has(path)) return key;
     const isVariant = /^[A-Z]|request|reply|append|heart/.test(key[0] + words) && isTelling(key);
     return isObject(value) && isVariant && !/\b(last|prev|id)\b/.test(words) ? key : [];
   });

@@ -1,0 +1,43 @@
+/** What `--write-mapping` has written, what the traces would get with it, and what to do next. */
+import { counted } from "../../../src/support/counted.ts";
+import { type MappingProposal, printable, Tally } from "./result.ts";
+import { listGroups } from "./rows-text.ts";
+import { labelled } from "./text.ts";
+
+const UNWRAPPED = Number.POSITIVE_INFINITY;
+
+/** It follows the report of the check. */
+export function proposalText(proposal: MappingProposal): string {
+  const { file, guesses, ignored, blanks, rows, note, command } = proposal;
+  const counts = [
+    counted(guesses, "guess", "guesses"),
+    counted(ignored, "ignored name"),
+    ...(blanks.length === 0 ? [] : [`${counted(blanks.length, "line")} to fill in`]),
+  ];
+  const table = listGroups({ ...new Tally("").result(), rows }, false);
+  const lines = [
+    printable(`the proposed mapping is in ${file}: ${counts.join(", ")}`),
+    ...labelled("fill in", blanks, UNWRAPPED),
+    ...table.map((line, at) => (at === 0 ? "  with it" : "").padEnd(13) + line),
+    ...labelled("note", note === undefined ? [] : [`${note}.`]),
+    ...describeNextStep(proposal),
+    ...labelled("then run", command === undefined ? [] : [command], UNWRAPPED),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function describeNextStep({ file, blanks, question, command }: MappingProposal): readonly string[] {
+  const compare = "Compare each guess and each ignore with your code.";
+  if (blanks.length > 0)
+    return labelled("to do", [
+      `Fill in those lines. ${compare} Then check with --mapping ${file}.`,
+    ]);
+  if (question === undefined || command !== undefined) return labelled("to do", [compare]);
+
+  const next = question.repeats || !question.command ? [] : [question.command];
+  return [
+    ...labelled("line", question.logged === undefined ? [] : [question.logged], UNWRAPPED),
+    ...labelled("to do", [compare, question.message]),
+    ...labelled("then run", next, UNWRAPPED),
+  ];
+}
