@@ -60,6 +60,10 @@ Sent == messages' \ messages
 CalmStepIsAllowed == TRUE
 NextAllowsStep    == IF Next THEN TRUE ELSE FALSE
 
+\* MCFirst.cfg sets both to TRUE.  A .cfg without those lines keeps the states of release 0.10.0.
+KeepsResponses   == FALSE  \* see React
+MaySendPartOfLog == FALSE  \* see SendsMostOfLog
+
 \* In place of SYMMETRY: servers that have done nothing are alike, so they join in this order.
 Order == <<s1, s2, s3>>
 InTurn(s) == \A i \in 2 .. Len(Order) : s = Order[i] => currentTerm[Order[i - 1]] > 0
@@ -76,13 +80,13 @@ Reaction(s) ==
 
 Responses == {m \in inFlight : m.type \notin RequestTypes}
 
-\* The requests in flight are then delayed, so a server may miss an election.  The responses
-\* are not: a follower that applies an entry must not lose its acknowledgement.  A reaction
+\* The requests in flight are then delayed, so a server may miss an election.  Without the
+\* responses, a follower that applies an entry would lose its acknowledgement.  A reaction
 \* that changes nothing does not count: it would keep all else waiting for ever.
 React ==
   /\ \E s \in Server : Reaction(s)
   /\ vars' # vars /\ CalmStepIsAllowed
-  /\ inFlight' = Responses \cup Sent /\ IsFree
+  /\ inFlight' = (IF KeepsResponses THEN Responses ELSE {}) \cup Sent /\ IsFree
 
 \* Second, messages arrive: a response before the next request.
 Arrival ==
@@ -114,7 +118,8 @@ LOCAL SendsSlice(s, p, previous, last) ==
 \* A leader sends its whole log.  If your edit forbids that, it sends any part that it may.
 LOCAL SendsMostOfLog(s, p) ==
   \/ SendsSlice(s, p, 0, LastIndex(s))
-  \/ /\ role[s] = Leader /\ p # s /\ ~ENABLED SendsSlice(s, p, 0, LastIndex(s))
+  \/ /\ MaySendPartOfLog /\ role[s] = Leader /\ p # s
+     /\ ~ENABLED SendsSlice(s, p, 0, LastIndex(s))
      /\ \E previous \in 0 .. LastIndex(s) :
           \E last \in Min(previous + 1, LastIndex(s)) .. LastIndex(s) : SendsSlice(s, p, previous, last)
 
@@ -145,7 +150,12 @@ LOCAL HasTypeOfRaft(m) == m.type \in RequestTypes \cup {RequestVoteResponse, App
 WithoutPastMessages == INSTANCE Raft WITH messages <-
   {m \in messages : left.surprises > 0 \/ ~HasTypeOfRaft(m) \/ m.term = currentTerm[m.from]}
 
-View == <<WithoutPastMessages!vars, left, inFlight, isIdeal>>
+ViewOfVars == <<WithoutPastMessages!vars, left, inFlight, isIdeal>>
+
+\* The same for a .cfg of release 0.10.0.  It has only the variables of these three groups.
+View ==
+  <<persistentVars, volatileVars, historyVars, left, inFlight, isIdeal,
+    {m \in messages : left.surprises > 0 \/ m.term = currentTerm[m.from]}>>
 
 -----------------------------------------------------------------------------
 (* Properties, beside those of RaftProperties.tla *)

@@ -346,7 +346,7 @@ class Comparison {
       .map((unit) => [
         unit,
         `The VIEW ${showUnit(view)} leaves out the variable ${showUnit(unit)}. ` +
-          `States that differ only in it count as one. ${view.module === "MCFirst" && unit.module === "Raft" ? "Add it to vars in Raft.tla." : "Give the model a VIEW that has it."}`,
+          `States that differ only in it count as one. ${view.name === "ViewOfVars" && unit.module === "Raft" ? "Add it to vars in Raft.tla." : "Give the model a VIEW that has it."}`,
       ]);
   }
 
