@@ -84,6 +84,26 @@ test("after an early sign, the command finds the harm, and folds the opening", a
   expect(exitCode).toBe(1);
 });
 
+test("a mistake in a branch for fixed members is unsafe", async () => {
+  editSpec({
+    RaftComplete: [swap("ELSE BecomeLeader(s)", tla`ELSE role[s] = Candidate /\ Lead(s)`)],
+    MCFirstComplete: [define("Budgets", "Budgets == {[Nothing EXCEPT !.timeouts = 1]}")],
+  });
+
+  const { stdout } = await runFirst();
+
+  expect(stdout).toMatch(/^✗ FirstComplete with fixed members: [\s\S]*^UNSAFE/m);
+});
+
+test("a safe edit of a branch for fixed members passes", async () => {
+  editSpec({ RaftComplete: [swap("ELSE BecomeLeader(s)", tla`ELSE BecomeLeader(s) /\ TRUE`)] });
+
+  const { exitCode, stdout } = await runFirst();
+
+  expect(stdout).toContain("✓ FirstComplete with fixed members: every property holds");
+  expect(exitCode).toBe(0);
+});
+
 test("a new type of message in an extension passes", async () => {
   editSpec(variant("the answer to a snapshot has its own type"));
 

@@ -74,6 +74,17 @@ test("a guard in CompleteNext leaves out the models that would bypass it", () =>
   expect(plan({ RaftComplete: [guard] }).models).toEqual(["FirstComplete", "FirstCompleteFour"]);
 });
 
+test("beside such a guard, a rule for servers that go by what they have applied stays unchecked", () => {
+  const { unchecked } = plan({
+    RaftComplete: [swap("\\/ DoTimeout(s)", "\\/ log[s] = <<>> /\\ DoTimeout(s)")],
+    RaftMembership: [touch("EveryChangeIsApplied")],
+  });
+
+  expect(unchecked.map(({ commands }) => commands)).toEqual([
+    ["npx lockstep model CompleteApplied", "npx lockstep prove Membership"],
+  ]);
+});
+
 test("an edit of leases names their checks", () => {
   const { models, unchecked } = plan({ RaftLeases: [touch("MayCampaign")] });
 

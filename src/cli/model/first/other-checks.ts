@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { describeProof } from "../../../prove/prover/describe-proof.ts";
 import type { Unit } from "../../../tla/edits/outline.ts";
 import { listEvaluated, showUnit } from "../../../tla/edits/unchecked.ts";
+import { dependsOnApplied } from "../../../tla/model-check/first/plan.ts";
 import { keyOf, listTaken, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { type Model, readManifest } from "../../../tla/model-check/manifest.ts";
 import { readModules } from "../../../tla/setup/read-modules.ts";
@@ -29,7 +30,11 @@ export function findOtherChecks(units: readonly Unit[], { folders }: SpecEdits):
     definition: showUnit(unit),
     commands: kinds.flatMap((checks) => {
       // The model Leases was made for RaftLeases.tla.
-      const own = checks.filter(({ name }) => [name, `Raft${name}`].includes(unit.module));
+      const own = checks.filter(
+        ({ name }) =>
+          [name, `Raft${name}`].includes(unit.module) ||
+          (name === "CompleteApplied" && dependsOnApplied(unit)),
+      );
       return [...own, ...checks].find((each) => each.listTaken().has(keyOf(unit)))?.command ?? [];
     }),
   }));

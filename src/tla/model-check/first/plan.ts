@@ -73,11 +73,23 @@ export function planFirst(edits: SpecEdits, manifest: readonly Model[]): Plan {
     planner.addFamily(OF_RAFT);
   if (edited.some(({ module }) => inComplete.has(module) && !inRaft.has(module))) {
     planner.addFamily(OF_EXTENSIONS);
+    if (edited.some(dependsOnFixedMembers)) planner.repeatWithFixedMembers();
     // These models have their own lists, so they could take a step that a guard in ours forbids.
-    if (!planner.hasGuardInList(OF_EXTENSIONS))
-      for (const name of listLongerModels(edited)) planner.add(name);
+    if (planner.hasGuardInList(OF_EXTENSIONS))
+      planner.leaveUnchecked(edited.filter(dependsOnApplied));
+    else for (const name of listLongerModels(edited)) planner.add(name);
   }
   return planner.plan;
+}
+
+/** Whether a definition has a branch for fixed members. Members may change in all planned models. */
+function dependsOnFixedMembers({ words }: Unit): boolean {
+  return words.includes("MembersChange");
+}
+
+/** Whether a definition has a branch that only servers take that go by what they have applied. */
+export function dependsOnApplied({ name, words }: Unit): boolean {
+  return name === "UnappliedChanges" || words.includes("GoesByApplied");
 }
 
 /** They have longer behaviors, servers that apply late, or servers that go by what they have applied. */
@@ -131,6 +143,21 @@ class Planner {
     }
     for (const name of [family.head, ...(head.companions ?? [])])
       this.#runs.push({ model: { ...this.#find(name), sharesEdits: true }, added });
+  }
+
+  /** Adds FirstComplete once more. Its first search has counted the actions. */
+  repeatWithFixedMembers(): void {
+    const { head } = OF_EXTENSIONS;
+    for (const { model, added } of this.#runs.filter(({ model }) => model.name === head))
+      this.#runs.push({
+        model: { ...model, name: `${head} with fixed members`, actionsCountedBy: head },
+        added: [...added, "CONSTANT MembersChange = FALSE"],
+      });
+  }
+
+  /** Takes back edits that the planned models mention, but never evaluate in full. */
+  leaveUnchecked(units: readonly Unit[]): void {
+    this.#unchecked = [...new Set([...this.#unchecked, ...units])];
   }
 
   /** Adds a model that was not made for edits. Its counts may differ, and its actions too. */

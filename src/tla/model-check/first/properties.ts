@@ -74,7 +74,7 @@ export function isStricter(property: string): boolean {
 const SECTION_START = /\b(?=INVARIANT|PROPERT|(?:ACTION_)?CONSTRAINT)(?<!\\\*.*)/;
 
 interface ConfigurationChange {
-  /** Lines for its end. */
+  /** Lines for its end. One that gives a constant a value replaces the earlier value. */
   readonly added?: readonly string[];
   /** Invariants and properties. */
   readonly dropped: readonly string[];
@@ -93,7 +93,12 @@ export function reconfigure(
 ): Model {
   // A name beside `<-` or `=` is a part of an override.
   const names = new RegExp(`(?<!<-\\s*|!)\\b(${dropped.join("|")})\\b(?!\\s*(<-|=))`, "g");
-  const whole = [readFileSync(resolve(folder, model.config), "utf8"), ...added].join("\n");
+  const assigned = added.flatMap((line) => /^CONSTANT (\w+) = /.exec(line)?.[1] ?? []);
+  const original = readFileSync(resolve(folder, model.config), "utf8").replace(
+    /\b(\w+)\s*=\s*\w+/g,
+    (assignment, name) => (assigned.includes(name) ? "" : assignment),
+  );
+  const whole = [original, ...added].join("\n");
   const kept = whole
     .split(SECTION_START)
     .map((text) => (/^(INVARIANT|PROPERT)/.test(text) ? text.replace(names, "") : text));
