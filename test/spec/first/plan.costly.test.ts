@@ -81,7 +81,7 @@ test("beside such a guard, a rule for servers that go by what they have applied 
   });
 
   expect(unchecked.map(({ commands }) => commands)).toEqual([
-    ["npx lockstep model CompleteApplied", "npx lockstep prove Membership"],
+    ["npx lockstep model CompleteApplied", "npx lockstep prove RaftComplete"],
   ]);
 });
 
