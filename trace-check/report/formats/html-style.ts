@@ -18,7 +18,7 @@ code { font: 0.875em/1.45 ui-monospace, "SF Mono", Menlo, monospace; overflow-wr
 p { margin: 0.5rem 0; max-width: 46rem; }
 .bad { color: var(--bad); } .good { color: var(--good); } .open { color: var(--vote); } .soft { color: var(--soft); }
 .place { color: var(--soft); font-size: 0.9375rem; margin: 0 0 1rem; max-width: none; }
-.counts { display: grid; grid-template-columns: repeat(auto-fit, minmax(7.5rem, 1fr)); gap: 0.75rem; margin: 1rem 0 1.5rem; }
+.counts { display: grid; grid-template-columns: repeat(auto-fit, minmax(9rem, 1fr)); gap: 0.75rem; margin: 1rem 0 1.5rem; }
 h1 ~ section:first-of-type { margin-top: 1rem; padding-top: 1.25rem; }
 .counts div { background: var(--card); border-radius: 8px; padding: 0.6rem 0.9rem; }
 .counts dt { color: var(--soft); font-size: 0.875rem; } .counts dd { margin: 0; font-size: 1.35rem; font-weight: 600; }
