@@ -116,5 +116,8 @@ test.each([
   expect(await check(lines)).toMatchObject(expected);
   expect(await check(lines, [ignore])).toMatchObject(expected);
   expect((await check(lines, [entry])).verdict).toBe("certified");
-  expect((await check(lines, [ignore, denial])).verdict).toContain(" in line ");
+  // Without any snapshotIndex, the survey of lines still asks about a log that loses its front.
+  const denied = await check(lines, [ignore, denial]);
+  expect(denied.reason).not.toContain(entry);
+  expect(denied.verdict).toContain(entry.startsWith("state.") ? "no verdict" : " in line ");
 });

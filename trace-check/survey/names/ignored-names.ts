@@ -22,7 +22,7 @@ export function* doubtIgnores(
 ): Work<Partial<Doubts>> {
   const { plain, stated } = trials;
   const binding = stated.filter((rule) => !ofFile.includes(rule) || !mayBeProposed(rule));
-  if (plain.result !== "failed" || binding.length === stated.length) return {};
+  if (plain.accusations.length === 0 || binding.length === stated.length) return {};
 
   const proposal = yield* findProposal(sample, binding, trials, { matters: mayExplainFailure });
   const { guesses, trial, census } = proposal;

@@ -51,7 +51,8 @@ function guessPayload(
       Object.hasOwn(logged, `${payload}`)
         ? !("term" in logged || "command" in logged)
         : "command" in logged;
-    if (payload !== undefined && isAlone && entries.every(isOtherForm))
+    const hasOurForm = entries.some(({ logged }) => "command" in logged);
+    if (payload !== undefined && isAlone && hasOurForm && entries.every(isOtherForm))
       return [makeGuess(`entry.command=${payload}`, others.get(payload), "values")];
 
     const path = entries[0]?.plan.rules.findLast(({ field }) => field === "command")?.right;
