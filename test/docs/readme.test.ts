@@ -29,6 +29,7 @@ const WITH_OUTPUT = [
   "docs/one-write.md",
   "docs/your-own-raft.md",
   "docs/wire.md",
+  "docs/missing-lines.md",
   "trace-check/kernel/README.md",
 ];
 

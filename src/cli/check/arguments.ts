@@ -53,7 +53,7 @@ export const CHECK_OPTIONS = {
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
   "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
-    exit code, and never a verdict. See docs/ci.md`,
+    exit code, and never a verdict. See docs/expectations.md`,
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
     own certificate`,
   verbose: `also show every trace, failure and note, every kind of unread value, the names that were

@@ -4,6 +4,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "CheckQuorum.tla": 2933105893,
   "Commits.tla": 164313100,
   "Copies.tla": 2333615585,
+  "Duel.tla": 546339422,
   "Exercise1.tla": 1510175611,
   "Exercise10.tla": 3273468115,
   "Exercise10b.tla": 1814111363,

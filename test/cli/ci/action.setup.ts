@@ -7,16 +7,17 @@ import { readDocument } from "../../docs/documents.ts";
 import { runProgram } from "../program.ts";
 import { type ActionStep, Job } from "./runner.ts";
 
-export const PAGE = readDocument("docs/ci.md");
+export const PAGE = readDocument("docs/ci.md") + readDocument("docs/action.md");
 
-/** The block of the page that has this text. */
+/** The block of the two pages that has this text. */
 export function blockWith(text: string): string {
   const blocks = [...PAGE.matchAll(/^ *```\w+\n(.*?)^ *```$/gms)].map(([, block = ""]) => block);
   return blocks.find((block) => block.includes(text)) ?? "";
 }
 
 const { jobs } = parse(blockWith("runs-on"));
-export const [checks, fuzzes]: [ActionStep, ActionStep] = jobs.raft.steps.slice(-2);
+export const checks: ActionStep = jobs.raft.steps.at(-1);
+export const [fuzzes]: [ActionStep] = parse(blockWith("exec:")).steps;
 export const folder = mkdtempSync(join(tmpdir(), "lockstep action "));
 export const repository = join(folder, "repository");
 export const inRepository = (...path: string[]) => join(repository, ...path);

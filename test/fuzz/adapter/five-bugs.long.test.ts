@@ -1,4 +1,4 @@
-/** One command lists most of five bugs, in few rows. docs/fuzzing.md has the result of a soak. */
+/** One command lists most of five bugs, in few rows. */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -8,7 +8,7 @@ import { describeKnownFinding, nameKnownFinding, REPLACED_LEADER } from "./known
 import { APPOINTED_LEADER } from "./set-up.ts";
 import type { Background } from "./wire-background.ts";
 
-const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/ci.md.`;
+const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/missing-lines.md.`;
 
 /** The rules that a request breaks if it has the old term and the new log. */
 const OF_REPLACED_LEADER = [
