@@ -151,7 +151,11 @@ function notConfirmed(context: CallContext): Diagnosis {
   ];
   const should =
     "wait for a quorum of replies to messages that the leader sent after the read arrived: until then, another leader may have acknowledged a write";
-  return ["LeaderIsConfirmed", facts.filter((fact) => fact !== false).join(" "), should];
+  const [voters = [], ...newVoters] = voterSets(configurationIn(leader));
+  const hasNonVoter = newVoters.length === 0 && confirmers.some((it) => !voters.includes(it));
+  const ofReply = early.length > 0 ? "oldReplyConfirmsRead" : undefined;
+  const text = facts.filter((fact) => fact !== false).join(" ");
+  return ["LeaderIsConfirmed", text, should, hasNonVoter ? "nonVoterConfirmsRead" : ofReply];
 }
 
 /** The leader's status for the read, and the start of a sentence about it. */

@@ -7,6 +7,7 @@ import type { Clients } from "../search/safe-clients/clients.ts";
 import type { Cluster } from "../search/safe-raft/cluster.ts";
 import type { SpecStep } from "../search/safe-raft/faults.ts";
 import { voterSets } from "../search/safe-raft/state.ts";
+import type { KnownFault } from "../verdict/known-faults.ts";
 
 /**
  * What a diagnoser reads. `before` is the server in the spec before the call. `server` is the same
@@ -32,9 +33,15 @@ export interface CallContext extends Failure {
 /**
  * The broken rule, the facts, and the remedy. The rule has its name in Raft.tla, if there is one.
  * The remedy is a whole sentence if it ends with a full stop, and otherwise the words after "It
- * should". `--allow` takes the rule, and `minimiseCalls` compares all three texts.
+ * should". `--allow` takes the rule, and `minimiseCalls` compares all three texts. `fits` is the
+ * fault of a library whose shape the step has.
  */
-export type Diagnosis = readonly [rule: string, facts: string, remedy: string];
+export type Diagnosis = readonly [
+  rule: string,
+  facts: string,
+  remedy: string,
+  fits?: KnownFault | undefined,
+];
 
 /** Null if the mistake that it looks for is not the cause. */
 type Diagnoser = (context: CallContext) => Diagnosis | null;

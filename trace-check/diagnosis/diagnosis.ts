@@ -41,12 +41,12 @@ export function diagnosisOf(checker: CallChecker, failure: Failure): Diagnosis {
     args,
     earlier,
   };
-  const [rule, facts, remedy] =
+  const [rule, facts, remedy, fits] =
     fault.kind === "mismatch"
       ? diagnoseMismatch(context, fault)
       : diagnoseGuard(context, fault.guard);
   // A diagnoser returns a whole sentence, or only the words after "It should".
-  return [rule, facts, remedy.endsWith(".") ? remedy : `It should ${remedy}.`];
+  return [rule, facts, remedy.endsWith(".") ? remedy : `It should ${remedy}.`, fits];
 }
 
 const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
@@ -139,7 +139,7 @@ function sentAfterLeading(
     return null;
   const facts = `${who} no longer leads term ${term}. While it led, its log or its commit index did not reach as far as this request says.`;
   const should = "read its term, its log and its commit index at one moment, while it leads";
-  return ["FollowersIssueNoRequests", facts, should];
+  return ["FollowersIssueNoRequests", facts, should, "replacedLeaderSends"];
 }
 
 /**

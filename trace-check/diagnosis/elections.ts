@@ -12,7 +12,8 @@ function termGoesBack(context: CallContext): Diagnosis {
   const store = "store its term and vote before it sends a message, and read them at a restart";
   const evidence = server.hasLed ? "Its election" : "A message or an election";
   const withTerm = `${facts} ${evidence} had shown term ${server.shownTerm}.`;
-  if (context.call.isRestart) return ["RecoveredCurrentTerm", withTerm, store];
+  const fits = server.vote === server.id ? "campaignsBeforeStoring" : undefined;
+  if (context.call.isRestart) return ["RecoveredCurrentTerm", withTerm, store, fits];
   return ["TermGrows", facts, `stay in term ${server.term}`];
 }
 
@@ -110,7 +111,10 @@ function tooFewVotes(context: CallContext): Diagnosis {
     ({ received: it }) => it?.voteGranted && it.from === voter && it.term === server.term,
   );
   if (wasHeardBefore) return [rule, twice, `count ${voter}'s vote once`];
-  return miscountedVote(context) ?? [rule, facts, "lead only when a majority has voted for it"];
+  const fits = rule === "CountsPeer" ? "lateSnapshotResetsMembers" : undefined;
+  return (
+    miscountedVote(context) ?? [rule, facts, "lead only when a majority has voted for it", fits]
+  );
 }
 
 /** Applies if a leader has moved to a later term, and is still logged as leader. */
@@ -124,11 +128,14 @@ function staysLeader({ who, server, before, call }: CallContext): Diagnosis | nu
 export const ELECTION_DIAGNOSERS: Diagnosers = {
   TermGrows: termGoesBack,
   HasWholeLog(context) {
+    const { call, before, server } = context;
+    const resumes = call.isRestart && before.role === "Leader" && call.state.role === "Leader";
     const facts = `${context.who} leads term ${context.server.term} again, and its log has changed since it led. ${logEndText(context)}`;
     return [
       "HasWholeLog",
       facts,
       "begin an election in a new term, or store each entry before it sends it",
+      resumes && server.lastIndex < before.lastIndex ? "resumesWithoutSent" : undefined,
     ];
   },
   StoresCommands: ({ who }) => [

@@ -46,7 +46,12 @@ export function keptConflict({ who, server, before, received }: CallContext): Di
   // Without a snapshot, the index and the term are 0, which agrees with every log.
   const kept = `${who}'s entry ${lastIncludedIndex} conflicts with the snapshot, and it kept entries after it.`;
   if (lastIncludedIndex < before.lastIndex && before.termAt(lastIncludedIndex) !== lastIncludedTerm)
-    return ["SnapshotMatchesLog", kept, "discard its whole log (Figure 13)"];
+    return [
+      "SnapshotMatchesLog",
+      kept,
+      "discard its whole log (Figure 13)",
+      "keepsConflictingTail",
+    ];
   // The first entry that is not known to be the leader's. It must be in the request and in the log,
   // with different terms.
   const index = server.agreed + 1;
@@ -84,7 +89,8 @@ function brokenPromise(context: CallContext): Diagnosis {
   const rule = ERASED_BY[call.received?.type ?? ""] ?? "KeepsPromise";
   const facts = `${who} erased ${how}. No leader showed a conflict there.`;
   const should = `keep ${lost}, and erase only from the first entry that conflicts`;
-  return wronglyAccepted(context) ?? [rule, facts, should];
+  const fits = rule === "SnapshotMatchesLog" ? "oldSnapshotErases" : undefined;
+  return wronglyAccepted(context) ?? [rule, facts, should, fits];
 }
 
 /** A sentence about how much of the server's log is known to match the leader's. */

@@ -56,8 +56,7 @@ function writePipe(filter: string, files: readonly string[], options: CommandOpt
 
 /** Whether the invalid line has no field of a trace, under any name. A trace would have a term. */
 function isOtherRecord(error: TraceFormatError, logged = ""): boolean {
-  if (error instanceof Question || parseRecord(logged) === null || !/missing/.test(error.problem))
-    return false;
+  if (error instanceof Question || parseRecord(logged) === null) return false;
   return !/"(format|server|seq|sent|received|applied|restarted|state|action)"|\{.*\{.*term/i.test(
     logged,
   );

@@ -27,6 +27,11 @@ const RETURN = 0x0d;
 /** What a decoder makes of every invalid character. */
 const REPLACEMENT = "\ufffd";
 
+const LOSS = "are not compared. Write binary commands as hex or base64";
+
+/** Whether `linesOf` has made this notice, for characters that the encoding has lost. */
+export const isLossNotice = (notice: string): boolean => notice.endsWith(LOSS);
+
 /**
  * Reads lines in batches.
  *
@@ -37,10 +42,7 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
   const { endLine = Infinity } = source;
   const lines: TextLine[] = [];
   let line = 0;
-  const noteLoss = (what: string) =>
-    notices?.add(
-      `${source.file}: ${what} are not compared. Write binary commands as hex or base64`,
-    );
+  const noteLoss = (what: string) => notices?.add(`${source.file}: ${what} ${LOSS}`);
   const splitter = new LineSplitter((whole, hasEnd) => {
     line++;
     // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.

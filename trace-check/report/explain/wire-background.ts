@@ -144,13 +144,11 @@ class Past {
   /** With a file for each server, a send may be read long before its receipt. */
   readonly #kept = new Map<string, MessageEvent[]>();
 
-  constructor(failing: WireEvent, { text, lost }: WireFinding) {
+  constructor(failing: WireEvent, { indexes = [], lost }: WireFinding) {
     this.#failing = failing;
     this.#lost = lost;
     this.#late = lost === undefined ? undefined : new LateRequest(lost);
-    this.#indexes = Array.from(text.matchAll(/(?:entry|(?<!up to )index) (\d+)/g), ([, index]) =>
-      Number(index),
-    );
+    this.#indexes = indexes;
   }
 
   get causes(): readonly Cause[] {

@@ -4,7 +4,7 @@ import type { At, WireEvent } from "../../read/wire/format.ts";
 import { eventsOf, type Facts, type Tenure } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import type { Explanation, RowCause } from "./explain.ts";
-import { describeKnownFinding, nameKnownFinding, REPLACED_LEADER } from "./known-findings.ts";
+import { nameKnownFinding } from "./known-findings.ts";
 import { APPOINTED_LEADER } from "./set-up.ts";
 import type { Background } from "./wire-background.ts";
 
@@ -58,13 +58,11 @@ export function nameFaults(
   all: readonly WireFinding[],
   eventAt: (at: At) => WireEvent,
 ): Pick<Explanation, "known" | "knownFault" | "further"> {
-  const identify = ({ rule, text, at }: WireFinding) => {
+  const identify = ({ rule, fits, at }: WireFinding) => {
     const event = eventAt(at);
-    const wasReplaced = isOfReplacedLeader(facts, event);
-    if (wasReplaced && OF_REPLACED_LEADER.includes(rule))
-      return describeKnownFinding(REPLACED_LEADER);
+    const wasReplaced = isOfReplacedLeader(facts, event) && OF_REPLACED_LEADER.includes(rule);
     const gotSnapshot = facts.server(event.server).snapshots.some((it) => it.at < at);
-    return nameKnownFinding(rule, `${text}.`, { gotSnapshot });
+    return nameKnownFinding(wasReplaced ? "replacedLeaderSends" : fits, { gotSnapshot });
   };
 
   const known = identify(first);

@@ -76,6 +76,13 @@ export class ApplyOrder {
     if (this.#snapshots-- > 0 && fitsSnapshot) return;
     const when = index === last.index ? "twice" : `after index ${last.index}`;
     const text = `${server} applies index ${index} ${when}, with no restart or snapshot to take it back`;
-    findings.add({ rule: "AppliedInOrder", term, at, evidence: [last.at], text });
+    findings.add({
+      rule: "AppliedInOrder",
+      term,
+      at,
+      evidence: [last.at],
+      text,
+      indexes: [index, last.index],
+    });
   }
 }

@@ -78,7 +78,14 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
       const mayBeLength = excess === 1 || (!isExact && below.index > start);
       if (mayBeLength && disprove(below) === undefined) continue;
       const text = `${server.name} claims a log that ends with ${nameOf(namedBy(request))}, but ${disproof.why}`;
-      facts.findings.add({ rule: "ClaimsOwnLog", term, at, evidence: disproof.evidence, text });
+      facts.findings.add({
+        rule: "ClaimsOwnLog",
+        term,
+        at,
+        evidence: disproof.evidence,
+        text,
+        indexes: [request.index],
+      });
     }
   }
 }
@@ -97,7 +104,14 @@ function requireDiscardedTail(
     term > (shownBefore?.term ?? 0) && claim.index > index && claim.term < indexTerm;
   if (!last.requests.every(conflicts)) return;
   const text = `${name} has acknowledged a snapshot up to ${nameOf(namedBy(snapshot))}, and then claims a log that ends with ${nameOf(claim)}. Step 7 of Figure 13 discards such entries. No harm from them alone is known`;
-  facts.findings.add({ rule: "KeepsPromise", term, at, evidence: [snapshot.at, last.at], text });
+  facts.findings.add({
+    rule: "KeepsPromise",
+    term,
+    at,
+    evidence: [snapshot.at, last.at],
+    text,
+    indexes: [snapshot.index, claim.index],
+  });
 }
 
 /**
@@ -161,5 +175,12 @@ function requireSnapshotTerm(
   // SafeRaft lets a candidate claim less than it has, and SafeRaft decides on a handler trace.
   if (snapshot === undefined || snapshot.at > at || facts.header.isByHandler) return;
   const text = `${server.name} has received a snapshot that ends with ${nameOf(namedBy(snapshot))}, and in term ${term} it claims a log that ends with ${nameOf({ index, term: 0 })}`;
-  facts.findings.add({ rule: "KeepsPromise", term, at, evidence: [snapshot.at], text });
+  facts.findings.add({
+    rule: "KeepsPromise",
+    term,
+    at,
+    evidence: [snapshot.at],
+    text,
+    indexes: [index],
+  });
 }

@@ -129,7 +129,14 @@ export class Commits {
     if (!was || !is || was.term === is.term || index <= this.#ended.start) return;
     const text = `${nameOf(was)} was committed, but the leader of term ${term} has an entry of term ${is.term} there`;
     const at = (is.term === term ? logs.entryAt(is)?.firstSent : undefined) ?? end.at;
-    findings.add({ rule: "OneEntryPerIndex", term, at, evidence: [committed.at], text });
+    findings.add({
+      rule: "OneEntryPerIndex",
+      term,
+      at,
+      evidence: [committed.at],
+      text,
+      indexes: [index],
+    });
   }
 
   /** Missing lines may hide the term of a committed entry. It is still earlier than this leader's. */
@@ -140,7 +147,14 @@ export class Commits {
     if (![...servers.values()].some(({ missing }) => missing.isAny)) return;
 
     const text = `the log up to ${nameOf(committed)} was committed, but the leader of term ${term} has an entry of its own at index ${own.low}`;
-    findings.add({ rule: "OneEntryPerIndex", term, at: own.lowAt, evidence: [committed.at], text });
+    findings.add({
+      rule: "OneEntryPerIndex",
+      term,
+      at: own.lowAt,
+      evidence: [committed.at],
+      text,
+      indexes: [committed.index, own.low],
+    });
   }
 
   /** Any server may send a snapshot, but only of what is committed. */
@@ -174,7 +188,7 @@ export class Commits {
         const text = `${first.server} applies ${one} at index ${index}, and ${other.server} applies ${two}`;
         const term = this.#ended.facts.lastTerm;
         const finding = { term, at: other.at, evidence: [first.at], text, isBetweenApplied: true };
-        this.#ended.facts.findings.add({ rule: "OneEntryPerIndex", ...finding });
+        this.#ended.facts.findings.add({ rule: "OneEntryPerIndex", ...finding, indexes: [index] });
       }
       // The entries of the start count as committed, and no leader of the trace has written them.
       if (index <= this.#ended.start) continue;
@@ -218,7 +232,13 @@ export class Commits {
         : "before it can know that it is committed";
     const text = `${server} applies index ${index}, ${why}${count ? `: ${count.text}` : ""}`;
     const evidence = count?.evidence ?? this.#lastRequestBefore(server, at);
-    const finding = { term: count?.term ?? term ?? facts.lastTerm, at, evidence, text };
+    const finding = {
+      term: count?.term ?? term ?? facts.lastTerm,
+      at,
+      evidence,
+      text,
+      indexes: [index],
+    };
     const lacksMajority = count !== undefined || (term === undefined && this.#hasLed(server));
     facts.findings.add({ rule: "MayApply", ...finding, lacksMajority });
   }
@@ -277,6 +297,6 @@ export class Commits {
     // first.
     const late = Math.max(term, shownTerm);
     const finding = { term: late, at, evidence: [shown.at], text, isWrongCommand: true };
-    facts.findings.add({ rule: "MayApply", ...finding });
+    facts.findings.add({ rule: "MayApply", ...finding, indexes: [index, point.index] });
   }
 }

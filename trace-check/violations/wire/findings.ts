@@ -1,6 +1,7 @@
 /** The rules that a wire trace breaks. */
 
 import type { At } from "../../read/wire/format.ts";
+import type { KnownFault } from "../../verdict/known-faults.ts";
 import { obtain } from "./collections.ts";
 import { WIRE_RULES, type WireRuleName } from "./rules.ts";
 
@@ -17,6 +18,10 @@ export interface WireFinding {
   readonly evidence: readonly At[];
   /** What they show, in one sentence without its full stop. */
   readonly text: string;
+  /** The indexes of the entries that it is about. A report shows how its server got them. */
+  readonly indexes?: readonly number[];
+  /** The fault of a library whose shape it has. */
+  readonly fits?: KnownFault | undefined;
   /** The index of the entry that the server has promised to keep, and lacks. */
   readonly lost?: number;
   /** Whether an applied command differs from its committed entry. That is harm. */

@@ -50,6 +50,8 @@ export function checkAcknowledgements(
       term,
       at: uncompared.at,
       evidence: eventsOf(uncompared),
+      indexes: [uncompared.index],
+      fits: "acknowledgesStaleLog",
       text,
     });
   }
@@ -79,7 +81,9 @@ function checkWithoutIds(ended: Ended, server: WireServer): void {
       : "which it has never received";
     const text = `${server.name} acknowledges ${nameOf(point)}, ${why}`;
     const rule = receipt ? "PreviousTermMatches" : "AcknowledgedIndex";
-    facts.findings.add({ rule, term, at: first.at, evidence: receipt ? [receipt.at] : [], text });
+    const evidence = receipt ? [receipt.at] : [];
+    const indexes = receipt ? [point.index, receipt.index] : [point.index];
+    facts.findings.add({ rule, term, at: first.at, evidence, text, indexes });
   }
 }
 
@@ -93,7 +97,14 @@ function accuseOfAccepting(ended: Ended, server: WireServer, { at, requests }: A
   const accuse = (why: string, evidence: readonly At[]) => {
     const text = `${server.name} accepts entries behind ${nameOf(previous)}, ${why}`;
     const all = [...evidence, request.at];
-    findings.add({ rule: "PreviousTermMatches", term, at, evidence: all, text });
+    findings.add({
+      rule: "PreviousTermMatches",
+      term,
+      at,
+      evidence: all,
+      text,
+      indexes: [previous.index],
+    });
   };
   const other = holdings.replacementOf(previous, term, at);
   const isFirst = findings.wouldBeFirst({ rule: "PreviousTermMatches", term, at });
@@ -194,5 +205,13 @@ function accuse(
   const text = `${server.name} has acknowledged ${nameOf(kept)}, and in term ${term} it ${does} ${end}`;
   const rule = isOwn ? "KeepsPromise" : "LogIsUpToDate";
   const evidence = [...eventsOf(kept.promise), request.at];
-  facts.findings.add({ rule, term, at, evidence, text, lost: kept.index });
+  facts.findings.add({
+    rule,
+    term,
+    at,
+    evidence,
+    text,
+    indexes: [kept.index, claimed.index],
+    lost: kept.index,
+  });
 }

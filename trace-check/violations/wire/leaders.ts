@@ -1,9 +1,11 @@
 /**
  * The rules for what a leader decides: its election, its commits, and its changes of the voters.
  */
+
 import { joined } from "../../../src/support/text.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
+import type { KnownFault } from "../../verdict/known-faults.ts";
 import { reachOf } from "./both-ends.ts";
 import {
   type Applied,
@@ -124,7 +126,10 @@ export class Leadership {
     const own = given === undefined ? "" : `, and it voted for ${given.to} itself`;
     const text = `${name} leads term ${this.#term} with ${votes}${own}${votersOf(members.atElection(this.#term))}`;
     const evidence = [...received.map(([, at]) => at), ...(given ? [given.at] : [])];
-    this.#accuse({ rule: "IsMajority", at: led, evidence, text, lacksMajority: true });
+    const known = members.atElection(this.#term)?.members;
+    const hasNonVoter = known && !isJoint(known) && names.some((it) => !known.voters.includes(it));
+    const fits = hasNonVoter ? "lateSnapshotResetsMembers" : undefined;
+    this.#accuse({ rule: "IsMajority", at: led, evidence, text, fits, lacksMajority: true });
   }
 
   /** The servers whose votes the leader may have received in missing lines. */
@@ -289,7 +294,14 @@ export class Leadership {
     // A quorum has the entry, but it is of an earlier term.
     if (index <= this.#lastOld && this.#hasQuorum(index)) {
       const text = `${claim}, but no majority has acknowledged an entry of term ${term} (Figure 8 of the paper)`;
-      this.#accuse({ rule: "EntryIsOfThisTerm", at, evidence, text, lacksMajority: true });
+      this.#accuse({
+        rule: "EntryIsOfThisTerm",
+        at,
+        evidence,
+        text,
+        indexes: [index],
+        lacksMajority: true,
+      });
       return;
     }
     const followers = this.#followersWith(index);
@@ -318,6 +330,7 @@ export class Leadership {
       at,
       evidence: [...evidence, ...(ignored ? eventsOf(ignored) : [])],
       text,
+      indexes: [index],
       lacksMajority: true,
     });
   }
@@ -339,11 +352,25 @@ export class Leadership {
     const term = this.#term;
     const change = `${this.#server.name} changes the voters from ${votersText(now)} to ${votersText(next)} in ${nameOf({ index, term })}`;
     const before = previous.shown ? [previous.shown.at] : [];
-    const accuse = (rule: WireFinding["rule"], evidence: readonly At[], why = "") =>
-      this.#accuse({ rule, at, evidence, text: change + why });
+    const accuse = (
+      rule: WireFinding["rule"],
+      evidence: readonly At[],
+      why = "",
+      fits?: KnownFault,
+    ) =>
+      this.#accuse({
+        rule,
+        at,
+        evidence,
+        text: change + why,
+        indexes: [previous.index, index],
+        fits,
+      });
     if (!this.#isCommitted(previous.index)) {
       const why = `, but the change in entry ${previous.index} is not committed`;
-      accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why);
+      const endsJoint = isJoint(now) && !isJoint(next) && hasSet(next, listSets(now).at(-1) ?? []);
+      const fits = endsJoint ? "jointPhaseEndsEarly" : undefined;
+      accuse("LatestChangeIsCommitted", [...before, ...this.#evidence], why, fits);
     }
     const disjoint = findDisjointQuorums(now, next);
     if (disjoint) accuse(nameQuorumRule(now, next), before, `. ${describeDisjoint(disjoint)}`);

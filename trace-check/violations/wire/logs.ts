@@ -76,7 +76,14 @@ export class Logs {
     if (term === 0) return undefined;
     if (term > inTerm) {
       const text = `a request of term ${inTerm} has ${nameOf({ index, term })}`;
-      this.#findings.add({ rule: "IsLeader", term: inTerm, at, evidence: [], text });
+      this.#findings.add({
+        rule: "IsLeader",
+        term: inTerm,
+        at,
+        evidence: [],
+        text,
+        indexes: [index],
+      });
       return undefined;
     }
     const stretch = obtain(this.stretches, term, () => {
@@ -120,7 +127,14 @@ export class Logs {
     const other = isOtherBase ? `behind ${nameOf(previous)}` : `at index ${low} or before`;
     const text = `the entries of term ${term} begin behind ${nameOf(base)}, and also ${other}`;
     const evidence = isOtherBase ? [base.at] : [base.at, lowAt];
-    this.#findings.add({ rule: "LogMatching", term, at, evidence, text });
+    this.#findings.add({
+      rule: "LogMatching",
+      term,
+      at,
+      evidence,
+      text,
+      indexes: [base.index, low],
+    });
   }
 
   /**
@@ -136,7 +150,14 @@ export class Logs {
     }
     if (!agrees(known.entry, entry)) {
       const text = `two messages have different contents for ${nameOf({ index, term: stretch.term })}: ${contrastEntries(known.entry, entry)}`;
-      this.#findings.add({ rule: "LogMatching", term: inTerm, at, evidence: [known.at], text });
+      this.#findings.add({
+        rule: "LogMatching",
+        term: inTerm,
+        at,
+        evidence: [known.at],
+        text,
+        indexes: [index],
+      });
     } else if (hasMore(entry, known.entry) || (entry.configuration && !known.entry.configuration)) {
       const configuration = entry.configuration ?? known.entry.configuration;
       const fields = entry.fields && new Map([...(known.entry.fields ?? []), ...entry.fields]);
@@ -188,7 +209,14 @@ export class Logs {
     const text = `the requests of term ${term} show a log with ${shown}, and one with ${other}`;
     const at = Math.max(earlier.at, later.at);
     const evidence = [earlier.at, later.at, base?.at ?? above.lowAt];
-    this.#findings.add({ rule: "LeaderAppendOnly", term, at, evidence, text });
+    this.#findings.add({
+      rule: "LeaderAppendOnly",
+      term,
+      at,
+      evidence,
+      text,
+      indexes: [earlier.index, low],
+    });
   }
 
   /** The terms that have a log. */

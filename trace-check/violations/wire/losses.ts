@@ -84,5 +84,5 @@ function accuse(
   const firstOwn = lastTerm > term ? facts.logs.stretches.get(lastTerm)?.low : undefined;
   const isConsequence = firstOwn !== undefined && firstOwn <= commit.index;
   const place = { term: Math.max(term, lastTerm), isConsequence, at };
-  facts.findings.add({ rule: "KeepsPromise", ...place, evidence, text, lost });
+  facts.findings.add({ rule: "KeepsPromise", ...place, evidence, text, indexes: [lost], lost });
 }

@@ -21,7 +21,14 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
   facts.hasComparedDigests ||= first.at !== at;
   if (first.stateDigest === stateDigest) return;
   const text = `after index ${index}, the state machine of ${server} has the digest ${commandText(stateDigest)}, and that of ${first.server} has ${commandText(first.stateDigest)}`;
-  facts.findings.add({ rule: "OneStatePerIndex", term: LAST, at, evidence: [first.at], text });
+  facts.findings.add({
+    rule: "OneStatePerIndex",
+    term: LAST,
+    at,
+    evidence: [first.at],
+    text,
+    indexes: [index],
+  });
 }
 
 /** Checks `SkipsNoCommand`, a part of AppliedInOrder. */
@@ -62,6 +69,7 @@ export function checkJumps({ facts, start }: Ended, commits: Commits): void {
         at: to.at,
         evidence: other ? [...evidence, other.at] : evidence,
         text,
+        indexes: [index, to.index],
       };
       facts.findings.add({ rule: "AppliedInOrder", ...finding });
       break;

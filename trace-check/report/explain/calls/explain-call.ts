@@ -55,7 +55,7 @@ export function explainCall(
   // `asEvents` puts the failed call last.
   const position = loaded.trace.events.length - 1;
   const event = loaded.trace.events[position] as TraceEvent;
-  const [rule, facts, instead] = diagnosisOf(checker, failure);
+  const [rule, facts, instead, fits] = diagnosisOf(checker, failure);
   // `--strict` asks for the paper's rule.
   const meaning = (fault.kind === "note" ? undefined : SAFE_MEANINGS.get(rule)) ?? words.get(rule);
   const { expected = null, actual = null } = comparedValues(fault) ?? {};
@@ -77,8 +77,7 @@ export function explainCall(
   const design = namesDesigns ? findDesign(checker, failure) : undefined;
   return {
     ...base,
-    ...(design === undefined &&
-      nameKnownFinding(rule, `${base.did} ${facts}`, findIngredients(checker))),
+    ...(design === undefined && nameKnownFinding(fits, findIngredients(checker))),
     stateText: base.state && describeLoggedState(failure.server, base.state),
     findings,
     because: [{ name: rule, holds, meaning, facts }],
