@@ -318,7 +318,13 @@ function listFieldNames({ mapping }: Section): FieldNames {
       !/^(from|to|id|type|ignore)$/.test(field) &&
       source.paths[0]?.join(".") === right,
   );
-  return Object.fromEntries(renames.map(({ field, right }) => [field, right]));
+  // A path may lead through the tag of one type of message. It then names nothing in the others.
+  const plain = renames.map(
+    ({ field, source }) => [field, source.paths[0]?.at(-1) ?? field] as const,
+  );
+  const isUnique = ([field, name]: (typeof plain)[number]) =>
+    plain.every(([other, own]) => other !== field || own === name);
+  return Object.fromEntries(plain.filter(isUnique));
 }
 
 /** How often an allowed rule was broken, and where first. */

@@ -95,7 +95,9 @@ export function compileEntry({ pattern, expects }: Expectation, { paths }: Suite
   const fitsName = compilePattern(pattern, paths);
   return (row: TraceRow, { name, fits, rulesAtStake = [] }: RowCause): boolean => {
     const isRule = !OTHER_CAUSES.includes(name) || rulesAtStake.length > 0;
-    const words = [name, fits, ...rulesAtStake, isRule && "FAILED"];
+    // The other traces of its folder may decide whether a guessed name gets a question.
+    const asQuestion = fits === "guessedName" && "NO_VERDICT";
+    const words = [name, fits, ...rulesAtStake, isRule && "FAILED", asQuestion];
     return name !== "ERROR" && expects.some((word) => words.includes(word)) && fitsName(row);
   };
 }

@@ -38,7 +38,9 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
 
 /** Such a question needs its answer, and no expectation. */
 function needsMapping({ kind, fits }: RowCause): boolean {
-  return fits === "guessedName" || kind === "names" || kind === "mapping";
+  return (
+    fits === "guessedName" || fits === "unmatchedCommand" || kind === "names" || kind === "mapping"
+  );
 }
 
 function suspectSetUp(result: CheckResult): CheckResult {

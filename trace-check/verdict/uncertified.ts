@@ -34,7 +34,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
   skippedEntry:
     "It may have skipped the entry, or only the log may lack it. In a wire trace, log each command with its index. In a handler trace, log \"applied\":[] if a call applies nothing, or add --read 'line.applied=applied|[]'",
   unmatchedCommand:
-    "If a leader wraps or stamps commands, log each request and each applied command as it stands in the entry",
+    "If the state machine gets one field of an entry, name it in a mapping, as in entry.payload=bytes. If a leader wraps or stamps commands, log each request and each applied command as it stands in the entry",
   earlySnapshot:
     "The snapshot may lack that command. Take a snapshot at lastApplied, and log what is applied before it",
   repeatedAttempt:

@@ -166,3 +166,58 @@ test("the guesses of an earlier trace hide neither a pass nor a fault of a later
   ]);
   expect(rows[1]?.entry).toBeUndefined();
 });
+
+/** The entries have the mark of a logger, and the state machine gets one field. */
+function applyRecord(command: string): Line[] {
+  const asRecords: Rewrite = ({ entries, ...it }) => ({
+    ...it,
+    entries: entries?.map(({ term, command }: Line) => ({
+      class: "Record",
+      term,
+      action: command,
+    })),
+  });
+  return [...rewritten(CORRECT, asRecords), { server: "n1", applied: { index: 1, command } }];
+}
+
+test("a proposal finds the payload beside a logger's class, and a failure shows it", async () => {
+  const { mapping } = await writeMapping(applyRecord("set 0"));
+  expect(mapping).toContain("\nentry.payload=action ");
+  expect(await checkTraces({ lines: applyRecord("set 0") }, { mapping })).toMatchObject({
+    certified: true,
+  });
+  const twin = await checkTraces({ lines: applyRecord("set 1") }, { mapping });
+  expect(twin.rows[0]?.causes[0]?.text).toMatch(/applies "set 1".* has .*"set 0"/);
+});
+
+test("a trace that may need entry.payload gets that advice, and no proposed expectation", async () => {
+  const { rows } = await checkTraces(
+    { lines: applyRecord("set 0") },
+    { mapping: "", requireCertificate: true },
+  );
+  expect(rows).toMatchObject([{ causes: [{ fits: "unmatchedCommand" }] }]);
+  expect(rows[0]?.entry).toBeUndefined();
+});
+
+test("an expected question about names also accepts a guessed name", async () => {
+  const trace = { name: "TestA", lines: rewritten(CORRECT, renamed("voteGranted", "ok")) };
+  const options = { requireCertificate: true, expect: "TestA NO_VERDICT # own names" };
+  expect(await checkTraces(trace, options)).toMatchObject({
+    accepted: true,
+    rows: [{ verdict: "UNCERTIFIED" }],
+  });
+});
+
+test("a failure names no field by the path of another type of message", async () => {
+  const inBody: Rewrite = ({ type, from, to, term, ...fields }) => ({
+    ...fields,
+    type,
+    from,
+    to,
+    body: { [type]: { epoch: term } },
+  });
+  const types = ["RequestVote", "RequestVoteResponse", "AppendEntries", "AppendEntriesResponse"];
+  const read = types.map((type) => `${type}:term=body.${type}.epoch`);
+  const { divergences } = await checkTraces({ lines: rewritten(VOTES_TWICE, inBody) }, { read });
+  expect(JSON.stringify(divergences)).toContain(": epoch 1");
+});

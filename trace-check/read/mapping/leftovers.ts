@@ -40,6 +40,22 @@ const OF_LOGS = /\b(index|term|commit|match\w*|next|last|prev|log|entry|entries|
 const OTHER_TRAFFIC = /\b(client|forward\w*|propos\w*|read|transfer|timeout)\b/;
 const WORD = /^[\w:.$-]+$/;
 
+/** What a field must mean, if a program may log a similar number that means something else. */
+const MEANINGS: Readonly<Record<string, string>> = {
+  matchIndex:
+    "the last index up to which the follower has the leader's entries, not the end of its log",
+  leaderCommit: "the leader's commit index",
+  prevLogIndex: "the index before the first entry of the request",
+  prevLogTerm: "the term of the entry before the first one of the request",
+  lastLogIndex: "the index of the last entry of the log",
+  lastLogTerm: "the term of the last entry of the log",
+};
+
+function describeLack(field = ""): string {
+  const meaning = Object.hasOwn(MEANINGS, field) ? `, which is ${MEANINGS[field]}` : "";
+  return `no known name has this field${meaning}`;
+}
+
 /** The text of an entry before its `=`. */
 export function writeLeft({ text }: Pick<Rule, "text">): string {
   return text.slice(0, text.indexOf("="));
@@ -65,7 +81,7 @@ export function listLeftovers({ census, possible }: Proposal): Leftovers {
     ...askAboutParts(census),
     ...census.groups
       .flatMap((group) => listUnfilled(group, census))
-      .map((guesses) => makeBlank(guesses, "no known name has this field")),
+      .map((guesses) => makeBlank(guesses, describeLack(guesses[0]?.field))),
   ];
 
   for (const [selector, all] of groupUnknownTypes(census)) {

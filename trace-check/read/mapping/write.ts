@@ -53,7 +53,9 @@ export function writeBlank(blank: Blank): string {
   const { left, choices, denial, reason } = blank;
   const fitting = choices.length === 0 ? "its kind" : choices.join(" or ");
   const otherwise = denial === undefined ? "delete this line" : `write ${denial}`;
-  const comment = `${reason}. Write ${fitting} if that is right, or else ${otherwise}. As in ${writeExample(blank)}`;
+  const effect =
+    denial === undefined || denial === "ignore" ? "" : ", which says that you log none";
+  const comment = `${reason}. Write ${fitting} if that is right, or else ${otherwise}${effect}. Your trace has ${writeExample(blank)}`;
   return `${left}=${BLANK}  # ${comment.replace(/\s/g, " ")}`;
 }
 

@@ -2,7 +2,7 @@
 
 import { truncate } from "../../../src/support/text.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
-import { carries } from "../../read/handlers/entries.ts";
+import { carries, entryJson } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { firstPosition } from "./collections.ts";
@@ -292,7 +292,9 @@ export class Commits {
     // No term can have committed the index. `#requireCommitted` has checked that.
     if (other === undefined || this.#mayBeRenumbered(command, index)) return;
     const { term, point, shown } = other;
-    const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(shown.entry.command)}`;
+    const { command: own, fields } = shown.entry;
+    const content = own ?? (fields && entryJson({ fields }));
+    const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(content)}`;
     // The cause of a wrong entry may lie in a later term than its commit, and should be named
     // first.
     const late = Math.max(term, shownTerm);

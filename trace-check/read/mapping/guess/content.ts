@@ -11,8 +11,8 @@ import { type Guess, makeGuess } from "./guess.ts";
 const LOCAL_NOTE =
   /^(commit|applied|persisted|synced|flushed|durable|stable|replicated|acks?|responses|(received|appended|stored) at)$/;
 
-/** Fields that a log adds to any entry. */
-const BOOKKEEPING = /\b(index|type|kind|id|time|timestamp|at|checksum|crc( 32)?)$/;
+/** Fields that a log adds to any entry. Our loggers add `class`. */
+const BOOKKEEPING = /\b(index|type|kind|class|id|time|timestamp|at|checksum|crc( 32)?)$/;
 const USUAL_TYPE = /no.?op|nop|blank|empty|barrier|normal|init|term|leader|app|command|data|conf/i;
 
 /** Guesses the payload of entries, and the notes in them that may differ between servers. */
