@@ -48,7 +48,7 @@ export interface AnswerCheckOptions extends ClientOptions {
    * The first string of its result is the rule that a report names. `--allow` takes that name too,
    * so the verdict depends on it. It is passed in because `diagnosis/` imports this folder.
    */
-  readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly string[];
+  readonly diagnose?: (checker: CallChecker, failure: Failure) => readonly [string, ...unknown[]];
   /** The safe designs that a failure fits. `--allow` takes their names too. */
   readonly listDesigns?: (checker: CallChecker, failure: Failure) => readonly string[];
   /** The types of messages that mean nothing, as the user has said by `TYPE=ignore`. */
