@@ -56,7 +56,10 @@ function writePipe(filter: string, files: readonly string[], options: CommandOpt
 
 /** Whether the invalid line has no field of a trace, under any name. A trace would have a term. */
 function isOtherRecord(error: TraceFormatError, logged = ""): boolean {
-  if (error instanceof Question || parseRecord(logged) === null) return false;
+  const record = parseRecord(logged);
+  const [key = ""] = error.field.split(/[.[]/);
+  const lacksField = record !== null && key !== "" && !Object.hasOwn(record, key);
+  if (error instanceof Question || !lacksField) return false;
   return !/"(format|server|seq|sent|received|applied|restarted|state|action)"|\{.*\{.*term/i.test(
     logged,
   );
