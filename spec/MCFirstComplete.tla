@@ -17,7 +17,7 @@
 (*                                                                         *)
 (* Two things cost no budget.  A server whose state machine is behind may  *)
 (* be asked to read, which ends the behavior.  And under an *eager*        *)
-(* budget, each server takes a snapshot of whatever it applies.            *)
+(* budget, each server compacts as much as it may of what it applies.      *)
 (*                                                                         *)
 (* A pass is no proof.  The model cannot see a mistake that needs:         *)
 (*   - more than one of the Budgets allows.                                *)
@@ -57,6 +57,9 @@ Budgets == {
   [Nothing EXCEPT !.replications = 1, !.changes = 1, !.surprises = 1, !.isEager = TRUE],
   \* a late confirmation
   [Nothing EXCEPT !.timeouts = 1, !.replications = 1, !.reads = 1, !.delays = 1, !.surprises = 1]}
+
+\* For Budgets, after an early sign: its harm is often one election further.
+FurtherBudgets == {[Nothing EXCEPT !.timeouts = 2, !.commands = 1, !.replications = 2, !.isEager = TRUE]}
 
 \* The opening has two halves, and counts them down.  Only the first has a read.
 Opening(n) ==
@@ -102,6 +105,14 @@ RaftRests  == UNCHANGED completeVars /\ latest' = {}
 Requests  == RequestTypes \cup {InstallSnapshotRequest, ConfirmLeadershipRequest, TimeoutNow}
 Responses == {m \in InFlight : m.type \notin Requests}
 
+\* An edit may keep some applied entries out of each snapshot.
+CanCompact(s, index) == ENABLED (left' = left /\ waiting' = {} /\ DoCompactLog(s, index))
+
+CompactsMost(s) ==
+  \E index \in (snapshotIndex[s] + 1) .. lastApplied[s] :
+    /\ \A later \in (index + 1) .. lastApplied[s] : ~CanCompact(s, later)
+    /\ DoCompactLog(s, index)
+
 \* First, a server does what follows from its state.  If each election, commit or read
 \* needs an action of yours, add it here.
 Reaction(s) ==
@@ -109,7 +120,7 @@ Reaction(s) ==
   \/ DoAppendNoOp(s)
   \/ \E index \in (commitIndex[s] + 1) .. LastIndex(s) : DoAdvanceCommitIndex(s, index)
   \/ DoApply(s, commitIndex[s])
-  \/ left.isEager /\ DoCompactLog(s, lastApplied[s])
+  \/ left.isEager /\ CompactsMost(s)
   \/ (\E read \in reads[s] : read.round > round[s]) /\ DoConfirmLeadership(s)
   \/ \E read \in reads[s] : DoAnswerRead(s, read)
 
@@ -173,9 +184,15 @@ Reopen ==
   /\ HalfIsSpent(2) /\ answered # {}
   /\ left' = Opening(1) /\ waiting' = {} /\ DoRestart(s1) /\ EndsCalmly
 
+\* If the last applied entry stays out of a snapshot, the same snapshot needs a command more.
+Adjusted(budget) ==
+  IF budget.isEager /\ budget.commands > 0 /\ ~CanCompact(s1, lastApplied[s1])
+  THEN [budget EXCEPT !.commands = @ + 1] ELSE budget
+
 ChooseBudget ==
   /\ HalfIsSpent(1) /\ lastApplied[s1] > 1
-  /\ left' \in Budgets /\ waiting' = {} /\ RaftRests
+  /\ \E budget \in Budgets : left' = Adjusted(budget)
+  /\ waiting' = {} /\ RaftRests
 
 Initiative ==
   Campaign \/ TakeCommand \/ TakeRead \/ Compact \/ ChangeMembers \/ Replicate \/ Reopen \/ ChooseBudget
@@ -227,6 +244,59 @@ NewMessagesTypeOK ==
     /\ m.type = InstallSnapshotRequest => SnapshotMessageTypeOK(m)
     /\ m.type \in {ConfirmLeadershipRequest, ConfirmLeadershipResponse} => ReadMessageTypeOK(m)
     /\ m.type = TimeoutNow => LeadershipMessageTypeOK(m)
+
+-----------------------------------------------------------------------------
+(***************************************************************************)
+(* What the budgets are there for.  A guard that an edit adds can keep the *)
+(* model out of these situations, and a pass then says nothing of them.    *)
+(* Each is a step that changes nothing, so the search counts it.  After an *)
+(* edit, `lockstep model First` takes WatchedSpec, and demands each.       *)
+(***************************************************************************)
+
+Stays == UNCHANGED <<completeVars, left, waiting, latest>>
+
+\* The leader s has a snapshot on its way to p, with entries that p does not know as committed.
+SnapshotGoes(s, p) ==
+  /\ currentTerm[s] >= currentTerm[p] /\ snapshotIndex[s] > commitIndex[p]
+  /\ \E m \in latest : m.type = InstallSnapshotRequest /\ m.from = s /\ m.to = p
+
+HoldsSnapshotOf(p, s) ==
+  LastIndex(p) >= snapshotIndex[s] /\ TermAt(log[p], snapshotIndex[s]) = TermAt(log[s], snapshotIndex[s])
+
+Leaders == {s \in Server : role[s] = Leader}
+
+SnapshotMeetsShorterLog ==
+  (\E s \in Leaders, p \in Server : SnapshotGoes(s, p) /\ LastIndex(p) < snapshotIndex[s]) /\ Stays
+
+SnapshotMeetsMatchingLog ==
+  (\E s \in Leaders, p \in Server : SnapshotGoes(s, p) /\ HoldsSnapshotOf(p, s)) /\ Stays
+
+SnapshotMeetsLongerConflict ==
+  /\ \E s \in Leaders, p \in Server :
+       SnapshotGoes(s, p) /\ LastIndex(p) > snapshotIndex[s] /\ ~HoldsSnapshotOf(p, s)
+  /\ Stays
+
+ChangeMeetsNewerLeader ==
+  /\ \E s, p \in Leaders : currentTerm[p] > currentTerm[s] /\ ~LatestChangeIsCommitted(s)
+  /\ Stays
+
+ChangeFollowsChange ==
+  (\E s \in Leaders : Cardinality(ConfigurationIndexes(log[s])) > 1) /\ Stays
+
+ReadMeetsNewerLeader ==
+  (\E s, p \in Leaders : currentTerm[p] > currentTerm[s] /\ reads[s] # {}) /\ Stays
+
+\* If your design rules a situation out, delete its line.
+WatchedNext ==
+  \/ FirstNext
+  \/ SnapshotMeetsShorterLog
+  \/ SnapshotMeetsMatchingLog
+  \/ SnapshotMeetsLongerConflict
+  \/ ChangeMeetsNewerLeader
+  \/ ChangeFollowsChange
+  \/ ReadMeetsNewerLeader
+
+WatchedSpec == FirstInit /\ [][WatchedNext]_<<completeVars, left, waiting, latest>>
 
 -----------------------------------------------------------------------------
 (***************************************************************************)

@@ -10,6 +10,8 @@ import { mark, styled } from "../io.ts";
 import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
 import { adviseOnViolation } from "./early-signs.ts";
 
+export const EVERY_PROPERTY_HOLDS = "every property holds";
+
 /** The table of `--list`. */
 export function listing(models: readonly Model[]): string {
   const rows = models.map((model) => [
@@ -146,7 +148,7 @@ export function resultText(
     if (warnings.length > 0) return "no violation was found, but see the warning";
     // Deadlock is checked by default, so it does not count as a property that the user has named.
     return checked.some((name) => name !== "Deadlock")
-      ? "every property holds"
+      ? EVERY_PROPERTY_HOLDS
       : "no error, but the configuration names no property";
   }
   if (countsDiffer) return `the number of states has changed, and ${violated} is still violated`;

@@ -82,7 +82,10 @@ export function acceptEdits(home: string) {
   const files = folders
     .slice(1)
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
-  const roots = files.filter((file) => file.endsWith(".tla"));
+  // Only the models at the top of the folder use RaftTyping.
+  const roots = [...files, join(home, "RaftTyping.tla")].filter(
+    (file) => file.endsWith(".tla") && existsSync(file),
+  );
   const modules = new Map(
     roots.flatMap((file) => [...readModules(basename(file, ".tla"), folders)]),
   );

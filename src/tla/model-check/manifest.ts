@@ -44,6 +44,8 @@ export interface Model {
   readonly actionsCountedBy?: string;
   /** People run it on an edited spec. Its counts are those of the unedited one, and may differ. */
   readonly isForEdits?: true;
+  /** Of its own module and `.cfg`. If they differ from it, `lockstep model First` runs the model. */
+  readonly digest?: string;
   /** Not in the manifest: it runs among others, which together must check each edit. */
   readonly sharesEdits?: true;
   /** The models that run after this one, if it is the only one named and has found no harm. */

@@ -8,6 +8,7 @@ import { compileModel } from "../compiler/model.ts";
 import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { type ExploreOptions, explore } from "../engine/search.ts";
+import { isSituation } from "./first/situations.ts";
 
 type Counts = ReadonlyMap<string, number>;
 
@@ -39,7 +40,7 @@ export function addUntakenActions(
   // With lists, a model's own step gives its counts away, and the search would wait for it in vain.
   const byName = definitionsByName(spec);
   const isOwnStep = (name: string) =>
-    lists.length > 0 && byName.get(name)?.place.module.startsWith("MC");
+    lists.length > 0 && !isSituation(name) && byName.get(name)?.place.module.startsWith("MC");
   const inner = model.actions.filter((name) => !actions.has(name) && !isOwnStep(name));
   if (inner.length === 0) return actions;
 

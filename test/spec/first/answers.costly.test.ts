@@ -6,7 +6,7 @@ import { SAFE_VARIANTS } from "./safe-variants.ts";
 import { addVariable, before, define, extend, type SpecEdit, swap, within } from "./text-edits.ts";
 
 const tla = String.raw;
-const { edit, editSpec, lockstep } = useEditedClone();
+const { edit, editSpec, renewDigests, lockstep } = useEditedClone();
 const runFirst = (options = "") => lockstep(`model First ${COMPILED}${options}`);
 const variant = (name: string) => SAFE_VARIANTS[name] as SpecEdit;
 
@@ -16,10 +16,14 @@ beforeEach(() => {
     MCFirst: [define("Budgets", "Budgets == {Budget(1, 1, 1, 1)}")],
     MCFirstFour: [define("FourBudgets", "FourBudgets == {Budget(1, 1, 1, 0)}")],
     MCFirstFive: [define("FiveBudgets", "FiveBudgets == {Budget(2, 0, 0, 1)}")],
-    MCFirstComplete: [define("Budgets", `Budgets == ${budget}`)],
+    MCFirstComplete: [
+      define("Budgets", `Budgets == ${budget}`),
+      define("WatchedNext", "WatchedNext == FirstNext"),
+    ],
     MCFirstCompleteFour: [define("FourBudgets", "FourBudgets == {Nothing}")],
   });
   edit("spec/models/manifest.json", /"behaviours": 60,/g, '"behaviours": 2,');
+  renewDigests();
 });
 
 test("a safe design that breaks an early sign passes by the printed option", async () => {
@@ -28,7 +32,7 @@ test("a safe design that breaks an early sign passes by the printed option", asy
   const { exitCode, stdout } = await runFirst();
 
   expect(stdout).toContain("The steps that violate CommittedOnMajority in FirstFour:");
-  expect(stdout).toMatch(/FirstFive: every property holds[\s\S]*^NO HARM FOUND/m);
+  expect(stdout).toMatch(/FirstFive: the other properties hold[\s\S]*^NO HARM FOUND/m);
   expect(exitCode).toBe(1);
   const [, option] = /--engine compiled( --allow .*)/.exec(stdout) ?? [];
   expect(option).toBe(" --allow CommittedOnMajority");
@@ -82,6 +86,79 @@ test("after an early sign, the command finds the harm, and folds the opening", a
   expect(stdout).toMatch(/HandleInstallSnapshotRequest\(server = s\d, message = .*, in Deliver/);
   expect(stdout).not.toMatch(/waiting|latest/);
   expect(exitCode).toBe(1);
+});
+
+test("after an early sign, the command goes a timeout further", async () => {
+  const budget =
+    "[Nothing EXCEPT !.timeouts = 1, !.commands = 1, !.replications = 2, !.isEager = TRUE]";
+  editSpec({
+    RaftSnapshots: [swap("matchIndex |-> m.lastIncludedIndex]", "matchIndex |-> Len(log'[s])]")],
+    MCFirstComplete: [define("Budgets", `Budgets == {${budget}}`)],
+  });
+
+  const { stdout } = await runFirst();
+
+  expect(stdout).toMatch(/^✗ FirstComplete with a timeout more: [\s\S]*^UNSAFE/m);
+});
+
+const KEEPS_CONFLICT = swap(
+  "= LogOfSnapshot(m)]",
+  tla`= LogOfSnapshot(m) \o SubSeq(@, m.lastIncludedIndex + 1, Len(@))]`,
+);
+const LONGER_LOG = define(
+  "Budgets",
+  "Budgets == {[Nothing EXCEPT !.timeouts = 1, !.commands = 2, !.replications = 2, !.isEager = TRUE]}",
+);
+
+test("a snapshot that leaves out the last applied entry hides no mistake", async () => {
+  editSpec({
+    RaftSnapshots: [within("MayCompact", swap("<=", "<")), KEEPS_CONFLICT],
+    MCFirstComplete: [LONGER_LOG, define("FurtherBudgets", "FurtherBudgets == {Nothing}")],
+  });
+
+  const { stdout } = await runFirst();
+
+  expect(stdout).toMatch(/^NO HARM FOUND .*\n.*LogTermsGrow nearly always means a mistake/m);
+  expect(stdout).toMatch(/raise the timeouts .* spec\/MCFirstComplete.tla[\s\S]*--allow/);
+});
+
+test.each(["compiled", "tlc"])(
+  "an edit that costs a situation has no verdict: %s",
+  async (engine) => {
+    const watched = tla`WatchedNext == FirstNext \/ SnapshotMeetsShorterLog \/ SnapshotMeetsMatchingLog`;
+    editSpec({
+      RaftSnapshots: [extend("SendInstallSnapshot", tla`  /\ LastIndex(p) < snapshotIndex[s]`)],
+      MCFirstComplete: [
+        define("Budgets", "Budgets == {[Nothing EXCEPT !.replications = 1, !.isEager = TRUE]}"),
+        define("WatchedNext", watched),
+      ],
+    });
+
+    const { exitCode, stdout } = await lockstep(
+      `model FirstComplete --engine ${engine} --workers 1`,
+    );
+
+    expect(stdout).toMatch(/^NO VERDICT/m);
+    expect(stdout.match(/\w+(?=: raise the commands)/g)).toEqual(["SnapshotMeetsMatchingLog"]);
+    expect(exitCode).toBe(1);
+  },
+);
+
+test("a forgotten UNCHANGED gets advice", async () => {
+  editSpec({
+    RaftSnapshots: [swap("<<log, lastApplied, snapshotIndex>>", "<<log, lastApplied>>")],
+  });
+
+  expect((await runFirst()).stdout).toMatch(
+    /^NO VERDICT.*\n.*to snapshotIndex. Look at UNCHANGED/m,
+  );
+});
+
+test("a user's property in the .cfg of a model is checked without an edit of the spec", async () => {
+  editSpec({ MCFirstComplete: [before("LogTermsGrow", "Mine == snapshotIndex[s1] = 0")] });
+  edit("spec/MCFirstComplete.cfg", /$/, "INVARIANT Mine\n");
+
+  expect((await runFirst()).stdout).toMatch(/^NO HARM FOUND .*: Mine\./m);
 });
 
 test("a mistake in a branch for fixed members is unsafe", async () => {

@@ -1,6 +1,9 @@
 /** `lockstep model` in a copy of the clone, with edits that last until the test ends. */
 import { readFileSync } from "node:fs";
 import type { Answer } from "../../../src/cli/model/first/answer.ts";
+import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.ts";
+import { readManifest } from "../../../src/tla/model-check/manifest.ts";
+import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { useCopiedClone } from "../../tools/copied-clone.ts";
 import { applyAll, type SpecEdit } from "./text-edits.ts";
 
@@ -15,9 +18,17 @@ export function useEditedClone() {
       clone.edit(path, /[\s\S]+/, edited.replaceAll("$", "$$$$"));
     }
   };
+  /** The models as they are now no longer count as edited. */
+  const renewDigests = (): void => {
+    const folders = specFolders(clone.locate("spec"));
+    for (const model of readManifest()) {
+      if (model.digest !== undefined)
+        clone.edit("spec/models/manifest.json", model.digest, digestOwnFiles(model, folders));
+    }
+  };
   const answerFirst = async (edit: SpecEdit): Promise<{ answer: Answer; broken: string[] }> => {
     editSpec(edit);
     return JSON.parse((await clone.lockstep(`model First ${COMPILED} --json`)).stdout);
   };
-  return { ...clone, editSpec, answerFirst };
+  return { ...clone, editSpec, renewDigests, answerFirst };
 }

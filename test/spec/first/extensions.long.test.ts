@@ -10,7 +10,7 @@ import { useEditedClone } from "./edited-clone.ts";
 import { applyEdit, drawExtensionEdits } from "./mechanical-edits.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
-import { swap } from "./text-edits.ts";
+import { swap, within } from "./text-edits.ts";
 
 const { answerFirst } = useEditedClone();
 const LONG = { timeout: 1_800_000 };
@@ -54,10 +54,34 @@ test.each(Object.entries(REMOVED_RULES))("it notices the loss of %s", LONG, asyn
   expectNoticed(await answerFirst(edit));
 });
 
-test("a follower that keeps conflicting entries behind a snapshot is unsafe", LONG, async () => {
-  const kept = String.raw`= LogOfSnapshot(m) \o SubSeq(@, m.lastIncludedIndex + 1, Len(@))]`;
+const KEEPS_CONFLICT = swap(
+  "= LogOfSnapshot(m)]",
+  String.raw`= LogOfSnapshot(m) \o SubSeq(@, m.lastIncludedIndex + 1, Len(@))]`,
+);
+const KEEPS_LAST_ENTRY = within("MayCompact", swap("<=", "<"));
 
-  expectNoticed(await answerFirst({ RaftSnapshots: [swap("= LogOfSnapshot(m)]", kept)] }));
+test("a follower that keeps conflicting entries behind a snapshot is unsafe", LONG, async () => {
+  expectNoticed(await answerFirst({ RaftSnapshots: [KEEPS_CONFLICT] }));
+});
+
+test("also if each snapshot leaves out the last applied entry", LONG, async () => {
+  expectNoticed(await answerFirst({ RaftSnapshots: [KEEPS_CONFLICT, KEEPS_LAST_ENTRY] }));
+});
+
+test("to leave out that entry is safe", LONG, async () => {
+  expect((await answerFirst({ RaftSnapshots: [KEEPS_LAST_ENTRY] })).answer).toBe("holds");
+});
+
+test("to leave out two costs the model a situation", LONG, async () => {
+  const edit = within("MayCompact", swap("index <=", "index + 1 <"));
+
+  expect((await answerFirst({ RaftSnapshots: [edit] })).answer).toBe("no-verdict");
+});
+
+test("to acknowledge the whole log for a snapshot ends in harm", LONG, async () => {
+  const edit = swap("matchIndex |-> m.lastIncludedIndex]", "matchIndex |-> Len(log'[s])]");
+
+  expect((await answerFirst({ RaftSnapshots: [edit] })).answer).toBe("unsafe");
 });
 
 /** The variants that do not pass at once. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { findOtherChecks } from "../../../src/cli/model/first/other-checks.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
+import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.ts";
 import { planFirst } from "../../../src/tla/model-check/first/plan.ts";
 import { readSpecEdits } from "../../../src/tla/model-check/first/spec-edits.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
@@ -14,19 +15,21 @@ const { folder, remove } = makeScratchFolder("lockstep-test-");
 afterAll(remove);
 cpSync(specFolders()[0] as string, folder, { recursive: true });
 
+/** A name in `edit` may be that of a `.cfg` too. */
 function plan(edit: SpecEdit) {
   for (const [module, steps] of Object.entries(edit)) {
-    const file = join(folder, `${module}.tla`);
+    const file = join(folder, module.endsWith(".cfg") ? module : `${module}.tla`);
     const text = readFileSync(file, "utf8");
     writeFileSync(file, applyAll(text, steps));
     onTestFinished(() => writeFileSync(file, text));
   }
   const edits = readSpecEdits(specFolders(folder));
-  const { runs, unchecked } = planFirst(edits, readManifest());
+  const planned = planFirst(edits, readManifest());
+  const { runs } = planned;
   return {
     models: runs.map(({ model }) => model.name),
     added: [...new Set(runs.flatMap(({ added }) => added))],
-    unchecked: findOtherChecks(unchecked, edits),
+    unchecked: findOtherChecks(planned, edits),
   };
 }
 
@@ -55,6 +58,7 @@ test.each<[string, SpecEdit, string[]]>([
 test.each([
   ["Raft", "SendSomeEntries", "CONSTANT CalmStepIsAllowed <- NextAllowsStep"],
   ["Raft", "HistoryTypeOK", "INVARIANT TypeOK"],
+  ["RaftTyping", "TypeInvariant", "INVARIANT TypeInvariant"],
   ["RaftReads", "AnswerRead", "CONSTANT MoreOfReads <- StepOfReads"],
   ["RaftReads", "ReadsTypeOKOf", "INVARIANT ReadsTypeOK"],
   ["RaftSnapshots", "SnapshotStep", "CONSTANT MoreOfSnapshots <- StepOfSnapshots"],
@@ -68,20 +72,61 @@ test("an edit of AnswerRead also runs the model with fixed members", () => {
   expect(plan({ RaftReads: [touch("AnswerRead")] }).models).toEqual([...OF_EXTENSIONS, "Reads"]);
 });
 
-test("a guard in CompleteNext leaves out the models that would bypass it", () => {
-  const guard = swap("\\/ DoTimeout(s)", "\\/ log[s] = <<>> /\\ DoTimeout(s)");
+test("the manifest has the digest of each model for edits", () => {
+  const models = readManifest().filter(({ isForEdits }) => isForEdits);
 
-  expect(plan({ RaftComplete: [guard] }).models).toEqual(["FirstComplete", "FirstCompleteFour"]);
+  expect(models.map(({ digest }) => digest)).toEqual(
+    models.map((model) => digestOwnFiles(model, specFolders())),
+  );
 });
 
-test("beside such a guard, a rule for servers that go by what they have applied stays unchecked", () => {
-  const { unchecked } = plan({
-    RaftComplete: [swap("\\/ DoTimeout(s)", "\\/ log[s] = <<>> /\\ DoTimeout(s)")],
-    RaftMembership: [touch("EveryChangeIsApplied")],
+const OWN_PROPERTY = [(text: string) => `${text}INVARIANT TypeOK\n`];
+const WITH_BUDGETS = [...OF_RAFT, "FirstComplete", "FirstCompleteFour"];
+
+test.each<[string, SpecEdit, string[]]>([
+  ["MCFirstComplete.cfg alone", { "MCFirstComplete.cfg": OWN_PROPERTY }, WITH_BUDGETS],
+  ["MCFirstCompleteFour.tla alone", { MCFirstCompleteFour: [touch("FourBudgets")] }, WITH_BUDGETS],
+  [
+    "MCFirst.cfg and an extension",
+    { "MCFirst.cfg": OWN_PROPERTY, RaftReads: [touch("MayAnswer")] },
+    [...OF_RAFT, ...OF_EXTENSIONS],
+  ],
+])("an edit of %s runs the edited model", (_, edit, models) => {
+  expect(plan(edit)).toEqual({ models, added: [], unchecked: [] });
+});
+
+const GUARD = swap("\\/ DoTimeout(s)", "\\/ log[s] = <<>> /\\ DoTimeout(s)");
+
+test("a guard in CompleteNext leaves out the models that would bypass it", () => {
+  expect(plan({ RaftComplete: [GUARD] })).toMatchObject({
+    models: ["FirstComplete", "FirstCompleteFour"],
+    unchecked: [],
+  });
+});
+
+test.each([
+  ["RaftMembership", "EveryChangeIsApplied", "MembershipAppliedLate"],
+  ["RaftMembership", "BecomeLeaderByVoters", "MembershipAppliedLate"],
+  ["RaftSnapshots", "MayCompact", "Complete"],
+  ["RaftReads", "AnswerRead", "Reads"],
+])("beside such a guard, an edit in %s of %s stays unchecked", (module, name, model) => {
+  const { unchecked } = plan({ RaftComplete: [GUARD], [module]: [touch(name)] });
+
+  expect(unchecked.map(({ commands }) => commands[0])).toEqual([`npx lockstep model ${model}`]);
+});
+
+test("so does an edit whose model would hide a new variable", () => {
+  const { models, unchecked } = plan({
+    RaftSnapshots: [
+      before("SnapshotsInit", "VARIABLE mine"),
+      extend("SnapshotsInit", "  /\\ mine = 0"),
+    ],
+    RaftMembership: [touch("BecomeLeaderByVoters")],
   });
 
-  expect(unchecked.map(({ commands }) => commands)).toEqual([
-    ["npx lockstep model CompleteApplied", "npx lockstep prove RaftComplete"],
+  expect(models).toEqual([...OF_EXTENSIONS, "CompleteApplied"]);
+  expect(unchecked.map(({ commands }) => commands[0])).toEqual([
+    "npx lockstep model MembershipAppliedLate",
   ]);
 });
 

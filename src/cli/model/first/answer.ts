@@ -1,6 +1,7 @@
 /** The one answer of `lockstep model First`, and its text. */
 import { showSteps } from "../../../tla/model-check/counterexample.ts";
-import { HARM } from "../../../tla/model-check/first/properties.ts";
+import { HARM, STRONG_SIGNS } from "../../../tla/model-check/first/properties.ts";
+import { SITUATIONS } from "../../../tla/model-check/first/situations.ts";
 import type { UncheckedEdit } from "./other-checks.ts";
 import type { Run } from "./search.ts";
 
@@ -15,6 +16,8 @@ export type Answer = "unsafe" | "holds" | "no-harm-found" | "no-verdict";
 export interface Findings {
   readonly runs: readonly Run[];
   readonly unchecked: readonly UncheckedEdit[];
+  /** The models that some of those edits need. */
+  readonly leftOut: readonly string[];
 }
 
 export function decide({ runs, unchecked }: Findings): Answer {
@@ -30,7 +33,10 @@ export function listBroken(runs: readonly Run[]): string[] {
 
 function listIncomplete(runs: readonly Run[]): string[] {
   return runs
-    .filter(({ verdict, broken }) => broken === null && (!verdict.ok || verdict.mayHideActions))
+    .filter(({ broken }) => broken === null)
+    .filter(
+      ({ verdict, unreached }) => !verdict.ok || verdict.mayHideActions || unreached.length > 0,
+    )
     .map(({ model }) => model.name);
 }
 
@@ -58,7 +64,7 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
     case "no-verdict":
       return [...showSigns(runs), ...describeGaps(findings), ...onTheWay];
     case "no-harm-found":
-      return [...showSigns(runs), ...adviseAllow(broken, context)];
+      return [...showSigns(runs), ...adviseAllow(runs, context)];
     case "holds": {
       const { allowed, limits } = context;
       const except =
@@ -81,23 +87,67 @@ function showSigns(runs: readonly Run[]): string[] {
   });
 }
 
-function adviseAllow(broken: readonly string[], { command, allowed }: Context): string[] {
+function adviseAllow(runs: readonly Run[], { command, allowed }: Context): string[] {
+  const broken = listBroken(runs);
   const options = [...allowed, ...broken].map((name) => `--allow ${name}`);
   return [
     `NO HARM FOUND  But these stricter properties no longer hold: ${broken.join(", ")}.`,
-    "  A safe design may break them. So may a mistake whose harm needs more steps than the budgets allow.",
+    ...weighSigns(runs),
     "  Read the steps above. If your design means to allow them, accept just these properties:",
     `    ${command} ${options.join(" ")}`,
   ];
 }
 
-function describeGaps({ runs, unchecked }: Findings): string[] {
+function weighSigns(runs: readonly Run[]): string[] {
+  const strong = runs.filter(({ broken }) => STRONG_SIGNS.includes(broken ?? ""));
+  const [first] = strong;
+  if (first === undefined)
+    return [
+      "  A safe design may break them. So may a mistake whose harm needs more steps than the budgets allow.",
+    ];
+  // The longer models have no budgets.
+  const module = first.model.module.startsWith("MCFirst") ? first.model.module : "MCFirstComplete";
+  return [
+    `  A violation of ${listBroken(strong).join(" or ")} nearly always means a mistake, whose harm needs a longer run.`,
+    `  To look for it, raise the timeouts of the budgets in spec/${module}.tla, and then the replications. Some harm needs five servers.`,
+  ];
+}
+
+/** What to do about a search that has no result, or has missed a situation. */
+function adviseOnGap({ model, verdict, unreached }: Run): string[] {
+  const [, variables] =
+    /variables? (?:is|are) not (?:assigned|defined): (\w+(?:, \w+)*)/.exec(
+      verdict.problems[0] ?? "",
+    ) ?? [];
+  if (variables !== undefined)
+    return [
+      `  A step gives no next value to ${variables}. Look at UNCHANGED in each branch of the definitions that you have edited.`,
+    ];
+  if (unreached.length === 0) return [];
+  return [
+    `  With your edit, it no longer reaches these situations of spec/${model.module}.tla:`,
+    ...Object.entries(SITUATIONS)
+      .filter(([name]) => unreached.includes(name))
+      .map(
+        ([name, [kinds, budget]]) => `    ${name}: raise the ${kinds} of the budget "${budget}".`,
+      ),
+    "  If your design rules a situation out, delete its line in WatchedNext.",
+  ];
+}
+
+function describeGaps({ runs, unchecked, leftOut }: Findings): string[] {
   const incomplete = listIncomplete(runs);
+  const where = runs.some(({ unreached }) => unreached.length > 0) ? "" : " The reason is above.";
   const lines = [
     incomplete.length > 0
-      ? `NO VERDICT  ${incomplete.join(" and ")} could not check everything. The reason is above.`
-      : "NO VERDICT  No model of this command checks these edits.",
+      ? `NO VERDICT  ${incomplete.join(" and ")} could not check everything.${where}`
+      : `NO VERDICT  No model of this command checks these edits${leftOut.length > 0 ? " in full" : ""}.`,
+    ...runs.flatMap(adviseOnGap),
   ];
+  if (leftOut.length > 0)
+    lines.push(
+      `  Left out: ${leftOut.join(", ")}. They would miss a guard in CompleteNext, or a new variable. Put such a guard inside its action, and such a variable into their VIEW.`,
+    );
   for (const { definition, commands } of unchecked) {
     lines.push(
       commands.length === 0

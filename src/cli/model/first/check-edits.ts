@@ -2,6 +2,7 @@
 import { withScratchFolder } from "../../../support/scratch.ts";
 import { showUnit } from "../../../tla/edits/unchecked.ts";
 import { RefusedError } from "../../../tla/engine/errors.ts";
+import { listEditedModels } from "../../../tla/model-check/first/model-edits.ts";
 import { type Plan, planFirst } from "../../../tla/model-check/first/plan.ts";
 import { readSpecEdits, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model, readManifest } from "../../../tla/model-check/manifest.ts";
@@ -12,7 +13,7 @@ import { jsonText, mark } from "../../io.ts";
 import { duration } from "../../progress.ts";
 import type { ModelArguments } from "../arguments.ts";
 import { listAllowed, NO_HARM_FOUND } from "../early-signs.ts";
-import { announceIgnored, countsText, verdictText } from "../text.ts";
+import { announceIgnored, countsText, EVERY_PROPERTY_HOLDS, verdictText } from "../text.ts";
 import { decide, describeAnswer, listBroken } from "./answer.ts";
 import { findOtherChecks } from "./other-checks.ts";
 import { type Run, searchInTurn } from "./search.ts";
@@ -40,18 +41,26 @@ export async function checkEdits(
   await withScratchFolder("lockstep-first-", async (scratch) => {
     for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check })) {
       runs.push(run);
-      if (!options.json) io.stdout(describeRun(run, models.length === 1, io));
+      if (!options.json) io.stdout(describeRun(run, runs, models.length === 1, io));
     }
   });
 
-  const findings = { runs, unchecked: findOtherChecks(plan.unchecked, edits) };
+  const findings = { runs, unchecked: findOtherChecks(plan, edits), leftOut: plan.leftOut };
   const answer = decide(findings);
   if (options.json) {
     const leftOut = options.engine === "compiled" && { leftOut: [] };
     const verdicts = runs.map(({ verdict }) => verdict);
     const { unchecked } = findings;
+    const unreached = runs.flatMap((run) => run.unreached);
     io.stdout(
-      jsonText({ models: verdicts, ...leftOut, answer, broken: listBroken(runs), unchecked }),
+      jsonText({
+        models: verdicts,
+        ...leftOut,
+        answer,
+        broken: listBroken(runs),
+        unchecked,
+        unreached,
+      }),
     );
   } else {
     const engine = options.engine === "compiled" ? " --engine compiled" : "";
@@ -76,22 +85,30 @@ function readEdits(): SpecEdits {
 /** Each of these models says by itself which edits it ignores. */
 function planNamed(named: Model): Plan {
   const companions = readManifest().filter(({ name }) => named.companions?.includes(name));
-  return { runs: [named, ...companions].map((model) => ({ model, added: [] })), unchecked: [] };
+  return {
+    runs: [named, ...companions].map((model) => ({ model, added: [] })),
+    unchecked: [],
+    leftOut: [],
+  };
 }
 
-function announce(models: readonly Model[], { edited }: SpecEdits, io: CommandIo): void {
+function announce(models: readonly Model[], { edited, folders }: SpecEdits, io: CommandIo): void {
   const more = edited.length > NAMED_EDITS ? `, and ${edited.length - NAMED_EDITS} more` : "";
-  const names = edited.slice(0, NAMED_EDITS).map(showUnit).join(", ");
+  const ofModels = listEditedModels(readManifest(), folders).map(({ name }) => `the model ${name}`);
+  const names = [...ofModels, ...edited.slice(0, NAMED_EDITS).map(showUnit)].join(", ");
   io.stderr(`Edited: ${names || "nothing"}${more}\n`);
   io.stderr(`Models: ${models.map(({ name }) => name).join(", ") || "none"}\n`);
   for (const model of models.slice(0, 1)) announceIgnored(model, io);
 }
 
-function describeRun(run: Run, isOnly: boolean, io: CommandIo): string {
+function describeRun(run: Run, runs: readonly Run[], isOnly: boolean, io: CommandIo): string {
   const { model, verdict, broken, needless } = run;
   const note = `  Note: with your edit, these actions are never taken: ${needless.join(", ")}\n`;
-  if (broken === null)
-    return verdictText(model, verdict, isOnly, io) + (needless.length > 0 ? note : "");
+  if (broken === null) {
+    const text = verdictText(model, verdict, isOnly, io) + (needless.length > 0 ? note : "");
+    const lacksSome = listBroken(runs).length > 0;
+    return lacksSome ? text.replace(EVERY_PROPERTY_HOLDS, "the other properties hold") : text;
+  }
   const result = verdict.result === "error" ? "has no value" : "is violated";
   return (
     `${mark(io, false)} ${model.name}: ${broken} ${result}${countsText(verdict)}, ${duration(verdict.seconds)}\n` +

@@ -2,9 +2,8 @@
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { describeProof } from "../../../prove/prover/describe-proof.ts";
-import type { Unit } from "../../../tla/edits/outline.ts";
 import { listEvaluated, showUnit } from "../../../tla/edits/unchecked.ts";
-import { dependsOnApplied } from "../../../tla/model-check/first/plan.ts";
+import type { Plan } from "../../../tla/model-check/first/plan.ts";
 import { keyOf, listTaken, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { type Model, readManifest } from "../../../tla/model-check/manifest.ts";
 import { readModules } from "../../../tla/setup/read-modules.ts";
@@ -23,19 +22,23 @@ interface OtherCheck {
   readonly listTaken: () => ReadonlySet<string>;
 }
 
-export function findOtherChecks(units: readonly Unit[], { folders }: SpecEdits): UncheckedEdit[] {
-  if (units.length === 0) return [];
+export function findOtherChecks(
+  { unchecked, leftOut }: Plan,
+  { folders }: SpecEdits,
+): UncheckedEdit[] {
+  if (unchecked.length === 0) return [];
   const kinds = [listModels(folders), listProofs(folders)];
-  return units.map((unit) => ({
+  return unchecked.map((unit) => ({
     definition: showUnit(unit),
     commands: kinds.flatMap((checks) => {
+      // Of the models that were left out, a later one was made for fewer edits.
+      const needed = leftOut
+        .toReversed()
+        .flatMap((each) => checks.filter(({ name }) => name === each));
       // The model Leases was made for RaftLeases.tla.
-      const own = checks.filter(
-        ({ name }) =>
-          [name, `Raft${name}`].includes(unit.module) ||
-          (name === "CompleteApplied" && dependsOnApplied(unit)),
-      );
-      return [...own, ...checks].find((each) => each.listTaken().has(keyOf(unit)))?.command ?? [];
+      const own = checks.filter(({ name }) => [name, `Raft${name}`].includes(unit.module));
+      const takes = (check: OtherCheck) => check.listTaken().has(keyOf(unit));
+      return [...needed, ...own, ...checks].find(takes)?.command ?? [];
     }),
   }));
 }

@@ -2,6 +2,7 @@
 import { sortUntaken } from "../../../tla/model-check/first/needless-actions.ts";
 import type { Planned } from "../../../tla/model-check/first/plan.ts";
 import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import { hasSituations, isSituation } from "../../../tla/model-check/first/situations.ts";
 import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model } from "../../../tla/model-check/manifest.ts";
 import {
@@ -18,6 +19,8 @@ export interface Run {
   readonly broken: string | null;
   /** The actions of the spec that are never taken, and have no edit of their own. */
   readonly needless: readonly string[];
+  /** The situations that the model is there for, and no longer reaches. */
+  readonly unreached: readonly string[];
 }
 
 interface SearchOptions {
@@ -38,23 +41,46 @@ export async function* searchInTurn(
   { edits, allowed, scratch, check }: SearchOptions,
 ): AsyncGenerator<Run> {
   const dropped = [...allowed];
-  for (const { model: given, added } of planned) {
+  for (const { model: given, added } of withFurtherSearch(planned, dropped)) {
+    const isWatched = hasSituations(given) && edits.edited.length > 0;
     for (;;) {
-      const isChanged = added.length + dropped.length > 0;
+      const isChanged = isWatched || added.length + dropped.length > 0;
       const model = isChanged
-        ? reconfigure(given, { added, dropped }, folderOf(given), scratch)
+        ? reconfigure(given, { added, dropped, isWatched }, folderOf(given), scratch)
         : given;
       const found = await check(model);
       const broken = findBroken(found, model);
       if (broken !== null && dropped.includes(broken))
         throw new Error(`${broken} could not be taken out of ${given.config}.`);
 
-      yield { ...excuseNeedless(model, found, edits), broken };
+      yield {
+        ...excuseNeedless(model, found, edits),
+        broken,
+        unreached: found.neverTaken.filter(isSituation),
+      };
       if (found.result === "pass") break;
       if (broken === null) return;
       dropped.push(broken);
     }
   }
+}
+
+/** The planned models. If a property has been dropped by then, FirstComplete goes a timeout further. */
+function* withFurtherSearch(
+  planned: readonly Planned[],
+  dropped: readonly string[],
+): Generator<Planned> {
+  yield* planned;
+  const head = planned.find(({ model }) => hasSituations(model));
+  if (head === undefined || dropped.length === 0) return;
+  const { model, added } = head;
+  // A `.cfg` can replace a definition only once.
+  if (readConfiguration(model, folderOf(model)).overrides.some(({ name }) => name === "Budgets"))
+    return;
+  yield {
+    model: { ...model, name: `${model.name} with a timeout more`, actionsCountedBy: model.name },
+    added: [...added, "CONSTANT Budgets <- FurtherBudgets"],
+  };
 }
 
 /** A stricter property that has no value in the edited spec does not hold either. */

@@ -7,6 +7,7 @@ import {
 import type { Unit } from "../../edits/outline.ts";
 import { readModules } from "../../setup/read-modules.ts";
 import type { Model } from "../manifest.ts";
+import { listEditedModels } from "./model-edits.ts";
 import { keyOf, listTaken, type SpecEdits } from "./spec-edits.ts";
 
 export interface Planned {
@@ -19,6 +20,8 @@ export interface Plan {
   readonly runs: readonly Planned[];
   /** The edits that none of the runs takes as they are written. */
   readonly unchecked: readonly Unit[];
+  /** The models that those edits need, but that cannot run beside the others. */
+  readonly leftOut: readonly string[];
 }
 
 /** A model and its companions. */
@@ -60,24 +63,51 @@ const OF_EXTENSIONS: Family = {
   dormant: { "RaftReads.AnswerRead": STEPS_OF_READS },
 };
 
+interface LongerModel {
+  readonly name: string;
+  /** Whether an edit of an extension needs it. */
+  readonly isNeededBy: (unit: Unit) => boolean;
+  /** Its VIEW would hide a new variable. */
+  readonly hasView?: true;
+}
+
+const isOfMembers = ({ module }: Unit) => module === "RaftMembership";
+
+/** They have longer behaviors, servers that go by what they have applied, or servers that apply late. */
+const LONGER_MODELS: readonly LongerModel[] = [
+  { name: "Complete", isNeededBy: () => true },
+  { name: "CompleteApplied", isNeededBy: isOfMembers },
+  { name: "MembershipAppliedLate", isNeededBy: isOfMembers, hasView: true },
+  { name: "Reads", isNeededBy: (unit) => keyOf(unit) === "RaftReads.AnswerRead", hasView: true },
+];
+
 const OBEY_NEXT = "CONSTANT CalmStepIsAllowed <- NextAllowsStep";
 
-/** Without an edit, the plan has the models of Raft.tla. */
+/** Without an edit of the spec, the plan has the models of Raft.tla. An edited model always runs. */
 export function planFirst(edits: SpecEdits, manifest: readonly Model[]): Plan {
   const { edited, folders } = edits;
   const inRaft = new Set(readModules("MCFirst", folders).keys());
   const inComplete = new Set(readModules("MCFirstComplete", folders).keys());
+  const ofExtensions = edited.filter(({ module }) => inComplete.has(module) && !inRaft.has(module));
+  const heads = listEditedModels(manifest, folders).map(
+    ({ name, actionsCountedBy }) => actionsCountedBy ?? name,
+  );
   const planner = new Planner(edits, manifest);
 
-  if (edited.length === 0 || edited.some(({ module }) => inRaft.has(module)))
-    planner.addFamily(OF_RAFT);
-  if (edited.some(({ module }) => inComplete.has(module) && !inRaft.has(module))) {
+  const isOfRaft = edited.length === 0 || edited.some(({ module }) => inRaft.has(module));
+  if (isOfRaft || heads.includes(OF_RAFT.head)) planner.addFamily(OF_RAFT);
+  if (ofExtensions.length > 0 || heads.includes(OF_EXTENSIONS.head))
     planner.addFamily(OF_EXTENSIONS);
-    if (edited.some(dependsOnFixedMembers)) planner.repeatWithFixedMembers();
-    // These models have their own lists, so they could take a step that a guard in ours forbids.
-    if (planner.hasGuardInList(OF_EXTENSIONS))
-      planner.leaveUnchecked(edited.filter(dependsOnApplied));
-    else for (const name of listLongerModels(edited)) planner.add(name);
+  if (ofExtensions.some(dependsOnFixedMembers)) planner.repeatWithFixedMembers();
+
+  // The longer models have their own lists, so they could take a step that a guard in ours forbids.
+  const hasGuard = planner.hasGuardInList(OF_EXTENSIONS);
+  const hasVariable = edited.some(({ kind }) => kind === "variable");
+  for (const { name, isNeededBy, hasView } of LONGER_MODELS) {
+    const units = ofExtensions.filter(isNeededBy);
+    if (units.length === 0) continue;
+    if (hasGuard || (hasView && hasVariable)) planner.leaveOut(name, units);
+    else planner.add(name);
   }
   return planner.plan;
 }
@@ -87,28 +117,12 @@ function dependsOnFixedMembers({ words }: Unit): boolean {
   return words.includes("MembersChange");
 }
 
-/** Whether a definition has a branch that only servers take that go by what they have applied. */
-export function dependsOnApplied({ name, words }: Unit): boolean {
-  return name === "UnappliedChanges" || words.includes("GoesByApplied");
-}
-
-/** They have longer behaviors, servers that apply late, or servers that go by what they have applied. */
-function listLongerModels(edited: readonly Unit[]): string[] {
-  const isOfMembers = edited.some(({ module }) => module === "RaftMembership");
-  const random = ["Complete", ...(isOfMembers ? ["CompleteApplied"] : [])];
-  // The VIEW of the other models would hide a new variable.
-  if (edited.some(({ kind }) => kind === "variable")) return random;
-  return [
-    ...random,
-    ...(isOfMembers ? ["MembershipAppliedLate"] : []),
-    ...(edited.some((unit) => keyOf(unit) === "RaftReads.AnswerRead") ? ["Reads"] : []),
-  ];
-}
-
 class Planner {
   readonly #edits: SpecEdits;
   readonly #manifest: readonly Model[];
   readonly #runs: Planned[] = [];
+  /** By the name of a model that is left out, the edits that it would have checked. */
+  readonly #leftOut = new Map<string, readonly Unit[]>();
   #unchecked: readonly Unit[];
 
   constructor(edits: SpecEdits, manifest: readonly Model[]) {
@@ -121,7 +135,8 @@ class Planner {
   }
 
   get plan(): Plan {
-    return { runs: this.#runs, unchecked: this.#unchecked };
+    const unchecked = new Set([this.#unchecked, ...this.#leftOut.values()].flat());
+    return { runs: this.#runs, unchecked: [...unchecked], leftOut: [...this.#leftOut.keys()] };
   }
 
   addFamily(family: Family): void {
@@ -155,9 +170,11 @@ class Planner {
       });
   }
 
-  /** Takes back edits that the planned models mention, but never evaluate in full. */
-  leaveUnchecked(units: readonly Unit[]): void {
-    this.#unchecked = [...new Set([...this.#unchecked, ...units])];
+  /** Each of these edits that the model would have taken stays unchecked, whatever else runs. */
+  leaveOut(name: string, units: readonly Unit[]): void {
+    const taken = listTaken(this.#find(name), [], this.#edits.folders);
+    const missed = units.filter((unit) => taken.has(keyOf(unit)));
+    if (missed.length > 0) this.#leftOut.set(name, missed);
   }
 
   /** Adds a model that was not made for edits. Its counts may differ, and its actions too. */

@@ -65,6 +65,18 @@ export const EARLY_SIGNS = [
   "TypeOK",
 ];
 
+/** The early signs that hardly any safe design breaks. */
+export const STRONG_SIGNS = [
+  "AppliedWasCommitted",
+  "CommittedIsDurable",
+  "CompactedEntriesAgree",
+  "LogTermsGrow",
+  "MatchIndexIsTrue",
+  "OneVoteATerm",
+  "SnapshotIsCommitted",
+  "TermGrows",
+];
+
 /** Whether a safe design may break a property. A user's own property counts as such. */
 export function isStricter(property: string): boolean {
   return !HARM.includes(property) && !PREMISES.includes(property);
@@ -78,6 +90,8 @@ interface ConfigurationChange {
   readonly added?: readonly string[];
   /** Invariants and properties. */
   readonly dropped: readonly string[];
+  /** Whether WatchedSpec takes the place of FirstSpec. */
+  readonly isWatched?: boolean;
 }
 
 /**
@@ -87,7 +101,7 @@ interface ConfigurationChange {
  */
 export function reconfigure(
   model: Model,
-  { added = [], dropped }: ConfigurationChange,
+  { added = [], dropped, isWatched }: ConfigurationChange,
   folder: string,
   scratch: string,
 ): Model {
@@ -98,7 +112,8 @@ export function reconfigure(
     /\b(\w+)\s*=\s*\w+/g,
     (assignment, name) => (assigned.includes(name) ? "" : assignment),
   );
-  const whole = [original, ...added].join("\n");
+  const start = isWatched ? original.replace(/\bFirstSpec\b/g, "WatchedSpec") : original;
+  const whole = [start, ...added].join("\n");
   const kept = whole
     .split(SECTION_START)
     .map((text) => (/^(INVARIANT|PROPERT)/.test(text) ? text.replace(names, "") : text));
