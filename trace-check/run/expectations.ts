@@ -93,11 +93,11 @@ function compilePattern(pattern: string, paths: readonly string[]) {
 /** Returns a test of whether the entry expects a cause of a row. */
 export function compileEntry({ pattern, expects }: Expectation, { paths }: Suite) {
   const fitsName = compilePattern(pattern, paths);
-  return (row: TraceRow, { name, fits, rulesAtStake = [] }: RowCause): boolean => {
+  return (row: TraceRow, { name, fits, cause, rulesAtStake = [] }: RowCause): boolean => {
     const isRule = !OTHER_CAUSES.includes(name) || rulesAtStake.length > 0;
     // The other traces of its folder may decide whether a guessed name gets a question.
-    const asQuestion = fits === "guessedName" && "NO_VERDICT";
-    const words = [name, fits, ...rulesAtStake, isRule && "FAILED", asQuestion];
+    const asQuestion = cause === "guessedName" && "NO_VERDICT";
+    const words = [name, fits, cause, ...rulesAtStake, isRule && "FAILED", asQuestion];
     return name !== "ERROR" && expects.some((word) => words.includes(word)) && fitsName(row);
   };
 }
@@ -145,7 +145,7 @@ export function prepareEntries({ rows, paths }: Suite) {
   return (row: TraceRow, causes: readonly RowCause[]): string | null => {
     if (causes.length === 0 || causes.some(({ name }) => name === "ERROR")) return null;
     // A race shows in another test in each run.
-    const isKnown = causes.every(({ name, fits }) => fits && name !== "UNCERTIFIED");
+    const isKnown = causes.every(({ fits }) => fits);
     return `${isKnown ? "*" : writePattern(row)}  ${nameCauses(causes).join()}  # TODO: say why`;
   };
 }

@@ -37,9 +37,12 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
 }
 
 /** Such a question needs its answer, and no expectation. */
-function needsMapping({ kind, fits }: RowCause): boolean {
+function needsMapping({ kind, cause }: RowCause): boolean {
   return (
-    fits === "guessedName" || fits === "unmatchedCommand" || kind === "names" || kind === "mapping"
+    cause === "guessedName" ||
+    cause === "unmatchedCommand" ||
+    kind === "names" ||
+    kind === "mapping"
   );
 }
 

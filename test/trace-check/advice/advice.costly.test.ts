@@ -195,7 +195,7 @@ test("a trace that may need entry.payload gets that advice, and no proposed expe
     { lines: applyRecord("set 0") },
     { mapping: "", requireCertificate: true },
   );
-  expect(rows).toMatchObject([{ causes: [{ fits: "unmatchedCommand" }] }]);
+  expect(rows).toMatchObject([{ causes: [{ cause: "unmatchedCommand" }] }]);
   expect(rows[0]?.entry).toBeUndefined();
 });
 

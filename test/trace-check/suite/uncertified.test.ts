@@ -55,7 +55,9 @@ test("the advice for unsentChange gives a certificate", async () => {
 test("a trace that needs a mapping gets no entry", async () => {
   const folder = saveFiles({ "a.ndjson": toText(guessed()) });
   const { rows } = await checkTraces(folder, { requireCertificate: true });
-  expect(rows).toMatchObject([{ accepted: false, causes: [{ fits: "guessedName" }] }]);
+  expect(rows).toMatchObject([{ accepted: false, causes: [{ cause: "guessedName" }] }]);
+  // Programs take `fits` for a known fault or a safe design.
+  expect(rows[0]?.causes[0]).not.toHaveProperty("fits");
   expect(rows[0]?.entry).toBeUndefined();
 });
 

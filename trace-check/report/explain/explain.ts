@@ -25,8 +25,10 @@ export type WithMeaning = { readonly meaning: Meaning | undefined };
 export interface RowCause extends FileLocation {
   /** A rule, `UNCERTIFIED` or `NO_VERDICT`. No entry can expect `ERROR`, such as a missing file. */
   readonly name: string;
-  /** The name of the known fault or the safe design that it fits, or the cause of UNCERTIFIED. */
+  /** The name of the known fault or the safe design that it fits. */
   readonly fits?: string;
+  /** For UNCERTIFIED: the name of its cause. */
+  readonly cause?: string;
   /** The rule that a guess has left open. An entry that names it accepts this cause too. */
   readonly rulesAtStake?: readonly string[];
   /** What answers it, if it is a question. */

@@ -48,7 +48,7 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
     ...questions.map(toCause),
     ...uncertified.map(({ file, line, reason, kind, cause }) => ({
       name: "UNCERTIFIED",
-      fits: cause,
+      cause,
       ...(kind && { kind }),
       file,
       line,
@@ -105,5 +105,5 @@ function nameRule({ kind, because, property }: Explanation): string {
 
 /** The names that an entry would give these causes, each once. */
 export function nameCauses(causes: readonly RowCause[]): readonly string[] {
-  return [...new Set(causes.map(({ name, fits }) => fits ?? name))];
+  return [...new Set(causes.map(({ name, fits, cause }) => fits ?? cause ?? name))];
 }
