@@ -113,6 +113,20 @@ const LONGER_LOG = define(
 test("a snapshot that leaves out the last applied entry hides no mistake", async () => {
   editSpec({
     RaftSnapshots: [within("MayCompact", swap("<=", "<")), KEEPS_CONFLICT],
+    MCFirstComplete: [LONGER_LOG],
+  });
+
+  // By its file, the model stops at the first violation.
+  const { stdout } = await lockstep(`model spec/MCFirstComplete.cfg ${COMPILED}`);
+
+  expect(stdout).toContain("LogTermsGrow is violated");
+});
+
+test("a property that nearly always means a mistake gets a warning before its option", {
+  timeout: 900_000,
+}, async () => {
+  editSpec({
+    RaftSnapshots: [KEEPS_CONFLICT],
     MCFirstComplete: [LONGER_LOG, define("FurtherBudgets", "FurtherBudgets == {Nothing}")],
   });
 
