@@ -166,7 +166,9 @@ export function readSources() {
   const core = {};
   for (const name of readdirSync(join(ROOT, "src", "core")).sort()) {
     const text = read("src", "core", name);
-    if (text.includes("@action")) core[`src/core/${name}`] = text;
+    // The page shows only functions. Of the comments between them, it needs only the tags.
+    const functions = text.replaceAll(/^(?:\/\*\*| \*)(?!.*@action).*/gm, "");
+    if (text.includes("@action")) core[`src/core/${name}`] = functions;
   }
   /** @type {Record<string, string>} */
   const counterexamples = {};
@@ -194,10 +196,14 @@ export function readManual() {
   return Object.fromEntries(MANUAL.map((path) => [`../../${path}`, read(path)]));
 }
 
-/** `lockstep:parser`: the WebAssembly that the build has compressed. */
+/**
+ * `lockstep:parser`: the WebAssembly that the build has compressed. The grammar's tables repeat
+ * beyond gzip's window, so a second pass makes them smaller still.
+ */
 function readParser() {
   /** @param {string} name */
-  const packed = (name) => encodeBase91(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`)));
+  const packed = (name) =>
+    encodeBase91(gzipSync(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`))));
   return { runtime: packed("runtime"), grammar: packed("grammar") };
 }
 

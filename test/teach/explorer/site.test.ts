@@ -15,6 +15,10 @@ import { FILES } from "../../docs/book/book.ts";
 
 const TASKS = tasksOf(FILES);
 
+test("the whole page is under 2.5 MB, with book, manual and checker", () => {
+  expect(Buffer.byteLength(emptyPage())).toBeLessThan(2_500_000);
+});
+
 test("the first screen needs at most 300 kB, compressed", () => {
   const { index, parts } = siteOf(emptyPage());
   expect(gzipSync(index).length).toBeLessThanOrEqual(300_000);

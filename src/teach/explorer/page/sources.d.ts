@@ -4,7 +4,7 @@ declare module "lockstep:sources" {
   export default sources;
 }
 
-/** Made by tools/build/page.mjs: the parser's WebAssembly, compressed and in base 91. */
+/** Made by tools/build/page.mjs: the parser's WebAssembly, compressed twice and in base 91. */
 declare module "lockstep:parser" {
   const files: { readonly runtime: string; readonly grammar: string };
   export default files;

@@ -5,14 +5,16 @@ import type { Progress } from "../../../../tla/engine/search.ts";
 import { checkTexts, loadParser } from "../../../../tla/model-check/texts/check-texts.ts";
 import { checkExercise } from "../../../exercises/check.ts";
 import type { Job, JobOutcome, Report } from "../book/work/job.ts";
-import { unpack } from "./unpack.ts";
+import { gunzip, unpack } from "./unpack.ts";
 
 const REPORT_EVERY_MS = 100;
 
 /** A browser closes the whole tab if a worker takes all memory. */
 const MAX_STATES = 1_000_000;
 
-const parser = Promise.all([unpack(wasm.runtime), unpack(wasm.grammar)]).then(
+const unpackTwice = (packed: string) => unpack(packed).then(gunzip);
+
+const parser = Promise.all([unpackTwice(wasm.runtime), unpackTwice(wasm.grammar)]).then(
   ([runtime, grammar]) => loadParser({ runtime, grammar }),
 );
 

@@ -1,8 +1,11 @@
 /** The bytes that were compressed with gzip, and written by tools/build/base91.mjs. */
-export async function unpack(packed: string): Promise<Uint8Array> {
-  const stream = new Blob([decodeBase91(packed)])
-    .stream()
-    .pipeThrough(new DecompressionStream("gzip"));
+export function unpack(packed: string): Promise<Uint8Array<ArrayBuffer>> {
+  return gunzip(decodeBase91(packed));
+}
+
+/** Undoes one pass of gzip. */
+export async function gunzip(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>> {
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
