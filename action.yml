@@ -11,7 +11,7 @@ inputs:
     description: The file that says what the names in your traces mean. lockstep check --write-mapping proposes one.
     default: ""
   expect:
-    description: The file that lists the expected failures of the traces. A red run prints the entries for it.
+    description: The file that lists the expected failures of the traces. A red run prints the lines for it.
     default: ""
   late-start:
     description: Whether the cluster may have run before the first line of the traces.

@@ -20,7 +20,7 @@ const OPTIONS = { json: "one JSON document: exercise, result, kind, message, det
 const SPECS = "docs/book/specs";
 
 const HELP = `Checks your answer to an exercise of the book. It needs no Java.
-Every answer passes that is safe in some small models, and does what the question asks.
+Every answer passes that is safe in some small models, and does what the exercise asks.
 
 Usage: lockstep exercise ID [ANSWER] [--json]
 

@@ -5,7 +5,7 @@ export const WHOLE_VALUE = "";
 export type QuestionKind =
   /** A name is guessed or unknown. `--write-mapping` deals with it. */
   | "names"
-  /** The user must add or correct an entry of the mapping. */
+  /** The user must add or correct a setting of the mapping. */
   | "mapping"
   /** The cluster may have run before the first line. */
   | "lateStart";

@@ -222,7 +222,7 @@ export function isIgnoring({ field, right }: Rule): boolean {
 
 /** Parses an entry. @throws Rejection */
 export function requireRule(text: string): Rule {
-  return parseRule(text) ?? reject(`${text} is not an entry of a mapping`);
+  return parseRule(text) ?? reject(`${text} is not a setting of a mapping`);
 }
 
 function findObviousMeaning({ field, selector }: Rule): string | undefined {

@@ -164,7 +164,7 @@ function requireFit({ text, place, field, inner }: Rule, value: unknown): void {
   const type = inner ? findValueType(field as Place, inner) : findValueType(place, field);
   const isDigits = type === "number" && typeof value === "string" && /^\d+$/.test(value);
   if (type !== undefined && typeof value !== type && !isDigits)
-    reject(`the entry ${text} gives ${nameOf(value).slice(0, 40)}, which is not a ${type}`);
+    reject(`the setting ${text} gives ${nameOf(value).slice(0, 40)}, which is not a ${type}`);
 }
 
 /** Whether another rule reads the same key, as `term=term+1` does beside the format's `term`. */

@@ -11,7 +11,8 @@ export interface Suite {
   readonly paths: readonly string[];
 }
 
-const FORM = "Write an entry like this: TestRestore*  IsCommitted  # the test replaces the log";
+const FORM =
+  "Write an expectation like this: TestRestore*  IsCommitted  # the test replaces the log";
 
 /** A name in quotes is a string of JSON. */
 const QUOTED = /"(?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"/u.source;
@@ -48,14 +49,14 @@ export function parseExpectations(
 }
 
 function findFault({ pattern, expects, reason }: Expectation): string | null {
-  if (expects.join() === "") return `the entry does not say what is expected. ${FORM}`;
-  if (reason === "") return `the entry has no reason after a #. ${FORM}`;
+  if (expects.join() === "") return `the line does not say what is expected. ${FORM}`;
+  if (reason === "") return `the line has no reason after a #. ${FORM}`;
   const odd = expects.find((name) => !/^\w+$/.test(name));
   if (odd !== undefined)
     return `${JSON.stringify(odd)} is not one name. Put commas between rules, and put a name with a blank in double quotes`;
-  if (expects.includes("PASSED")) return "a pass needs no entry. Remove it";
+  if (expects.includes("PASSED")) return "a pass needs no expectation. Remove it";
   if (ALL_TRACES.test(pattern) && expects.some((name) => CATCH_ALLS.includes(name)))
-    return "the entry would accept anything in any trace. Name the test, or the rule";
+    return "the line would accept anything in any trace. Name the test, or the rule";
   return null;
 }
 

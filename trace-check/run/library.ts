@@ -35,7 +35,7 @@ export interface CheckTracesOptions {
   readonly lateStart?: boolean;
   /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
-  /** Single entries of a mapping, such as `leaderCommit=decided`. */
+  /** Single settings of a mapping, such as `leaderCommit=decided`. */
   readonly read?: readonly string[];
   /** The text of a mapping's file. */
   readonly mapping?: string;

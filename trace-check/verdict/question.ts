@@ -3,7 +3,7 @@ import type { FileLocation } from "../read/files/traces.ts";
 
 /** The likely answer to a question, as a change of the options. It is printed only after a trial. */
 export interface Answer {
-  /** Further entries of a mapping. */
+  /** Further settings of a mapping. */
   readonly read?: readonly string[];
   /** By a misspelled entry of `--read`: the entry that takes its place. */
   readonly corrections?: ReadonlyMap<string, string>;

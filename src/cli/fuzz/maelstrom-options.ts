@@ -47,7 +47,7 @@ export const MAELSTROM_OPTIONS = {
   "scenarios LIST": "play these fault scenarios in each run, in this order; or none (all, in turn)",
   "read FIELD=PATH...": `say what one of your names means: term=epoch for a field, or
     sync=AppendEntriesRequest for a type of message`,
-  "mapping FILE": "the same corrections from a file, one on each line",
+  "mapping FILE": "a file with one value of --read on each line",
 };
 
 const NOT_WITH_MAELSTROM = [
@@ -173,7 +173,7 @@ function requireEntryForRun(entry: string): void {
   if (place === undefined) throw badInput(`--read ${findFaultInEntry(entry)}.`);
   if ((place !== "message" && place !== "entry") || field === "configuration")
     throw badInput(
-      `the entry ${entry} has no use in a run, which reads only messages among fixed members: leave it out.`,
+      `the setting ${entry} has no use in a run, which reads only messages among fixed members: leave it out.`,
     );
 }
 

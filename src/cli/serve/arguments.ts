@@ -101,7 +101,7 @@ export const SERVE_OPTIONS = {
     balancers; they are part of the HTTP API too [health]`,
   "trace FILE": "trace every step into FILE, for lockstep check [trace]",
   "trace-later NAMES": `servers that may join while the cluster traces, with commas between them.
-    Give all servers the same names here, and the first servers with --server [traceLater]`,
+    Give this same list to every server. Name the first members with --server [traceLater]`,
   "tls-authority FILE": `mutual TLS, which addresses that are not loopback require: the
     authority. All three files are PEM. New ones are read within a minute, or at SIGHUP
     [tls: authority]`,

@@ -69,7 +69,7 @@ test("no entry accepts a missing path, or a run without any verdict", async () =
 });
 
 test.for([
-  ["\na IsCommitted", "line 2: the entry has no reason"],
+  ["\na IsCommitted", "line 2: the line has no reason"],
   ["a # why", "does not say what"],
   ["a b IsCommitted # why", "a blank in double quotes"],
   ["*.ndjson FAILED # why", "anything in any trace"],

@@ -43,7 +43,7 @@ export function readHeaderEntries(sections: readonly WithHeader[]): readonly str
   const all = sections.flatMap(({ file, header: { value, line } }) =>
     atLine(file, line, () => {
       const read = fieldNamed(fieldsOf(value), "read");
-      const entries = decodeAt("read", listOf("the entries", String), read);
+      const entries = decodeAt("read", listOf("the settings", String), read);
       const fault = entries.map(findFaultInEntry).find((it) => it !== null);
       if (fault !== undefined) throw new FormatError("read", fault, "Correct it", "mapping");
       return entries;

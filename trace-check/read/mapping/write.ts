@@ -40,7 +40,7 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
       ignores.map((it) => `${it.text}  # as in ${writeExample(it)}`),
     ],
     ["From the options.", stated],
-    ["Known spellings. They need no entry.", isAddition ? [] : known.map((it) => `# ${it}`)],
+    ["Known spellings. They need no setting.", isAddition ? [] : known.map((it) => `# ${it}`)],
   ];
   const texts = parts.flatMap(([heading, lines]) =>
     lines.length === 0 ? [] : `\n# ${heading}\n${lines.join("\n")}\n`,

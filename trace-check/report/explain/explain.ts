@@ -23,7 +23,7 @@ export type WithMeaning = { readonly meaning: Meaning | undefined };
 
 /** One reason why a trace has not passed. */
 export interface RowCause extends FileLocation {
-  /** A rule, `UNCERTIFIED` or `NO_VERDICT`. No entry can expect `ERROR`, such as a missing file. */
+  /** A rule, `UNCERTIFIED` or `NO_VERDICT`. Nobody can expect `ERROR`, such as a missing file. */
   readonly name: string;
   /** The name of the known fault or the safe design that it fits. */
   readonly fits?: string;

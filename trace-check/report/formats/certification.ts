@@ -16,7 +16,7 @@ export interface UncertifiedTrace {
   /** The line that no step was found for, from 1. It is 0 for the whole file. */
   readonly line: number;
   readonly reason: string;
-  /** The kind of the reason. An entry of `--expect` may name it. */
+  /** The kind of the reason. An expectation may name it. */
   readonly cause: UncertifiedCause;
   /** What to do, in sentences without the last full stop. */
   readonly next: string;

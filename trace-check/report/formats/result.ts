@@ -38,7 +38,7 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly otherFailures?: readonly OtherFailure[];
   /** One for each trace, and for each path that cannot be read, in the order of their names. */
   readonly rows: readonly TraceRow[];
-  /** The entries of `--expect`. */
+  /** The lines of `--expect`. */
   readonly expectations?: readonly Expectation[];
   readonly proposal?: MappingProposal;
 }
@@ -54,7 +54,7 @@ export interface MappingProposal {
   /** What the traces would get with the file, and the first question among that. */
   readonly rows: readonly TraceRow[];
   readonly question?: MalformedTrace;
-  /** What no entry can say. */
+  /** What no setting can say. */
   readonly note?: string;
   /** The check with the file, if it has got further. */
   readonly command?: string;

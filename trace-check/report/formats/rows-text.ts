@@ -56,7 +56,7 @@ export function proposeEntries({ rows }: CheckResult, isVerbose: boolean): reado
   const entries = [...new Set(rows.flatMap(({ entry }) => entry ?? []))];
   if (entries.length === 0) return [];
   return [
-    "If a test does this on purpose, or the fault is known, add its entry to the file of --expect:",
+    "If a test does this on purpose, or the fault is known, add its line to the file of --expect:",
     ...shorten(entries, isVerbose).map((entry) => printable(`  ${entry}`)),
   ];
 }

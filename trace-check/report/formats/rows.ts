@@ -14,13 +14,13 @@ export interface TraceRow {
   readonly causes: readonly RowCause[];
   /** Whether the run can have exit code 0 with this row. */
   readonly accepted: boolean;
-  /** The reasons of the entries, if they expect all its causes. */
+  /** The reasons of the expectations, if they expect all its causes. */
   readonly expected?: string;
-  /** The entry of `--expect` that would accept it. */
+  /** The line for `--expect` that would accept it. */
   readonly entry?: string;
 }
 
-/** An entry of `--expect`. */
+/** A line of `--expect`. */
 export interface Expectation {
   readonly line: number;
   readonly pattern: string;

@@ -79,12 +79,12 @@ export function* doubtIdleEntries(
 }
 
 function describe({ rule }: IdleEntry): string {
-  return `the entry ${rule.text} fits nothing in the trace`;
+  return `the setting ${rule.text} fits nothing in the trace`;
 }
 
 function ask(idle: IdleEntry, location: FileLocation): Question {
   if (idle.meant !== null) {
-    const remedy = `Did you mean ${idle.meant}? Correct the entry`;
+    const remedy = `Did you mean ${idle.meant}? Correct the setting`;
     const corrections = new Map([[idle.rule.text, correct(idle).text]]);
     return new Question(location, {
       kind: "mapping",
@@ -95,7 +95,7 @@ function ask(idle: IdleEntry, location: FileLocation): Question {
   }
 
   const problem = `${describe(idle)}, and yet it changes how the trace is read`;
-  return new Question(location, { kind: "mapping", problem, remedy: "Correct the entry" });
+  return new Question(location, { kind: "mapping", problem, remedy: "Correct the setting" });
 }
 
 /** The entry with the name that was meant. */

@@ -20,7 +20,7 @@ import { listUnread } from "./unread.ts";
 import { doubtNumbers } from "./wrong-entries.ts";
 
 export interface MappingOptions {
-  /** Single entries of a mapping, such as `leaderCommit=decided`. */
+  /** Single settings of a mapping, such as `leaderCommit=decided`. */
   readonly read?: readonly string[] | undefined;
   /** A whole mapping. A name that is neither in it nor a known spelling is an error. */
   readonly mapping?: readonly string[] | undefined;
