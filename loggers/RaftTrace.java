@@ -960,6 +960,8 @@ public final class RaftTrace implements AutoCloseable {
         || value instanceof Path || value instanceof URI || value.getClass().getName().startsWith("java.time.");
   }
 
+  /** A field such as lastEntry has only the position of an entry. */
+  private static final Pattern ONE_ENTRY = Pattern.compile("(log|new|next)?entry");
   private static final Pattern OF_ENTRIES = Pattern.compile("(log|entry)?term(id|number)?|epoch");
   private static final Pattern OF_MESSAGES = Pattern.compile(".*entries|(prev|last)log.*|success|.*granted");
   private static final Set<String> ZEROS = Set.of("null", "0", "false", "\"\"", "[]", "{}");
@@ -1005,7 +1007,7 @@ public final class RaftTrace implements AutoCloseable {
     String key = plainName(name);
     if (key.equals("command")) return command(value, depth);
     Object content = unwrapped(value);
-    if (key.endsWith("entry") && isEntry(content)) return entry(content, depth, false);
+    if (ONE_ENTRY.matcher(key).matches() && isEntry(content)) return entry(content, depth, false);
     if (!(content instanceof Iterable) || isJsonTree(content) || isText(content)) return plain(content, depth);
     // A command has one form, whatever the list of its entry is called.
     return list(items((Iterable<?>) content, depth,

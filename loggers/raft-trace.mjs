@@ -440,7 +440,7 @@ class TraceFile {
     /** @type {Options} */ options,
   ) {
     const { servers, execution, ...more } = options;
-    this.#header = { format, version: 1, servers, execution, ...more };
+    this.#header = { format, version: 1, servers: [...servers], execution, ...more };
     const lines = wholeLines(path);
     const start = execution === undefined ? -1 : lines.indexOf(`${jsonOf(this.#header)}\n`);
     this.#descriptor = openSync(path, "a");

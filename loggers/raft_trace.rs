@@ -94,9 +94,9 @@ pub enum Client {
     Refused { id: String },
 }
 
-/// The first line of a trace, such as `Header::new([1, 2, 3]).first_index(0)`.
+/// The first line of a trace, such as `TraceHeader::new([1, 2, 3]).first_index(0)`.
 #[derive(Clone, Debug, Default)]
-pub struct Header {
+pub struct TraceHeader {
     servers: Vec<String>,
     execution: Option<String>,
     voters: Option<Vec<String>>,
@@ -105,38 +105,38 @@ pub struct Header {
     is_late: bool,
 }
 
-impl Header {
+impl TraceHeader {
     /// The first voters are enough. Any other server appears with its first line.
-    pub fn new(servers: impl IntoIterator<Item = impl ToString>) -> Header {
-        Header { servers: servers.into_iter().map(|name| name.to_string()).collect(), ..Header::default() }
+    pub fn new(servers: impl IntoIterator<Item = impl ToString>) -> TraceHeader {
+        TraceHeader { servers: servers.into_iter().map(|name| name.to_string()).collect(), ..TraceHeader::default() }
     }
 
     /// Names the run: see `RaftTrace::open`.
-    pub fn execution(self, name: &str) -> Header {
-        Header { execution: Some(name.to_string()), ..self }
+    pub fn execution(self, name: &str) -> TraceHeader {
+        TraceHeader { execution: Some(name.to_string()), ..self }
     }
 
     /// Names the first voters, if not all the servers vote.
-    pub fn voters(mut self, voters: impl IntoIterator<Item = impl ToString>) -> Header {
-        let voters = Header::new(voters).servers;
+    pub fn voters(mut self, voters: impl IntoIterator<Item = impl ToString>) -> TraceHeader {
+        let voters = TraceHeader::new(voters).servers;
         let joined: Vec<String> = voters.iter().filter(|name| !self.servers.contains(name)).cloned().collect();
         self.servers.extend(joined);
-        Header { voters: Some(voters), ..self }
+        TraceHeader { voters: Some(voters), ..self }
     }
 
     /// Says that the test changes the voters, which makes the check of a wire trace weaker.
-    pub fn voters_change(self) -> Header {
-        Header { voters_change: true, ..self }
+    pub fn voters_change(self) -> TraceHeader {
+        TraceHeader { voters_change: true, ..self }
     }
 
     /// The index of the log's first entry: 0 or 1.
-    pub fn first_index(self, index: u64) -> Header {
-        Header { first_index: Some(index), ..self }
+    pub fn first_index(self, index: u64) -> TraceHeader {
+        TraceHeader { first_index: Some(index), ..self }
     }
 
     /// Says that the cluster may have run before the first line.
-    pub fn late_start(self) -> Header {
-        Header { is_late: true, ..self }
+    pub fn late_start(self) -> TraceHeader {
+        TraceHeader { is_late: true, ..self }
     }
 
     fn line(&self, format: &str) -> String {
@@ -154,12 +154,12 @@ impl Header {
 }
 
 /// A list of the first voters is a header.
-impl<Names: IntoIterator> From<Names> for Header
+impl<Names: IntoIterator> From<Names> for TraceHeader
 where
     Names::Item: ToString,
 {
-    fn from(voters: Names) -> Header {
-        Header::new(voters)
+    fn from(voters: Names) -> TraceHeader {
+        TraceHeader::new(voters)
     }
 }
 
@@ -180,11 +180,11 @@ impl RaftTrace {
     /// `execution` names the run. It joins the files of all servers, where each writes its own, and a
     /// process that comes back after a crash continues it. Give each run another one.
     pub fn open(path: &str, servers: &[&str], execution: Option<&str>) -> io::Result<RaftTrace> {
-        RaftTrace::open_with(path, Header { execution: execution.map(String::from), ..Header::new(servers) })
+        RaftTrace::open_with(path, TraceHeader { execution: execution.map(String::from), ..TraceHeader::new(servers) })
     }
 
     /// Opens a new file for one cluster of the current test, as `WireTrace::record` does.
-    pub fn record(header: impl Into<Header>) -> io::Result<RaftTrace> {
+    pub fn record(header: impl Into<TraceHeader>) -> io::Result<RaftTrace> {
         RaftTrace::open_with(create_file()?, header.into())
     }
 
@@ -201,7 +201,7 @@ impl RaftTrace {
     }
 
     /// Opens a file as `open` does, with any header.
-    pub fn open_with(path: impl AsRef<Path>, header: Header) -> io::Result<RaftTrace> {
+    pub fn open_with(path: impl AsRef<Path>, header: TraceHeader) -> io::Result<RaftTrace> {
         let (file, restarted) = TraceFile::open(path.as_ref(), "lockstep-raft-handlers", header)?;
         Ok(RaftTrace { file, logs: HashMap::new(), restarted, left_out: HashSet::new(), ends: HashMap::new(), digests: HashMap::new() })
     }
@@ -460,26 +460,26 @@ impl WireTrace {
 
     /// The same, if only some of the servers vote at first.
     pub fn open_with_voters(path: &str, servers: &[&str], execution: Option<&str>, voters: &[&str]) -> io::Result<WireTrace> {
-        let header = Header { execution: execution.map(String::from), ..Header::new(servers) };
+        let header = TraceHeader { execution: execution.map(String::from), ..TraceHeader::new(servers) };
         WireTrace::open_with(path, if voters == servers { header } else { header.voters(voters) })
     }
 
     /// The same, if the test changes the voters. It writes `votersChange`, which makes the check weaker.
     pub fn open_with_changing_voters(path: &str, servers: &[&str], execution: Option<&str>, voters: &[&str]) -> io::Result<WireTrace> {
-        let header = Header { execution: execution.map(String::from), ..Header::new(servers) };
+        let header = TraceHeader { execution: execution.map(String::from), ..TraceHeader::new(servers) };
         WireTrace::open_with(path, header.voters(voters).voters_change())
     }
 
     /// The same, with any header.
-    pub fn open_with(path: impl AsRef<Path>, header: Header) -> io::Result<WireTrace> {
+    pub fn open_with(path: impl AsRef<Path>, header: TraceHeader) -> io::Result<WireTrace> {
         let (file, restarted) = TraceFile::open(path.as_ref(), "lockstep-raft-wire", header)?;
         Ok(WireTrace(Mutex::new(WireFile { paused_at: None, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
     }
 
-    /// Opens a new file for one cluster of the current test. Give it the first voters, or a `Header`.
+    /// Opens a new file for one cluster of the current test. Give it the first voters, or a `TraceHeader`.
     /// Call it in the test's own thread, whose name the file gets. The file is in the folder that
     /// LOCKSTEP_TRACES names, or else in "traces". It is closed when the trace is dropped, also in a panic.
-    pub fn record(header: impl Into<Header>) -> io::Result<WireTrace> {
+    pub fn record(header: impl Into<TraceHeader>) -> io::Result<WireTrace> {
         WireTrace::open_with(create_file()?, header.into())
     }
 
@@ -593,7 +593,7 @@ struct TraceFile {
     file: File,
     path: PathBuf,
     format: &'static str,
-    header: Header,
+    header: TraceHeader,
     /// Where that header begins and ends.
     start: u64,
     end: u64,
@@ -603,7 +603,7 @@ struct TraceFile {
 
 impl TraceFile {
     /// Opens a file for appending, and gives the servers with lines of this execution in it.
-    fn open(path: &Path, format: &'static str, header: Header) -> io::Result<(TraceFile, HashSet<String>)> {
+    fn open(path: &Path, format: &'static str, header: TraceHeader) -> io::Result<(TraceFile, HashSet<String>)> {
         let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
         let lines = whole_lines(&mut file, path)?;
         let lines = String::from_utf8_lossy(&lines);

@@ -29,13 +29,13 @@ import (
 // and the trace gets no verdict. It never fails the test for that.
 func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, inner raft.Transport) (*raft.Raft, error) {
 	members := readFirstMembers(logs)
-	roster := rosterOf(findNetwork(test, func(r *roster) bool { return r.hasCluster(originOf(members)) }))
+	name, own := string(config.LocalID), &incarnation{logs: logs, stable: stable}
+	roster := rosterOf(findNetwork(test, func(r *roster) bool { return r.isContinuedBy(name, members, own, snapshots) }))
 	var address raft.ServerAddress
 	if inner != nil {
 		address = inner.LocalAddr()
 	}
-	own := &incarnation{logs: logs, stable: stable}
-	roster.start(string(config.LocalID), address, members, own, snapshots)
+	roster.start(name, address, members, own, snapshots)
 	started, err := raft.NewRaft(config, own.node.wrapFSM(fsm, own), logs, stable, snapshots, own.node.wrapTransport(inner, own))
 	roster.mutex.Lock()
 	defer roster.mutex.Unlock()
@@ -57,7 +57,7 @@ func EndSetUp(test testing.TB, members ...raft.Server) {
 
 // findVoters gives keys, because the test may have several clusters with these names.
 func findVoters(test testing.TB, members []raft.Server) (network *Network, voters []string) {
-	network = findNetwork(test, func(r *roster) bool { return r.hasCluster("") })
+	network = findNetwork(test, (*roster).hasCluster)
 	r := rosterOf(network)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -573,11 +573,30 @@ func findNetwork(test testing.TB, continues func(*roster) bool) *Network {
 	return Record(test)
 }
 
-// hasCluster says whether a server with this first configuration may belong here.
-func (r *roster) hasCluster(origin string) bool {
+func (r *roster) hasCluster() bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return len(r.filterAll(func(s *server) bool { return s.current != nil && s.fits(origin) })) > 0
+	return len(r.filterAll(func(s *server) bool { return s.current != nil })) > 0
+}
+
+// isContinuedBy says whether a server of a subtest restarts one of these, or joins a cluster that runs.
+func (r *roster) isContinuedBy(name string, members []raft.Server, next *incarnation, snapshots raft.SnapshotStore) bool {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	origin, namesakes := originOf(members), r.byName[name]
+	switch {
+	case len(filter(namesakes, next.hasStoreOf)) > 0:
+		return true
+	case len(filter(namesakes, (*server).isRunning)) > 0:
+		return false
+	case len(filter(namesakes, (*server).hasStopped)) > 0 && !isNew(next.logs, next.stable, snapshots):
+		return true
+	}
+	return len(r.filterAll(func(s *server) bool { return s.isRunning() && s.fits(origin) })) > 0
+}
+
+func (i *incarnation) hasStoreOf(s *server) bool {
+	return s.current != nil && (isSameObject(s.current.logs, i.logs) || isSameObject(s.current.stable, i.stable))
 }
 
 func (s *server) fits(origin string) bool {
@@ -679,9 +698,7 @@ func (r *roster) start(name string, address raft.ServerAddress, members []raft.S
 	defer r.mutex.Unlock()
 	origin := originOf(members)
 	earlier := filter(r.byName[name], func(s *server) bool { return s.current != nil })
-	same := filter(earlier, func(s *server) bool {
-		return isSameObject(s.current.logs, next.logs) || isSameObject(s.current.stable, next.stable)
-	})
+	same := filter(earlier, next.hasStoreOf)
 	// A store that was opened again, or copied, is another object with the old content.
 	if len(same) == 0 && len(earlier) > 0 && !isNew(next.logs, next.stable, snapshots) {
 		same = filter(earlier, func(s *server) bool { return s.isAt(address) || !s.isRunning() && s.fits(origin) })

@@ -16,6 +16,7 @@ import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
 import { NodeServer } from "./node-server.ts";
 import {
+  type AnyServerOptions,
   commandCharactersOf,
   DEFAULT_HOST_LIMITS,
   DEFAULT_SEGMENT_BYTES,
@@ -28,6 +29,7 @@ import {
 import { checkOptions } from "./settings/server-settings.ts";
 import { onlyGiven, SettingError } from "./settings/settings.ts";
 import { assertAddressesFree, assertPathsUsable } from "./settings/startup-checks.ts";
+import type { AnyStateMachine, CursorStateMachine } from "./state-machine.ts";
 import { openDisk } from "./storage/disk-storage.ts";
 import type { Files } from "./storage/files.ts";
 import { beginClaim, type Claim } from "./storage/first-start.ts";
@@ -59,7 +61,9 @@ const MAX_CHARACTERS_PER_REQUEST = 128 * 1024;
  * StateMachineFault if it cannot restore its snapshot or the state machine does not fit its log, or an
  * error of the file system; nothing runs then
  */
-export async function startServer(given: NodeServerOptions): Promise<NodeServer> {
+export async function startServer(
+  given: NodeServerOptions<AnyStateMachine | CursorStateMachine>,
+): Promise<NodeServer> {
   checkOptions(given);
   const tls =
     (given.tls ?? null) === null ? null : new RenewableTls(given.id, given.tls as TlsOptions);
@@ -115,7 +119,7 @@ function absolute(path: string): string {
 }
 
 /** The names that a first start may find in the folder: the trace may be inside it. */
-function ownFilesIn(folder: string, { traceFile = null }: NodeServerOptions): readonly string[] {
+function ownFilesIn(folder: string, { traceFile = null }: AnyServerOptions): readonly string[] {
   if (traceFile === null) return [];
   const [name = ""] = relative(folder, traceFile).split(sep);
   return [name];
@@ -129,7 +133,7 @@ function ownFilesIn(folder: string, { traceFile = null }: NodeServerOptions): re
  * @param claim null unless this is the first start from the folder
  */
 async function startFromFolder(
-  given: NodeServerOptions & { readonly tls: RenewableTls | null },
+  given: AnyServerOptions & { readonly tls: RenewableTls | null },
   servers: readonly string[],
   lock: FolderLock,
   claim: Claim | null,
@@ -250,7 +254,7 @@ async function startFromFolder(
 }
 
 function createHost(
-  options: NodeServerOptions,
+  options: AnyServerOptions,
   core: Server,
   stored: Pick<
     HostOptions,
@@ -285,7 +289,7 @@ function createHost(
   });
 }
 
-function limitsOf(options: NodeServerOptions, isTraced: boolean): HostLimits {
+function limitsOf(options: AnyServerOptions, isTraced: boolean): HostLimits {
   const limits = { ...DEFAULT_HOST_LIMITS, ...onlyGiven(options.limits) };
   if (!isTraced) return limits;
   const { maxCharacters, snapshotBytes } = LIMITS_WHEN_TRACED;
@@ -297,7 +301,7 @@ function limitsOf(options: NodeServerOptions, isTraced: boolean): HostLimits {
 }
 
 function openLogFor(
-  options: NodeServerOptions,
+  options: AnyServerOptions,
   onTrace: StorageOptions["onTrace"],
   firstStamp: Stamp | null,
 ): Promise<OpenedStorage & { readonly snapshots?: Snapshots }> {
@@ -319,7 +323,7 @@ async function markUntraced({ storage, state }: OpenedStorage): Promise<void> {
 }
 
 function createCore(
-  options: NodeServerOptions,
+  options: AnyServerOptions,
   servers: readonly string[],
   opened: OpenedStorage,
   trace: TraceLog | null,
@@ -340,7 +344,7 @@ function createCore(
 }
 
 async function openTransport(
-  options: NodeServerOptions,
+  options: AnyServerOptions,
   {
     founders,
     restoredFrom,

@@ -188,7 +188,10 @@ describe("the package, installed elsewhere", () => {
     const program = [
       'import * as library from "lockstep-raft";',
       'import type { Files, NodeServerOptions, ReplicatedStateMachine } from "lockstep-raft";',
-      'import type {} from "lockstep-raft/check";',
+      'import type { AdapterRequest } from "lockstep-raft/check";',
+      // A new kind of machine or of call must not widen a type that a user's code reads.
+      "export const machineOf = (it: NodeServerOptions): library.AnyStateMachine => it.machine;",
+      'export const lacksStop: "stop" extends AdapterRequest["do"] ? never : true = true;',
       "let count = 0;",
       "const machine: ReplicatedStateMachine = {",
       "  apply: (command) => String((count += Number(command))),",

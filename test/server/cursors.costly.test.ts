@@ -2,7 +2,12 @@
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { BytesMachine, type NodeServerOptions, SessionMachine } from "../../src/index.ts";
+import {
+  type AnyStateMachine,
+  BytesMachine,
+  type CursorStateMachine,
+  SessionMachine,
+} from "../../src/index.ts";
 import { LocalCluster, Register } from "./cluster.ts";
 
 let cluster: LocalCluster;
@@ -11,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => cluster.remove());
 
-async function restart(machine: NodeServerOptions["machine"]) {
+async function restart(machine: AnyStateMachine | CursorStateMachine) {
   await cluster.stop("s1");
   const server = await cluster.start("s1", {}, machine as Register);
   await server.waitForLeader();
@@ -81,6 +86,17 @@ test.each([
   expect((await server.stopped)?.message).toMatch(/snapshot .* before the first command/);
   expect(machine.commands).toEqual([]);
 });
+
+test.each([[{}], [[Buffer.alloc(0)]]])(
+  "the stub %j takes commands if the limit turns snapshots off",
+  async (result) => {
+    const machine = Object.assign(new Register(), { snapshot: () => result });
+    const limits = { snapshotBytes: 2 ** 40 };
+    const server = await cluster.start("s1", { limits }, machine as Register);
+    await server.waitForLeader();
+    expect(await server.execute("first")).toMatchObject({ status: "executed" });
+  },
+);
 
 test.each([[undefined], [null], [[undefined]]])("the stub %j takes commands", async (result) => {
   const machine = Object.assign(new Register(), { snapshot: () => result });

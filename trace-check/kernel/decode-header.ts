@@ -17,15 +17,9 @@ const serverList =
     return names;
   };
 
-const firstIndex: form.Form<0 | 1> = (value) => {
-  const text = nameOf(value);
-  if (text === "0" || text === "1") return text === "0" ? 0 : 1;
-  return malformed(
-    "",
-    `it is ${canonical(value)}`,
-    "Write the index of a new log's first entry: 0 or 1",
-  );
-};
+/** Any other value is a field of the user's own, such as the first index of a store. */
+const firstIndex: form.Form<0 | 1 | undefined> = (value) =>
+  ([0, 1] as const).find((index) => canonical(value).replaceAll('"', "") === String(index));
 
 const headerForm = form.objectOf(
   "the header",

@@ -127,7 +127,7 @@ export function parseSource(text: string): Source {
   const read = (object: unknown) => {
     const value = readPath(object, path);
     if (value === undefined || value === null) return value;
-    if (word !== undefined) return (String(value) === word) !== isNegated;
+    if (word !== undefined) return (wordOf(value) === word) !== isNegated;
     if (offset === undefined) return isNegated ? isBlank(value) : value;
     if (Array.isArray(value)) return value.slice(Number(offset));
     return /^-?\d+$/.test(String(value)) ? Number(value) + Number(offset) : value;
@@ -141,6 +141,11 @@ export function parseSource(text: string): Source {
     offset: offset === undefined ? undefined : Number(offset),
     fallback: ifMissing === "[]" ? [] : ifMissing && Number(ifMissing),
   };
+}
+
+/** In a command, Java's logger writes a constant of an enum with its class. */
+function wordOf(value: unknown): string {
+  return String(readPath(value, ["$value"]) ?? value);
 }
 
 function parseItems(list: Path, item: Path): Source {

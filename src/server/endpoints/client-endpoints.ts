@@ -1,7 +1,7 @@
 import { silentLog } from "../monitoring/log.ts";
 import type { Metric } from "../monitoring/metrics.ts";
 import type { RunningServer } from "../running-server.ts";
-import { commandCharactersOf, type NodeServerOptions } from "../settings/options.ts";
+import { type AnyServerOptions, commandCharactersOf } from "../settings/options.ts";
 import { TcpTransport } from "../transport/tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { ClientListener, type ClientListenerCounters } from "./client-listener.ts";
@@ -26,7 +26,7 @@ export class ClientEndpoints {
 
   /** Throws a SettingError if the HTTP API cannot listen. */
   static async open(
-    options: NodeServerOptions,
+    options: AnyServerOptions,
     server: RunningServer,
     transport: Transport,
     metrics: () => readonly Metric[],
@@ -82,7 +82,7 @@ export class ClientEndpoints {
 }
 
 async function openHealth(
-  { health = null }: NodeServerOptions,
+  { health = null }: AnyServerOptions,
   server: RunningServer,
 ): Promise<HealthApi | null> {
   return health === null ? null : await HealthApi.open(health, server);

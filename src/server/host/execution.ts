@@ -30,6 +30,7 @@ export interface ExecutionOptions {
   readonly turns: MachineTurns;
   readonly wrappers: OwnWrappers;
   readonly meaning: MeaningCheck;
+  readonly snapshotBytes: number;
   isRunning(): boolean;
   readonly log: Log;
   /** Has the clients that wait for the answers. */

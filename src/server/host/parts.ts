@@ -198,6 +198,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const execution = new Execution({
     meaning,
+    snapshotBytes: limits.snapshotBytes,
     isRunning: () => !host.hasEnded(),
     wrappers,
     log,

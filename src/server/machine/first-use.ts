@@ -10,8 +10,12 @@ interface FirstUseOptions {
   readonly machine: ServedMachine;
   readonly turns: MachineTurns;
   readonly log: Log;
+  readonly snapshotBytes: number;
   isRunning(): boolean;
 }
+
+/** The log stays in memory. So a user who sets such a limit means never to take a snapshot. */
+const NO_SNAPSHOTS_BYTES = 1_000_000_000;
 
 /**
  * Checks that a server which begins with the first entry has an object without commands. A used
@@ -36,8 +40,9 @@ export class FirstUse {
     if (this.#phase !== "before") return;
     this.#phase = "over";
 
-    const { machine, turns, log, isRunning } = this.#options;
-    const inspection = beginUse(machine, isRunning);
+    const { machine, turns, log, snapshotBytes, isRunning } = this.#options;
+    const mayBeStub = snapshotBytes >= NO_SNAPSHOTS_BYTES;
+    const inspection = beginUse(machine, isRunning, { mayBeStub });
     if (inspection === null) return;
     turns.waitFor("snapshot", index, performance.now(), inspection, (finding) => {
       if (finding === "no snapshot") warnOfStub(log, OBJECT_IS_USED);

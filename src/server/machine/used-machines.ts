@@ -63,11 +63,12 @@ function hasSessions(machine: Machine): boolean {
   return listLayers(machine).some((layer) => remembers.get(layer)?.());
 }
 
-/** Null if `snapshot` fails. Rejects with a StateMachineFault if its result has a wrong type. */
-async function takeDigest(machine: Machine): Promise<string | null> {
+/** Null if `snapshot` fails. Unless it may be a stub, a result of a wrong type is a StateMachineFault. */
+async function takeDigest(machine: Machine, { mayBeStub = true } = {}): Promise<string | null> {
   const hash = createHash("sha256");
   const form = forms.get(machine) ?? TEXTS;
-  const isWhole = await inspectSnapshot(machine, form, (piece) => hash.update(piece), rejectType);
+  const onWrong = mayBeStub ? undefined : rejectType;
+  const isWhole = await inspectSnapshot(machine, form, (piece) => hash.update(piece), onWrong);
   return isWhole ? hash.digest("hex") : null;
 }
 
@@ -122,11 +123,15 @@ export async function assertUnused(machine: Machine): Promise<Finding> {
  *
  * @returns a call of `snapshot` to wait for, which rejects as `assertUnused` does; null for none
  */
-export function beginUse(machine: Machine, isRunning: () => boolean): Promise<Finding> | null {
+export function beginUse(
+  machine: Machine,
+  isRunning: () => boolean,
+  { mayBeStub }: { readonly mayBeStub: boolean },
+): Promise<Finding> | null {
   const innermost = findInnermost(machine);
   const inspect = async (): Promise<Finding> => {
     if (used.has(innermost)) return await assertUnused(machine);
-    initial.set(innermost, await takeDigest(innermost));
+    initial.set(innermost, await takeDigest(innermost, { mayBeStub }));
     return "unused";
   };
   const inspection = isTrusted(machine) ? null : inspect();

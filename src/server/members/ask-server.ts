@@ -1,7 +1,7 @@
 import type { ServerId } from "../../core/index.ts";
 import { ClusterClient } from "../client/cluster-client.ts";
 import type { ServerStatus } from "../running-server.ts";
-import type { NodeServerOptions } from "../settings/options.ts";
+import type { AnyServerOptions } from "../settings/options.ts";
 import { parseAddress } from "../transport/address.ts";
 import { assertMayDial } from "../transport/address-rules.ts";
 
@@ -23,7 +23,7 @@ const ASK_MILLISECONDS = 800;
 const MAX_QUESTIONS = 8;
 
 /** Asks as a client does, so that the connections between the servers stay as they are. */
-export function askOverTcp(options: NodeServerOptions): AskServer {
+export function askOverTcp(options: AnyServerOptions): AskServer {
   const { clusterId, tls = null, through = (address) => address } = options;
   let questions = 0;
   return async (id, address) => {

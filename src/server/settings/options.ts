@@ -10,8 +10,11 @@ import {
   type Transport,
 } from "../transport/transport.ts";
 
-/** The options of a server. */
-export interface NodeServerOptions {
+/** What `startServer` takes. */
+export type AnyServerOptions = NodeServerOptions<AnyStateMachine | CursorStateMachine>;
+
+/** The options of a server. If `snapshot` gives a cursor, `Machine` is `CursorStateMachine`. */
+export interface NodeServerOptions<Machine = AnyStateMachine> {
   /** This server's name: one of `servers`, unless it joins. */
   readonly id: ServerId;
   /** The cluster's name. Servers of other clusters are rejected. */
@@ -31,7 +34,7 @@ export interface NodeServerOptions {
   /** This server's own folder. The first start makes it. */
   readonly folder: string;
   /** The replicated state machine, in its state before the first command. */
-  readonly machine: AnyStateMachine | CursorStateMachine;
+  readonly machine: Machine;
   /** `HOST:PORT` to listen on, if it differs from the address in `servers`. */
   readonly listen?: string;
   /** Required unless all addresses are loopback. */
@@ -156,7 +159,7 @@ export const DEFAULT_HOST_LIMITS: HostLimits = {
 };
 
 /** The most characters of a command of a server with these options. */
-export function commandCharactersOf({ limits }: NodeServerOptions): number {
+export function commandCharactersOf({ limits }: AnyServerOptions): number {
   return limits?.maxCommandCharacters ?? DEFAULT_HOST_LIMITS.maxCommandCharacters;
 }
 

@@ -5,9 +5,9 @@ import type { Files } from "../storage/files.ts";
 import { isAddress } from "../transport/address.ts";
 import { checkOwnCertificate } from "../transport/tls.ts";
 import {
+  type AnyServerOptions,
   DEFAULT_TIMING,
   type HostLimits,
-  type NodeServerOptions,
   type Timing,
   type TlsOptions,
 } from "./options.ts";
@@ -120,7 +120,7 @@ const NAMES = required(
 /** `checkMachine` validates the state machine, because it can name the missing method. */
 const MACHINE = kind("", () => true);
 
-export const SERVER_SETTINGS: SettingsOf<NodeServerOptions> = {
+export const SERVER_SETTINGS: SettingsOf<AnyServerOptions> = {
   id: required(TEXT),
   clusterId: required(TEXT),
   servers: required(ADDRESSES),
@@ -148,7 +148,7 @@ export const SERVER_SETTINGS: SettingsOf<NodeServerOptions> = {
 };
 
 /** Throws a SettingError for the first invalid option, before anything has been changed. */
-export function checkOptions(options: NodeServerOptions): void {
+export function checkOptions(options: AnyServerOptions): void {
   checkSettings(SERVER_SETTINGS, options);
   checkServers(options);
   checkMachine(options.machine, "(machine)");
@@ -160,7 +160,7 @@ export function checkOptions(options: NodeServerOptions): void {
   );
 }
 
-function checkServers({ id, servers, http, joins, listen }: NodeServerOptions): void {
+function checkServers({ id, servers, http, joins, listen }: AnyServerOptions): void {
   const names = Object.keys(servers);
   if (joins === true) {
     if (listen === undefined && !names.includes(id)) {

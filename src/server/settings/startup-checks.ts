@@ -11,7 +11,7 @@ import {
   parseAddress,
 } from "../transport/address.ts";
 import { addressOf } from "../transport/address-rules.ts";
-import type { NodeServerOptions } from "./options.ts";
+import type { AnyServerOptions } from "./options.ts";
 import { SettingError } from "./settings.ts";
 
 /**
@@ -22,7 +22,7 @@ import { SettingError } from "./settings.ts";
  *
  * @throws SettingError for an invalid address, AddressInUse if another program listens there
  */
-export async function assertAddressesFree(files: Files, options: NodeServerOptions): Promise<void> {
+export async function assertAddressesFree(files: Files, options: AnyServerOptions): Promise<void> {
   const hasTls = (options.tls ?? null) !== null;
   const addresses = addressesOf(options, hasTls);
   if (!(await isFirstStart(files, options.folder))) return;
@@ -39,7 +39,7 @@ async function isFirstStart(files: Files, folder: string): Promise<boolean> {
   }
 }
 
-function addressesOf(options: NodeServerOptions, hasTls: boolean): readonly Address[] {
+function addressesOf(options: AnyServerOptions, hasTls: boolean): readonly Address[] {
   const { id, servers, tls = null, http } = options;
   const own: Address[] = [];
   if (options.openTransport === undefined) {
@@ -71,7 +71,7 @@ async function assertFree(address: Address, hasTls: boolean): Promise<void> {
  * Checks the paths before a start changes anything. Throws a SettingError if the folder or one of
  * its parents is a file, or if the trace is a folder. The system reports other problems later.
  */
-export async function assertPathsUsable(files: Files, options: NodeServerOptions): Promise<void> {
+export async function assertPathsUsable(files: Files, options: AnyServerOptions): Promise<void> {
   const { folder, traceFile = null } = options;
   const file = await fileInPath(files, folder);
   if (file !== null) {

@@ -69,7 +69,7 @@ type Body =
     }
   | { type: "AppendEntriesResponse"; success: boolean; matchIndex: number; wire: number };
 type Message = Body & { from: string; to: string; term: number };
-export type Request = AdapterRequest<Message, Disk>;
+export type Request = AdapterRequest<Message, Disk, "stop">;
 
 const ELECTION_TICKS = 4;
 const STORM = 300;

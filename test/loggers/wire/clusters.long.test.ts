@@ -25,7 +25,8 @@ test("each cluster gets its own trace, and no test fails", { timeout: 900_000 },
       : verdict,
   ]);
   const twice = ["TestJoinInTwoShards", "TestTwoShards", "TestOverlappingNames", "TestInTurn"];
-  const once = ["TestAllReopen", "TestRestartInSubtest", "TestSetUp"];
+  const subtests = ["", "_beside", "_after"].map((name) => `TestOwnClusterInSubtest${name}`);
+  const once = ["TestAllReopen", "TestRestartInSubtest", "TestSetUp", ...subtests];
   const passing = [...once, ...twice.flatMap((name) => [name, `${name}#2`])];
   expect(Object.fromEntries(named)).toEqual({
     ...Object.fromEntries(passing.map((name) => [name, "PASSED"])),

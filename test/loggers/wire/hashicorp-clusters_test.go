@@ -176,6 +176,15 @@ func TestRestartInSubtest(t *testing.T) {
 	})
 }
 
+// A subtest's own cluster has the names and the addresses of the enclosing one.
+func TestOwnClusterInSubtest(t *testing.T) {
+	all := start(t, three(t, "")...)
+	write(t, all...)
+	t.Run("beside", func(t *testing.T) { write(t, start(t, three(t, "")...)...) })
+	stop(t, all...)
+	t.Run("after", func(t *testing.T) { write(t, start(t, three(t, "")...)...) })
+}
+
 // The unsafe twin of TestInTurn: two servers lose their disks, and go on without the committed entry.
 func TestLostDisks(t *testing.T) {
 	all := start(t, three(t, "")...)

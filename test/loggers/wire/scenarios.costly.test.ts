@@ -212,4 +212,10 @@ for (const [language, isHere, ...commands] of LANGUAGES)
     for (const name of Object.keys(SCENARIOS))
       expect.soft(readCanonical(folder, name), name).toEqual(readCanonical(expected, name));
     if (language !== "rust") expectOneForm(folder);
+    // These two write the types in a command. The position of an entry is no command.
+    if (language === "go" || language === "java")
+      expect(readCanonical(folder, "object").at(-1).sent.lastEntry).toEqual({
+        epoch: 1,
+        offset: 2,
+      });
   });

@@ -58,6 +58,9 @@ test.for([
   ["server.log", '{"time":1,"msg":"elected","server":"n1","state":{"term":1,"role":"leader"}}\n'],
   ["server.log", '{"time":1,"server":"n1","applied":{"index":1}}\n'],
   ["status.json", '{"server":"n1","state":{"term":1,"leader":"n2"}}'],
+  ["data/n1.json", '{"state":{"currentTerm":1,"votedFor":"n1"}}'],
+  ["data/n2.json", '{"received":{"type":"RequestVoteRequest","from":"n1","term":1}}'],
+  ["app.log", '{"level":"debug","node":"n1","received":{"type":"RequestVote","term":1}}\n'],
   ["raft.log", Buffer.from("started caf\xe9\n", "latin1")],
   ["raft.log", `${"x".repeat(MAX_LINE_BYTES + 300_000)}\n`],
   ["raft.tar.gz", gzipSync(Uint8Array.of(0xc3, 0x28, 0x0a))],
@@ -104,6 +107,14 @@ test("a whole trace that is rotated to .old is checked", async () => {
 
 test("a server's own log is no part of the trace of another server", async () => {
   const folder = saveFiles({ "n1.log": OLDER, "n2.log": '{"server":"n2","msg":"started"}\n' });
+  expect(await checkTraces(folder)).toMatchObject({ certified: true, malformed: [] });
+});
+
+test.for([
+  ["traces/n1.log", "logs/n1.log"],
+  ["node-7001.jsonl", "node.jsonl"],
+] as const)("beside the trace %s, the log %s is no rotation", async ([trace, log]) => {
+  const folder = saveFiles({ [trace]: OLDER, [log]: '{"server":"n1","msg":"started"}\n' });
   expect(await checkTraces(folder)).toMatchObject({ certified: true, malformed: [] });
 });
 

@@ -12,6 +12,9 @@ const PUT_ASIDE_NAME =
 /** Other names that people give to a trace. In any further file, a prefix may be source code. */
 const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
 
+/** A rotation adds a date, a time stamp or a padded count. Other numbers, such as a port, name a server. */
+const TIME_OR_COUNT = /[-_.]?(?<!\d)(20\d\d|0\d{3}|\d{6})([\d_.:TZ-]*\d)?Z?/g;
+
 /** Whether the whole file is searched for lines of a trace. */
 export function isLogName(file: string): boolean {
   return LOG_NAME.test(file);
@@ -47,7 +50,7 @@ export function nameFamily(file: string): string {
   return basename(file)
     .replace(PACKED_NAME, "")
     .replace(/(\.(?:ndjson|jsonl|log))[._-].*/i, "$1")
-    .replace(/[-_.]?\d{4}([\d_.:TZ-]*\d)?Z?/g, "");
+    .replace(TIME_OR_COUNT, "");
 }
 
 /**

@@ -4,7 +4,7 @@
  * evidence.
  */
 import { createHash } from "node:crypto";
-import { basename } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { bytesOf } from "./bytes.ts";
@@ -36,7 +36,7 @@ export class PartFinder {
   constructor(traces: readonly string[]) {
     this.#traces = new Set(traces);
     const checked = traces.filter((file) => !isPutAside(file));
-    this.#families = new Set(checked.map(nameFamily));
+    this.#families = new Set(checked.map(locateFamily));
     this.#kin = new Set(traces.map(nameKin));
   }
 
@@ -46,7 +46,7 @@ export class PartFinder {
     try {
       if (await this.#isPackedCopy(file)) return false;
       if (!this.#traces.has(file)) return await this.#hasLineOfTrace(file);
-      return !isPutAside(file) || (isNamedOld(file) && this.#families.has(nameFamily(file)));
+      return !isPutAside(file) || (isNamedOld(file) && this.#families.has(locateFamily(file)));
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       return this.#isNamedLikePart(file);
@@ -67,7 +67,7 @@ export class PartFinder {
   }
 
   async #hasLineOfTrace(file: string): Promise<boolean> {
-    const isRotated = isLogName(file) && this.#families.has(nameFamily(file));
+    const isRotated = isLogName(file) && this.#families.has(locateFamily(file));
     const allowsPrefix = mayHavePrefix(file);
     // A report may quote a header. In a trace, lines of its servers follow.
     let quoted: Shape | undefined;
@@ -100,6 +100,11 @@ export class PartFinder {
     }
     return false;
   }
+}
+
+/** A rotation leaves its parts in one folder. Elsewhere, the same name may be that of another log. */
+function locateFamily(file: string): string {
+  return join(dirname(file), nameFamily(file));
 }
 
 function continuesTrace(shape: Shape, records: readonly LoggedRecord[], { isRotated = false }) {

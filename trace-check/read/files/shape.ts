@@ -21,6 +21,8 @@ export class Shape {
   #hasPrefix = false;
   /** The file of one server may have that name only in its header. */
   #omitsNames = false;
+  /** The keys under which the lines name their own server, such as `server`. */
+  readonly #ownerKeys = new Set<string>();
 
   /** False until a line was added. */
   get hasLines(): boolean {
@@ -37,7 +39,9 @@ export class Shape {
     this.#hasPrefix ||= hasPrefix;
     // A server that joins later need not be in the header.
     if (typeof fields.server === "string") this.#servers.add(fields.server);
-    this.#omitsNames ||= !this.namesServer(fields);
+    const owners = this.#listOwnerKeys(fields);
+    this.#omitsNames ||= owners.length === 0;
+    for (const key of owners) this.#ownerKeys.add(key);
     for (const [key, value] of Object.entries(fields)) {
       const inner = this.#keys.get(key) ?? new Set();
       this.#keys.set(key, inner);
@@ -57,14 +61,27 @@ export class Shape {
     if (hasPrefix && !this.#hasPrefix) return false;
     if (!Object.keys(fields).every((key) => this.#keys.has(key) || EVENT_KEY.test(key)))
       return false;
-    return this.#hasContent(fields) && (this.#omitsNames || this.namesServer(fields));
+    return this.#hasContent(fields) && (this.#omitsNames || this.#namesOwner(fields));
   }
 
   /** Whether one of the servers sends or receives a message of Raft in this line. */
   hasMessage(fields: Fields): boolean {
     const isOfRaft = (value: unknown) =>
       isObject(value) && typeof value.type === "string" && typeof value.term === "number";
-    return [fields.sent, fields.received].flat().some(isOfRaft) && this.namesServer(fields);
+    return [fields.sent, fields.received].flat().some(isOfRaft) && this.#namesOwner(fields);
+  }
+
+  /** A vote or an address in a line names a server too, so a name at the top comes first. */
+  #listOwnerKeys(fields: Fields): readonly string[] {
+    const keys = Object.keys(fields).filter((key) => this.namesServer(fields[key], 1));
+    const direct = keys.filter((key) => typeof fields[key] !== "object");
+    return direct.length > 0 ? direct : keys;
+  }
+
+  /** Whether the line names a server where the lines of the traces do. */
+  #namesOwner(fields: Fields): boolean {
+    if (this.#ownerKeys.size === 0) return this.namesServer(fields);
+    return this.#listOwnerKeys(fields).some((key) => this.#ownerKeys.has(key));
   }
 
   /** The trace and the program's other records may share a logger, and so most of their keys. */

@@ -240,10 +240,12 @@ export class KnownSpellings implements Speller {
       return same;
     }
 
-    // An object is not the name of a server. A guess may find that name inside it.
-    const mayNameServer = !isObject(object[key]);
-    if (kind !== undefined && CALLER.test(letters) && !keepsRest && mayNameServer) {
-      const isSender = this.#servers.includes(nameOf(object[key])) || !(has("from") || has("to"));
+    // An object is not the name of a server. If the message lacks that name, a guess may find it there.
+    const isNested = isObject(object[key]);
+    if (kind !== undefined && CALLER.test(letters) && !keepsRest) {
+      const hasEnd = has("from") || has("to");
+      if (isNested && !hasEnd) return undefined;
+      const isSender = this.#servers.includes(nameOf(object[key])) || !hasEnd;
       return kind.endsWith("Request") && isSender ? "from" : "ignore";
     }
     if (place === "applied" && has("index") && Object.keys(object).length === 2)
@@ -252,7 +254,8 @@ export class KnownSpellings implements Speller {
     const [field] =
       Object.entries(ALIASES[place] ?? {}).find(([, all]) => all.split(" ").includes(letters)) ??
       [];
-    if ((field === "from" || field === "to") && !mayNameServer) return undefined;
+    if ((field === "from" || field === "to") && isNested)
+      return has("from") && has("to") ? "ignore" : undefined;
     return field === "ignore" || fields.includes(`${field}`) ? field : undefined;
   }
 

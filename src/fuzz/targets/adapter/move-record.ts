@@ -4,7 +4,7 @@ import type { Move } from "../../moves/move.ts";
 import type { Envelope } from "../../moves/network.ts";
 import type { Fields, Summary } from "./answer.ts";
 import type { AdapterHost } from "./host.ts";
-import type { AdapterRequest, ClientAnswer } from "./protocol.ts";
+import type { AnyRequest, ClientAnswer } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
 
 /** A message on the simulated network. */
@@ -21,7 +21,7 @@ export interface Packet extends Envelope {
 export interface MoveRecord {
   move: Move | null;
   readonly host: AdapterHost;
-  readonly call: AdapterRequest | null;
+  readonly call: AnyRequest | null;
   readonly received?: Packet | undefined;
   readonly asked?: ClientRequest | undefined;
   state?: Summary | undefined;
@@ -49,7 +49,7 @@ export interface MoveRecord {
 export function newRecord(
   move: Move | null,
   host: AdapterHost,
-  call: AdapterRequest | null,
+  call: AnyRequest | null,
   { received, asked }: Pick<MoveRecord, "received" | "asked"> = {},
 ): MoveRecord {
   return {

@@ -1,7 +1,9 @@
 /** The protocol between the simulator and an adapter. docs/adapters.md describes it. */
 
-/** What the simulator asks of one server. */
-export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly server: string } & (
+/** What the simulator asks of one server. If your adapter offers `stop`, give `"stop"` as `Further`. */
+export type AdapterRequest<Message = unknown, Disk = unknown, Further extends "stop" = never> = {
+  readonly server: string;
+} & (
   | {
       readonly do: "start";
       readonly servers: readonly string[];
@@ -19,7 +21,7 @@ export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly serve
         | "apply"
         | "tick"
         | "failStorage"
-        | "stop";
+        | Further;
     }
   | { readonly do: "receive"; readonly message: Message }
   | { readonly do: "propose"; readonly command: string; readonly id?: string }
@@ -31,6 +33,9 @@ export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly serve
     }
   | { readonly do: "handover"; readonly to: string }
 );
+
+/** A request to an adapter with any offers. */
+export type AnyRequest = AdapterRequest<unknown, unknown, "stop">;
 
 /** What an adapter can do besides the five basic calls. */
 export interface AdapterOffers {

@@ -9,7 +9,7 @@ import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";
 import { type MoveRecord, newRecord, type Packet } from "./move-record.ts";
 import { electionTicksOf, offersMove } from "./offers.ts";
-import { AdapterError, type AdapterRequest, withContext, writeExactly } from "./protocol.ts";
+import { AdapterError, type AnyRequest, withContext, writeExactly } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
 import { IGNORES_FAILED_WRITE } from "./skips.ts";
 import type { Subject } from "./subject.ts";
@@ -106,7 +106,7 @@ export class AdapterWorld extends ClusterRecord {
     const server = host.id;
     const names = (indexes: readonly number[]) =>
       this.servers.filter((_, index) => indexes.includes(index));
-    const queue = (call: AdapterRequest | null) =>
+    const queue = (call: AnyRequest | null) =>
       this.#queue.push(
         newRecord("held" in move && move.held ? { ...move, held: false } : move, host, call),
       );
@@ -277,7 +277,7 @@ export class AdapterWorld extends ClusterRecord {
     return `move ${this.records.length - this.hosts.length} of seed ${this.seed}`;
   }
 
-  #startCall({ id, disk }: AdapterHost): AdapterRequest {
+  #startCall({ id, disk }: AdapterHost): AnyRequest {
     const { members, seed } = this.offers;
     const offered = {
       ...(members && { voters: this.firstVoters }),

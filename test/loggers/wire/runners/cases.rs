@@ -1,12 +1,12 @@
 //! Tests of Rust. runners.costly.test.ts describes them.
 #[allow(dead_code)]
 mod raft_trace;
-use raft_trace::{Header, WireTrace};
+use raft_trace::{TraceHeader, WireTrace};
 
 #[test]
 fn two_clusters() {
     WireTrace::record(["a"]).unwrap().restarted("a").unwrap();
-    let trace = WireTrace::record(Header::new(&vec!["b".to_string()])).unwrap();
+    let trace = WireTrace::record(TraceHeader::new(&vec!["b".to_string()])).unwrap();
     trace.restarted("b").unwrap();
     trace.restarted("b").unwrap();
 }

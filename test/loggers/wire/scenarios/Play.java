@@ -9,6 +9,11 @@ public class Play {
     String key = "k";
   }
 
+  static class Position {
+    int epoch = 1;
+    int offset = 2;
+  }
+
   static class Entry {
     int term = 1;
     Object operation = new Put();
@@ -64,6 +69,7 @@ public class Play {
             wire.sent("a", RaftTrace.to("b", message));
           }
           wire.applied("a", 1, entry.operation);
+          wire.sent("a", RaftTrace.to("b", Map.of("lastEntry", new Position())));
           break;
         default: throw new IllegalArgumentException(line);
       }

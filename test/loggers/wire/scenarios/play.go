@@ -12,6 +12,11 @@ type fields = map[string]interface{}
 
 type Put struct{ Key string }
 
+type Position struct {
+	Epoch  int `json:"epoch"`
+	Offset int `json:"offset"`
+}
+
 type Entry struct {
 	Term      int         `json:"term"`
 	Operation interface{} `json:"operation"`
@@ -96,7 +101,8 @@ func main() {
 			for _, message := range []fields{{"entries": []Entry{entry}}, {"records": []*Entry{&entry}}, {"entry": entry}} {
 				must(wire.Sent("a", rafttrace.To("b", message)))
 			}
-			err = wire.Applied("a", 1, entry.Operation)
+			must(wire.Applied("a", 1, entry.Operation))
+			err = wire.Sent("a", rafttrace.To("b", fields{"lastEntry": Position{1, 2}}))
 		}
 		must(err)
 	}

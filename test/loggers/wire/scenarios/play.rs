@@ -19,8 +19,8 @@ fn build_message(from: &str, to: &str, words: &[&str]) -> Message {
     Message { from: from.into(), to: to.into(), term, content }
 }
 
-fn build_header(servers: &str, execution: &str, first_index: &str) -> Header {
-    let header = Header::new(servers.split(','));
+fn build_header(servers: &str, execution: &str, first_index: &str) -> TraceHeader {
+    let header = TraceHeader::new(servers.split(','));
     let header = if execution.is_empty() { header } else { header.execution(execution) };
     first_index.parse().map_or(header.clone(), |index| header.first_index(index))
 }
