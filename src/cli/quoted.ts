@@ -6,6 +6,11 @@ import { SINGLE_FILE } from "../support/single-file.ts";
 /** How such a command begins. The single file's users have no package that npx could find. */
 export const LOCKSTEP = SINGLE_FILE === null ? "npx lockstep" : `node ${quoted(ownPath())}`;
 
+/** Neither way to install Lockstep puts `lockstep` on the PATH. It may also stand behind a pipe. */
+export function makeRunnable(command: string): string {
+  return command.replace(/(?<=^|\| )lockstep(?= )/, () => LOCKSTEP);
+}
+
 function ownPath(): string {
   const absolute = fileURLToPath(import.meta.url);
   const near = relative(".", absolute);

@@ -151,7 +151,7 @@ export class Assumptions {
   requireOld({ kind, term = 0 }: Message): void {
     const isOfLeader = kind === "Entries" || kind === "Commit";
     const mayBeOld = this.hasPast && (!isOfLeader || term < this.#firstTerm);
-    need(mayBeOld, "no earlier line sends this message");
+    need(mayBeOld, "no earlier line sends this message", { cause: "unloggedSend" });
     this.#context.reader.leaveUnread("messages from before the trace that had no effect", term);
   }
 

@@ -22,7 +22,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
   allowedRule: "Nothing can certify it. If that design is yours, expect this cause",
   guessedName: "Put your names into a mapping. An expectation would leave this trace unchecked",
   unloggedSend:
-    "Log each message as sent before it leaves, and give all files of the run to the check",
+    "Log each message as sent before it leaves. If each server writes its own file, give their headers the same execution, and check them together",
   unloggedRequest: "Log each request as received, and give its reply the same id",
   unsentChange:
     'A change of the voters that no message carries explains this line. If your test changes the voters, write "votersChange":true in the header. Otherwise suspect a decision without a majority',
@@ -39,7 +39,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
     "The snapshot may lack that command. Take a snapshot at lastApplied, and log what is applied before it",
   repeatedAttempt:
     "The rejected attempt may have run, or another one twice. Give each attempt a command of its own",
-  unexplainedCommit: `Suspect a commit without a majority, unless acknowledgements are not logged. ${LOG_MORE}`,
+  unexplainedCommit: `Unless acknowledgements are not logged, suspect a commit without a majority, or of an entry of an earlier term. ${LOG_MORE}`,
   unexplainedElection: `Suspect a bug in this election, unless votes or restarts are not logged. ${LOG_MORE}`,
   unexplainedLine:
     "Compare this line with your code. If it is right, log more of it: an id in each message, and the term, the role and the log in each call",

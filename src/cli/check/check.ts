@@ -25,6 +25,7 @@ import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { counted, progressReporter, withCommas } from "../progress.ts";
+import { makeRunnable } from "../quoted.ts";
 import { type FileReport, printerOf, ReportFiles, reportChoices } from "../report-files.ts";
 import { copyStandardInput } from "../standard-input.ts";
 import { tuneForLongTrace, tuneV8 } from "../tune-v8.ts";
@@ -158,7 +159,7 @@ async function checkAndReport(
   const result = concludeRun(checked.result, options);
   for (const report of reports) report.finish?.(result, checked.pictured);
   if (result.proposal)
-    (format === "text" ? io.stdout : io.stderr)(`\n${proposalText(result.proposal)}`);
+    (format === "text" ? io.stdout : io.stderr)(`\n${proposalText(result.proposal, styleOf(io))}`);
   for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
   return EXIT[verdictOf(result)];
@@ -234,7 +235,7 @@ async function checkFiles(
       onNamesQuestion: (command) => {
         if (files.length < MANY_FILES) return;
         io.stderr(
-          `these traces need a mapping. You need not wait for the others: ${printable(command)}\n`,
+          `these traces need a mapping. You need not wait for the others: ${printable(makeRunnable(command))}\n`,
         );
       },
       onProgress: (traces, events) =>

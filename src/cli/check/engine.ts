@@ -14,6 +14,7 @@ import { EnvironmentError } from "../../support/environment-error.ts";
 import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
+import { makeRunnable } from "../quoted.ts";
 
 /** @param workers how many threads check files at once, if the engine supports that */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {
@@ -56,8 +57,9 @@ function nameOtherEngine(error: unknown): never {
 }
 
 export function styleOf(io: CommandIo): Style {
-  if (!io.color) return PLAIN;
+  if (!io.color) return { ...PLAIN, command: makeRunnable };
   return {
+    command: makeRunnable,
     bad: (text) => styled(io, "red", text),
     good: (text) => styled(io, "green", text),
     open: (text) => styled(io, "yellow", text),

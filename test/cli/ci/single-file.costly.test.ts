@@ -43,6 +43,11 @@ test("checks both kinds of traces, names its engine, and writes nothing", async 
   expect(readdirSync(folder)).toEqual(before);
 });
 
+test("begins the command of a question with its own name", async () => {
+  const { stdout } = await lockstep(["check", join(ROOT, "docs/examples/begins-late.ndjson")]);
+  expect(stdout).toMatch(/then run +node lockstep.mjs check --late-start /);
+});
+
 test("is also the program of the threads that check large folders", async () => {
   const worker = new Worker(join(folder, "lockstep.mjs"), { workerData: "checks traces" });
   worker.postMessage({ files: [join(folder, "steps.ndjson")], execution: null, rules: null });

@@ -62,7 +62,7 @@ test("a proposal ignores only the unknown variant of an enum, and prints its tab
   const gossip = send("n2", "n1", { type: "Gossip", term: 1, load: 3 });
   const { mapping, stdout } = await writeMapping(rewritten([...CORRECT, ...gossip], inEnum));
   expect(mapping).toContain("\n(no type)/Gossip=ignore ");
-  expect(stdout).toMatch(/with it +1 passed\n.*then run +lockstep check --mapping /s);
+  expect(stdout).toMatch(/with it +1 passed\n.*then run +npx lockstep check --mapping /s);
   const twin = await checkTraces({ lines: rewritten(VOTES_TWICE, inEnum) }, { mapping });
   expect(twin.rows[0]?.verdict).toBe("FAILED");
 });

@@ -19,7 +19,7 @@ export type Ending =
 
 /** The words of the last command in a report. */
 export function findNextCommand(report: string): readonly string[] | undefined {
-  const command = [...report.matchAll(/then run:? +lockstep check (.*)/g)].at(-1)?.[1];
+  const command = [...report.matchAll(/then run:? +(?:npx )?lockstep check (.*)/g)].at(-1)?.[1];
   return command?.match(/'[^']*'|"[^"]*"|\S+/g)?.map((it) => it.replace(/^['"]|['"]$/g, ""));
 }
 

@@ -29,7 +29,7 @@ test("a guess gives no verdict on a faulty trace, and the written mapping fails 
     exitCode: 2,
     stdout: expect.stringMatching(/:6 would break IsMajority/),
   });
-  expect(first.stdout).toMatch(/then run +lockstep check --mapping .*proposed/);
+  expect(first.stdout).toMatch(/then run +npx lockstep check --mapping .*proposed/);
   expect(first.stdout).not.toContain("--write-mapping");
   expect(readFileSync(file, "utf8")).toContain(`${RIGHT}  # guess, as in 3\n`);
   expect((await check("--mapping", file, unsafe)).exitCode).toBe(1);

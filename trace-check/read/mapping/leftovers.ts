@@ -52,7 +52,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
 };
 
 function describeLack(field = ""): string {
-  const meaning = Object.hasOwn(MEANINGS, field) ? `, which is ${MEANINGS[field]}` : "";
+  const meaning = Object.hasOwn(MEANINGS, field) ? `. It must be ${MEANINGS[field]}` : "";
   return `no known name has this field${meaning}`;
 }
 

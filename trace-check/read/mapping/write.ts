@@ -36,7 +36,7 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
       guesses.map((it) => `${it.text}  # guess, as in ${writeExample(it)}`),
     ],
     [
-      "Not known, so ignored. If one of these is a field of Raft, say which.",
+      "Not known, so ignored, unless a line above reads it. If one of these is a field of Raft, say which.",
       ignores.map((it) => `${it.text}  # as in ${writeExample(it)}`),
     ],
     ["From the options.", stated],
@@ -52,11 +52,14 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
 export function writeBlank(blank: Blank): string {
   const { left, choices, denial, reason } = blank;
   const fitting = choices.length === 0 ? "its kind" : choices.join(" or ");
-  const otherwise = denial === undefined ? "delete this line" : `write ${denial}`;
-  const effect =
-    denial === undefined || denial === "ignore" ? "" : ", which says that you log none";
-  const comment = `${reason}. Write ${fitting} if that is right, or else ${otherwise}${effect}. Your trace has ${writeExample(blank)}`;
+  const comment = `${reason}. Write ${fitting} if that is right. ${describeDenial(denial)}. An example from your trace: ${writeExample(blank)}`;
   return `${left}=${BLANK}  # ${comment.replace(/\s/g, " ")}`;
+}
+
+function describeDenial(denial: string | undefined): string {
+  if (denial === undefined) return "Otherwise delete this line";
+  if (denial === "ignore") return "Otherwise write ignore";
+  return `If you log no such field, write ${denial}`;
 }
 
 function writeExample({ example }: { readonly example: unknown }): string {

@@ -2,12 +2,13 @@
 import { counted } from "../../../src/support/counted.ts";
 import { type MappingProposal, printable, Tally } from "./result.ts";
 import { listGroups } from "./rows-text.ts";
+import type { Style } from "./summary.ts";
 import { labelled } from "./text.ts";
 
 const UNWRAPPED = Number.POSITIVE_INFINITY;
 
 /** It follows the report of the check. */
-export function proposalText(proposal: MappingProposal): string {
+export function proposalText(proposal: MappingProposal, style: Style): string {
   const { file, guesses, ignored, blanks, rows, note, command } = proposal;
   const counts = [
     counted(guesses, "guess", "guesses"),
@@ -20,13 +21,16 @@ export function proposalText(proposal: MappingProposal): string {
     ...labelled("fill in", blanks, UNWRAPPED),
     ...table.map((line, at) => (at === 0 ? "  with it" : "").padEnd(13) + line),
     ...labelled("note", note === undefined ? [] : [`${note}.`]),
-    ...describeNextStep(proposal),
-    ...labelled("then run", command === undefined ? [] : [command], UNWRAPPED),
+    ...describeNextStep(proposal, style),
+    ...labelled("then run", command === undefined ? [] : [style.command(command)], UNWRAPPED),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-function describeNextStep({ file, blanks, question, command }: MappingProposal): readonly string[] {
+function describeNextStep(
+  { file, blanks, question, command }: MappingProposal,
+  style: Style,
+): readonly string[] {
   const compare = "Compare each guess and each ignore with your code.";
   if (blanks.length > 0)
     return labelled("to do", [
@@ -34,7 +38,7 @@ function describeNextStep({ file, blanks, question, command }: MappingProposal):
     ]);
   if (question === undefined || command !== undefined) return labelled("to do", [compare]);
 
-  const next = question.repeats || !question.command ? [] : [question.command];
+  const next = question.repeats || !question.command ? [] : [style.command(question.command)];
   return [
     ...labelled("line", question.logged === undefined ? [] : [question.logged], UNWRAPPED),
     ...labelled("to do", [compare, question.message]),

@@ -8,11 +8,22 @@ import { listUncertified, UNCERTIFIED_MEANS, unreadText } from "./certification.
 import { type CheckResult, isAsExpected, littleSeen, printable, verdictWordOf } from "./result.ts";
 import { describeExpectations } from "./rows-text.ts";
 
-/** How to mark words in text: colours for a terminal, or nothing. */
-export type Style = Readonly<Record<"bad" | "good" | "open" | "strong", (text: string) => string>>;
+/**
+ * How to mark words in text: colours for a terminal, or nothing. `command` gives a command that
+ * begins with `lockstep` in the form in which the reader can run it.
+ */
+export type Style = Readonly<
+  Record<"bad" | "good" | "open" | "strong" | "command", (text: string) => string>
+>;
 
 const unchanged = (text: string) => text;
-export const PLAIN: Style = { bad: unchanged, good: unchanged, open: unchanged, strong: unchanged };
+export const PLAIN: Style = {
+  bad: unchanged,
+  good: unchanged,
+  open: unchanged,
+  strong: unchanged,
+  command: unchanged,
+};
 
 const STYLE_OF = {
   PASSED: "good",

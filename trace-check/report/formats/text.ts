@@ -186,7 +186,7 @@ export function questionText(fault: MalformedTrace, style: Style = PLAIN): strin
     ...labelled("line", some(logged), UNWRAPPED),
     ...labelled("at stake", some(atStake)),
     ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
-    ...labelled("then run", repeats ? [] : some(command), UNWRAPPED),
+    ...labelled("then run", repeats ? [] : some(command).map(style.command), UNWRAPPED),
     "",
   ].join("\n");
 }

@@ -17,6 +17,7 @@ const ROUTINE = new Set([
   "requests without a result",
   "commands that are logged once",
   "the ids of reads and rejections",
+  "the id of a lost message",
   "the end of an empty log",
   "the term of an empty snapshot",
   "the term of a late message",
