@@ -449,7 +449,7 @@ class TraceFile {
     if (start < 0) this.#writeHeader();
     for (let at = start; at >= 0; at = lines.indexOf('\n{"server":', at + 1)) {
       const line = lines.toString("utf8", at + 1, lines.indexOf("\n", at + 1));
-      const name = /^\{"server":("(?:[^"\\]|\\.)*"|\d+),/.exec(line)?.[1];
+      const name = /^\{"server":("(?:[^"\\]|\\.)*"|-?\d+),/.exec(line)?.[1];
       if (name !== undefined) this.restarted.add(String(JSON.parse(name)));
     }
   }

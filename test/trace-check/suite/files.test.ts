@@ -52,6 +52,7 @@ test("other logs, copies and source code do not change the verdict", async () =>
 });
 
 const LINE = NEWER.split("\n", 1).join();
+const STATE = '{"pid":7,"server":"n2","state":{"currentTerm":1}}\n';
 const XZ = Uint8Array.of(0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00);
 
 test.for([
@@ -93,6 +94,14 @@ test.for([
   ],
   ["a part with a prefix", { "a.ndjson": OLDER, "b.log": NEWER.replace(/^\{/gm, "10:00:01 {") }],
   ["a part in another folder", { "old/raft.log.1": OLDER, "rest.log": NEWER }],
+  [
+    "a moved part of a joiner",
+    { "raft.log": OLDER, "old/raft.log.1": NEWER.replaceAll(/"n\d"/g, '"n9"') },
+  ],
+  ["a moved part with a state", { "raft.log": OLDER, "old/raft.log.1": STATE }],
+  ["a part of another process", { "raft-4711.log": OLDER, "raft-4712.log": STATE }],
+  ["one line with a prefix", { "raft.log": OLDER, "raft.1.log": `10:00:01 ${LINE}\n` }],
+  ["a text that begins with a state", { "a.ndjson": OLDER, "b.txt": STATE + NEWER }],
   ["a part in UTF-16", { "a.ndjson": OLDER, "b.log": Buffer.from(`\ufeff${NEWER}`, "utf16le") }],
   ["a part behind bytes", { "a.ndjson": OLDER, "b.log": Buffer.from(`\xe9\n${NEWER}`, "latin1") }],
   ["a part with a new kind of line", { "a.log.1": OLDER, "a.log": '{"who":"n1","ran":"x"}\n' }],
@@ -100,8 +109,8 @@ test.for([
   expect((await checkTraces(saveFiles(files))).malformed).not.toEqual([]);
 });
 
-test("a whole trace that is rotated to .old is checked", async () => {
-  const { divergences } = await checkTraces(saveFiles({ "n2.log.old": WHOLE, "n2.log": OLDER }));
+test.for(["n2.log.old", "archive/n2.log.old"])("a whole trace %s is checked", async (name) => {
+  const { divergences } = await checkTraces(saveFiles({ [name]: WHOLE, "n2.log": OLDER }));
   expect(divergences).toHaveLength(1);
 });
 

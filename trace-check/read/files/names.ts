@@ -1,5 +1,5 @@
 /** What the name of a file in a folder of traces says about it. */
-import { basename, extname } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 
 /** Rotation and compression add to a name, as in raft.log.1, raft.log-20270101 and raft.log.zst. */
 const LOG_NAME = /\.(ndjson|jsonl|log)([._-][^/\\]*)?$|\.gz$/i;
@@ -11,9 +11,6 @@ const PUT_ASIDE_NAME =
   /\.((ndjson|jsonl|log)[_-])?(disabled?|skip(ped)?|ignored?|off|old|backup|saved?|broken|unused|xfail)$/i;
 /** Other names that people give to a trace. In any further file, a prefix may be source code. */
 const TEXT_NAME = /^[^.]+$|\.(json|txt|out|trace|\d+)$/i;
-
-/** A rotation adds a date, a time stamp or a padded count. Other numbers, such as a port, name a server. */
-const TIME_OR_COUNT = /[-_.]?(?<!\d)(20\d\d|0\d{3}|\d{6})([\d_.:TZ-]*\d)?Z?/g;
 
 /** Whether the whole file is searched for lines of a trace. */
 export function isLogName(file: string): boolean {
@@ -45,12 +42,24 @@ export function mayHavePrefix(file: string): boolean {
   return LOG_NAME.test(file) || TEXT_NAME.test(basename(file));
 }
 
-/** The name without what a rotation adds: raft-2027-01-02T10.log.1.gz is of the family raft.log. */
+/** The name without what a rotation may add: raft-2027-01-02T10.log.1.gz is of the family raft.log. */
 export function nameFamily(file: string): string {
+  return cutEndings(file).replace(/[-_.]?\d{4}([\d_.:TZ-]*\d)?Z?|\.\d+(?=\.)/g, "");
+}
+
+/**
+ * A narrower group: the same folder, and only a date, a time stamp or a padded count is left out.
+ * Any other number may be the port of a server.
+ */
+export function nameRotation(file: string): string {
+  const timeOrCount = /[-_.]?(?<!\d)(20\d\d|0\d{3}|\d{6})([\d_.:TZ-]*\d)?Z?/g;
+  return join(dirname(file), cutEndings(file).replace(timeOrCount, ""));
+}
+
+function cutEndings(file: string): string {
   return basename(file)
     .replace(PACKED_NAME, "")
-    .replace(/(\.(?:ndjson|jsonl|log))[._-].*/i, "$1")
-    .replace(TIME_OR_COUNT, "");
+    .replace(/(\.(?:ndjson|jsonl|log))[._-].*/i, "$1");
 }
 
 /**

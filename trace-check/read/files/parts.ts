@@ -4,7 +4,7 @@
  * evidence.
  */
 import { createHash } from "node:crypto";
-import { basename, dirname, join } from "node:path";
+import { basename } from "node:path";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { bytesOf } from "./bytes.ts";
@@ -17,6 +17,7 @@ import {
   mayHavePrefix,
   nameFamily,
   nameKin,
+  nameRotation,
   nameUnpacked,
 } from "./names.ts";
 import { type LoggedRecord, listRecords, readAnyLines } from "./records.ts";
@@ -29,6 +30,7 @@ const SAMPLED_LINES = 200;
 export class PartFinder {
   readonly #traces: ReadonlySet<string>;
   readonly #families: ReadonlySet<string>;
+  readonly #rotations: ReadonlySet<string>;
   readonly #kin: ReadonlySet<string>;
   #shape: Promise<Shape> | undefined;
 
@@ -36,7 +38,8 @@ export class PartFinder {
   constructor(traces: readonly string[]) {
     this.#traces = new Set(traces);
     const checked = traces.filter((file) => !isPutAside(file));
-    this.#families = new Set(checked.map(locateFamily));
+    this.#families = new Set(checked.map(nameFamily));
+    this.#rotations = new Set(checked.map(nameRotation));
     this.#kin = new Set(traces.map(nameKin));
   }
 
@@ -46,7 +49,7 @@ export class PartFinder {
     try {
       if (await this.#isPackedCopy(file)) return false;
       if (!this.#traces.has(file)) return await this.#hasLineOfTrace(file);
-      return !isPutAside(file) || (isNamedOld(file) && this.#families.has(locateFamily(file)));
+      return !isPutAside(file) || (isNamedOld(file) && this.#families.has(nameFamily(file)));
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       return this.#isNamedLikePart(file);
@@ -67,7 +70,8 @@ export class PartFinder {
   }
 
   async #hasLineOfTrace(file: string): Promise<boolean> {
-    const isRotated = isLogName(file) && this.#families.has(locateFamily(file));
+    const isRotated = isLogName(file) && this.#rotations.has(nameRotation(file));
+    const isOfFamily = isLogName(file) && this.#families.has(nameFamily(file));
     const allowsPrefix = mayHavePrefix(file);
     // A report may quote a header. In a trace, lines of its servers follow.
     let quoted: Shape | undefined;
@@ -89,27 +93,29 @@ export class PartFinder {
         if (records.length > 0) {
           this.#shape ??= sampleShape(this.#traces);
           const shape = await this.#shape;
-          if (continuesTrace(shape, records, { isRotated })) return true;
+          if (continuesTrace(shape, records, { isRotated, isOfFamily })) return true;
           // A restarted program may log with a further key, or with a prefix. A test quotes one line.
           const message = records.find(({ fields }) => shape.hasMessage(fields));
           if (message && (!message.hasPrefix || ++messages > 1)) return true;
         }
-        // Of a file that is no log, only the first line is read.
-        if (quoted === undefined && !isLogName(file)) return false;
+        // A file that is no log is read only as long as its lines look like those of a trace.
+        const mayGoOn = quoted !== undefined || records.some(({ fields }) => isTraceLine(fields));
+        if (!mayGoOn && !isLogName(file)) return false;
       }
     }
     return false;
   }
 }
 
-/** A rotation leaves its parts in one folder. Elsewhere, the same name may be that of another log. */
-function locateFamily(file: string): string {
-  return join(dirname(file), nameFamily(file));
-}
-
-function continuesTrace(shape: Shape, records: readonly LoggedRecord[], { isRotated = false }) {
+/** The more the name of a file suggests a part, the less its line must show. */
+function continuesTrace(
+  shape: Shape,
+  records: readonly LoggedRecord[],
+  { isRotated = false, isOfFamily = false },
+): boolean {
   if (records.some((record) => shape.fits(record))) return true;
-  if (!shape.hasLines && records.some(({ fields }) => isTraceLine(fields))) return true;
+  if ((isOfFamily || !shape.hasLines) && records.some(({ fields }) => isTraceLine(fields)))
+    return true;
   // A short last part may have only kinds of lines that the sample lacks.
   return isRotated && records.some(({ fields }) => shape.namesServer(fields));
 }

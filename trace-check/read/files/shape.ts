@@ -67,7 +67,9 @@ export class Shape {
   /** Whether one of the servers sends or receives a message of Raft in this line. */
   hasMessage(fields: Fields): boolean {
     const isOfRaft = (value: unknown) =>
-      isObject(value) && typeof value.type === "string" && typeof value.term === "number";
+      isObject(value) &&
+      typeof (value.type ?? value.Type) === "string" &&
+      typeof (value.term ?? value.Term) === "number";
     return [fields.sent, fields.received].flat().some(isOfRaft) && this.#namesOwner(fields);
   }
 
