@@ -131,7 +131,7 @@ test.for(WAYS)(
   { timeout: 7_200_000 },
   async ({ fuzz }) => {
     const results = [];
-    for (const bugs of listSeeds({ long: 1, soak: 10 }).map(drawBugs))
+    for (const bugs of listSeeds({ long: 5, soak: 10 }).map(drawBugs))
       results.push(await countBugs(bugs, await fuzz(bugs)));
 
     const half = results.length / 2;
