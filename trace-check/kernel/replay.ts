@@ -211,9 +211,13 @@ export class Replay {
       own?.isRestart === true && this.#header.format !== "wire" && message.isLogged;
     const isAvailable =
       message.isReceived || message.from === server || mayBeUnlogged || !this.#hasBegun;
-    if (this.#unmatched)
-      need(isAvailable, "no earlier line sends this message", { cause: "unloggedSend" });
-    need(isAvailable, "a step uses a message that its server has not received");
+    need(
+      isAvailable,
+      this.#unmatched
+        ? "no earlier line sends this message"
+        : "a step uses a message that its server has not received",
+      this.#unmatched ? { cause: "unloggedSend" } : undefined,
+    );
     return message.value;
   }
 

@@ -32,6 +32,7 @@ export const MAPPINGS: readonly Case[] = [
   ["a spelling beside the format's own name", "currentTerm is 1 in the trace", (ok) => spelling(state({ currentTerm: ok ? 0 : 1, term: 0 }), "state.currentTerm=term")],
   ["an entry that gives a word for a number", "the setting commitTerm=x gives", (ok) => stating(wire().elected().sends().stores({ x: ok ? 0 : "no" }), "commitTerm=x")],
   ["an entry of the header that the certificate leaves out", "the index in a message is 2", (ok) => wire({ read: ["matchIndex=acked"] }).elected().sends().stores({ matchIndex: undefined, acked: ok ? 1 : 2 })],
+  ["a certificate that counts from 1, against the header", "the header's firstIndex", (ok) => wire({ firstIndex: ok ? 1 : 0 }).elected().sends().stores()],
   ["too many unknown names", "more than 1000 unknown names", (ok) => state(manyNames(ok ? 1000 : 1001))],
 
   ["a type that is no kind", "Poll=Chat is not a setting", (ok) => spelling(wire().asks().call(2, { sent: { type: "Poll" } }), `Poll=${ok ? "PreVote" : "Chat"}`)],
