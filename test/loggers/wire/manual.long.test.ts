@@ -20,23 +20,22 @@ function makeLab(servers = "Numbered(n))"): string {
   return folder;
 }
 
-/** The stand-in's replies have the unknown number TryNext, so a first run proposes a `--read`. */
-async function findProposal(): Promise<string> {
+/** The stand-in's replies have the unknown number TryNext, so a first run asks about it. */
+async function answerQuestion(): Promise<string> {
   const folder = makeLab();
   const { output } = run("go test -v -count=1 -run Restarts ./raft", folder);
-  const [, proposal = ""] = /UNCERTIFIED.* --read (\S+)/s.exec(output) ?? [];
-  expect(proposal, output).toBe("AppendEntriesResponse:ignore=TryNext");
-  // Release 0.6.0 asked for this entry instead, so users' tests have it.
+  expect(output).toMatch(/UNCERTIFIED.*TryNext.* --write-mapping /s);
+  // Release 0.6.0 asked for this setting instead, so users' tests have it.
   const read = ["matchIndex=matchIndex"];
   expect((await checkTraces(join(folder, "raft", "traces"), { read })).certified).toBe(true);
-  return proposal;
+  return "AppendEntriesResponse:ignore=TryNext";
 }
 
 // They compile Go, and run clusters in real time.
 describe("the page's test", { timeout: 900_000 }, () => {
   test("passes a Raft on blocking calls, and fails it with a bug", async () => {
-    const proposal = await findProposal();
-    const folder = makeLab(`Numbered(n), rafttrace.Header{"read": []string{"${proposal}"}})`);
+    const setting = await answerQuestion();
+    const folder = makeLab(`Numbered(n), rafttrace.Header{"read": []string{"${setting}"}})`);
     const traces = () => readdirSync(join(folder, "raft", "traces"));
     // As the workflow of docs/ci.md does it.
     const env = { LOCKSTEP_TRACES: join(folder, "traces") };
