@@ -183,7 +183,13 @@ describe.runIf(hasHistory).each(RELEASES)("release %s", (version, commit) => {
 
   if (version === "0.2.0") return;
 
-  test("its call of checkTraces gives what the page expects", async () => {
+  test("its call of the check in a test gives what the page expects", async () => {
+    if (version === "0.10.0") {
+      const file = writeProgram("{ assertCertified }", (text) => text);
+      expect(await runProgram(process.execPath, [file], { cwd })).toMatchObject({ exitCode: 0 });
+      return;
+    }
+
     const prelude =
       "const expect = (got) => ({ toMatchObject: (wanted) => console.log(JSON.stringify([got, wanted])) });";
     const file = writeProgram("{ checkTraces }", (text) => `${prelude}\n${text}`);

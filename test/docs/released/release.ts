@@ -1,6 +1,6 @@
 /** The pages and examples of each release, from git's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../documents.ts";
 
@@ -43,6 +43,7 @@ export function unpackRelease(commit: string, folder: string): readonly Block[] 
   symlinkSync(ROOT, join(folder, "node_modules", "lockstep-raft"));
   for (const name of ["traces/a.ndjson", "my-trace.ndjson"])
     cpSync(join(folder, "spec/examples/election.ndjson"), join(folder, name));
+  writeFileSync(join(folder, "expected.txt"), "");
   if (readdirSync(folder).includes("adapters"))
     cpSync(join(folder, "adapters"), folder, { recursive: true });
 
