@@ -1210,7 +1210,7 @@ func holdsEntries(name string, value reflect.Value) bool {
 	}
 	switch value = target(value); value.Kind() {
 	case reflect.Struct:
-		return strings.HasSuffix(name, "entry") && isEntry(value)
+		return oneEntry.MatchString(name) && isEntry(value)
 	case reflect.Slice, reflect.Array:
 		return value.Len() > 0 && isEntry(target(value.Index(0)))
 	}
@@ -1218,6 +1218,7 @@ func holdsEntries(name string, value reflect.Value) bool {
 }
 
 var (
+	oneEntry   = regexp.MustCompile(`^(log|new|next)?entry$`) // LastEntry has only the position of an entry
 	ofEntries  = regexp.MustCompile(`^((log|entry)?term(id|number)?|epoch)$`)
 	ofMessages = regexp.MustCompile(`entries$|^(prev|last)log|^success$|granted$`)
 	entryTypes sync.Map // by the type of a struct: whether it is an entry

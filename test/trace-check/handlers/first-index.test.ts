@@ -46,9 +46,8 @@ test("with firstIndex 1, a -1 only means none", async () => {
   });
 });
 
-test("any other firstIndex is invalid", async () => {
-  const { why } = await check(2, answerAt(2));
-  expect(why).toMatch(/firstIndex: it is 2.*0 or 1/);
+test.each([1, 2])("any other firstIndex is the user's own field: the answer %i", async (index) => {
+  expect(await check(2, answerAt(index))).toEqual(await check(undefined, answerAt(index)));
 });
 
 test.each([0, 1])("a wire trace with firstIndex %i is certified", async (firstIndex) => {

@@ -20,7 +20,9 @@ for (const line of readFileSync("script.txt", "utf8").split("\n")) {
   const [call, a, b, c, d, e, f] = line.split("\t");
   if (call === "wire" || call === "handlers") {
     trace?.close();
-    const options = { servers: new Set(b.split(",")), execution: c || undefined };
+    // A wire trace also takes a Set.
+    const servers = call === "wire" ? new Set(b.split(",")) : b.split(",");
+    const options = { servers, execution: c || undefined };
     if (d) options.firstIndex = Number(d);
     trace = new (call === "wire" ? WireTrace : RaftTrace)(a, options);
   } else if (call === "sent") trace.sent(a, sentTo(b, buildMessage(c, Number(d), Number(e), f)));
