@@ -114,6 +114,11 @@ test.for(["n2.log.old", "archive/n2.log.old"])("a whole trace %s is checked", as
   expect(divergences).toHaveLength(1);
 });
 
+test("a server's storage is no part, although it keeps lines of the trace", async () => {
+  const folder = saveFiles({ "raft.ndjson": OLDER, "data/segment-1": `wal\x01\x02${NEWER}` });
+  expect(await checkTraces(folder)).toMatchObject({ certified: true, malformed: [] });
+});
+
 test("a server's own log is no part of the trace of another server", async () => {
   const folder = saveFiles({ "n1.log": OLDER, "n2.log": '{"server":"n2","msg":"started"}\n' });
   expect(await checkTraces(folder)).toMatchObject({ certified: true, malformed: [] });

@@ -20,7 +20,7 @@ import {
   nameRotation,
   nameUnpacked,
 } from "./names.ts";
-import { type LoggedRecord, listRecords, readAnyLines } from "./records.ts";
+import { isBinary, type LoggedRecord, listRecords, readAnyLines } from "./records.ts";
 import { Shape } from "./shape.ts";
 
 /** So many lines at the beginning of a trace show its shape. */
@@ -48,6 +48,8 @@ export class PartFinder {
     if (isEditorsFile(file) || !statsOf(file)?.isFile()) return false;
     try {
       if (await this.#isPackedCopy(file)) return false;
+      // A server's storage may keep the lines that it has not traced yet.
+      if (!isLogName(file) && (await isBinary(file))) return false;
       if (!this.#traces.has(file)) return await this.#hasLineOfTrace(file);
       return !isPutAside(file) || (isNamedOld(file) && this.#families.has(nameFamily(file)));
     } catch (error) {

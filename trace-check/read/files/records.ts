@@ -19,6 +19,17 @@ const MAX_WRAPPING = 3;
 /** A value of logfmt that has JSON in it. */
 const QUOTED_JSON = /(?<==)"[^"{]*\{(?:\\.|[^"\\])*"/;
 
+/** Text has no such characters. It may have tabs, the escapes of colors, and zeros after a crash. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
+const CONTROL_CHARACTER = /[\x01-\x06\x0e-\x1a\x1c-\x1f]/;
+
+/** Whether the first line of a file is no text. */
+export async function isBinary(file: string): Promise<boolean> {
+  for await (const [first] of readAnyLines(file))
+    if (first !== undefined) return CONTROL_CHARACTER.test(first ?? "");
+  return false;
+}
+
 /**
  * The lines of a file, in batches. Unlike the reader of a trace, it goes past any bytes. A line
  * that is too long for a trace is null.
