@@ -10,6 +10,13 @@ import { Guessed } from "../verdict/question.ts";
 
 const readProgress = ({ state }: Call) => state.commitIndex ?? state.lastApplied ?? -1;
 
+/** The indexes that a call shows of its own log, beside the entries. */
+const listEnds = ({ state, sent }: Call): readonly number[] =>
+  [
+    state.lastLogIndex,
+    ...sent.map((it) => it.lastLogIndex ?? it.prevLogIndex ?? it.matchIndex),
+  ].filter((index) => index !== undefined);
+
 export class LogTails implements Unknown {
   readonly doubts: Doubted = ALL_VALUES;
   readonly #isLate: boolean;
@@ -19,7 +26,9 @@ export class LogTails implements Unknown {
   readonly #logs = new Map<string, readonly LoggedEntry[]>();
   readonly #drops = new Map<string, Call>();
   /** The first call that shows a tail. All servers have the same logger. */
-  #sign: Call | undefined;
+  #shown: Call | undefined;
+  /** By server: a drop of committed entries, until a later index shows whether they are lost. */
+  readonly #openDrops = new Map<string, Call>();
 
   /** @param isLate whether a snapshot may lie before the first line */
   constructor({ firstIndex = 1 }: HandlerHeader, isLate: boolean) {
@@ -35,9 +44,17 @@ export class LogTails implements Unknown {
     if (this.#isIndexLogged || !state.log?.isWhole) return;
 
     const { entries } = state.log;
-    if (!this.#drops.has(server) && this.#losesFront(call, entries)) this.#drops.set(server, call);
+    if (!this.#drops.has(server) && this.#losesFront(call, entries)) {
+      this.#drops.set(server, call);
+      if (this.#mayCompact(call, entries)) this.#openDrops.set(server, call);
+    } else if (listEnds(call).length > 0) this.#openDrops.delete(server);
     this.#logs.set(server, entries);
-    if (this.#worksBeyond(call, entries.length)) this.#sign ??= call;
+    if (this.#worksBeyond(call, entries.length)) this.#shown ??= call;
+  }
+
+  /** A trace may end before any line works beyond its log. */
+  get #sign(): Call | undefined {
+    return this.#shown ?? this.#openDrops.values().next().value;
   }
 
   /** The call without a log that may be a tail. Harm must show in the other values. */
@@ -71,6 +88,18 @@ export class LogTails implements Unknown {
     return isOther || (entries.length < before.length && received?.prevLogIndex === undefined);
   }
 
+  /** Whether the log has lost only committed entries at its front, or has got a snapshot. */
+  #mayCompact(call: Call, entries: readonly LoggedEntry[]): boolean {
+    if (call.received?.type === "InstallSnapshotRequest") return true;
+
+    const before = (this.#logs.get(call.server) ?? []).map((it) => JSON.stringify(it));
+    const now = entries.map((it) => JSON.stringify(it));
+    const committed = Math.min(before.length, readProgress(call) + 1 - this.#firstIndex);
+    for (let dropped = committed; dropped > 0; dropped--)
+      if (before.slice(dropped).every((it, offset) => it === now[offset])) return true;
+    return false;
+  }
+
   /** A server that has really lost entries may keep its commit index, but sends no higher index. */
   #worksBeyond(call: Call, length: number): boolean {
     const drop = this.#drops.get(call.server);
@@ -78,8 +107,7 @@ export class LogTails implements Unknown {
 
     const progress = readProgress(call);
     const hasRisen = this.#isLate || (drop !== undefined && progress > readProgress(drop));
-    const ends = call.sent.map((it) => it.lastLogIndex ?? it.prevLogIndex ?? it.matchIndex);
-    const indexes = [call.state.lastLogIndex, ...ends, hasRisen ? progress : -1];
-    return indexes.some((index = -1) => index >= this.#firstIndex + length);
+    const indexes = [...listEnds(call), hasRisen ? progress : -1];
+    return indexes.some((index) => index >= this.#firstIndex + length);
   }
 }

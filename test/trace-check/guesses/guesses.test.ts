@@ -14,6 +14,7 @@ const VERDICTS: Readonly<Record<string, string>> = {
   pass: "PASSED",
   fail: "FAILED",
   ask: "NO VERDICT",
+  open: "UNCERTIFIED",
 };
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-guesses-"));
@@ -28,6 +29,30 @@ function save(name: string, lines: readonly Line[]): string {
 test.each(readdirSync(SAMPLES))("%s", async (name) => {
   const { rows } = await checkTraces(join(SAMPLES, name));
   expect(rows).toMatchObject([{ verdict: VERDICTS[name.split("-")[0] as string] }]);
+});
+
+test("a trace that ends with its first unlogged snapshot is a question, unless more is lost", async () => {
+  const lines = read("ask-snapshots-without-snapshot-index").slice(0, 6);
+  const endWith = (state: object) => {
+    const last = lines.at(-1);
+    return findVerdict([
+      { lines: lines.with(-1, { ...last, state: { ...last?.state, ...state } }) },
+    ]);
+  };
+  expect(await endWith({})).toMatchObject({ verdict: "NO VERDICT" });
+  expect(await endWith({ snapshotIndex: 0 })).toMatchObject({ verdict: "FAILED" });
+  expect(await endWith({ commitIndex: 3, lastApplied: 3 })).toMatchObject({ verdict: "FAILED" });
+});
+
+test.for([
+  ["a batch that only an answer names", "pass-answers-a-batch-without-state"],
+  ["a machine on disk among equal commands", "open-resumes-among-equal-commands"],
+] as const)("%s hides no wrong command", async ([, name]) => {
+  const lines = read(name);
+  const wrong = { ...lines.at(-1), applied: [{ op: "add", value: 77 }] };
+  expect(await findVerdict([{ lines: lines.with(-1, wrong) }])).toMatchObject({
+    verdict: "FAILED",
+  });
 });
 
 /** n1 commits alone in line 5, has no `log`, and does not yet tell anybody. */

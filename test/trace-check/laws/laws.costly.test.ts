@@ -27,26 +27,32 @@ function readCalls(file: string): Line[] | null {
   return format === "lockstep-raft-handlers" && !read && !server ? lines : null;
 }
 
+/** By slip of the generator: the field whose commands differ from those of the entries. */
+const UNTRUE_FIELDS: Readonly<Record<string, string>> = {
+  askedUnwrapped: "clients",
+  appliedDecoded: "applied",
+};
+
+type Case = readonly [name: string, seed: number, trace: Line[] | null, untrue?: string];
+
 /** A run in one file and in the format's names, with its true numbering in the header. */
-function generate(seed: number): Line[] {
+function generate(seed: number): Case {
   const drawn = draw(seed, "handler");
   const on = { ...drawn.on, fileEach: false, numbers: false };
   for (const name of NAMES) on[name] = false;
   const files = writeFiles(drawn.run, logCalls(drawn.calls, "handler", on), "handler", on);
   const [header, ...calls] = files.flatMap(({ lines }) => lines as Line[]);
-  return [{ ...header, firstIndex: on.zeroBased ? 0 : 1 }, ...calls];
+  const trace = [{ ...header, firstIndex: on.zeroBased ? 0 : 1 }, ...calls];
+  return ["generated", seed, trace, UNTRUE_FIELDS[drawn.slip ?? ""]];
 }
 
 /** Tries the laws on each trace. Returns the laws that had a trial. */
-async function expectLaws(
-  cases: Iterable<readonly [name: string, seed: number, trace: Line[] | null]>,
-  fields: number,
-): Promise<Set<string>> {
+async function expectLaws(cases: Iterable<Case>, fields: number): Promise<Set<string>> {
   const tried = new Set<string>();
   const violations: string[] = [];
-  for (const [name, seed, trace] of cases) {
+  for (const [name, seed, trace, untrue] of cases) {
     if (trace === null) continue;
-    for await (const { law, violation } of tryLaws(trace, new Random(seed), fields)) {
+    for await (const { law, violation } of tryLaws(trace, new Random(seed), fields, untrue)) {
       tried.add(law);
       if (violation !== null) violations.push(`${name}, seed ${seed}: ${LAWS[law]}; ${violation}`);
     }
@@ -87,8 +93,7 @@ test("stored traces keep the laws", async () => {
 
 test("generated traces keep the laws", async () => {
   function* listCases() {
-    for (const seed of listSeeds({ daily: 24, long: 120, soak: 400 }))
-      yield ["generated", seed, generate(seed)] as const;
+    for (const seed of listSeeds({ daily: 24, long: 120, soak: 400 })) yield generate(seed);
   }
   expect(await expectLaws(listCases(), 4)).toEqual(new Set(Object.keys(LAWS)));
 });

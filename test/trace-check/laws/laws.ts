@@ -112,11 +112,13 @@ function rename([header = {}, ...calls]: readonly Line[]): Line[] | null {
 /**
  * @param trace one execution, in the format's own names
  * @param fields how many of its optional fields are removed, each by itself
+ * @param untrue a field that the trace logs in another form than the manual demands
  */
 export async function* tryLaws(
   trace: readonly Line[],
   random: Random,
   fields: number,
+  untrue?: string,
 ): AsyncGenerator<Trial> {
   const check = (lines: readonly Line[]) => findVerdict([{ lines }]);
   const whole = await check(trace);
@@ -134,7 +136,7 @@ export async function* tryLaws(
     if (less.verdict === "FAILED")
       yield conclude("addingKeepsFailure", whole.verdict === "FAILED", change, less);
     // A further field may show a real fault.
-    if (less.verdict === "PASSED" && whole.verdict !== "FAILED")
+    if (less.verdict === "PASSED" && whole.verdict !== "FAILED" && field !== untrue)
       yield conclude("addingKeepsCertificate", isCertified, change, less);
   }
 

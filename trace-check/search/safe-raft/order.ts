@@ -83,7 +83,7 @@ function mayBeLaterRequest(server: Server, { state, received }: Call, request: M
 }
 
 /** The index that a leader takes a reply to acknowledge, by its matchIndex or by a new commit. */
-function claimedBy(server: Server, { state }: Call, { from }: LoggedMessage): number {
+function claimedBy(server: Server, { state }: Call, { from, id }: LoggedMessage): number {
   const { commitIndex = 0, matchIndex } = state;
   const logged = matchIndex?.get(from);
   // An old reply may arrive after a newer one. The line then relies on nothing new.
@@ -92,5 +92,14 @@ function claimedBy(server: Server, { state }: Call, { from }: LoggedMessage): nu
   // A leader that waits for its disk commits in a later call than that of the deciding reply.
   const needsReply =
     commitIndex > server.commitIndex && !server.cluster.spec.couldCommit(server.id, commitIndex);
-  return needsReply ? commitIndex : 0;
+  if (!needsReply) return 0;
+
+  // The reply may allow a change of the voters, and the new ones may commit the rest without it.
+  // Its id says that no other reply is meant.
+  return id !== undefined && appendsChange(server, state) ? server.commitIndex + 1 : commitIndex;
+}
+
+function appendsChange({ lastIndex }: Server, { log }: Call["state"]): boolean {
+  const appended = log?.entries.slice(Math.max(0, lastIndex + 1 - log.from)) ?? [];
+  return appended.some(({ configuration }) => configuration !== undefined);
 }

@@ -175,20 +175,6 @@ function noMatchAfter(
   return { count, index, expected: index <= last ? entryJson(log.at(index)) : null, actual };
 }
 
-/**
- * Every list matches unknown entries. So without lastApplied, matches with known commands are
- * preferred.
- */
-export function bestMatches(
-  log: KnownLog,
-  fits: readonly Match[],
-  reached: number | undefined,
-): readonly Match[] {
-  if (fits.length <= 1 || reached !== undefined) return fits;
-  const withEvidence = fits.filter((fit) => hasEvidence(log, fit));
-  return withEvidence.length > 0 ? withEvidence : fits;
-}
-
 /** Whether a list has matched a known command, and not only unknown entries. */
 export function hasEvidence(log: KnownLog, { confirmed, ends }: Match): boolean {
   return confirmed > 0 || ends.some((end) => !hasNoContent(log.at(end)));

@@ -49,9 +49,13 @@ class LogView implements KnownLog {
 
   at(index: number): LoggedEntry {
     const entry = this.#log.at(index);
-    if (!hasNoContent(entry) && !this.splitsBatches) return entry;
-
     const committed = this.#committed;
+    if (!hasNoContent(entry) && !this.splitsBatches) {
+      const mayBeBatch =
+        committed.isOnlyAnswered(index) && committed.offered.explains(index, [entry.command]);
+      return mayBeBatch ? { term: entry.term } : entry;
+    }
+
     const other = committed.isLogged(index) ? committed.at(index) : committed.offered.find(index);
     // An answer names only one command of a batch.
     return other && (hasNoContent(entry) || isInBatch(other, entry.command ?? "")) ? other : entry;

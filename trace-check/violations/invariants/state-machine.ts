@@ -12,7 +12,6 @@
 import type { AppliedValue, Call } from "../../read/handlers/call.ts";
 import { hasNoContent } from "../../read/handlers/entries.ts";
 import {
-  bestMatches,
   beyondLogViolation,
   distinct,
   endOfLog,
@@ -310,8 +309,7 @@ export class StateMachine {
     const usual = results.filter(isMatch);
     for (const start of this.#startsOnDisk(values, reached, usual.length > 0))
       results.push(this.#lists.match(start, values, reached, call));
-    const fits = bestMatches(this.#log, results.filter(isMatch), reached);
-    return { values, results, usual, fits };
+    return { values, results, usual, fits: results.filter(isMatch) };
   }
 
   /**
