@@ -207,13 +207,14 @@ Configurations == {VotersIn(c.entry) : c \in {d \in Carried : d.point.index > St
 \* A leader may remove one of an even number of voters, and commit before it sends that change.
 \* Its messages then equal those of a leader that commits without a majority.  Only the header can
 \* tell the two apart.
-ShowsChange == Trace.votersChange \/ Configurations # {}
+LOCAL ShowsChange == Trace.votersChange \/ Configurations # {}
 
 \* Without that, a leader may only have added a server of the header.  A spare name, which no
 \* message has, excuses nothing.
-Participants == UNION {{E[n].from, E[n].to} : n \in Either({"Ask", "Vote", "Entries", "Snapshot", "Ack", "Refusal"})}
-Joiners      == (Trace.servers \ Trace.voters) \cap Participants
-MayChange    == ShowsChange \/ Joiners # {}
+LOCAL Participants ==
+  UNION {{E[n].from, E[n].to} : n \in Either({"Ask", "Vote", "Entries", "Snapshot", "Ack", "Refusal"})}
+LOCAL Joiners   == (Trace.servers \ Trace.voters) \cap Participants
+LOCAL MayChange == ShowsChange \/ Joiners # {}
 
 \* An entry that no message carries may have changed the voters.
 RECURSIVE VotersAt(_, _)
@@ -675,7 +676,7 @@ NeverGoesBack ==
         /\ Cardinality({k \in Life(n) \cap Commands : GoesBack(k)}) < Cardinality(snapshots)
 
 \* The server has received entry i since its last restart, and no earlier line of it reaches that far.
-IsNewInLife(n, i) ==
+LOCAL IsNewInLife(n, i) ==
   LET old == Before(n, Events) \ Life(n)
   IN  /\ \E k \in Life(n) \cap Logged("received", {"Entries"}) : i \in (E[k].index + 1) .. End(k)
       /\ \A k \in old \cap Either({"Entries"}) : E[k].entries = <<>> \/ End(k) < i
