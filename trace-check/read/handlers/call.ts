@@ -31,6 +31,8 @@ export type LoggedEntry = Logged<{
   types: ReadonlyMap<string, string>;
   /** The members from here on, in an entry that changes them. */
   configuration: LoggedConfiguration;
+  /** Whether only an answer has named the command. The entry may wrap it, or be a batch with it. */
+  isPart: true;
 }>;
 
 /**

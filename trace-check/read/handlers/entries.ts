@@ -10,7 +10,7 @@ import {
   mayHaveContent,
 } from "./empty-entries.ts";
 import { typesAgree, typesJson } from "./entry-types.ts";
-import { mayUnwrap } from "./wrapping.ts";
+import { mayUnwrap, mayWrap } from "./wrapping.ts";
 
 export { isEmptyCommand };
 
@@ -92,6 +92,7 @@ export function carries(entry: LoggedEntry, applied: AppliedValue): boolean {
   if (applied.json === entry.command || hasNoContent(entry)) return true;
   const { json, entry: whole } = applied;
   if (mayUnwrap(entry, json)) return true;
+  if (entry.isPart && mayWrap({ command: json }, entry.command ?? "null")) return true;
   // `whole` is undefined if the value cannot be read as an entry. It then had to equal the command.
   if (entry.command !== undefined && whole === undefined) return false;
   // A program may apply one field of an entry. An empty field counts only if the entry is empty.

@@ -48,13 +48,12 @@ class LogView implements KnownLog {
   }
 
   at(index: number): LoggedEntry {
-    const entry = this.#log.at(index);
+    const logged = this.#log.at(index);
     const committed = this.#committed;
-    if (!hasNoContent(entry) && !this.splitsBatches) {
-      const mayBeBatch =
-        committed.isOnlyAnswered(index) && committed.offered.explains(index, [entry.command]);
-      return mayBeBatch ? { term: entry.term } : entry;
-    }
+    const entry: LoggedEntry = committed.isOnlyAnswered(index)
+      ? { ...logged, isPart: true }
+      : logged;
+    if (!hasNoContent(entry) && !this.splitsBatches) return entry;
 
     const other = committed.isLogged(index) ? committed.at(index) : committed.offered.find(index);
     // An answer names only one command of a batch.

@@ -7,6 +7,7 @@
  */
 import type { Call, LoggedEntry, LoggedMessage } from "../../read/handlers/call.ts";
 import { batchOf, hasNoContent } from "../../read/handlers/entries.ts";
+import { mayWrap } from "../../read/handlers/wrapping.ts";
 import { LOOKAHEAD } from "./applied-list.ts";
 
 interface Offer {
@@ -61,11 +62,14 @@ export class OfferedBatches {
     this.#byIndex.delete(index);
   }
 
-  /** Whether one batch at an index has a copy for each of these commands. */
+  /** Whether one entry at an index has a copy for each of these commands, or may wrap it. */
   explains(index: number, commands: readonly (string | undefined)[]): boolean {
     return (this.#byIndex.get(index) ?? []).some(({ entry }) => {
       const left = new Map<string | undefined, number>(batchOf(entry));
-      for (const json of commands) left.set(json, (left.get(json) ?? 0) - 1);
+      const isWrapped = (json = "null") =>
+        !left.has(json) && entry.command !== json && mayWrap(entry, json);
+      for (const json of commands.filter((it) => !isWrapped(it)))
+        left.set(json, (left.get(json) ?? 0) - 1);
       return [...left.values()].every((count) => count >= 0);
     });
   }
