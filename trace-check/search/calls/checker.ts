@@ -286,9 +286,11 @@ export class CallChecker {
       this.#isInOrder,
     );
     // With 0, the mapping applies no entry for a list in a call that has a violation.
-    if (call.applied !== undefined)
-      server.listedUpTo = violation ? 0 : this.invariants.listedUpTo(server.name);
-    if (call.applied?.length) server.listedFrom = this.invariants.listedFrom(server.name);
+    if (call.applied !== undefined) {
+      const { from, upTo } = this.invariants.findLikelyList(server.name);
+      server.listedUpTo = violation ? 0 : upTo;
+      if (call.applied.length > 0) server.listedFrom = from;
+    }
     if (!isPlaced && call.applied?.length) {
       server.listedUpTo = call.state.lastApplied ?? call.state.commitIndex ?? 0;
       server.listedFrom = Math.max(0, server.listedUpTo - call.applied.length);

@@ -175,6 +175,11 @@ export class InvariantChecker {
     return ofCalls.find(({ lacksList }) => !lacksList) ?? ofCalls[0] ?? null;
   }
 
+  /** Where a server's last list of applied commands most likely begins and ends. */
+  findLikelyList(server: string): { readonly from: number; readonly upTo: number } {
+    return this.#servers.get(server)?.machine?.likelyList ?? { from: 0, upTo: 0 };
+  }
+
   /** The lowest index at which a server's lists of applied commands may end. */
   listedUpTo(server: string): number {
     return this.#servers.get(server)?.machine?.listedUpTo ?? 0;

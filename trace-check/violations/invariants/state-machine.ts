@@ -25,6 +25,7 @@ import {
   skippedViolation,
 } from "./applied-list.ts";
 import { asEntries, nextNewCommand } from "./as-entries.ts";
+import { findHighestStart, LikelyList } from "./likely-list.ts";
 import { startsByBatch, startsByCommand, startsByEnd } from "./on-disk.ts";
 import { MAX_POSITIONS, type SharedByMachines, SharedLists } from "./shared-lists.ts";
 import { Snapshots } from "./snapshots.ts";
@@ -43,6 +44,7 @@ export class StateMachine {
   readonly #log: KnownLog;
   readonly #shared: SharedByMachines;
   readonly #lists: SharedLists;
+  readonly #likely = new LikelyList();
   readonly #snapshots = new Snapshots();
   readonly #unindexed = new UnindexedCommands();
   /** The possible positions according to its lists, the lowest first. */
@@ -64,6 +66,10 @@ export class StateMachine {
     this.#shared = shared;
     this.#lists = new SharedLists(log, shared);
     this.#positions = [this.#at(0)];
+  }
+
+  get likelyList(): { readonly from: number; readonly upTo: number } {
+    return { from: this.#likely.from, upTo: this.#likely.findEnd(this.#positions) };
   }
 
   /** The lowest index at which its lists may end. */
@@ -258,7 +264,7 @@ export class StateMachine {
   #takeList(call: Call, logged: readonly AppliedValue[], reached: number | undefined): void {
     const { values, fits, usual } = this.#readList(call, logged, reached);
     const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
-    this.listedFrom = fits.reduce((most, fit) => Math.max(most, fit.start.index), 0);
+    this.listedFrom = findHighestStart(fits);
     // Only a guessed start on disk fits, and no lastApplied confirms it.
     if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
       this.#shared.gaps.noteResumed(start);
@@ -271,6 +277,7 @@ export class StateMachine {
     // `#clearSkipped` reads `#keptOnDisk`, which is reset last.
     this.#clearSkipped(start);
     this.#positions = this.#lists.advance(fits, reached);
+    this.#likely.take(this.#log, fits, this.#positions);
     // After a start, a lastApplied from before that start is not a place for a later list to begin.
     const isStale = this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied;
     if (reached !== undefined || isStale) this.#unlistedUpTo = 0;
