@@ -213,8 +213,8 @@ LOCAL ShowsChange == Trace.votersChange \/ Configurations # {}
 \* message has, excuses nothing.
 LOCAL Participants ==
   UNION {{E[n].from, E[n].to} : n \in Either({"Ask", "Vote", "Entries", "Snapshot", "Ack", "Refusal"})}
-LOCAL Joiners   == (Trace.servers \ Trace.voters) \cap Participants
-LOCAL MayChange == ShowsChange \/ Joiners # {}
+LOCAL Joiners == (Trace.servers \ Trace.voters) \cap Participants
+MayChange     == ShowsChange \/ Joiners # {}
 
 \* An entry that no message carries may have changed the voters.
 RECURSIVE VotersAt(_, _)

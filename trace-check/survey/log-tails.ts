@@ -27,7 +27,7 @@ export class LogTails implements Unknown {
   readonly #drops = new Map<string, Call>();
   /** The first call that shows a tail. All servers have the same logger. */
   #shown: Call | undefined;
-  /** By server: a drop of committed entries, until a later index shows whether they are lost. */
+  /** By server: a drop of applied entries, until a later index shows whether they are lost. */
   readonly #openDrops = new Map<string, Call>();
 
   /** @param isLate whether a snapshot may lie before the first line */
@@ -88,14 +88,13 @@ export class LogTails implements Unknown {
     return isOther || (entries.length < before.length && received?.prevLogIndex === undefined);
   }
 
-  /** Whether the log has lost only committed entries at its front, or has got a snapshot. */
+  /** Whether the log has lost only applied entries at its front. */
   #mayCompact(call: Call, entries: readonly LoggedEntry[]): boolean {
-    if (call.received?.type === "InstallSnapshotRequest") return true;
-
     const before = (this.#logs.get(call.server) ?? []).map((it) => JSON.stringify(it));
     const now = entries.map((it) => JSON.stringify(it));
-    const committed = Math.min(before.length, readProgress(call) + 1 - this.#firstIndex);
-    for (let dropped = committed; dropped > 0; dropped--)
+    const { lastApplied = -1 } = call.state;
+    const applied = Math.min(before.length, lastApplied + 1 - this.#firstIndex);
+    for (let dropped = applied; dropped > 0; dropped--)
       if (before.slice(dropped).every((it, offset) => it === now[offset])) return true;
     return false;
   }

@@ -33,7 +33,12 @@ const UNTRUE_FIELDS: Readonly<Record<string, string>> = {
   appliedDecoded: "applied",
 };
 
-type Case = readonly [name: string, seed: number, trace: Line[] | null, untrue?: string];
+type Case = readonly [
+  name: string,
+  seed: number,
+  trace: Line[] | null,
+  untrue?: string | undefined,
+];
 
 /** A run in one file and in the format's names, with its true numbering in the header. */
 function generate(seed: number): Case {

@@ -9,17 +9,27 @@ export class LikelyList {
   from = 0;
   #end: Position | undefined;
 
-  /** @param positions where the matches end, the lowest first */
-  take(log: KnownLog, fits: readonly Match[], positions: readonly Position[]): void {
+  /**
+   * Returns the likely matches.
+   *
+   * @param positions where the matches end, the lowest first
+   */
+  take(log: KnownLog, fits: readonly Match[], positions: readonly Position[]): readonly Match[] {
     const known = positions.length > 1 ? fits.filter((fit) => hasEvidence(log, fit)) : [];
-    this.from = findHighestStart(known.length > 0 ? known : fits);
+    const likely = known.length > 0 ? known : fits;
+    this.from = findHighestStart(likely);
     this.#end = positions.find(({ index }) => known.some(({ ends }) => ends.includes(index)));
+    return likely;
   }
 
   /** The index at which it likely ends. A restart or a snapshot may have replaced the positions. */
   findEnd(positions: readonly Position[]): number {
     return (positions.find((it) => it === this.#end) ?? (positions[0] as Position)).index;
   }
+}
+
+export function findLowestStart(fits: readonly Match[]): number {
+  return fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
 }
 
 export function findHighestStart(fits: readonly Match[]): number {

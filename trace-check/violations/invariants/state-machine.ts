@@ -25,7 +25,7 @@ import {
   skippedViolation,
 } from "./applied-list.ts";
 import { asEntries, nextNewCommand } from "./as-entries.ts";
-import { findHighestStart, LikelyList } from "./likely-list.ts";
+import { findHighestStart, findLowestStart, LikelyList } from "./likely-list.ts";
 import { startsByBatch, startsByCommand, startsByEnd } from "./on-disk.ts";
 import { MAX_POSITIONS, type SharedByMachines, SharedLists } from "./shared-lists.ts";
 import { Snapshots } from "./snapshots.ts";
@@ -263,11 +263,8 @@ export class StateMachine {
    */
   #takeList(call: Call, logged: readonly AppliedValue[], reached: number | undefined): void {
     const { values, fits, usual } = this.#readList(call, logged, reached);
-    const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
+    const start = findLowestStart(fits);
     this.listedFrom = findHighestStart(fits);
-    // Only a guessed start on disk fits, and no lastApplied confirms it.
-    if (reached === undefined && !fits.some((fit) => usual.includes(fit)))
-      this.#shared.gaps.noteResumed(start);
     if (reached !== undefined) this.#shared.missingLists.noteList(call);
     const isLate =
       this.#keptOnDisk === null &&
@@ -277,7 +274,10 @@ export class StateMachine {
     // `#clearSkipped` reads `#keptOnDisk`, which is reset last.
     this.#clearSkipped(start);
     this.#positions = this.#lists.advance(fits, reached);
-    this.#likely.take(this.#log, fits, this.#positions);
+    const likely = this.#likely.take(this.#log, fits, this.#positions);
+    // Only a guessed start on disk is likely, and no lastApplied confirms it.
+    if (reached === undefined && !likely.some((fit) => usual.includes(fit)))
+      this.#shared.gaps.noteResumed(findLowestStart(likely));
     // After a start, a lastApplied from before that start is not a place for a later list to begin.
     const isStale = this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied;
     if (reached !== undefined || isStale) this.#unlistedUpTo = 0;
