@@ -55,6 +55,29 @@ test.for([
   });
 });
 
+test("a wrapped batch excuses no answer for a command that it lacks", async () => {
+  const files = [0, 1, 2].map((file) => {
+    const lines: Line[] = linesOf(join(SAMPLES, `open-answers-wrapped-batches/${file}.ndjson.gz`));
+    for (const request of lines.flatMap(({ asked = [] }) => asked))
+      if (request.id === "r23") request.command = { op: "add", value: 77 };
+    return { lines };
+  });
+  expect(await findVerdict(files)).toMatchObject({ verdict: "FAILED" });
+});
+
+test("a change of the voters excuses no commit that the new ones have not acknowledged", async () => {
+  const lines: Line[] = linesOf(join(SAMPLES, "pass-commits-on-with-new-voters.ndjson.gz"));
+  const { server, received, state } = lines[284] ?? {};
+  const growth = state.log[1].at(-1);
+  expect(growth.configuration.voters).toHaveLength(3);
+  const commitUpTo = (commitIndex: number) => {
+    const after = { ...state, log: [32, [growth]], commitIndex, lastApplied: 27 };
+    return findVerdict([{ lines: [...lines.slice(0, 284), { server, received, state: after }] }]);
+  };
+  expect(await commitUpTo(29)).toMatchObject({ verdict: "PASSED" });
+  expect(await commitUpTo(32)).toMatchObject({ verdict: "FAILED" });
+});
+
 /** n1 commits alone in line 5, has no `log`, and does not yet tell anybody. */
 const COMMITS_IN_SILENCE = read("fail-commits-alone-without-log").map((line, position) =>
   position === 4 ? { ...line, sent: [{ ...line.sent[0], leaderCommit: 0 }] } : line,
