@@ -110,17 +110,9 @@ export class Clients {
   }
 
   /** A line ends. Each entry that its server has appended is tied to the requests for its command. */
-  append(
-    host: Host,
-    { asked, answered, state }: Line,
-    foretold: NonNullable<Matches["commands"]>,
-  ): void {
-    const { spec, entries } = this.#context;
-    const { server } = host;
+  append(host: Host, line: Line, foretold: NonNullable<Matches["commands"]>): void {
     const appended = host.appended.splice(0);
-    if (asked.length > 0 && (state.role ?? spec.of<string>("role", server)) !== "Leader")
-      for (const equals of this.#findRequested(asked.map(({ command }) => command)))
-        equals.mayBeForwarded = true;
+    this.#noteForwarding(host, line);
 
     // In separate files, a certificate could put an entry before the request that led to it.
     if (appended.length === 0 || (this.#lastNumber === 0 && this.#isOneFile)) {
@@ -128,42 +120,60 @@ export class Clients {
       return;
     }
 
-    const own = asked.map(({ id }) => this.#requests.get(id) as Request);
-    const rejected = new Set(answered.map(({ id, index }) => index ?? this.#requests.get(id)));
+    const own = line.asked.map(({ id }) => this.#requests.get(id) as Request);
+    const rejected = new Set(line.answered.map(({ id, index }) => index ?? this.#requests.get(id)));
     const accepted = own.filter((it) => it.command !== undefined && !rejected.has(it));
-
+    // A line with only the end of its log may have one entry for each command. `finish` checks it.
+    const inOrder = accepted.length === appended.length ? accepted : [];
     const claimed = new Map(foretold);
 
     for (const [position, [index, entry]] of appended.entries()) {
-      const { firstLogged } = entries.contentOf(entry);
-      // A line with only the end of its log may have one entry for each command. `finish` checks it.
-      const ofLine = accepted.length === appended.length ? accepted[position]?.command : undefined;
-      const isClaimed =
-        claimed.has(index) && this.#findCommands([claimed.get(index)]).held.length > 0;
-      const command = isClaimed ? claimed.get(index) : ofLine;
-      const { held, batch } = this.#findCommands(
-        firstLogged ? listForms(firstLogged) : command === undefined ? [] : [command],
-      );
-      const commands = holds(spec, server, { entry, index }) ? held : [];
+      const { firstLogged } = this.#context.entries.contentOf(entry);
+      if (firstLogged !== undefined) {
+        const copies = this.#tie(host, { entry, index }, listForms(firstLogged), own);
+        if (copies.length === 0) this.#unrequested.add(entry);
+        continue;
+      }
 
-      const copies = commands.map((equals) => {
-        entries.use(entry, index, "isRequested");
-        entries.contentOf(entry).isConfirmed = true;
-        const copy = { entry, index, batch, owner: undefined };
-        this.#carry(host, copy, equals, own);
-        return copy;
-      });
-
-      if (firstLogged === undefined) {
-        this.#unrequested.addUnlogged({
-          entry,
-          index,
-          command,
-          copies,
-          isSuspect: claimed.has(index),
-        });
-      } else if (copies.length === 0) this.#unrequested.add(entry);
+      // No line has shown the entry yet. The certificate may name a requested command for it.
+      const isSuspect = claimed.has(index);
+      const isClaimed = isSuspect && this.#findCommands([claimed.get(index)]).held.length > 0;
+      const command = isClaimed ? claimed.get(index) : inOrder[position]?.command;
+      const copies = this.#tie(host, { entry, index }, command === undefined ? [] : [command], own);
+      this.#unrequested.addUnlogged({ entry, index, command, copies, isSuspect });
     }
+  }
+
+  /** A server that does not lead may pass the requests of its line on to the leader. */
+  #noteForwarding({ server }: Host, { asked, state }: Line): void {
+    if (asked.length === 0) return;
+    if ((state.role ?? this.#context.spec.of<string>("role", server)) === "Leader") return;
+    for (const equals of this.#findRequested(asked.map(({ command }) => command)))
+      equals.mayBeForwarded = true;
+  }
+
+  /**
+   * Makes one copy for each requested command in a new entry, if the server still has that entry.
+   *
+   * @param forms the values that may be the entry's command
+   */
+  #tie(
+    host: Host,
+    { entry, index }: Pick<Copy, "entry" | "index">,
+    forms: readonly unknown[],
+    ofLine: readonly Request[],
+  ): Copy[] {
+    const { spec, entries } = this.#context;
+    const { held, batch } = this.#findCommands(forms);
+    if (!holds(spec, host.server, { entry, index })) return [];
+
+    return held.map((equals) => {
+      entries.use(entry, index, "isRequested");
+      entries.contentOf(entry).isConfirmed = true;
+      const copy = { entry, index, batch, owner: undefined };
+      this.#carry(host, copy, equals, ofLine);
+      return copy;
+    });
   }
 
   /** Any candidate may be acknowledged with this copy. Those that carry it must not be rejected. */

@@ -86,60 +86,64 @@ export class Network {
     host: Host,
     received: readonly Message[],
   ): void {
-    const { spec } = this.#context;
     const message = step === 0 ? undefined : this.sentBy(step);
     const isVoid = message !== undefined && this.#lacksPreviousTerm(logged, message);
-    if (message?.type === "Log") this.#compareLateRequest(logged, message, host);
+    if (message === undefined) this.#requireNoPromise(logged, host, received);
+    else if (message.type === "Log") this.#compareLateRequest(logged, message, host);
     else if (isVoid) {
       this.#compare({ ...logged, indexTerm: undefined }, message, host, received);
       this.#context.reader.leaveUnread("a prevLogTerm of 0 for a compacted entry", 0);
-    } else if (message !== undefined) this.#compare(logged, message, host, received);
-    else if (!claimsNothing(logged.kind)) {
-      need(
-        this.#requests.promisesNothing(logged, host, received, spec.of("currentTerm", host.server)),
-        "no step sends this message",
-      );
-      this.#leaveReplyUnread(logged, logged.to);
-    }
-    // A negative reply may be evidence for a read, but only if its sender is not in a later term.
-    if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
-      need(
-        (logged.term ?? 0) <= spec.of("currentTerm", host.server),
-        "a rejection has a later term than its sender",
-      );
+    } else this.#compare(logged, message, host, received);
+    this.#requireTermOfRejection(logged, host);
 
     if (isReply(logged))
       host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
+
+    const copies = this.#addCopy(logged, message, host);
+    const commit = this.#namedCommit(logged, commits, host);
+    if (message !== undefined && !isVoid) putInFlight(message, logged, copies);
+    if (commit !== undefined) putInFlight(commit, logged, copies);
+  }
+
+  /** A message that no step has sent must claim nothing, or be a reply that promises nothing. */
+  #requireNoPromise(logged: Message, host: Host, received: readonly Message[]): void {
+    if (claimsNothing(logged.kind)) return;
+    const term = this.#context.spec.of("currentTerm", host.server);
+    need(
+      this.#requests.promisesNothing(logged, host, received, term),
+      "no step sends this message",
+    );
+    this.#leaveReplyUnread(logged, logged.to);
+  }
+
+  /** A negative reply may be evidence for a read, but only if its sender is not in a later term. */
+  #requireTermOfRejection(logged: Message, host: Host): void {
+    if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
+      need(
+        (logged.term ?? 0) <= this.#context.spec.of("currentTerm", host.server),
+        "a rejection has a later term than its sender",
+      );
+  }
+
+  /** Adds a sent message to those with the same logged fields, and returns them. */
+  #addCopy(logged: Message, message: SpecMessage | undefined, host: Host): Copies {
     this.#sends++;
     const hash = hashMessage(logged);
-    const clock = spec.clock(host.server);
+    const clock = this.#context.spec.clock(host.server);
     let all = this.#copies.get(hash);
     let copies = all?.find((it) => looksSame(it.logged, logged));
     if (all === undefined || copies === undefined) {
-      copies = {
-        logged,
-        message,
-        firstStep: message?.step ?? -this.#sends,
-        inFlight: undefined,
-        clock,
-        unreceived: 0,
-      };
+      const firstStep = message?.step ?? -this.#sends;
+      copies = { logged, message, firstStep, inFlight: undefined, clock, unreceived: 0 };
       all = all ? [...all, copies] : [copies];
     }
     this.#copies.set(hash, all);
+
     copies.message = message ?? copies.message;
     copies.clock = clock;
     if (message !== undefined && logged.id !== undefined) copies.unreceived++;
-    for (const each of [isVoid ? undefined : message, this.#namedCommit(logged, commits, host)]) {
-      if (each === undefined) continue;
-      each.id = each.isLogged ? undefined : logged.id;
-      each.clock ??= clock;
-      each.isLogged = true;
-      if (each.isReceived) continue;
-      if (copies.inFlight === undefined) copies.inFlight = [each];
-      else copies.inFlight.push(each);
-    }
+    return copies;
   }
 
   /** The sent copies of a received message. Undefined if it needs none, and null if it lacks them. */
@@ -350,4 +354,15 @@ export class Network {
     const message = steps.map((step) => this.sentBy(step)).find(fits);
     return message ?? reject("no step announces the committed entry that the message names");
   }
+}
+
+/** A line has sent the spec's message. From now on, a receipt of one of the copies delivers it. */
+function putInFlight(message: SpecMessage, logged: Message, copies: Copies): void {
+  // A message that is logged twice has no single id.
+  message.id = message.isLogged ? undefined : logged.id;
+  message.clock ??= copies.clock;
+  message.isLogged = true;
+  if (message.isReceived) return;
+  if (copies.inFlight === undefined) copies.inFlight = [message];
+  else copies.inFlight.push(message);
 }

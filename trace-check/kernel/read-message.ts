@@ -119,35 +119,19 @@ export interface MessagePlace {
 }
 
 /** Reads a message that a server has sent or received. */
-export function readMessage(
-  own: DecodedMessage,
-  { server, end, isWire }: MessagePlace,
-  reader: Reader,
-): Message {
+export function readMessage(own: DecodedMessage, place: MessagePlace, reader: Reader): Message {
+  const { server, end, isWire } = place;
   const { kind, flagField, index, indexTerm, fields } = meaningOf(own, isWire);
-  let rest: Fields | undefined;
-  let values = 0;
-  for (const key in own)
-    if (fields.has(key)) values++;
-    else rest = { ...rest, [key]: own[key] };
-
+  const { rest, values } = splitFields(own, fields);
   const isClaim = !claimsNothing(kind);
-  const serverAt = (at: "from" | "to") => {
-    const name = own[at];
-    if (name === undefined) return at === end ? server : 0;
-    return isClaim ? reader.server(name) : (reader.servers.get(name) ?? 0);
-  };
   const missing = isWire ? 0 : undefined;
-  const hasEntries = kind === "Entries" && (isWire || own.entries !== undefined);
-  const entries = hasEntries ? (own.entries ?? NONE).map((it) => readEntry(it, reader)) : undefined;
-  // The kernel compares no such term with the spec's. It helps the search.
-  const clue = isWire && typeof own.term === "number" ? own.term : undefined;
+  const entries = kind === "Entries" ? readEntries(own, isWire, reader) : undefined;
   const commit = readCommit(own, reader);
   const message: Message = {
     kind,
-    from: serverAt("from"),
-    to: serverAt("to"),
-    term: fields.has("term") ? own.term : clue,
+    from: readEnd(own, "from", kind, place, reader),
+    to: readEnd(own, "to", kind, place, reader),
+    term: fields.has("term") ? own.term : readTermAsClue(own, isWire),
     id: own.id,
     isPositive: flagField && own[flagField],
     // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
@@ -163,19 +147,66 @@ export function readMessage(
     values,
     logEnd: end === "from" ? reader.logEnds.read(own, server) : undefined,
   };
+
   if (isClaim) {
     if (message[end] !== server) reject(`the message names another server in ${end}`);
-    for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
-    if (commit === undefined && (own.commit !== undefined || own.commitTerm !== undefined))
-      reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
-  } else {
-    const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];
-    const { name = own.type, ...all } = own;
-    const unread =
-      commit === undefined ? all : { ...all, commit: undefined, commitTerm: undefined };
-    reader.leaveUnread(what ?? `messages of the type ${nameOf(name)}`, unread);
-  }
+    leaveRestUnread(own, rest, message, reader);
+  } else leaveAllUnread(own, message, reader);
   return message;
+}
+
+/** Counts the fields that are read, and gathers the others. */
+function splitFields(own: DecodedMessage, read: Meaning["fields"]) {
+  let rest: Fields | undefined;
+  let values = 0;
+  for (const key in own)
+    if (read.has(key)) values++;
+    else rest = { ...rest, [key]: own[key] };
+  return { rest, values };
+}
+
+/** The kernel compares no such term with the spec's. It helps the search of a wire trace. */
+function readTermAsClue({ term }: DecodedMessage, isWire: boolean): number | undefined {
+  return isWire && typeof term === "number" ? term : undefined;
+}
+
+/** The sender or the receiver. Only a message that claims nothing may name a stranger, who is 0. */
+function readEnd(
+  own: DecodedMessage,
+  at: MessagePlace["end"],
+  kind: Kind,
+  { server, end }: MessagePlace,
+  reader: Reader,
+): number {
+  const name = own[at];
+  if (name === undefined) return at === end ? server : 0;
+  return claimsNothing(kind) ? (reader.servers.get(name) ?? 0) : reader.server(name);
+}
+
+/** A missing list is empty in a wire trace, and unknown in a handler trace. */
+function readEntries(own: DecodedMessage, isWire: boolean, reader: Reader): Message["entries"] {
+  if (own.entries === undefined && !isWire) return undefined;
+  return (own.entries ?? NONE).map((it) => readEntry(it, reader));
+}
+
+/** Of a message with a claim, the fields that do not carry that claim are unread. */
+function leaveRestUnread(
+  own: DecodedMessage,
+  rest: Fields | undefined,
+  { commit }: Message,
+  reader: Reader,
+): void {
+  for (const key in rest) reader.leaveUnread(`the field ${key} of the message`, rest[key]);
+  if (commit === undefined && (own.commit !== undefined || own.commitTerm !== undefined))
+    reader.leaveUnread("a commit that names no entry", [own.commit, own.commitTerm]);
+}
+
+/** A message that claims nothing is unread, except for a committed entry that it names. */
+function leaveAllUnread(own: DecodedMessage, { kind, commit }: Message, reader: Reader): void {
+  const what = { NegativeReply: "rejections", PreVote: "pre-votes" }[kind as string];
+  const { name = own.type, ...all } = own;
+  const unread = commit === undefined ? all : { ...all, commit: undefined, commitTerm: undefined };
+  reader.leaveUnread(what ?? `messages of the type ${nameOf(name)}`, unread);
 }
 
 function meaningOf(own: Fields, isWire: boolean): Meaning {
