@@ -217,6 +217,7 @@ export class RaftTrace {
     }
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #stateOf(
     /** @type {string} */ server,
     /** @type {object} */ state,

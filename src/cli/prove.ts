@@ -132,6 +132,7 @@ export function throwAsBadInput(error: unknown): never {
   throw isOfModule ? badInput(error.message) : error;
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { values: flags, positionals } = parseWords(args, OPTIONS);
   if (oneOf("--engine", flags.engine ?? "lockstep", ["lockstep", "tlaps"]) === "tlaps") {

@@ -30,6 +30,7 @@ interface Use {
 function usesIn(project: Project, files: readonly string[]): Use[] {
   const checker = project.getTypeChecker().compilerObject;
   const uses: Use[] = [];
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const nameOf = (node: ts.Identifier): string | undefined => {
     const { parent } = node;
     if (ts.isImportSpecifier(parent)) {

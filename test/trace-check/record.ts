@@ -95,6 +95,7 @@ export function record(recording: Recording): TraceToCheck {
   let commands = 0;
 
   const send = (server: Server) => network.push(...takeOutput(server).messages);
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const happen = (position: number) => {
     const server = servers[position];
     if (server === undefined) return;

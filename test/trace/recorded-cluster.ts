@@ -229,6 +229,7 @@ function stateOf(server: Server): StateAfter {
  * A random execution with elections, commands, loss, duplication, reordering and crashes. With
  * `extended` it also has snapshots and reads.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function recordRandomExecution(
   seed: number,
   steps: number,

@@ -119,6 +119,7 @@ export function checkMaelstrom(values: Values): void {
 }
 
 /** @returns null without `--maelstrom` and `--labrpc` @throws CommandError */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function maelstromOptions(values: Values, shared: Shared) {
   const { maelstrom: command = "", labrpc = null } = values;
   if (command === "" && labrpc === null) return null;

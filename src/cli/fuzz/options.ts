@@ -105,6 +105,7 @@ export function fuzzChoices(): Choices {
 }
 
 /** @throws CommandError, or an error of `parseArgs`, for bad usage */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function parseOptions(args: readonly string[]) {
   const values = parseFlags(args, FUZZ_OPTIONS);
   requireNonEmpty("--out", values.out);

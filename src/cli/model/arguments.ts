@@ -65,6 +65,7 @@ export const COMMON_OPTIONS = {
 export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
 
 /** @throws CommandError for invalid options */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function parseModelArguments(args: readonly string[]) {
   const { values, positionals } = parseWords(args, MODEL_OPTIONS);
   const requireNone = (names: readonly string[], why: string): void => {

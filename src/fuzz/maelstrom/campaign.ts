@@ -128,6 +128,7 @@ export async function runCampaign(options: CampaignOptions): Promise<readonly Ch
   let sharesFolder = false;
   let isOver = false;
   const hasTime = () => REAL_CLOCK.now() + LEAST_TIMEOUTS * (electionTimeout ?? 0) < deadline;
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const work = async (worker: number) => {
     do {
       // Clusters that share a folder would share their files.

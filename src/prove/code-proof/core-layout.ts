@@ -151,6 +151,7 @@ export class Layouts {
   }
 
   /** The layout of a type. Undefined if it has none. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #derive(type: Type, place: Place): L.Layout | undefined {
     switch (type.kind) {
       case "name":

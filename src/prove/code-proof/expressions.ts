@@ -52,6 +52,7 @@ import {
 const K = ts.SyntaxKind;
 
 /** The value of an expression. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (ts.isIdentifier(node)) return reading(scope.find(node.text)).value;
   if (ts.isPropertyAccessExpression(node)) {

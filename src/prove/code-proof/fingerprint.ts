@@ -27,6 +27,7 @@ function digestOf(whole: V.Value): string | undefined {
   const words: string[] = [];
   const terms: Term[] = [];
   const bound = new Set<Term>();
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const add = (value: V.Value): void => {
     words.push(`(${value.kind}`);
     if (value.kind === "term") terms.push(value);

@@ -41,6 +41,7 @@ export function execute(node: ts.Statement | undefined, scope: Scope): Value {
  * Runs a statement by its kind. `return`, `break` and `continue` take the present paths out, and
  * note them in the frame or the turn that puts them back.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function perform(node: ts.Statement, scope: Scope): void {
   if (ts.isBlock(node)) block(node.statements, node.statements, scope.inner());
   else if (ts.isExpressionStatement(node)) scope.evaluate(node.expression);

@@ -27,6 +27,7 @@ export interface Target {
 }
 
 /** All targets, the actions first. @throws RefusedError if an action of the spec has no function */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function targetsOf(subject: Subject): Target[] {
   const { program, spec } = subject;
   const lemma = (name: string, execute: Target["execute"]): Target => ({

@@ -12,6 +12,7 @@ import type { World } from "./world.ts";
 const ANY_SERVER = variable("Node");
 
 /** Makes a value that `Contracts.any` has made equal to a real one. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function bind(world: World, value: Value, real: unknown): void {
   if (value.kind === "term") {
     // Only an unknown can be given a value. A string is a symbol too, but has its own value.

@@ -250,6 +250,7 @@ export class ClusterClient {
   }
 
   /** Tries one server after another, until the request has an outcome or times out. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   async #sendWithRetries(
     kind: RequestKind,
     text: string,

@@ -119,6 +119,7 @@ function describeTimeout(cause: string): NoProgress {
   );
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 async function takeSteps(
   change: MemberChange,
   leader: LeaderAccess,

@@ -40,6 +40,7 @@ const BULLET = /^(\/\\|\\\/|\\land|\\lor|∧|∨)$/;
 const NAME = /^\w/;
 
 /** @param text with `\n` at the end of each line */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function outlineModule(module: string, text: string): Outline {
   const extended: string[] = [];
   const units: Unit[] = [];

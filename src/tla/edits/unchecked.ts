@@ -110,6 +110,7 @@ class Comparison {
     }
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   report(): Unchecked {
     const { home } = this.#files;
     const { sharesEdits } = this.#check;

@@ -52,6 +52,7 @@ export function extend(scope: ModuleScope, extended: ModuleScope, place: SourceL
  *
  * @returns the substitutions around TRUE, so that their levels can be checked
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function instantiate(
   node: Syntax,
   { place, isLocal }: Start,

@@ -270,6 +270,7 @@ class Failure {
   }
 
   /** A symbol of TLA+ is used with the meaning that it has elsewhere. The first case that fits wins. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #wrongSymbol(): MistakeError | null {
     const { text } = this.#wrong;
     const before = this.#before;

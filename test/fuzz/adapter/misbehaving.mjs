@@ -14,6 +14,7 @@ let starts = 0;
 const failedRuns = new Set();
 
 /** @returns {string} */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function lineFor(/** @type {string} */ line) {
   const request = JSON.parse(line);
   if (request.do === "start" && request.disk === null) starts++;

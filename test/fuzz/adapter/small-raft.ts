@@ -425,6 +425,7 @@ class Server {
     if (!this.#isNeeded) this.#role = "Follower";
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #receive(m: Message): void {
     this.#heard.add(m.from);
     if (m.term > this.#term) {

@@ -95,6 +95,7 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
     const resetTimer = () => {
       electionAt = clock.now() + TIMEOUT + random.below(TIMEOUT);
     };
+    // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
     const flush = (request?: Json) => {
       const output = raft.takeOutput(server);
       const { currentTerm, votedFor, log } = server;
@@ -139,6 +140,7 @@ export function mockNodes(clock: Clock, seed: number, options: MockOptions): Sta
       raft.heartbeat(server);
       flush();
     };
+    // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
     const handle = ({ src, body }: Json) => {
       isIdle = false;
       if (body.type === "init") {

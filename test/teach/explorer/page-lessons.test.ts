@@ -125,6 +125,7 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
     3,
   )(
     "the lessons from %s are read by keyboard at %i x %i, %s: no step is skipped, and nothing is hidden",
+    // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
     async (first, width, height, colorScheme, begin) => {
       page = await chromium.open(begin === 0 ? "#n=3" : `#lesson=${first}`, { width, height });
       // Messages that move are seen by a test of their own, and by `npm run test:long` in each lesson.

@@ -182,6 +182,7 @@ function mutate(after: State, server: string, servers: readonly string[], random
   }
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 test("the incremental properties are the whole ones on steps that were changed at random", () => {
   const found = new Map<string, number>();
   const disagreements: unknown[] = [];

@@ -135,6 +135,7 @@ function appliesWrongly(calls: readonly Line[], commands: Commands): boolean {
 }
 
 /** Follows one server's lists through the committed commands. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function walk(calls: readonly Line[], commands: Commands) {
   const result = { isWrong: false, owes: false, listsLate: false };
   /** The index of the next command; undefined if an entry on the way is not known. */

@@ -35,6 +35,7 @@ function listStretches(lines: readonly Line[]): Line[][] {
   return all;
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function exceedsItsEnd(stretch: readonly Line[]): boolean {
   const requests: Line[] = [];
   let end = Number.POSITIVE_INFINITY;

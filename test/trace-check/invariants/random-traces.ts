@@ -34,6 +34,7 @@ interface Request {
 
 const LINES = 10;
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function randomTrace(seed: number): readonly ModuleLine[] {
   const random = randomFrom(seed);
   const slips = (rarity = 40) => random(rarity) === 0;

@@ -113,6 +113,7 @@ function* compareApplied(
   }
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function* compareAnswers(
   lines: readonly Line[],
   on: Switches,

@@ -159,6 +159,7 @@ export function messageForms(
   invariant: Definition,
   spec: SpecTree,
 ): readonly Fields[] {
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const formsOf = (formula: Argument): readonly Fields[] => {
     const claim = claimOf(formula, spec);
     if (claim !== null) {

@@ -136,6 +136,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
  * @param take is called for each line, in order. It returns false to stop.
  * @returns whether all lines were taken
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function* mergeStreams<Line extends { readonly server: string }>(
   files: readonly Batches<Line>[],
   order: CausalOrder<Line>,

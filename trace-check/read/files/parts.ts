@@ -71,6 +71,7 @@ export class PartFinder {
     return (await digest(file)) === (await digest(original));
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   async #hasLineOfTrace(file: string): Promise<boolean> {
     const isRotated = isLogName(file) && this.#rotations.has(nameRotation(file));
     const isOfFamily = isLogName(file) && this.#families.has(nameFamily(file));

@@ -54,6 +54,7 @@ export function readEntry(object: Fields): LoggedEntry {
  * Reads an entry that has more than `term` and `command`. Each key that is renamed on the way goes
  * into `names`, so that a pass can say that it matched fields by their names.
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function readWithOtherFields(object: Record<string, unknown>): LoggedEntry {
   let term: unknown;
   let command: string | undefined;

@@ -220,6 +220,7 @@ export class KnownSpellings implements Speller {
   }
 
   /** The field that a key stands for, or "ignore". */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #findField({ place, kind, keepsRest }: Plan, key: string, object: Fields): string | undefined {
     const letters = normalizeName(key);
     const fields = listFields(place, kind).filter((it) => it !== "type" && it !== "$types");

@@ -148,6 +148,7 @@ export class Writes {
    *
    * @throws LineFails
    */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   append(line: ClientLine, index: number): void {
     const { server, moment } = line;
     const logged = server.cluster.commands.logged(server.entryAt(index));

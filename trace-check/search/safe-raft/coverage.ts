@@ -12,6 +12,7 @@ const HANDLERS = {
 } as const;
 
 /** The actions of the paper that a call consists of. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function actionsOf({
   cluster,
   call,

@@ -14,6 +14,7 @@ export class MoveWriter {
    *
    * @param states of the servers after these lines, if more lines follow
    */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   *write(
     lines: readonly Line[],
     servers: readonly Server[],

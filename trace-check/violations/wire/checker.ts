@@ -92,6 +92,7 @@ export class WireChecker {
   }
 
   /** Takes the next event. @throws FormatError */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   take(event: WireEvent): void {
     const { facts, gaps } = this;
     const server = facts.server(event.server);

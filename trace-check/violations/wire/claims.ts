@@ -44,6 +44,7 @@ export function meansIndexes({ facts: { servers, logs, leaders } }: Ended): bool
  *
  * @param isExact the result of `meansIndexes`
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function checkClaims(ended: Ended, server: WireServer, isExact: boolean): void {
   const { facts, members, start } = ended;
   const holdings = ended.holdingsOf(server.name);

@@ -32,6 +32,7 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
 }
 
 /** Checks `SkipsNoCommand`, a part of AppliedInOrder. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function checkJumps({ facts, start }: Ended, commits: Commits): void {
   if (facts.jumps.length === 0) return;
   const commands = listCommands(facts, commits);

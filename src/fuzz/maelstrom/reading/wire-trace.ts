@@ -120,6 +120,7 @@ class Translation {
    * A logged message as one of a wire trace; null if it is not checked. A reply is paired with its
    * request when it is sent, and keeps that pairing when it is received.
    */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   #messageOf(type: LearnedType, line: LoggedMessage): object | null {
     const { id, body, event, server, peer } = line;
     const pairing = this.#pairings.get(server) ?? new Pairing();

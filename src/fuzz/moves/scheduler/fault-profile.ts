@@ -162,6 +162,7 @@ interface Abilities {
  *
  * @param seed for the kinds of moves that draw their own numbers
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function drawProfile(
   random: Random,
   parameters: SchedulerParameters,

@@ -182,6 +182,7 @@ export class ClusterRecord {
    * @returns whether the server acted: it sent or answered something, changed its term or role, or
    * began a write. A timeout by ticks gets more ticks if it has not
    */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   protected takeAnswer(record: MoveRecord, answer: Fields): boolean {
     const { host } = record;
     if (answer.coverage !== undefined && answer.coverage !== null)

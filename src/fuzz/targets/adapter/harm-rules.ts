@@ -11,6 +11,7 @@ import { listRules } from "./skips.ts";
  *
  * @returns null if it has found none, but cannot get as far as the harm
  */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function listOtherRules({ lines, cause, harm }: RunTrace): readonly string[] | null {
   if (cause === null || harm === null) return [];
   const [header, ...calls] = lines.slice(0, harm.line);

@@ -148,6 +148,7 @@ export class SituationObserver {
   }
 
   /** Call it once the host has the state of the answer. */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   afterMove(record: MoveRecord, before: Summary, pendingBefore: Pending): void {
     const { move, host } = record;
     const { state } = host;

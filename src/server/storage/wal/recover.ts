@@ -186,6 +186,7 @@ interface Scanned {
 }
 
 /** Replays the records of a segment. */
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 function scan(
   { segment, path, bytes, salt, before, expected }: SegmentToScan,
   replay: Replay,

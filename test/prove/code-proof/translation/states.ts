@@ -82,6 +82,7 @@ export function spoilt(original: Scene, random: Random): Scene {
   const server = () => random.pick(scene.servers);
   const number = (old: number) => random.pick([-1, 0, 1, old - 1, old + 1, old + 2]);
   const changes: (() => void)[] = [];
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   const visit = (object: object): void => {
     for (const [key, old] of Object.entries(object)) {
       const set = (make: () => unknown) => changes.push(() => Reflect.set(object, key, make()));

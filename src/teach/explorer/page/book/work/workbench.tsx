@@ -20,6 +20,7 @@ export function OwnWorkbench(props: Omit<Props, "work">) {
   return <Workbench {...props} work={useSavedWork(props.task)} />;
 }
 
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function Workbench({ task, work, opensAt }: Props) {
   const { given, frame, exercise, subject } = task;
   const texts = { ...given, ...work.changed };
