@@ -13,6 +13,7 @@ import type { Unknown } from "../verdict/findings.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
 import { Numbering, type Settled } from "./numbering.ts";
+import { ServerCount } from "./server-count.ts";
 import { ShownEntries } from "./shown-entries.ts";
 import { Start } from "./start.ts";
 import { WireStart } from "./wire-start.ts";
@@ -23,6 +24,7 @@ const FIRST_LINES = 2000;
 export class LineSurvey {
   readonly commands = new CommandForms();
   readonly slips = new InitialSlips();
+  readonly servers: ServerCount;
   readonly start: Start;
   readonly wireStart: WireStart;
   readonly header: HandlerHeader & { readonly isByHandler?: boolean };
@@ -32,6 +34,7 @@ export class LineSurvey {
 
   constructor(header: LineSurvey["header"], mapping?: Mapping) {
     this.header = header;
+    this.servers = new ServerCount(header.servers);
     this.start = new Start(header);
     this.wireStart = new WireStart(header);
     this.numbering = new Numbering(header, this.shown, mapping);
@@ -43,13 +46,18 @@ export class LineSurvey {
 
   /** The lines of each server must come in their order. */
   takeCall(call: Call, indexing: Indexing): void {
+    this.servers.take(call);
     this.start.take(call);
     this.slips.take(call, indexing);
     this.commands.takeCall(call);
   }
 }
 
-/** Surveys the first lines of each file. It skips invalid lines, which the check reports. */
+/**
+ * Surveys the first lines of each file. It skips invalid lines, which the check reports.
+ *
+ * @throws TraceFormatError if there are too many servers
+ */
 export function* surveyLines(sections: readonly Section[], adopted?: Settled): Work<LineSurvey> {
   const header = readWireHeader(sections[0]?.header.value);
   const isWire = isWireHeader(sections[0]?.header.value);
@@ -61,6 +69,7 @@ export function* surveyLines(sections: readonly Section[], adopted?: Settled): W
   const awaited = isWire || sections.length > 1 ? [] : header.servers;
   const hasEnough = (count: number) =>
     count >= FIRST_LINES &&
+    !survey.servers.isGrowing &&
     (commands.isSettled || !commands.differ) &&
     awaited.every((server) => start.hasSeen(server));
 

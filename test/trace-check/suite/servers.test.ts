@@ -73,3 +73,15 @@ test("a vote may name a server that has joined, but not one that no line has sho
   expect(await findVerdict(joinAndCampaign("n2"))).toBe("PASSED");
   expect(await findVerdict(joinAndCampaign("None"))).toBe("NO VERDICT");
 });
+
+test.each([1, 5])("1,500 unlisted servers with %i lines each exceed the limit", async (each) => {
+  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n0"] };
+  const calls = Array.from({ length: 1500 * each }, (_, at) => ({
+    server: `n${Math.floor(at / each)}`,
+    state: { currentTerm: 0, role: "Follower", log: [] },
+  }));
+  const { malformed } = await checkTraces({ lines: [header, ...calls] });
+  expect(malformed).toMatchObject([
+    { line: 1000 * each + 2, problem: "there are more than 1000 servers" },
+  ]);
+});

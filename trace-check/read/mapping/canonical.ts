@@ -52,11 +52,14 @@ export function readHeaderEntries(sections: readonly WithHeader[]): readonly str
   return [...new Set(all)];
 }
 
-/** The work on a header grows faster than its servers, so this comes first. @throws FormatError */
-function requireFewServers(header: unknown): void {
-  const count = Math.max(
+function countListed(header: unknown): number {
+  return Math.max(
     ...["servers", "voters"].map((name) => [fieldNamed(fieldsOf(header), name)].flat().length),
   );
+}
+
+/** The work on a trace grows faster than its servers, so this comes first. @throws FormatError */
+export function requireFewServers(count: number): void {
   if (count <= MAX_SERVERS) return;
   const problem = `there are more than ${MAX_SERVERS} servers`;
   throw new FormatError("servers", problem, "Trace a smaller cluster");
@@ -72,7 +75,7 @@ export class CanonicalLines {
 
   /** @param mapping by default that of the header and the known spellings */
   constructor({ file, header }: WithHeader, mapping?: Mapping) {
-    atLine(file, header.line, () => requireFewServers(header.value));
+    atLine(file, header.line, () => requireFewServers(countListed(header.value)));
     this.#file = file;
     this.#mapping = mapping ?? openMapping(header.value, readHeaderEntries([{ file, header }]));
     this.#interpreter = new Interpreter(this.#mapping, isWireHeader(header.value));

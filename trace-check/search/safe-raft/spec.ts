@@ -145,7 +145,10 @@ export class SafeSpec {
       // A matchIndex needs a place for each server that has joined since.
       return name === "matchIndex" ? tuple(hasBegun.map((_, peer) => listOf(own)[peer] ?? 0)) : own;
     });
-    return tuple(values);
+    if (name !== "matchIndex") return tuple(values);
+    // Each server keeps an earlier state. Without shared rows, n joins would keep n³ numbers.
+    const zeros = tuple(hasBegun.map(() => 0));
+    return tuple(values.map((row) => (listOf(row).every((it) => it === 0) ? zeros : row)));
   }
 
   /** Takes a step if the spec allows it. */
