@@ -73,9 +73,11 @@ export const integerFrom =
 
 export const count = integerFrom(0);
 
+const isMinusOne = (value: unknown) => value === -1 || value === "-1";
+
 /** Before the first entry, an index and its term may be -1. The index then shows the numbering. */
-export const index: Form<number> = (value) => (value === -1 ? -1 : count(value));
-export const termAtIndex: Form<number> = (value) => (value === -1 ? 0 : count(value));
+export const index: Form<number> = (value) => (isMinusOne(value) ? -1 : count(value));
+export const termAtIndex: Form<number> = (value) => (isMinusOne(value) ? 0 : count(value));
 
 const isName = (value: unknown) => typeof value === "string" || typeof value === "number";
 

@@ -162,7 +162,7 @@ function requireFit({ text, place, field, inner }: Rule, value: unknown): void {
   if (value === null) return;
 
   const type = inner ? findValueType(field as Place, inner) : findValueType(place, field);
-  const isDigits = type === "number" && typeof value === "string" && /^\d+$/.test(value);
+  const isDigits = type === "number" && typeof value === "string" && /^(\d+|-1)$/.test(value);
   if (type !== undefined && typeof value !== type && !isDigits)
     reject(`the setting ${text} gives ${nameOf(value).slice(0, 40)}, which is not a ${type}`);
 }

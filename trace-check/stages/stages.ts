@@ -23,6 +23,7 @@ import { surveyNames } from "../survey/names/survey.ts";
 import type { Effort, Probe, Probed } from "../survey/names/trial.ts";
 import type { Settled } from "../survey/numbering.ts";
 import { surveyOmissions } from "../survey/omissions.ts";
+import { findOwnFirstIndex } from "../survey/own-first-index.ts";
 import { decide } from "../verdict/decide.ts";
 import { exceptAmongKnown, type Unknown, weigh } from "../verdict/findings.ts";
 import { type CommandOptions, writeInOneLine } from "./advice.ts";
@@ -62,6 +63,21 @@ export function* decideExecution(
   logged: readonly Section[],
   options: ChecksOptions & CommandOptions,
 ) {
+  const byHeader = yield* decideReading(logged, options);
+  if (byHeader.decision.verdict === "PASSED") return byHeader;
+  const own = yield* findOwnFirstIndex(logged, byHeader.names.sections);
+  if (own === null) return byHeader;
+
+  const read = [...(options.read ?? []), ...own.read];
+  const byLines = yield* decideReading(logged, { ...options, read, onCanonical: undefined });
+  // The header may be right after all: some logs count from 0, and also say 0 while they are empty.
+  // So this reading never accuses.
+  const { decision, names } = byLines;
+  if (decision.verdict === "FAILED" || decision.verdict === "NO VERDICT") return byHeader;
+  return { ...byLines, names: { ...names, notes: [own.note, ...names.notes] } };
+}
+
+function* decideReading(logged: readonly Section[], options: ChecksOptions & CommandOptions) {
   const progress = new Progress(logged, options.onStage);
 
   // The survey tries mappings. The check of the one that it chooses is not made again.

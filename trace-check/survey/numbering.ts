@@ -144,6 +144,11 @@ export class Numbering {
     return isByHandler && firstIndex === undefined && this.#listPossible().length > 1;
   }
 
+  /** Whether all empty logs contradict the header's `firstIndex`. */
+  get contradictsHeader(): boolean {
+    return this.#askAboutHeader() !== null;
+  }
+
   /** What puts each finding in doubt. */
   get unknowns(): readonly Unknown[] {
     return [{ doubts: OF_INDEXES, askAbout: () => this.#askAboutHeader() }, ...this.#ofTrials];

@@ -160,14 +160,6 @@ test.each(["ask-counts-from-zero-with-whole-state", "ask-sole-voter-counts-from-
   },
 );
 
-test("a header that the empty logs contradict gets a question", async () => {
-  const [header, ...calls] = read("pass-sends-after-stepping-down");
-  expect(await findVerdict([{ lines: [{ ...header, firstIndex: 0 }, ...calls] }])).toMatchObject({
-    verdict: "NO VERDICT",
-    why: expect.stringContaining("an empty log ends at index 0"),
-  });
-});
-
 test("a late start in the first election excuses no second vote", async () => {
   const files = ["n1", "n2"].map((it) => ({
     name: it,

@@ -1,6 +1,10 @@
 /** A header that says how the log is numbered. */
+
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { checkTraces, HandlerChecker } from "../../../src/check.ts";
 import { findVerdict } from "../rates/verdict.ts";
+import { good, voteTwice } from "../suite/traces.ts";
 
 const X = { term: 1, command: "x" };
 const LEADS = { currentTerm: 1, votedFor: "n1", role: "Leader" };
@@ -67,4 +71,67 @@ test.each([0, 1])("a wire trace with firstIndex %i is certified", async (firstIn
     { server: "a", applied: { index: firstIndex, command: "x" } },
   ];
   expect(await findVerdict([{ lines }])).toMatchObject({ verdict: "PASSED" });
+});
+
+test.each([
+  ["0", "PASSED"],
+  ["-1", "FAILED"],
+  ["-2", "NO VERDICT"],
+])('after "lastLogIndex":"-1", %j for the first entry is %s', async (lastLogIndex, verdict) => {
+  const empty = { ...LEADS, log: [], lastLogIndex: "-1", lastLogTerm: "-1", commitIndex: "-1" };
+  const lines = [{ state: empty }, { state: { ...LEADS, log: [X], lastLogIndex } }];
+  for (const first of ["0", undefined])
+    expect(await check(first, ...lines)).toMatchObject({ verdict });
+});
+
+function readExample(name: string): readonly object[] {
+  const lines = readFileSync(`docs/examples/${name}.ndjson`, "utf8").trimEnd().split("\n");
+  return lines.map((line) => JSON.parse(line));
+}
+
+const addOwnField = ([header, ...rest]: readonly object[], name = "first_index") => [
+  { ...header, [name]: 0 },
+  ...rest,
+];
+
+test.each([
+  ["first_index", readExample("one-write"), readExample("votes-twice")],
+  ["firstIndex", readExample("one-write"), readExample("votes-twice")],
+])(
+  "a %s that the empty logs contradict is ignored, and hides no fault",
+  async (name, safe, unsafe) => {
+    const { certified, notes } = await checkTraces({ lines: addOwnField(safe, name) });
+    expect(certified).toBe(true);
+    expect(notes.join()).toContain(`the header's ${name} is ignored`);
+    expect((await checkTraces({ lines: addOwnField(unsafe, name) })).passed).toBe(false);
+  },
+);
+
+test("HandlerChecker ignores it too", () => {
+  const [header, ...calls] = addOwnField(readExample("one-write"));
+  const checker = new HandlerChecker(header);
+  for (const call of calls) expect(checker.take(call)).toBeNull();
+  expect([checker.finish(), checker.certified]).toEqual([null, true]);
+});
+
+test("a first_index that differs between the files is ignored, and hides no fault", async () => {
+  const split = ([header, ...rest]: readonly object[]) =>
+    ["n1", "n2", "n3"].map((name, at) => ({
+      name,
+      lines: [
+        { ...header, execution: "run", first_index: at },
+        ...rest.filter((it) => "server" in it && it.server === name),
+      ],
+    }));
+  expect(await findVerdict(split(good().lines))).toMatchObject({ verdict: "PASSED" });
+  expect((await checkTraces(split(voteTwice().lines))).passed).toBe(false);
+});
+
+test("a log that counts from 0, and ends at 0 while it is empty, is not accused", async () => {
+  const empty = { ...LEADS, log: [], lastLogIndex: 0, lastLogTerm: 0 };
+  const one = { ...empty, log: [X], lastLogTerm: 1 };
+  expect(await check(0, { state: empty }, { state: one })).toMatchObject({
+    verdict: "NO VERDICT",
+    why: expect.stringContaining("an empty log ends at index 0"),
+  });
 });

@@ -38,7 +38,7 @@ export function listValuesIn(object: object): readonly (readonly [path: string, 
 
 /** Some encoders write a number of 64 bits as a string. */
 export const isNumber = (value: unknown) =>
-  Number.isInteger(value) || (typeof value === "string" && /^\d+$/.test(value));
+  Number.isInteger(value) || (typeof value === "string" && /^(\d+|-1)$/.test(value));
 
 export const isMissing = (value: unknown) => value === undefined || value === null;
 
