@@ -1,4 +1,4 @@
-/** The long cases of hashicorp-wire.test.ts. */
+/** The messages of hashicorp/raft, whose goroutines run freely. See hashicorp-raft/README.md. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The long cases of ratis.test.ts. */
+/** Fresh runs of Apache Ratis. They need Maven. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** The long cases of under-faults.costly.test.ts. */
+/** Fresh runs of other people's Rafts under faults. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

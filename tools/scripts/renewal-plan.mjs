@@ -86,6 +86,13 @@ const STEPS = [
     env: { LOCKSTEP_MEASURE: "1" },
   },
   {
+    does: "write the verdicts of the stored traces",
+    after: /^(trace-check|src\/trace)\/.*\.ts$|^spec\/.*\.tla$|\.ndjson(\.gz)?$|\/verdicts\.tsv$/,
+    // One at a time, because both files write the table.
+    run: `${VITEST} --maxWorkers=1 trace-check/table/`,
+    env: { UPDATE_VERDICTS: "1" },
+  },
+  {
     does: "copy the loggers into their packages",
     after: /^loggers\//,
     run: `${VITEST} loggers/packages/manifests -u`,

@@ -143,7 +143,7 @@ describe("loggers/java.md", () => {
     codeLines(text),
   );
 
-  test("shows the code that test/peers/ratis.test.ts runs, in at most 20 lines", () => {
+  test("shows the code that test/peers/ratis.long.test.ts runs, in at most 20 lines", () => {
     const source = (name: string) => codeLines(readDocument(`test/peers/ratis/${name}`)).join("\n");
     expect(source("Example.java")).toContain(`Exception {\n${ratisTest.join("\n")}\n}`);
     expect(stateMachine).toHaveLength(1);

@@ -1,5 +1,5 @@
 /** The traces that etcd's raft writes itself, with a change of the members. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
@@ -14,17 +14,6 @@ const lines = gunzipSync(readFileSync(FILE)).toString("utf8").trimEnd().split("\
 const reportOn = (text: string) => checkTraces({ lines: [text] }, { from: "etcd-raft" });
 const textOf = (name: string) =>
   gunzipSync(readFileSync(join(import.meta.dirname, `${name}.ndjson.gz`))).toString("utf8");
-
-test.each(readdirSync(join(import.meta.dirname, "unchanged")))(
-  "unchanged raft passes: %s",
-  async (name) => {
-    expect(
-      verdictOf(
-        await checkTraces(join(import.meta.dirname, "unchanged", name), { from: "etcd-raft" }),
-      ),
-    ).toBe("passes");
-  },
-);
 
 test("a change that leaves the members as they are is a command like others", async () => {
   const change = lines.findIndex((line) => line.includes('"ChangeConf"'));
@@ -72,10 +61,6 @@ test("a restart may lose no entry whose acknowledgement was received", async () 
     .map((line) => line.replace(/"(log|commit)":5/g, '"$1":4'));
   const { divergences } = await reportOn([...events.slice(0, start), ...shorter].join("\n"));
   expect(divergences).toMatchObject([{ line: start + 3, action: "Restart" }]);
-});
-
-test("a restart may not lose a term in which a vote request was received", async () => {
-  expect(verdictOf(await reportOn(textOf("asks-before-write")))).toBe("RecoveredCurrentTerm");
 });
 
 test("without --from, the error names that option", async () => {

@@ -1,5 +1,5 @@
-/** A guess never accuses. The first word of a sample's name says which verdict is right. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** A guess never accuses. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -10,12 +10,6 @@ import { findVerdict } from "../rates/verdict.ts";
 import { check } from "../reports/run-check.ts";
 
 const SAMPLES = join(import.meta.dirname, "samples");
-const VERDICTS: Readonly<Record<string, string>> = {
-  pass: "PASSED",
-  fail: "FAILED",
-  ask: "NO VERDICT",
-  open: "UNCERTIFIED",
-};
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-guesses-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -25,11 +19,6 @@ function save(name: string, lines: readonly Line[]): string {
   writeFileSync(join(folder, name), lines.map((it) => `${JSON.stringify(it)}\n`).join(""));
   return join(folder, name);
 }
-
-test.each(readdirSync(SAMPLES))("%s", async (name) => {
-  const { rows } = await checkTraces(join(SAMPLES, name));
-  expect(rows).toMatchObject([{ verdict: VERDICTS[name.split("-")[0] as string] }]);
-});
 
 test("a trace that ends with its first unlogged snapshot is a question, unless more is lost", async () => {
   const lines = read("ask-snapshots-without-snapshot-index").slice(0, 6);

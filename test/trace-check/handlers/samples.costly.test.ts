@@ -1,4 +1,4 @@
-/** Each sample has its verdict, by the compiled spec and by TLC. */
+/** How the samples are explained, and that TLC gives them the same verdicts. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,66 +11,19 @@ import { verdictOf } from "./lines.ts";
 
 const path = (name: string) => join(import.meta.dirname, "samples", name);
 
-/** The line and the rule. All other samples pass, or are in MALFORMED. */
-const FAILURES: Readonly<Record<string, string>> = {
-  "01-reply-of-figure-2.unsafe": "7 PreviousEntryExists",
-  "02-candidate-gives-up.unsafe": "5 VoteIsFree",
-  "03-commit-index-on-disk.unsafe": "9 IsCommitted",
-  "04-smaller-leader-commit.unsafe": "9 IsMajority",
-  "05-follower-commits-later.unsafe": "9 IsCommitted",
-  "06-sticky-leader.unsafe": "10 TermIsLarger",
-  "07-answers-with-commit-index.unsafe": "11 AcknowledgedIndex",
-  "08-takes-a-part.unsafe": "7 AcknowledgedIndex",
-  "09-term-from-pre-vote.unsafe": "6 VoteIsFree",
-  "11-entries-kept-behind-snapshot.unsafe": "9 sent",
-  "12-snapshot-ahead-of-compaction.unsafe": "9 IsMajority",
-  "13-snapshot-in-parts.unsafe": "10 AcknowledgedIndex",
-  "16-snapshot-without-last-applied.unsafe": "6 MayCompact",
-  "17-even-cluster-quorum.safe": "9 IsMajority",
-  "17-even-cluster-quorum.unsafe": "9 IsMajority",
-  "18-match-index-goes-back.unsafe": "11 IsMajority",
-  "20-cuts-at-rejection.unsafe": "10 EntriesAgree",
-  "21-leader-writes-late.unsafe": "8 RecoveredLog",
-  "28-lost-term-hidden.unsafe": "8 RecoveredCurrentTerm",
-  "applied-uncommitted": "5 MayApply",
-  "applied-without-lastApplied": "8 applied",
-  banner: "7 log",
-  "big-integer": "6 log",
-  "commits-too-far": "6 CommitIndexWithin",
-  "entry-op-key-value": "6 log",
-  "entry-payload": "6 log",
-  "erased-entry-comes-back": "12 RecoveredLog",
-  "erases-an-entry": "7 EntriesAgree",
-  "follower-sends-heartbeat": "7 FollowersIssueNoRequests",
-  "match-index-kept": "11 MatchIndexIsTrue",
-  "matchIndex-kept": "10 MatchIndexIsTrue",
-  "snapshot-wrong-term": "9 snapshotTerm",
-  "stays-leader": "6 RoleInLargerTerm",
-  "string-or-number": "6 log",
-  "two-leaders": "7 IsMajority",
-  "wrong-success": "6 PreviousEntryExists",
-};
-
-const MALFORMED: Readonly<Record<string, RegExp>> = {
-  "other-names": /would break OneLeaderPerTerm/,
-  "split-brain": /the same servers/,
-  "id-hides-sender-and-term": /there is no call of n3/,
-  "huge-lastLogIndex": /:5: .* more than 100,000 entries/,
-};
-
 const SAMPLES = ["variants", "verdicts"].flatMap((folder) =>
   readdirSync(path(folder)).map(
     (file) => [file.replace(".ndjson", ""), path(`${folder}/${file}`)] as const,
   ),
 );
 
-test.each(SAMPLES)("%s", async (name, file) => {
-  const report = await checkTraces(file);
-  const [failure] = report.divergences;
-  expect(failure && `${failure.line} ${failure.property}`).toBe(FAILURES[name]);
-  if (failure === undefined) expect(verdictOf(report)).toMatch(MALFORMED[name] ?? "passes");
-  if (name.endsWith(".unsafe")) expect(report.invalid).toBe(1);
-  expect(JSON.stringify(failure ?? "")).not.toContain("undefined");
+test.each([
+  ["other-names.ndjson", /would break OneLeaderPerTerm/],
+  ["split-brain", /the same servers/],
+  ["id-hides-sender-and-term.ndjson", /there is no call of n3/],
+  ["huge-lastLogIndex.ndjson", /:5: .* more than 100,000 entries/],
+])("the question on %s says why", async (name, words) => {
+  expect(verdictOf(await checkTraces(path(`verdicts/${name}`)))).toMatch(words);
 });
 
 test.each([
@@ -81,18 +34,6 @@ test.each([
   expect(verdictOf(await checkTraces({ lines: [text.replace("{", '{"commitQuorum":2,')] }))).toBe(
     verdict,
   );
-});
-
-test.each(readdirSync(path("corners")))("%s", async (name) => {
-  const { valid, invalid, malformed } = await checkTraces(path(`corners/${name}`));
-  expect([valid, invalid]).toEqual(
-    [".safe", ".unsafe"].map((label) => Number(name.includes(label))),
-  );
-  expect(malformed.filter(({ isInternal }) => isInternal)).toEqual([]);
-});
-
-test("all runs of unchanged raft-rs pass", async () => {
-  expect(await checkTraces(path("raft-rs"))).toMatchObject({ passed: true, valid: 21 });
 });
 
 test.each([

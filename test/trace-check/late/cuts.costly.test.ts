@@ -1,6 +1,3 @@
-/** Recordings of production systems, and random parts of whole traces. */
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { listSeeds, sample } from "../../sample.ts";
@@ -14,16 +11,6 @@ import {
   SOURCES,
   WIRE_SOURCES,
 } from "./cuts.ts";
-
-const SAMPLES = join(import.meta.dirname, "samples");
-
-test.each(readdirSync(SAMPLES))("%s", async (name) => {
-  const lateStart = /late-start|unequal-logs|after-outage/.test(name);
-  const [verdict] = describeVerdict(await checkTraces(join(SAMPLES, name), { lateStart })).split(
-    " ",
-  );
-  expect(verdict).toBe(name.startsWith("safe") ? "PASSED" : "FAILED");
-});
 
 test.each([
   ["begins at a random line", SOURCES, cutAtRandom, { long: 10, soak: 50 }, 0.95],

@@ -69,15 +69,6 @@ test("a repeated command with an id may be a retry that all servers drop", async
   );
 });
 
-test.each([
-  ["commit-by-an-unsent-change", "NO VERDICT"],
-  ["wire-begins-late", "NO VERDICT"],
-  ["resumed-from-zero", "PASSED"],
-])("a generated correct run is not accused: %s", async (name, verdict) => {
-  const lines = linesOf(join(import.meta.dirname, "samples", `${name}.ndjson.gz`));
-  expect(await findVerdict([{ lines }])).toMatchObject({ verdict });
-});
-
 test("a leader may commit with a change of the voters that it sends only later", async () => {
   const append = (index: number, entry: object) => ({
     type: "AppendEntries",

@@ -1,42 +1,9 @@
-/** Correct runs by handler are certified: recorded ones of other people's Rafts, and fresh ones of ours. */
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { listSeeds, sampled } from "../../sample.ts";
+import { listSeeds } from "../../sample.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { record } from "../record.ts";
-
-const TESTS = join(import.meta.dirname, "../..");
-
-const filesIn = (folder: string) =>
-  readdirSync(join(TESTS, folder))
-    .filter((name) => name.endsWith(".gz"))
-    .map((name) => `${folder}/${name}`);
-
-const BY_HANDLER = [
-  ...["hashicorp", "hashicorp-clients", "openraft", "raft-rs"].map(
-    (name) => `peers/recorded/${name}.ndjson.gz`,
-  ),
-  "trace-check/clients/samples/etcd-raft.ndjson.gz",
-  ...filesIn("trace-check/handlers/samples/raft-rs"),
-];
-
-sampled(BY_HANDLER, (_, position) => position < 5)("%s is certified", async (file) => {
-  const { certified, uncertified } = await checkTraces(join(TESTS, file));
-  expect({ certified, uncertified }).toEqual({ certified: true, uncertified: [] });
-});
-
-const OF_ETCD = filesIn("trace-check/etcd-raft/unchanged");
-
-sampled(OF_ETCD, (file) => /crash|joint-one|cancelled|by-snapshot/.test(file))(
-  "%s is certified",
-  async (file) => {
-    const { certified, uncertified } = await checkTraces(join(TESTS, file), { from: "etcd-raft" });
-    expect({ certified, uncertified }).toEqual({ certified: true, uncertified: [] });
-  },
-);
 
 test("runs of five servers with restarts, snapshots and changing members are certified", {
   timeout: 600_000,

@@ -28,11 +28,3 @@ test.each([
     uncertified: [{ reason: expect.stringContaining(reason) }],
   });
 });
-
-test.each(["etcd-commits-alone-and-crashes", "etcd-leads-alone-and-crashes"])(
-  "%s fails",
-  async (name) => {
-    const { divergences } = await checkTraces(sample(`${name}.ndjson.gz`), { from: "etcd-raft" });
-    expect(divergences).toMatchObject([{ property: "IsMajority" }]);
-  },
-);

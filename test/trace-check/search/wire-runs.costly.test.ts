@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { virtualRun } from "../../fuzz/maelstrom/virtual.ts";
 import { sampled } from "../../sample.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
@@ -13,16 +12,6 @@ import { searchFiles, searchLines } from "./wire-verdicts.ts";
 const recorded = (name: string) =>
   join(import.meta.dirname, "../../peers/recorded", `${name}.ndjson.gz`);
 const sample = (name: string) => join(import.meta.dirname, "../wire/samples", `${name}.ndjson.gz`);
-
-test.each([
-  ...["hashicorp-wire", "ratis-corrected"].map((name) => [name, recorded(name)]),
-  ...["late-request", "late-step-down", "no-log", "reply-with-old-term"].map((name) => [
-    `by-handler-${name}`,
-    sample(`by-handler-${name}`),
-  ]),
-])("%s is certified", async (_, file) => {
-  expect(await checkTraces(file)).toMatchObject({ certified: true, uncertified: [] });
-});
 
 test.each([
   ...["conflict-kept", "heartbeat", "joint-phase", "late-append", "late-snapshot"].map((name) => [

@@ -1,4 +1,4 @@
-/** Small traces with a verdict that is easy to get wrong. The first word of a name says what is right. */
+/** Small traces with a verdict that is easy to get wrong. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -9,26 +9,19 @@ import { createFileEngine } from "../../../trace-check/search/steps/watch.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, linesOf } from "../handlers/lines.ts";
 import { findVerdict } from "../rates/verdict.ts";
+import { readRows } from "../table/rows.ts";
 
 const SAMPLES = join(import.meta.dirname, "samples");
-const VERDICTS: Readonly<Record<string, string>> = {
-  pass: "PASSED",
-  nofail: "PASSED",
-  nopass: "UNCERTIFIED",
-  noverify: "UNCERTIFIED",
-  agree: "FAILED",
-};
 
 const list = (suffix: string) =>
   readdirSync(SAMPLES).flatMap((it) => (it.endsWith(suffix) ? it.replace(suffix, "") : []));
 const read = (name: string): Line[] => linesOf(join(SAMPLES, `${name}.ndjson`));
 const decide = async (lines: readonly Line[]) => (await findVerdict([{ lines }])).verdict;
 
-test.each(list(".ndjson"))("%s", async (name) => {
-  const expected = VERDICTS[name.split("-")[0] as string];
-  expect(await decide(read(name))).toBe(expected);
-  if (expected !== "FAILED")
-    expect((await findVerdict(filesOf(read(name)))).verdict).toBe(expected);
+test.for(
+  readRows().filter((it) => it.trace.includes("/verdict/samples/") && it.verdict !== "FAILED"),
+)("$trace is $verdict also with a file for each server", async ({ trace, verdict }) => {
+  expect(await findVerdict(filesOf(linesOf(trace)))).toMatchObject({ verdict });
 });
 
 test.each(list(".certificate"))("verify agrees with check on %s", async (name) => {

@@ -21,10 +21,6 @@ test.each([
   expect(verdictOf(await checkTraces({ lines: lines.slice(0, -1) }))).toBe("passes");
 });
 
-test("a request that is logged after its term is certified, with an entry that only it shows", async () => {
-  expect(await checkTraces(sample("by-handler-late-request"))).toMatchObject({ certified: true });
-});
-
 test.each(["late-step-down", "no-log", "reply-with-old-term"])(
   "a handler trace without a state passes by its messages: %s",
   async (name) => {

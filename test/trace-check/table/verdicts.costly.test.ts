@@ -1,0 +1,3 @@
+import { isShort, testRows } from "./verdicts.setup.ts";
+
+testRows((row) => !isShort(row));
