@@ -1,5 +1,6 @@
 /** No file of a trace is left out of the verdict on its folder. */
 import { execSync, spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
@@ -76,24 +77,36 @@ test.for([
   ["faulty.ndjson.disabled", WHOLE],
   ["faulty.ndjson.old", WHOLE],
   ["faulty.skip", WHOLE],
+  ["n1.json", '{"server":"n1","applied":["x","y"]}'],
+  ["raft.ndjson.meta.json", '{"seed":42,"leader":"n1"}'],
+  ["._raft.ndjson", "\0\x05\x16\x07\0\x02\0\0Mac OS X"],
 ] as const)("%s beside a whole trace is not read (%#)", async ([name, content]) => {
   const report = await checkTraces(saveFiles({ "raft.ndjson": OLDER, [name]: content }));
   expect(report).toMatchObject({ certified: true, traces: 1, malformed: [] });
-  expect(report.notes.join().includes(name)).toBe(!name.endsWith(".json"));
+  expect(report.notes.join().includes(name)).toBe(!/(status|n1)\.json$/.test(name));
 });
 
 test.for([
   ["a packed part", { "raft.log": OLDER, "raft.log-20270101.xz": XZ }],
   ["a part behind one that is named as old", { "raft.log.old": OLDER, "raft.log": NEWER }],
   ["a part that is named as old", { "raft.log": OLDER, "raft.log.old": NEWER }],
-  ["a packed part with a word", { "raft.log": OLDER, "raft-2027-Jan-02.log.xz": XZ }],
-  ["a packed trace", { "good.jsonl": OLDER, "bad.jsonl.xz": XZ }],
   [
     "a part with a further key",
     { "a.ndjson": OLDER, "b.log": NEWER.replace(/^\{/gm, '{"pid":7,') },
   ],
   ["a part with a prefix", { "a.ndjson": OLDER, "b.log": NEWER.replace(/^\{/gm, "10:00:01 {") }],
   ["a part in another folder", { "old/raft.log.1": OLDER, "rest.log": NEWER }],
+  ["a text that begins with a state", { "a.ndjson": OLDER, "b.txt": STATE + NEWER }],
+  ["a part in UTF-16", { "a.ndjson": OLDER, "b.log": Buffer.from(`\ufeff${NEWER}`, "utf16le") }],
+  ["a part behind bytes", { "a.ndjson": OLDER, "b.log": Buffer.from(`\xe9\n${NEWER}`, "latin1") }],
+  ["a part with a new kind of line", { "a.log.1": OLDER, "a.log": '{"who":"n1","ran":"x"}\n' }],
+] as const)("%s gets a question", async ([, files]) => {
+  expect((await checkTraces(saveFiles(files))).malformed).not.toEqual([]);
+});
+
+test.for([
+  ["a packed part with a word", { "raft.log": OLDER, "raft-2027-Jan-02.log.xz": XZ }],
+  ["a packed trace", { "good.jsonl": OLDER, "bad.jsonl.xz": XZ }],
   [
     "a moved part of a joiner",
     { "raft.log": OLDER, "old/raft.log.1": NEWER.replaceAll(/"n\d"/g, '"n9"') },
@@ -101,12 +114,45 @@ test.for([
   ["a moved part with a state", { "raft.log": OLDER, "old/raft.log.1": STATE }],
   ["a part of another process", { "raft-4711.log": OLDER, "raft-4712.log": STATE }],
   ["one line with a prefix", { "raft.log": OLDER, "raft.1.log": `10:00:01 ${LINE}\n` }],
-  ["a text that begins with a state", { "a.ndjson": OLDER, "b.txt": STATE + NEWER }],
-  ["a part in UTF-16", { "a.ndjson": OLDER, "b.log": Buffer.from(`\ufeff${NEWER}`, "utf16le") }],
-  ["a part behind bytes", { "a.ndjson": OLDER, "b.log": Buffer.from(`\xe9\n${NEWER}`, "latin1") }],
-  ["a part with a new kind of line", { "a.log.1": OLDER, "a.log": '{"who":"n1","ran":"x"}\n' }],
-] as const)("%s gets a question", async ([, files]) => {
-  expect((await checkTraces(saveFiles(files))).malformed).not.toEqual([]);
+] as const)("%s is in doubt, and gets a note", async ([, files]) => {
+  const { malformed, notes } = await checkTraces(saveFiles(files));
+  expect(malformed).toEqual([]);
+  expect(notes.join()).toContain(Object.keys(files)[1]);
+});
+
+test("each file that fails by itself fails its folder, or a note names it", async () => {
+  const endings = [
+    "",
+    ".out",
+    ".py",
+    ".log",
+    ".log.bak",
+    ".ndjson~",
+    ".backup",
+    ".bin",
+    ".json.gz",
+  ];
+  const texts = [WHOLE, `starting\n${WHOLE}`, `\x01\n${WHOLE}`, WHOLE.replace(/^\{/gm, "10:00 {")];
+  const files = ["run", ".run", "._run"].flatMap((name) =>
+    endings.flatMap((ending) =>
+      texts.map((text, number) => [
+        `${name}-${"abcd"[number]}${ending}`,
+        ending.endsWith(".gz") ? gzipSync(text) : text,
+      ]),
+    ),
+  );
+  const folder = saveFiles({ "good.ndjson": OLDER, ...Object.fromEntries(files) });
+  const { rows, notes } = await checkTraces(folder);
+  const isReported = (file: string) =>
+    rows.some(({ name, verdict }) => name === file && verdict === "FAILED") ||
+    notes.some((note) => note.startsWith(`${file}: not read`));
+  expect(files.filter(([name]) => !isReported(join(folder, `${name}`)))).toEqual([]);
+});
+
+test("a log of etcd's raft is checked, although it has no header", async () => {
+  const log = readFileSync(join(import.meta.dirname, "../etcd-raft/asks-before-write.ndjson.gz"));
+  const report = await checkTraces(saveFiles({ "etcd.log.gz": log }), { from: "etcd-raft" });
+  expect(report.divergences).toHaveLength(1);
 });
 
 test.for(["n2.log.old", "archive/n2.log.old"])("a whole trace %s is checked", async (name) => {

@@ -1,19 +1,15 @@
 /** Lists the trace files at some paths. */
 
 import { readdirSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
-import { counted } from "../../../src/support/counted.ts";
+import { join, resolve } from "node:path";
 import { statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
-import { isWorthNoting } from "./names.ts";
+import { describeLeftOut, isNamedLikeLog } from "./left-out.ts";
 import { beginsWithHeader, PartFinder } from "./parts.ts";
 import { hasTraceExtension, isTrace, isTraceInFolder } from "./recognize.ts";
 import type { Source } from "./source.ts";
 import type { MalformedTrace } from "./traces.ts";
 import { WHOLE_FILE } from "./traces.ts";
-
-/** A note names at most this many files. */
-const MAX_NAMES = 3;
 
 /**
  * Whether a file is a trace. In a folder its name counts too, and a compressed copy beside the
@@ -53,10 +49,10 @@ class FileLister {
     const stats = this.#tryReading(path, () => statSync(path));
     if (stats === undefined) return [];
     if (!stats.isDirectory()) return [path];
-    const { traces, skipped } = await sortOut([...this.#walk(path)]);
+    const { traces, skipped, copies } = await sortOut([...this.#walk(path)]);
     if (traces.length === 0 && this.malformed.length === faults)
       this.#report(path, "no trace (*.ndjson) is below this folder. Name one that has some.");
-    if (skipped.length > 0) this.notes.push(skippedNote(path, skipped));
+    for (const note of await describeLeftOut(path, skipped, copies)) this.notes.push(note);
     return traces;
   }
 
@@ -90,7 +86,7 @@ class FileLister {
   }
 }
 
-/** The files to check, and those that a note names. */
+/** The files to check, their packed copies, and all others. */
 async function sortOut(files: readonly string[]) {
   const certain = new Set<string>();
   // A later part may be known only by a part that has an unusual name itself.
@@ -103,11 +99,14 @@ async function sortOut(files: readonly string[]) {
   const parts = new PartFinder(headed);
   const traces: string[] = [];
   const skipped: string[] = [];
+  const copies: string[] = [];
   for (const file of files) {
-    if (certain.has(file) || (await parts.mayHavePart(file))) traces.push(file);
-    else if (isWorthNoting(file)) skipped.push(file);
+    if (certain.has(file)) traces.push(file);
+    else if (await parts.isPackedCopy(file)) copies.push(file);
+    else if (await parts.hasPart(file)) traces.push(file);
+    else skipped.push(file);
   }
-  return { traces, skipped };
+  return { traces, skipped, copies };
 }
 
 /** Whether a file begins with a header, although its name does not make it a trace. */
@@ -115,13 +114,5 @@ async function hasUnusualHeader(file: string): Promise<boolean> {
   // `isTraceFile` has read those, except for a compressed one beside its original.
   if (hasTraceExtension(file) && !file.endsWith(".gz")) return false;
   if (!statsOf(file)?.isFile()) return false;
-  return isWorthNoting(file) ? await isTrace({ file }) : await beginsWithHeader(file);
-}
-
-function skippedNote(folder: string, files: readonly string[]): string {
-  const names = files.map((file, position) =>
-    position < MAX_NAMES ? relative(folder, file) : "…",
-  );
-  const unread = `${counted(files.length, "file")} not read, because of the name or without the header of a trace`;
-  return `${folder}: ${unread}: ${[...new Set(names)].join(", ")}`;
+  return isNamedLikeLog(file) ? await isTrace({ file }) : await beginsWithHeader(file);
 }

@@ -4,6 +4,9 @@ import { fieldsOf } from "./fields.ts";
 import { firstValueOf } from "./sections.ts";
 import type { Source } from "./source.ts";
 
+/** macOS and Emacs put such a file beside another one, with the same ending. */
+const COMPANION_NAME = /(^|[/\\])\.[_#][^/\\]*$/;
+
 /**
  * Whether a file may be a trace. Only `.ndjson` is certain: other programs use the other endings
  * too.
@@ -14,7 +17,7 @@ export function hasTraceExtension(file: string): boolean {
 
 /** Whether a file ends in `.ndjson`, or has the header of a trace. */
 export async function isTrace(source: Source): Promise<boolean> {
-  if (source.file.endsWith(".ndjson")) return true;
+  if (source.file.endsWith(".ndjson") && !COMPANION_NAME.test(source.file)) return true;
   const { format } = fieldsOf(await firstValueOf(source));
   return String(format).startsWith("lockstep-raft-");
 }

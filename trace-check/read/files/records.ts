@@ -1,6 +1,7 @@
 /** Reads the JSON objects of a file that may be anything: a trace, a program's log, or an archive. */
 import { encodingOf } from "../../../src/support/typed-text.ts";
 import { isObject } from "../../../src/support/unknown.ts";
+import { TraceFormatError } from "../../../src/trace/error.ts";
 import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
 import { bytesOf } from "./bytes.ts";
 import { parseRecord } from "./logs.ts";
@@ -51,6 +52,26 @@ export async function* readAnyLines(file: string): AsyncGenerator<readonly (stri
     yield lines;
   }
   yield [rest];
+}
+
+/** The first lines that are not empty. A file that cannot be read has none. */
+export async function readFirstLines(file: string, count: number): Promise<readonly string[]> {
+  const found: string[] = [];
+  try {
+    for await (const lines of readAnyLines(file)) {
+      for (const text of lines) if (text !== "") found.push(text ?? "");
+      if (found.length >= count) break;
+    }
+  } catch (error) {
+    // The check of that trace reports it.
+    if (!(error instanceof TraceFormatError)) throw error;
+  }
+  return found.slice(0, count);
+}
+
+/** Whether a record begins a trace. */
+export function isHeader({ format }: LoggedRecord["fields"]): boolean {
+  return typeof format === "string" && format.startsWith("lockstep-raft-");
 }
 
 /** The record of a line, and those in its fields, as Docker, journald and logfmt write them. */

@@ -1,0 +1,59 @@
+/** The notes on the files below a folder that are not read. Any of them may have the fault. */
+import { relative } from "node:path";
+import { counted } from "../../../src/support/counted.ts";
+import { statsOf } from "../../../src/support/folders.ts";
+import { fieldsOf } from "./fields.ts";
+import { isLogName, isPutAside, nameUnpacked } from "./names.ts";
+import { isBinary, readFirstLines } from "./records.ts";
+import { firstValueOf } from "./sections.ts";
+
+/** The note on the files without a header names at most so many. */
+const MAX_NAMES = 3;
+
+/** A file that is no log is searched so far for a line of a trace. */
+const SEARCHED_LINES = 1000;
+
+const TRACE_FORMAT = /^lockstep-raft-(wire|handlers|trace)$/;
+
+/** A message, or a line of etcd's raft. */
+const TRACE_TEXT = /"(sent|received)\\*"\s*:\s*\[?\s*\{|"nid"\s*:/i;
+
+/** Whether the name is that of a log, an archive, or a trace that is put aside. */
+export function isNamedLikeLog(file: string): boolean {
+  return isLogName(file) || nameUnpacked(file) !== file || isPutAside(file);
+}
+
+/**
+ * One note for each file that would get a verdict by itself, and one for all that may have a part
+ * of a trace.
+ *
+ * @param copies they are equal to traces that are read
+ */
+export async function describeLeftOut(
+  folder: string,
+  files: readonly string[],
+  copies: readonly string[],
+): Promise<readonly string[]> {
+  const notes: string[] = [];
+  const others: string[] = [];
+  for (const file of files.filter((it) => statsOf(it)?.isFile())) {
+    if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format)))
+      notes.push(`${file}: not read, but it has the header of a trace. To check it, name ${file}`);
+    else if (isNamedLikeLog(file) || (await hasTextOfTrace(file))) others.push(file);
+  }
+  const rest = [...others, ...copies];
+  return rest.length === 0 ? notes : [...notes, describeOthers(folder, rest)];
+}
+
+async function hasTextOfTrace(file: string): Promise<boolean> {
+  const [first] = await readFirstLines(file, 1);
+  if (first === undefined || (await isBinary(file))) return false;
+  return (await readFirstLines(file, SEARCHED_LINES)).some((text) => TRACE_TEXT.test(text));
+}
+
+function describeOthers(folder: string, files: readonly string[]): string {
+  const names = files.slice(0, MAX_NAMES).map((file) => relative(folder, file));
+  if (files.length > MAX_NAMES) names.push("…");
+  const unread = `${counted(files.length, "file")} not read, because of the name or without the header of a trace`;
+  return `${folder}: ${unread}: ${names.join(", ")}`;
+}
