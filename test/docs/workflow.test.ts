@@ -95,6 +95,10 @@ describe(".github/workflows/ci.yml", () => {
     expect(scripts).toHaveProperty("start");
   });
 
+  test("gives the long run the history, which has the earlier releases", () => {
+    expect(parse(text).jobs.long.steps[0].with).toMatchObject({ "fetch-depth": 0 });
+  });
+
   test.each([
     ["long", /^bash \.ci\/run (test:long)$/],
     ["soak", /^bash \.ci\/run (test:soak) \d+h$/],

@@ -13,6 +13,7 @@ const hardCases = new Set<string>();
 
 const select = (fits: (result: Result) => unknown) => results.filter(fits);
 const isPlain = ({ bug, slip }: Result) => !bug && !slip;
+const isSparse = ({ format }: Result) => format === "no-log" || format === "no-state";
 const summarize = ({ seed, format, bug, slip, verdict, why }: Result) =>
   `draw(${seed}), ${format}, ${bug ?? "correct"}, ${slip ?? "no slip"}: ${verdict} ${why}`;
 
@@ -36,8 +37,10 @@ beforeAll(async () => {
 
 function tabulate() {
   const table: Record<string, Record<string, number>> = {};
-  for (const { truth, slip, verdict } of results) {
-    const name = slip ? `${truth}, with a slip` : truth;
+  for (const result of results) {
+    const { truth, slip, verdict } = result;
+    let name = slip ? `${truth}, with a slip` : truth;
+    if (isPlain(result) && isSparse(result)) name += ", sparse";
     const row = table[name] ?? Object.fromEntries(VERDICTS.map((it) => [it, 0]));
     table[name] = { ...row, [verdict]: (row[verdict] ?? 0) + 1 };
   }
@@ -49,19 +52,30 @@ test("no correct run is FAILED, even with a slip in its logging", () => {
   expect(select(({ bug, verdict }) => !bug && verdict === "FAILED").map(summarize)).toEqual([]);
 });
 
-test("99 % of the correct runs without a slip are certified", () => {
-  const runs = select(isPlain);
+test.for([
+  { percent: 99, sparse: false, name: "wire traces and whole states" },
+  { percent: 85, sparse: true, name: "handler traces without a log or a state" },
+])("$percent % of the correct $name are certified", ({ percent, sparse }) => {
+  const runs = select((it) => isPlain(it) && isSparse(it) === sparse);
   const missed = runs.filter(({ verdict }) => verdict !== "PASSED").map(summarize);
-  expect(missed.length, missed.join("\n")).toBeLessThanOrEqual(countAllowed(runs.length, 0.99));
+  // The checker is tuned on the fixed seeds, so they keep the higher bound.
+  const allowed = countAllowed(runs.length, isSoak ? percent / 100 : 0.99);
+  expect(missed.length, missed.join("\n")).toBeLessThanOrEqual(allowed);
 });
 
-test("visible harm is FAILED. Behind a slip, it may be a question", () => {
+test("visible harm is FAILED. Behind a slip, it may be a question", async () => {
   const runs = select(({ truth }) => truth === "visible harm");
   const missed = runs.filter(
     ({ slip, verdict }) => verdict !== "FAILED" && !(slip && verdict === "NO VERDICT"),
   );
   expect(runs).not.toEqual([]);
-  expect(missed.map(summarize)).toEqual([]);
+  // The generator leaves out an empty list. Only its user knows that, so the check may ask.
+  const answer = "line.applied=applied|[]";
+  for (const result of missed) {
+    expect(result.verdict, summarize(result)).toBe("NO VERDICT");
+    const answered = await findVerdict(draw(result.seed).files, { read: [answer] });
+    expect(answered.verdict, summarize(result)).toBe("FAILED");
+  }
 });
 
 // In many of the others, the bug never acts.

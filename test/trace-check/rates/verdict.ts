@@ -1,4 +1,4 @@
-import { checkTraces, type TraceLines } from "../../../src/check.ts";
+import { type CheckTracesOptions, checkTraces, type TraceLines } from "../../../src/check.ts";
 
 export const VERDICTS = ["PASSED", "UNCERTIFIED", "FAILED", "NO VERDICT"] as const;
 
@@ -10,8 +10,14 @@ export interface Outcome {
   readonly rulesAtStake?: readonly string[];
 }
 
-export async function findVerdict(files: readonly TraceLines[]): Promise<Outcome> {
-  const { certified, passed, divergences, uncertified, malformed } = await checkTraces(files);
+export async function findVerdict(
+  files: readonly TraceLines[],
+  options: CheckTracesOptions = {},
+): Promise<Outcome> {
+  const { certified, passed, divergences, uncertified, malformed } = await checkTraces(
+    files,
+    options,
+  );
   if (certified) return { verdict: "PASSED", why: "" };
   if (passed) return { verdict: "UNCERTIFIED", why: `${uncertified[0]?.reason}` };
   if (divergences[0]) return { verdict: "FAILED", why: `${divergences[0].property}` };
