@@ -202,10 +202,9 @@ function mayLackFirstLines({ findings: [stop], shown }: Checked): boolean {
 /** No past explains that line either. So it must not pass, but the missing lines may still excuse it. */
 function askAboutFirstLines(checked: Checked, stop: Found): Checked {
   const doubt = new Guessed(stop, {
+    cause: "unexplainedStart",
     problem:
       "this call fits no new cluster, and no lines before the trace were found to explain it",
-    remedy:
-      'If no line is missing, remove "lateStart". Otherwise begin the lines of all servers at one moment',
   });
   return { ...checked, findings: [{ ...stop, doubt }] };
 }

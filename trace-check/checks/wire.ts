@@ -290,7 +290,7 @@ function findDoubt(
   finding: WireFinding,
   allow: readonly string[],
   eventAt: (at: At) => WireEvent,
-): TraceFormatError | null {
+): Question | null {
   const errorFor = (each: WireFinding) =>
     gaps.askAboutDesign(ended, each, eventAt(each.at)) ??
     gaps.askAboutLogging(ended, each, eventAt(each.at));
@@ -302,7 +302,7 @@ function findDoubt(
   if (flags.length === 0 || rules.some((rule) => HARMS.includes(rule))) return error;
   const remedy = `${error.remedy}. If your design cannot show that, ${flags.join(" ")} gives a weaker verdict.`;
   return new Question(error, {
-    kind: error.kind,
+    cause: error.cause,
     field: error.field,
     problem: error.problem,
     remedy,

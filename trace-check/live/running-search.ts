@@ -118,8 +118,8 @@ export class RunningSearch {
     return new Question(
       { file: checker.name, line: accusation?.line ?? last },
       {
+        cause: "unkeptLines",
         problem: `the lines up to here may break ${accusation?.rule ?? "a rule"}, and they could not all be kept in memory`,
-        remedy: "Write them to a file, and give it to checkTraces",
       },
     );
   }

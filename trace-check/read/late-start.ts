@@ -5,8 +5,7 @@ import type { Section } from "./files/sections.ts";
 
 /** The answer to the question whether a trace begins late. */
 export const LATE_START = {
-  kind: "lateStart",
-  remedy: "If the cluster has run before the first line, add --late-start",
+  cause: "lateStart",
   withoutOptions: [],
   answer: { lateStart: true },
 } as const;

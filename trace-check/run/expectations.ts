@@ -20,7 +20,7 @@ const ENTRY = new RegExp(`^(${QUOTED}(?=\\s)|\\S+)([^#]*)#?(.*)$`, "su");
 const EXACT_NAME = new RegExp(`^${QUOTED}$`, "u");
 
 /** With a pattern for all traces, these would leave a check that cannot fail. */
-const CATCH_ALLS = ["FAILED", "NO_VERDICT"];
+const CATCH_ALLS = ["FAILED", "NO_VERDICT", "invalidInput"];
 const ALL_TRACES = /^[*?/]*\*[*?/]*(\.\w+\**)?$/;
 
 /** The causes that are no broken rule. */
@@ -97,8 +97,8 @@ export function compileEntry({ pattern, expects }: Expectation, { paths }: Suite
   return (row: TraceRow, { name, fits, cause, rulesAtStake = [] }: RowCause): boolean => {
     const isRule = !OTHER_CAUSES.includes(name) || rulesAtStake.length > 0;
     // The other traces of its folder may decide whether a guessed name gets a question.
-    const asQuestion = cause === "guessedName" && "NO_VERDICT";
-    const words = [name, fits, cause, ...rulesAtStake, isRule && "FAILED", asQuestion];
+    const asQuestion = cause === "guessedName" ? ["NO_VERDICT", "unconfirmedGuess"] : [];
+    const words = [name, fits, cause, ...rulesAtStake, isRule && "FAILED", ...asQuestion];
     return name !== "ERROR" && expects.some((word) => words.includes(word)) && fitsName(row);
   };
 }

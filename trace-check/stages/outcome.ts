@@ -1,5 +1,4 @@
 /** The last stage: gathers what the reports show of a decision. It changes no verdict. */
-import type { TraceFormatError } from "../../src/trace/error.ts";
 import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
 import type { Checked, Found, Shown } from "../checks/checked.ts";
 import type { Work } from "../read/files/work.ts";
@@ -32,7 +31,9 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
       return { ...explained, part: NOT_SOUGHT, notes, broken: first, harm: seen };
     }
     case "NO VERDICT":
-      throw decision.open ? yield* withStake(decision.question, decision.open) : decision.question;
+      throw decision.open?.doubt
+        ? yield* withStake(decision.open.doubt, decision.open)
+        : decision.question;
     case "PASSED":
     case "UNCERTIFIED":
       if (shown === null) throw new RangeError("an invalid trace has passed");
@@ -41,8 +42,8 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
 }
 
 /** It names lines and no values, because the values may be the checker's own defaults. */
-function* withStake(question: TraceFormatError, open: Found): Work<Question> {
-  if (question instanceof Question && question.atStake !== undefined) return question;
+function* withStake(question: Question, open: Found): Work<Question> {
+  if (question.atStake !== undefined) return question;
 
   const rule = open.reads.includes("sending") ? "WasSent" : open.rule;
   const lines = open

@@ -15,10 +15,7 @@ import { decideExecution } from "./stages.ts";
 const MAX_LINE_LENGTH = 300;
 
 /** The loggers write this problem as a line, and remove it when the step ends. */
-const UNENDED = {
-  problem: UNENDED_STEP,
-  remedy: "The rest of the test is not logged. End the step, also if it fails",
-};
+const UNENDED = { cause: "unendedStep", problem: UNENDED_STEP } as const;
 
 /** @param sections of the execution that has no verdict */
 export async function completeQuestion(
@@ -71,13 +68,15 @@ function askToFilter(
   options: CommandOptions,
 ) {
   const problem = "this line has no field of a trace, so it may be another record of the log";
-  const remedy = "Filter such records out, or write the trace to a file of its own";
   const command = writePipe(
     TRACE_FILTER,
     sections.map(({ file }) => file),
     options,
   );
-  return { ...malformedBy(new Question(place, { problem, remedy }), place.file), command };
+  return {
+    ...malformedBy(new Question(place, { cause: "otherRecord", problem }), place.file),
+    command,
+  };
 }
 
 async function findLine(sections: readonly Section[], { file, line }: TraceFormatError) {

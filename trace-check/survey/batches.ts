@@ -134,6 +134,7 @@ export class Batches {
     const sign = this.#crowded.find(({ first, last }) => this.#shown.lacksAny(first, last));
     if (sign === undefined) return null;
     const question = new Question(sign, {
+      cause: "unloggedBatch",
       field: "state",
       problem: `${this.#soleVoter} has several commands at one index, and no line shows whether that entry is a batch`,
       remedy: "Add `log` to the state",
@@ -156,9 +157,9 @@ export class Batches {
   #findWrapped(): OpenBatches | null {
     if (this.#firstWrapped === undefined) return null;
     const question = new Question(this.#firstWrapped, {
+      cause: "splitBatch",
       field: "applied",
       problem: "a value has the form of an entry, but only one command of that entry's batch",
-      remedy: "List the commands alone, or each batch as one value",
     });
     return withoutLists(question, () => true);
   }
@@ -167,6 +168,7 @@ export class Batches {
     const first = this.#firstOpen;
     if (!first || ![...this.#shown.parts].some((json) => this.#applied.has(json))) return null;
     const question = new Question(first, {
+      cause: "unloggedBatch",
       field: "applied",
       problem: `the lists have batches command by command, and no earlier line of ${first.server} shows the entries of this list`,
       remedy:

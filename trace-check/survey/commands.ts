@@ -58,10 +58,9 @@ export class CommandForms implements Unknown {
     const [entry] = this.#entries.keys();
     if (applied === undefined || entry === undefined) throw new RangeError("nothing differs");
     return new Question(applied, {
+      cause: "decodedCommand",
       field: "applied",
       problem: `no applied command equals any entry. This line applies ${valueText(applied.json)}, and the first entry is ${valueText(entry)}`,
-      remedy:
-        "Log each applied command as it stands in its entry, before you decode it. With --read line.ignore=applied, none is checked",
       withoutOptions: ["Log each applied command as it stands in its entry, before you decode it"],
     });
   }

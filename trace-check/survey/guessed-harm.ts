@@ -19,9 +19,9 @@ export function listAssumptions(violation: Violation): readonly Doubt<Reader, Qu
 function askAboutAttempt({ call, message, needsFirstAttempt }: Violation): Question | null {
   if (!needsFirstAttempt) return null;
   return new Question(call, {
+    cause: "earlierAttempt",
     problem: message.replace(/\.$/, ""),
     atStake: "That is a bug, unless the client had sent the same request before the trace began.",
-    remedy: "If your clients retry, begin the trace before the first attempt of this request",
   });
 }
 
@@ -29,22 +29,20 @@ function askAboutAttempt({ call, message, needsFirstAttempt }: Violation): Quest
 function askAboutRetry({ call, message, isAboutRetry }: Violation): Question | null {
   if (!isAboutRetry) return null;
   return new Question(call, {
+    cause: "droppedRetry",
     field: "applied",
     problem: message.replace(/\.$/, ""),
     atStake: "If that command changes the state, the state machines now differ.",
-    remedy:
-      "Check that each server has the same table of sessions, also after a restart or a snapshot. If the retry is harmless, log each command before that table drops it, and log stateDigest",
   });
 }
 
 function askAboutList({ call, lacksList }: Violation): Question | null {
   if (!lacksList) return null;
   return new Question(call, {
+    cause: "missingApplied",
     field: "applied",
     problem:
       "lastApplied passes a command, and this list is missing, although such lines have it elsewhere",
-    remedy:
-      "Log it in each call, as [] if it is empty. If your encoder leaves out empty lists, the command was skipped",
     answer: { read: ["line.applied=applied|[]"] },
   });
 }

@@ -8,10 +8,7 @@ import type { Indexing } from "../read/handlers/indexing.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-
-/** What to do about it. */
-const SLIP_REMEDY =
-  "That is a slip of logging. Give the initial state the lastApplied that the state machine begins with";
+import { QUESTIONS } from "../verdict/questions.ts";
 
 /** Whether the line may take the state machine elsewhere by right. */
 const mayMove = ({ isRestart, received }: Call) =>
@@ -47,9 +44,11 @@ export class InitialSlips implements Unknown {
 
     const problem = `it is ${initial.state.lastApplied} in the initial state of ${call.server}, and line ${call.line} contradicts that`;
     if (goesBack(initial, call))
-      this.notes.push(`${initial.file}:${initial.line}: lastApplied: ${problem}. ${SLIP_REMEDY}`);
+      this.notes.push(
+        `${initial.file}:${initial.line}: lastApplied: ${problem}. ${QUESTIONS.wrongInitialApplied.next}`,
+      );
     if (appliesElsewhere(indexing.fromOne(initial), indexing.fromOne(call))) {
-      const parts = { field: "state.lastApplied", problem, remedy: SLIP_REMEDY };
+      const parts = { cause: "wrongInitialApplied", field: "state.lastApplied", problem } as const;
       this.#questions.set(call.server, new Question(initial, parts));
     }
   }

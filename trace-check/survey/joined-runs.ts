@@ -62,10 +62,9 @@ export function* doubtJoinedRuns(
 
   const place = { file: first.section.file, line: first.cuts[0].line };
   const question = new Question(place, {
+    cause: "joinedRuns",
     problem:
       "a new run seems to begin here: the servers are empty again, and each part alone breaks no rule",
-    remedy:
-      'Begin each run with its own header, or in a new file. If it is one run, log "restarted":true where a server starts again',
   });
   return [{ doubts: ALL_VALUES, askAbout: () => question }];
 }

@@ -65,10 +65,9 @@ export class LogTails implements Unknown {
   askAbout({ call }: Accusation): Guessed | null {
     if (!call || !this.#sign || !this.#mayHaveTail(call)) return null;
     return new Guessed(this.#sign, {
+      cause: "droppedEntries",
       field: "state.snapshotIndex",
       problem: "no line has it, but this log seems to begin behind a snapshot",
-      remedy:
-        'Write snapshotIndex in each line that has the whole log. Without snapshots, write "snapshotIndex":0',
     });
   }
 

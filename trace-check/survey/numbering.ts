@@ -242,6 +242,7 @@ export class Numbering {
     const place = this.#firstIndexes.get(1 - firstIndex);
     if (place === undefined) return null;
     return new Question(place, {
+      cause: "wrongFirstIndex",
       problem: `the header has "firstIndex":${firstIndex}, but here an empty log ends at index ${0 - firstIndex}`,
       remedy: `Write "firstIndex":${1 - firstIndex}, or log the index ${firstIndex - 1} for an empty log. A placeholder of term 0 does not count as the first entry`,
     });
@@ -252,6 +253,7 @@ export class Numbering {
     const isDeclared = this.#header.firstIndex !== undefined;
     if (likely === MIXED && (isDeclared || this.#stored))
       return new Guessed(place, {
+        cause: "countedCommits",
         problem:
           "the first entry seems to have index 0, but commitIndex seems to count the entries",
         remedy: isDeclared
@@ -266,10 +268,9 @@ export class Numbering {
     const rules = [...(this.#mapping?.stated ?? []), ...(this.#mapping?.known.values() ?? [])];
     const path = rules.find(({ field }) => field === "lastApplied")?.right ?? "lastApplied";
     const question = new Question(place, {
+      cause: "shiftedLastApplied",
       field: "state.lastApplied",
       problem: "with an empty log, lastApplied is -1 and commitIndex is 0",
-      remedy:
-        "Count both from the same start. If the first entry has index 0, commitIndex must begin at -1",
       answer: { read: [`state.lastApplied=${path}+1`] },
     });
     return { doubts: ["log", "sentLog", "logEnd", "voters"], askAbout: () => question };
@@ -305,6 +306,7 @@ export class Numbering {
     // In a handler trace, a mapping takes only the command of an applied value.
     const isMappable = place === "answered" || !this.#header.isByHandler;
     const question = new Question(this.#claims[place][0] as Claim, {
+      cause: "shiftedIndex",
       field,
       problem:
         "this index seems to count from 0, and the log from 1: each command is in the entry after its index",
@@ -329,8 +331,8 @@ export class Numbering {
 export function askAboutFirstIndex(place: FileLocation, likely?: number): Guessed {
   const seems = likely === undefined ? "" : `. The lines fit better if it has index ${likely}`;
   return new Guessed(place, {
+    cause: "unknownFirstIndex",
     problem: `no line shows whether the first entry has index 0 or 1, and that decides which line is wrong${seems}`,
-    remedy: 'Write "firstIndex":0 or "firstIndex":1 in the header',
   });
 }
 

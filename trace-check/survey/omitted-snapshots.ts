@@ -49,9 +49,9 @@ export class OmittedSnapshots implements Unknown {
     const index = this.#findAt(accusation);
     if (index === undefined) return null;
     return new Question(accusation, {
+      cause: "missingSnapshotIndex",
       field: "state.snapshotIndex",
       problem: `it is missing, so this log begins at the first entry, but this server has a snapshot up to entry ${index}`,
-      remedy: "Write snapshotIndex in each line that has the whole log",
     });
   }
 

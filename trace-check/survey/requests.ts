@@ -47,10 +47,9 @@ export class RequestForms implements Unknown {
 
     const [command, place] = first;
     return new Question(place, {
+      cause: "unencodedRequest",
       field: "asked",
       problem: `no entry has any requested command. This line requests ${valueText(command)}`,
-      remedy:
-        "Log each requested command as it stands in its entry, after you encode it. With --read line.ignore=asked,answered, no client is checked",
       withoutOptions: ["Log each requested command as it stands in its entry, after you encode it"],
     });
   }

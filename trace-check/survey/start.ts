@@ -5,6 +5,7 @@ import { LATE_START } from "../read/late-start.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
+import { QUESTIONS } from "../verdict/questions.ts";
 
 /** A line that shows something which has happened before the trace. */
 interface SignOfPast {
@@ -69,7 +70,7 @@ export class Start implements Unknown {
     return new Question(past.call, {
       ...LATE_START,
       problem: `the trace seems to begin in the middle of a run: ${past.clause}`,
-      remedy: `${LATE_START.remedy}. Or log the state of each server first, in a line with "initial":true`,
+      remedy: `${QUESTIONS.lateStart.next}. Or log the state of each server first, in a line with "initial":true`,
     });
   }
 

@@ -87,6 +87,7 @@ export class UnloggedHandlers implements Unknown {
       if (count < MIN_MESSAGES) continue;
 
       return new Question(tally.first, {
+        cause: "unloggedHandler",
         problem: `${count} messages of the kind ${kind} are logged as ${logged}, and none as ${missing}`,
         remedy: `Log each of them in "${missing}" too, also in a callback or a timer`,
       });

@@ -90,9 +90,8 @@ export class UnloggedRestarts implements Unknown {
     if (restart === undefined) return null;
 
     return new Question(restart, {
+      cause: "unloggedRestart",
       problem: `${restart.server} begins again as if it had restarted, and no line has "restarted"`,
-      remedy:
-        'Log "restarted":true each time that a server starts again. If no server has restarted, add --read line.restarted=restarted',
       withoutOptions: [],
     });
   }

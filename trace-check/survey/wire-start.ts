@@ -7,6 +7,7 @@ import { LATE_START } from "../read/late-start.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
+import { QUESTIONS } from "../verdict/questions.ts";
 
 /** A new cluster may begin with entries of this term, such as its first configuration. */
 const BOOTSTRAP_TERM = 1;
@@ -61,7 +62,7 @@ export class WireStart implements Unknown {
     const sign = showsElection
       ? `a candidate has entries of term ${claimedTerm}`
       : "no line shows its election";
-    const remedy = `${LATE_START.remedy}. If it begins with one voter, write that in "voters"`;
+    const remedy = `${QUESTIONS.lateStart.next}. If it begins with one voter, write that in "voters"`;
     return new Question(place, {
       ...LATE_START,
       problem: `the trace begins in term ${term}, and ${sign}`,

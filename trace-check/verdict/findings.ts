@@ -3,7 +3,7 @@ import type { TraceFormatError } from "../../src/trace/error.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { type Doubt, findQuestion, type Reader } from "./doubt.ts";
-import { Guessed } from "./question.ts";
+import { Guessed, type Question } from "./question.ts";
 
 /** Logged values that contradict a guarantee of Raft, such as two leaders of one term. */
 export interface SeenHarm extends FileLocation {
@@ -19,7 +19,7 @@ export interface Accusation extends SeenHarm, Reader {
   /** The other logged lines that it rests on. */
   listEvidence(): readonly FileLocation[];
   /** Null if it rests only on logged or implied values. Otherwise the user must answer this. */
-  readonly doubt: TraceFormatError | null;
+  readonly doubt: Question | null;
   /** Whether its check has left out each value that the logger may have got wrong. */
   readonly isAmongKnown?: true;
   /** Its line, if that is a call. */
@@ -40,7 +40,7 @@ export interface Certified {
 export type Finding<Found extends Accusation = Accusation> = Found | InvalidInput | Certified;
 
 /** Something that a trace does not say, or that the survey has only guessed. */
-export type Unknown = Doubt<Accusation, TraceFormatError>;
+export type Unknown = Doubt<Accusation, Question>;
 
 /** Whether a finding is harm or a broken rule. */
 export function isAccusation<Found extends Accusation>(finding: Finding<Found>): finding is Found {
@@ -63,7 +63,7 @@ export function weigh<Found extends Accusation>(
   findings: readonly Finding<Found>[],
   unknowns: readonly Unknown[],
 ): readonly Finding<Found>[] {
-  const ask = (it: Found) => findQuestion<Accusation, TraceFormatError>(it, unknowns);
+  const ask = (it: Found) => findQuestion<Accusation, Question>(it, unknowns);
   const sure = findings.filter(isAccusation<Found>).filter((it) => (ask(it) ?? it.doubt) === null);
 
   return findings.map((it) => {

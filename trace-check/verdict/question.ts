@@ -1,5 +1,6 @@
-import { FormatError, type QuestionKind, TraceFormatError } from "../../src/trace/error.ts";
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
 import type { FileLocation } from "../read/files/traces.ts";
+import { QUESTIONS, type QuestionCause } from "./questions.ts";
 
 /** The likely answer to a question, as a change of the options. It is printed only after a trial. */
 export interface Answer {
@@ -11,14 +12,13 @@ export interface Answer {
 }
 
 interface QuestionParts {
-  /** Without a kind, the user must log something, or log it in another way. */
-  readonly kind?: QuestionKind | undefined;
+  readonly cause: QuestionCause;
   /** The path of the field in the line, if the question is about one. */
   readonly field?: string;
   /** What is missing, as a clause. */
   readonly problem: string;
-  /** What to do, in sentences. The last has no full stop. */
-  readonly remedy: string;
+  /** What to do, if that is more exact than the next step of its cause. It has no last full stop. */
+  readonly remedy?: string;
   /** If `remedy` names an option: its other sentences, for a command that lacks the option. */
   readonly withoutOptions?: readonly string[] | undefined;
   readonly answer?: Answer | undefined;
@@ -30,13 +30,17 @@ interface QuestionParts {
 
 /** What the user must say or log, before a trace can get a verdict. */
 export class Question extends TraceFormatError {
+  override readonly cause: QuestionCause;
   readonly answer: Answer | undefined;
   readonly withoutOptions: QuestionParts["withoutOptions"];
   readonly atStake: string | undefined;
   readonly rulesAtStake: QuestionParts["rulesAtStake"];
 
   constructor({ file, line }: FileLocation, parts: QuestionParts) {
-    super(file, line, new FormatError(parts.field ?? "", parts.problem, parts.remedy, parts.kind));
+    const { kind, next } = QUESTIONS[parts.cause];
+    const { field = "", problem, remedy = next } = parts;
+    super(file, line, new FormatError(field, problem, remedy, kind));
+    this.cause = parts.cause;
     this.answer = parts.answer;
     this.withoutOptions = parts.withoutOptions;
     this.atStake = parts.atStake;

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { PROGRESS_PROPERTIES } from "../../../src/fuzz/targets/adapter/progress.ts";
 import { ROOT, readDocument } from "../documents.ts";
 import { contractPage } from "./contract-page.ts";
+import { questionsPage } from "./questions-page.ts";
 import { rulesPage } from "./rules-page.ts";
 import { adapterPage, traceFieldsPage } from "./schema-pages.ts";
 
@@ -11,6 +12,7 @@ test.each([
   ["docs/adapters.md", adapterPage],
   ["docs/trace-fields.md", traceFieldsPage],
   ["docs/rules.md", rulesPage],
+  ["docs/questions.md", questionsPage],
   ["docs/host-contract.md", contractPage],
 ])("%s is what its sources say", (name, generate) => {
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, name), generate());

@@ -199,9 +199,9 @@ test("a trace that may need entry.payload gets that advice, and no proposed expe
   expect(rows[0]?.entry).toBeUndefined();
 });
 
-test("an expected question about names also accepts a guessed name", async () => {
+test.for(["NO_VERDICT", "unconfirmedGuess"])("%s also accepts a guessed name", async (name) => {
   const trace = { name: "TestA", lines: rewritten(CORRECT, renamed("voteGranted", "ok")) };
-  const options = { requireCertificate: true, expect: "TestA NO_VERDICT # own names" };
+  const options = { requireCertificate: true, expect: `TestA ${name} # own names` };
   expect(await checkTraces(trace, options)).toMatchObject({
     accepted: true,
     rows: [{ verdict: "UNCERTIFIED" }],

@@ -13,12 +13,20 @@ function commitBehindPartition(): Script {
   return script.commit(1, 1, [2, 1]);
 }
 
+/** n1 leads term 4 in the first line. */
+const beginLate = () => new Script("123").commit(1, 4, [2, 4]);
+
 test.for([
   ["TestA IsCommitted", commitEarly(), true],
   ["traces/T?st*.ndjson VoteIsFree, IsCommitted", voteTwice(commitEarly()), true],
   ["TestA FAILED", voteTwice(commitEarly()), true],
   ["* replacedLeaderSends", sendAsReplaced(), true],
   ["TestA NO_VERDICT", { lines: ["{"] }, true],
+  ["TestA invalidInput", { lines: ["{"] }, true],
+  ["TestA lateStart", beginLate(), true],
+  ["TestA NO_VERDICT", beginLate(), true],
+  ["TestA invalidInput,missingState,missingLines", beginLate(), false],
+  ["TestA lateStart", { lines: ["{"] }, false],
   ["Test IsCommitted", commitEarly(), false],
   ["estA IsCommitted", commitEarly(), false],
   ["TestA IsCommitted", voteTwice(commitEarly()), false],
@@ -73,6 +81,7 @@ test.for([
   ["a # why", "does not say what"],
   ["a b IsCommitted # why", "a blank in double quotes"],
   ["*.ndjson FAILED # why", "anything in any trace"],
+  ["* invalidInput # why", "anything in any trace"],
   ["expected.txt", "the text of the file"],
 ] as const)("%j is invalid", async ([text, message]) => {
   await expect(checkTraces(good(), { expect: text })).rejects.toThrow(message);

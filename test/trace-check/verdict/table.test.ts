@@ -4,7 +4,11 @@ import type { Accusation, Finding } from "../../../trace-check/verdict/findings.
 import { Question } from "../../../trace-check/verdict/question.ts";
 
 const place = { file: "run", line: 2 };
-const question = new Question(place, { problem: "a value is missing", remedy: "Log it" });
+const question = new Question(place, {
+  cause: "missingField",
+  problem: "a value is missing",
+  remedy: "Log it",
+});
 
 function accuse(kind: Accusation["kind"], doubt: Question | null = null): Accusation {
   return { kind, ...place, rule: kind, text: "", reads: [], doubt, listEvidence: () => [] };

@@ -114,7 +114,7 @@ test("a question has its line, what is missing, and one command that helps", asy
   const { malformed } = await reportOn(calls, {}, { allow: ["IsMajority"] });
 
   expect(malformed.map((it) => questionText(it)).join()).toMatchInlineSnapshot(`
-    "NO VERDICT  calls:7  the trace does not say enough
+    "NO VERDICT  calls:7  the trace does not say enough (decodedCommand)
       what       applied: no applied command equals any entry. This line applies {"x":1}, and the first entry is
                  {"term":1,"command":"set x 1"}.
       line       {"server":"n1","applied":[{"x":1}],"state":{"lastApplied":1}}

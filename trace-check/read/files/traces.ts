@@ -64,6 +64,8 @@ export interface MalformedTrace {
   /** The path of the field in the line; empty for the line as a whole. */
   readonly field: string;
   readonly message: string;
+  /** The name of the question, which `--expect` takes. docs/questions.md lists them. */
+  readonly cause?: string;
   readonly kind?: QuestionKind;
   /** The two parts of the message: what is wrong or missing, and what to do. */
   readonly problem?: string;
@@ -108,7 +110,7 @@ export class NeedsUnpacking extends TraceFormatError {
 /** Converts an error to a report. It is a bug in Lockstep, unless the trace or an edit caused it. */
 export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (error instanceof TraceFormatError) {
-    const { file, line, field, message, problem, remedy, kind } = error;
+    const { file, line, field, message, problem, remedy, kind, cause } = error;
     return {
       file,
       line,
@@ -116,6 +118,7 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
       message,
       problem,
       remedy,
+      ...(typeof cause === "string" && { cause }),
       ...(kind && { kind }),
       ...(error instanceof QuietTrace && { isQuiet: true }),
     };

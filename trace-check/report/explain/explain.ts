@@ -27,7 +27,7 @@ export interface RowCause extends FileLocation {
   readonly name: string;
   /** The name of the known fault or the safe design that it fits. */
   readonly fits?: string;
-  /** For UNCERTIFIED: the name of its cause. */
+  /** For UNCERTIFIED: the name of its cause. For NO_VERDICT: the name of its question. */
   readonly cause?: string;
   /** The rule that a guess has left open. An entry that names it accepts this cause too. */
   readonly rulesAtStake?: readonly string[];

@@ -7,6 +7,7 @@ import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../../search/steps/coverage.ts";
+import { withCause } from "../../verdict/questions.ts";
 import { obtain } from "../../violations/wire/collections.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { joinAllowed } from "./allowed.ts";
@@ -189,7 +190,7 @@ export class Tally {
     }
     this.#divergences.push(...(part.divergences ?? []));
     for (const each of part.malformed ?? [])
-      this.#malformed.push({ ...each, message: printable(each.message) });
+      this.#malformed.push({ ...withCause(each), message: printable(each.message) });
     for (const row of part.rows ?? []) this.#rows.push(row);
     for (const note of part.notes ?? []) this.#notes.add(note);
     // A kind keeps the place where it was first seen. Only its count grows.

@@ -74,5 +74,5 @@ function describeCause({ verdict, causes }: TraceRow): string {
   const [name = ""] = nameCauses(causes);
   const sentence = causes[0]?.text.split(". ", 1)[0] ?? "";
   if (verdict === "FAILED") return name;
-  return verdict === "UNCERTIFIED" && name !== "" ? `${name}: ${sentence}` : sentence;
+  return causes[0]?.cause ? `${name}: ${sentence}` : sentence;
 }

@@ -1,5 +1,6 @@
 /** One row for each trace of a run. The reports and the exit code are made from the rows. */
 import type { MalformedTrace } from "../../read/files/traces.ts";
+import { withCause } from "../../verdict/questions.ts";
 import type { Explanation, RowCause } from "../explain/explain.ts";
 import type { UncertifiedTrace } from "./certification.ts";
 
@@ -72,11 +73,12 @@ function nameVerdict({ divergence, questions, isCertified }: Findings): TraceRow
 }
 
 function toCause(question: MalformedTrace): RowCause {
-  const { kind, file, line, field, problem, message, rulesAtStake } = question;
+  const { cause, kind, file, line, field, problem, message, rulesAtStake } = withCause(question);
   if (problem === undefined) return { name: "ERROR", file, line, text: message };
   const text = field === "" ? problem : `${field}: ${problem}`;
   return {
     name: "NO_VERDICT",
+    ...(cause && { cause }),
     ...(kind && { kind }),
     ...(rulesAtStake && { rulesAtStake }),
     file,

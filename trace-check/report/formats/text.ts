@@ -172,7 +172,7 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
 
 /** Why a trace has no verdict, in the layout of a failure. */
 export function questionText(fault: MalformedTrace, style: Style = PLAIN): string {
-  const { field, message, problem, remedy, logged, atStake, command, repeats } = fault;
+  const { cause, field, message, problem, remedy, logged, atStake, command, repeats } = fault;
   const verdict = style.bad("NO VERDICT");
   if (problem === undefined) return `${verdict}  ${printable(message)}\n`;
 
@@ -181,7 +181,7 @@ export function questionText(fault: MalformedTrace, style: Style = PLAIN): strin
     atStake === undefined ? "this cannot be checked as it is" : "the trace does not say enough";
   const some = (text: string | undefined) => (text ? [text] : []);
   return [
-    `${verdict}  ${place}  ${headline}`,
+    `${verdict}  ${place}  ${headline}${cause ? ` (${cause})` : ""}`,
     ...labelled("what", [`${field && `${field}: `}${problem}.`]).map(style.strong),
     ...labelled("line", some(logged), UNWRAPPED),
     ...labelled("at stake", some(atStake)),

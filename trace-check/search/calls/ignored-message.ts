@@ -32,6 +32,7 @@ function ask(checker: CallChecker, { call, fault, before }: Failure): Question |
   if (remedy === undefined || Number(args.at(-1)) > before.lastIndex) return null;
 
   return new Question(call, {
+    cause: "unreadMessage",
     field: "received",
     problem: `the commit index of ${call.server} rises when it receives ${JSON.stringify(message.type)}, and that message is not read`,
     remedy: `${remedy}. If the message says no such thing, the commit is a bug`,

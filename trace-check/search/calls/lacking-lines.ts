@@ -12,7 +12,10 @@ export function doubtSender(
 ): Doubt<Reader, Question> {
   const askAbout = () => {
     const lacking = describeLackingLines(checker, failure);
-    return lacking && new Question(failure.call, { field: "received", remedy, ...lacking });
+    return (
+      lacking &&
+      new Question(failure.call, { cause: "missingSender", field: "received", remedy, ...lacking })
+    );
   };
   return { doubts: ["sending"], askAbout };
 }

@@ -56,7 +56,8 @@ export function askAboutGuesses(server: Server, call: Call, { kind }: Fault): Gu
   const sender = received && cluster.server(received.from);
   const ask = (field: string, lack: string, remedy = "Log it in each such request") => {
     const problem = `${lack}, so the check has had to guess, and this call does not fit its guess`;
-    return new Guessed(call, { field, problem, remedy });
+    const cause = field === "state" ? "missingState" : "missingField";
+    return new Guessed(call, { cause, field, problem, remedy });
   };
 
   // Harm compares logged values. So does a receipt without its send, unless that was filled in.

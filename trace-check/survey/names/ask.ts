@@ -53,7 +53,7 @@ export function askAboutGuesses(
   answer?: Answer,
 ): Question {
   return new Question(location, {
-    kind: "names",
+    cause: "unconfirmedGuess",
     problem,
     remedy: `Compare ${file ?? "the guesses"} with your code`,
     answer,

@@ -87,7 +87,7 @@ function ask(idle: IdleEntry, location: FileLocation): Question {
     const remedy = `Did you mean ${idle.meant}? Correct the setting`;
     const corrections = new Map([[idle.rule.text, correct(idle).text]]);
     return new Question(location, {
-      kind: "mapping",
+      cause: "wrongSetting",
       problem: describe(idle),
       remedy,
       answer: { corrections },
@@ -95,7 +95,7 @@ function ask(idle: IdleEntry, location: FileLocation): Question {
   }
 
   const problem = `${describe(idle)}, and yet it changes how the trace is read`;
-  return new Question(location, { kind: "mapping", problem, remedy: "Correct the setting" });
+  return new Question(location, { cause: "wrongSetting", problem });
 }
 
 /** The entry with the name that was meant. */

@@ -31,7 +31,7 @@ export function* doubtIgnores(
 
   const entries = guesses.map(({ text }) => text);
   const question = new Question(locate(explaining[0], census), {
-    kind: "mapping",
+    cause: "ignoredName",
     problem: `the mapping ignores a name that may explain a failure. With ${nameSome(entries)}, ${trial.clause}`,
     remedy: `If that is right, write it in place of the ignore. If not, write ${explaining.map(writeDenial).join(" and ")} in the mapping`,
   });

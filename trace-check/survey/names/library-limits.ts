@@ -34,7 +34,6 @@ function* findLimitIn(
   { file, read }: Section,
   { name, findLimit }: Library,
 ): Work<Question | null> {
-  const remedy = "Use its wrapper: see loggers/README.md";
   const lastVotes = new Map<unknown, unknown>();
 
   for (const batch of read(() => {})) {
@@ -45,7 +44,10 @@ function* findLimitIn(
         if (limit)
           return new Question(
             { file, line },
-            { problem: `the names of ${name} cannot say that ${limit}`, remedy },
+            {
+              cause: "libraryLimit",
+              problem: `the names of ${name} cannot say that ${limit}`,
+            },
           );
         if ("vote" in message) lastVotes.set(server, message);
       }

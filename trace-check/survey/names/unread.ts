@@ -106,7 +106,7 @@ function askAboutField(
     ...new Set(some.flatMap((it) => [...it.unknown.keys()])),
   ];
   return new Question(first, {
-    kind: "names",
+    cause: "unknownName",
     problem: `no ${kind} has ${field}, and the check does not know ${nameSome(listPaths(sightings))}`,
     remedy: `Log ${field} under that name. lockstep check can also map it with ${field}=PATH, or ignore a name that says nothing about it`,
   });
@@ -126,7 +126,7 @@ function askAboutKind(census: Census, kind: MessageKind): Question | null {
     .map(([each, purpose]) => `If a message ${purpose}, log it as ${each}.`);
   const types = [...new Set(others.map(({ name }) => writeType(name)))];
   return new Question(first, {
-    kind: "names",
+    cause: "unknownName",
     problem: `no message was read as ${kind}, and the check does not know ${nameSome(types)}`,
     remedy: `${advice.join(" ")} Or map it as in TYPE=${kind}. Ignore the other types`,
   });
@@ -148,7 +148,7 @@ function askAboutSnapshotIndex(census: Census): Question | null {
     if (path === undefined) continue;
 
     return new Question(state, {
-      kind: "names",
+      cause: "unknownName",
       problem: `the trace has snapshots, no state has snapshotIndex, and the check does not know ${path}`,
       remedy: `Log snapshotIndex, or map it with state.snapshotIndex=PATH. If each log begins at its first entry, ignore ${path}`,
     });
@@ -160,10 +160,8 @@ function askAboutMembers(change: Sighting | undefined): Question | null {
   if (change === undefined) return null;
 
   return new Question(change, {
-    kind: "mapping",
+    cause: "unreadVoters",
     problem: "an entry seems to change the members, and its voters were not read",
-    remedy:
-      'Log "configuration":{"voters":[…]} in it, or map them with entry.configuration.voters=PATH. For a list of objects, write PATH.*.id',
   });
 }
 

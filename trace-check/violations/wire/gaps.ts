@@ -11,6 +11,7 @@ import type { MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { findQuestion, readsAny, type Value } from "../../verdict/doubt.ts";
 import { Question } from "../../verdict/question.ts";
+import type { QuestionCause } from "../../verdict/questions.ts";
 import type { Facts } from "./facts.ts";
 import type { WireFinding } from "./findings.ts";
 import type { Ended } from "./leaders.ts";
@@ -130,9 +131,7 @@ export class Gaps {
     }));
     const askAboutAppointment = () => {
       const problem = term === facts.firstTerm && appointmentIn(facts, term);
-      return problem
-        ? ask(rule, where, { problem, remedy: "If it has asked for votes, log that" })
-        : null;
+      return problem ? ask(rule, where, { cause: "appointedLeader", problem }) : null;
     };
     return findQuestion(WIRE_RULES[rule], [
       ...ofFields,
@@ -163,13 +162,14 @@ export class Gaps {
     const others = this.#neverLogged.flatMap(([other]) => (other === field ? [] : other));
     const nor = others.length === 0 ? "" : `, nor ${others.join(" or ")}`;
     const remedy = nor === "" ? "Log it" : "Log them";
-    return { field, problem: `no message has this field${nor}`, remedy };
+    return { cause: "missingField", field, problem: `no message has this field${nor}`, remedy };
   }
 
   #askForReceipts(rule: WireRuleName, type: string): Question | null {
     if (this.#received.has(type)) return null;
     const problem = `no line logs ${withArticle(type)} as received`;
     return ask(rule, this.#sent.get(type), {
+      cause: "unloggedHandler",
       problem,
       remedy: "Log each message at the server that gets it too",
     });
@@ -178,15 +178,16 @@ export class Gaps {
 
 /** What a trace lacks. */
 interface Lack {
+  readonly cause: QuestionCause;
   readonly field?: string;
   readonly problem: string;
-  readonly remedy: string;
+  readonly remedy?: string;
 }
 
 const WITHOUT_ID: Lack = {
+  cause: "missingReplyId",
   field: "id",
   problem: "this reply has no id, and no request has its term",
-  remedy: "Give each reply the id of its request",
 };
 
 /** Null unless there is a lack, and a line that shows it. */
@@ -204,8 +205,8 @@ function findOtherFirstVoters(ended: Ended): Lack | null {
   const first = configurationOfStart(ended);
   if (first === undefined || isSameSet(first.voters, ended.facts.header.voters)) return null;
   return {
+    cause: "wrongVoters",
     problem: `the first configuration has the voters ${first.voters.join(", ")}, and the header has others`,
-    remedy: 'Write the first voters in "voters"',
   };
 }
 
@@ -215,13 +216,14 @@ function findUnknownChange(ended: Ended, term: number): Lack | null {
   const unlisted = [...facts.servers.keys()].slice(facts.header.servers.length);
   if (unlisted.length > 0 && !members.mayChange)
     return {
+      cause: "missingConfiguration",
       problem: `neither the header nor a configuration names ${unlisted.join(", ")}`,
-      remedy: 'List all first voters, and give each entry that changes them a "configuration"',
     };
 
   const unmarked = unmarkedChange(ended, term);
   if (unmarked === undefined) return null;
   return {
+    cause: "missingConfiguration",
     problem: `${nameOf(unmarked)} seems to change the members, but has no "configuration"`,
     remedy: "Give it one, with the voters from there on, even if they stay the same",
   };
