@@ -61,9 +61,10 @@ const MAX_CHARACTERS_PER_REQUEST = 128 * 1024;
  * StateMachineFault if it cannot restore its snapshot or the state machine does not fit its log, or an
  * error of the file system; nothing runs then
  */
-export async function startServer(
-  given: NodeServerOptions<AnyStateMachine | CursorStateMachine>,
-): Promise<NodeServer> {
+export const startServer: {
+  // With the type of a method, a function that takes plain `NodeServerOptions` can stand in for it.
+  start(given: NodeServerOptions<AnyStateMachine | CursorStateMachine>): Promise<NodeServer>;
+}["start"] = async (given) => {
   checkOptions(given);
   const tls =
     (given.tls ?? null) === null ? null : new RenewableTls(given.id, given.tls as TlsOptions);
@@ -102,7 +103,7 @@ export async function startServer(
     await lock.release();
     throw error;
   }
-}
+};
 
 /** Throws if the files of a claimed folder do not belong together. Otherwise renews its stamp. */
 async function checkFiles(files: Files, folder: string): Promise<void> {

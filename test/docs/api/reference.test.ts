@@ -15,7 +15,9 @@ test("docs/api-reference.md has the signature of every export, and its doc comme
   expect(readDocument(PAGE), advice).toBe(reference);
   const silent = [...entries.values()].flat().filter((each) => descriptionOf(each) === "");
   expect(silent.map(({ name }) => name)).toEqual([]);
-  expect(reference).toMatch(/^function startServer\(\w+: NodeServerOptions<.*>\): Promise</m);
+  expect(reference).toMatch(
+    /^const startServer: \{\s+start\(\w+: NodeServerOptions<.*>\): Promise</m,
+  );
   expect(reference).not.toMatch(/@internal|#private/);
 });
 

@@ -65,9 +65,14 @@ export function apiReference(entries: ReadonlyMap<string, readonly Described[]>)
 
 /** The doc comment without its tags, as Markdown. Empty where there is none. */
 export function descriptionOf({ declarations: [first] }: Described): string {
-  const node = Node.isVariableDeclaration(first) ? first.getVariableStatement() : first;
-  const docs = Node.isJSDocable(node) ? node.getJsDocs() : [];
-  return linesOf(docs.at(-1)?.getDescription() ?? "");
+  return linesOf(listDocs(first).at(-1)?.getDescription() ?? "");
+}
+
+function listDocs(declaration: Node | undefined) {
+  const node = Node.isVariableDeclaration(declaration)
+    ? declaration.getVariableStatement()
+    : declaration;
+  return Node.isJSDocable(node) ? node.getJsDocs() : [];
 }
 
 /** For a second name of an export, which needs no second description. */
@@ -103,7 +108,7 @@ function isHidden(member: Node): boolean {
 
 /** What `@param`, `@returns` and `@throws` say, as a list. Other tags are for the proof of the code. */
 function tagsOf({ declarations }: Described): string {
-  const docs = declarations.flatMap((each) => (Node.isJSDocable(each) ? each.getJsDocs() : []));
+  const docs = declarations.flatMap(listDocs);
   const items = docs.flatMap((doc) =>
     doc
       .getInnerText()
