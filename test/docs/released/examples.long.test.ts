@@ -184,7 +184,7 @@ describe.runIf(hasHistory).each(RELEASES)("release %s", (version, commit) => {
   if (version === "0.2.0") return;
 
   test("its call of the check in a test gives what the page expects", async () => {
-    if (version === "0.10.0") {
+    if (Number(version.split(".")[1]) >= 10) {
       const file = writeProgram("{ assertCertified }", (text) => text);
       expect(await runProgram(process.execPath, [file], { cwd })).toMatchObject({ exitCode: 0 });
       return;

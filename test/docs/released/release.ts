@@ -15,6 +15,7 @@ export const RELEASES = Object.entries({
   "0.8.0": "b74dcc1",
   "0.9.0": "452cb2d",
   "0.10.0": "c1faeb9",
+  "0.11.0": "21febd0",
 });
 
 /** A shallow clone lacks the releases. */

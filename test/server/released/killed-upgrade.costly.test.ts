@@ -18,6 +18,11 @@ const IDS = ["s1", "s2", "s3", "s4", "s5"];
 const CLIENTS = 4;
 
 const PLANS = {
+  "an upgrade from 0.11.0 and a roll-back": {
+    commit: "21febd0",
+    releases: ["old", "new", "old"],
+    snapshotBytes: 30_000,
+  },
   "an upgrade from 0.10.0 and a roll-back": {
     commit: "c1faeb9",
     releases: ["old", "new", "old"],

@@ -19,6 +19,7 @@ export const RELEASES = [
   "b74dcc1",
   "452cb2d",
   "c1faeb9",
+  "21febd0",
 ];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;
