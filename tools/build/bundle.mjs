@@ -29,9 +29,9 @@ const PACKED = {
   "spec/generated": /\.(tla|cfg)$/,
   "spec/models": /\.(tla|cfg|json)$/,
   "spec/models/forgotten": /\.(tla|cfg)$/,
-  "spec/released/0.3.0": /\.tla$/,
-  "spec/released/0.6.0": /\.tla$/,
-  "spec/released/0.7.0": /\.tla$/,
+  ...Object.fromEntries(
+    namesIn("spec/released", "isDirectory").map((name) => [`spec/released/${name}`, /\.tla$/]),
+  ),
   "src/tla/compiler": /\.java$/,
   "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/fuzz/labrpc": /\.go$/,

@@ -24,6 +24,7 @@ import {
   adviseEarlierText,
   checkWithEarlierTexts,
   warnOfEarlierText,
+  warnOfNameClash,
   warnOfSlowSearch,
 } from "./earlier-release.ts";
 import { dropAllowed, dropsProperties, NO_HARM_FOUND } from "./early-signs.ts";
@@ -233,7 +234,7 @@ async function verdictOf(
   return {
     ...verdict,
     ...(isOtherCount && verdict.ok && { countsDiffer: true }),
-    warnings: [...warnOfEarlierText(custom), ...verdict.warnings],
+    warnings: [...warnOfEarlierText(custom), ...warnOfNameClash(custom), ...verdict.warnings],
     problems,
     ok: problems.length === 0,
     engine,

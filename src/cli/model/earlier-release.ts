@@ -59,6 +59,15 @@ export function warnOfEarlierText({ earlier, model }: CustomModel): readonly str
   ];
 }
 
+/** The warning for a model that has got earlier texts because of one of its names. */
+export function warnOfNameClash({ clash }: CustomModel): readonly string[] {
+  if (clash === undefined) return [];
+  return [
+    `This model is checked with ${clash.modules.join(", ")} of release ${clash.release}, because it defines ${clash.name}, which the current text has too.\n` +
+      `To check the current text, and any edit of it, rename your ${clash.name}.`,
+  ];
+}
+
 /** The one line to add, for a model that has failed and may be an old one. */
 export function adviseEarlierText(custom: CustomModel): readonly string[] {
   const { undated, model } = custom;

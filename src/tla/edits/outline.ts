@@ -75,6 +75,18 @@ export function outlineModule(module: string, text: string): Outline {
   return { extended, units, declarations };
 }
 
+/** The names that a module adds to one that extends it, without those of its own imports. */
+export function listNames(text: string): string[] {
+  const units = splitUnits(splitTokens(text)).map((unit) => unit.map((token) => token.text));
+  return units.flatMap(([first = "", ...rest], at) => {
+    if (/^(CONSTANT|VARIABLE)S?$/.test(first)) return rest.filter((it) => /^\w*[a-z]/i.test(it));
+    if (THEOREM.test(first) || ASSUMPTION.test(first))
+      return rest[1] === "==" ? rest.slice(0, 1) : [];
+    const isDefinition = !OTHER_START.test(first) && ["==", "(", "["].includes(`${rest[0]}`);
+    return isDefinition && units[at - 1]?.[0] !== "LOCAL" ? first : [];
+  });
+}
+
 /** The digest that a definition would have without the disjuncts that use one of the names. */
 export function digestWithout(text: string, unit: Unit, names: ReadonlySet<string>): string {
   const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];

@@ -9,6 +9,7 @@ import { requireUtf8 } from "../../setup/read-modules.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { describeMissingModule, ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
+import { avoidNameClashes } from "./name-clashes.ts";
 import { chooseRelease } from "./releases.ts";
 import type { CustomModel } from "./types.ts";
 
@@ -85,7 +86,7 @@ export function findCustomModel(
   if (ignored !== null)
     throw new NoModelError(describeMissingModule(custom) ?? `${config}: ${ignored}`);
   try {
-    return chooseRelease(custom);
+    return avoidNameClashes(chooseRelease(custom));
   } catch (error) {
     throw error instanceof RefusedError ? new NoModelError(`${config}: ${error.message}`) : error;
   }

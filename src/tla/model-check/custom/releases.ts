@@ -142,7 +142,7 @@ class Signs {
 
   /** Why the text that followed this release does not fit the model. Null if nothing shows that. */
   whyNoLaterThan(release: Release): string | null {
-    const later = release === "0.3.0" ? readNames("0.6.0") : this.#spec.map(({ name }) => name);
+    const later = readNames(release === "0.3.0" ? "0.6.0" : "0.7.0");
     const known = readNames(release);
     const added = [...later].filter((name) => !known.has(name));
     const clash = this.#others.find(

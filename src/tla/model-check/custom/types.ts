@@ -22,6 +22,12 @@ export interface CustomModel {
   readonly configuration: Configuration;
   /** Present if it gets an earlier SafeRaft. `why` is null if its `.cfg` asks for that. */
   readonly earlier?: { readonly release: Release; readonly why: string | null };
+  /** Present if it gets the `modules` of an earlier release, because it defines a later `name`. */
+  readonly clash?: {
+    readonly name: string;
+    readonly release: string;
+    readonly modules: readonly string[];
+  };
   /** Present if it gets the current SafeRaft, but fits the `possible` earlier ones too. */
   readonly undated?: {
     readonly possible: readonly Release[];
