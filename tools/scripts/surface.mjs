@@ -1,0 +1,5 @@
+// npm run surface: see "The public surface" in docs/contributing.md.
+// @ts-check
+import { runTypeScript } from "./run-typescript.mjs";
+
+await runTypeScript("test/surface/command.ts", "surface");
