@@ -30,7 +30,7 @@ const NOT_RUN = {
 /** The examples of a fault, and those of a question. */
 const FAILS =
   /^check(?! --allow).*(votes-twice|old-reply|two-leaders|wire-old-disk)|^(fuzz|prove) .*--forget/;
-const ASKS = /^check \S*(own-names|begins-late)\.ndjson$/;
+const ASKS = /^check \S*(own-names|begins-late|without-log)\.ndjson$/;
 
 function findExitCode(command: string): number {
   if (FAILS.test(command)) return 1;
