@@ -5,6 +5,7 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import { listDesigns } from "../diagnosis/find-design.ts";
 import { decodeEtcd } from "../read/etcd-raft/read.ts";
+import { openExecution } from "../read/execution.ts";
 import { mergeStreams } from "../read/files/causal-order.ts";
 import { requireSame } from "../read/files/merge.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
@@ -125,7 +126,7 @@ export function* checkCalls(
 /** Reads the files of one execution, and notes where each message is received last. */
 export function* surveyReceipts(sections: readonly Section[], isEtcd: boolean): Work<Receipts> {
   const receipts = new Receipts();
-  const indexing = Indexing.of(sections);
+  const indexing = new Indexing(openExecution(sections).header.firstIndex);
   const files = isEtcd
     ? [(yield* decodeEtcd(sections)).calls]
     : sections.map((it) => handlerCalls(it, indexing));

@@ -1,14 +1,13 @@
 /** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
 import { FormatError } from "../../src/trace/error.ts";
+import type { Execution } from "../read/execution.ts";
 import { CausalOrder, mergeStreams, type Wait } from "../read/files/causal-order.ts";
 import type { Section } from "../read/files/sections.ts";
 import { type Batches, receive, type Work } from "../read/files/work.ts";
-import { type Call, type LoggedMessage, readHandlerHeader } from "../read/handlers/call.ts";
+import type { Call, HandlerHeader, LoggedMessage } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { isSameMessage, partsOf } from "../read/handlers/same-message.ts";
-import { beginsLate } from "../read/late-start.ts";
-import type { CallChecker } from "../search/calls/checker.ts";
 import type { LineSurvey } from "../survey/lines.ts";
 import type { Omissions } from "../survey/omissions.ts";
 import { InvariantChecker } from "../violations/invariants/checker.ts";
@@ -42,27 +41,31 @@ export interface Reached {
 }
 
 /** The first harm that rests on none of the survey's unknowns. */
-export function* findHarmInCalls(
-  sections: readonly Section[],
-  survey: Surveys,
-): Work<Reached | null> {
+export function* findHarmInCalls(execution: Execution, survey: Surveys): Work<Reached | null> {
   const views = survey.lines.commands.differ
     ? [withoutApplied, withoutContents]
     : [(call: Call) => call];
   for (const view of views) {
-    const reached = yield* findInEachNumbering(sections, survey, view);
+    const reached = yield* findInEachNumbering(execution, survey, view);
     if (reached !== null) return reached;
   }
   return null;
 }
 
-/** The harm that shows only when all lines are known. @param checker it has taken all, and found none */
+/** What a search has learned that has taken all calls, and found no harm. */
+export interface Followed {
+  readonly header: HandlerHeader;
+  readonly indexing: Indexing;
+  readonly invariants: InvariantChecker;
+}
+
+/** The harm that shows only when all lines are known. */
 export function* findHarmInHindsight(
-  sections: readonly Section[],
-  { cluster, indexing, invariants }: CallChecker,
+  { sections }: Execution,
+  { header, indexing, invariants }: Followed,
 ): Work<Reached | null> {
   if (!invariants.hasLists) return null;
-  const hindsight = new Hindsight(cluster.header, indexing, invariants);
+  const hindsight = new Hindsight(header, indexing, invariants);
   const counts = new CallCounts();
 
   const files = sections.map((section) => readCalls(section, indexing));
@@ -78,15 +81,15 @@ export function* findHarmInHindsight(
 }
 
 /** Only an empty log shows how a program counts. Without one, harm at an index must show in each numbering. */
-function* findInEachNumbering(sections: readonly Section[], survey: Surveys, view: View) {
+function* findInEachNumbering(execution: Execution, survey: Surveys, view: View) {
   const found: Reached[] = [];
   const { header, start, numbering } = survey.lines;
   const { fromZero, rivals = [] } = numbering.settled;
   const isUnknown =
     (start.seemsLate && !numbering.isShown) || survey.omissions?.low.has("lastApplied");
-  const fitting = [fromZero, ...rivals].map((it) => Indexing.of(sections, it));
+  const fitting = [fromZero, ...rivals].map((it) => new Indexing(header.firstIndex, it));
   for (const indexing of isUnknown ? Indexing.listPossible(header.firstIndex) : fitting) {
-    const reached = yield* findHarm(sections, survey, view, indexing);
+    const reached = yield* findHarm(execution, survey, view, indexing);
     // Initial states that contradict each other are invalid input: no Raft has run yet.
     if (reached === null || reached.violation.call.isInitial) return null;
     if (reached.violation.property === "OneLeaderPerTerm") return reached;
@@ -110,14 +113,15 @@ interface Pass {
 
 /** After a late start, the search accuses nobody. So two more passes find what it would report. */
 function* findHarm(
-  sections: readonly Section[],
+  execution: Execution,
   survey: Surveys,
   view: View,
   indexing: Indexing,
 ): Work<Reached | null> {
-  const run = (pass: Pass) => runPass(sections, survey, view, indexing, pass);
+  const { header, sections } = execution;
+  const run = (pass: Pass) => runPass(execution, survey, view, indexing, pass);
   const first = yield* run({});
-  if (first.reached !== null || !beginsLate(sections)) return first.reached;
+  if (first.reached !== null || !header.lateStart) return first.reached;
 
   if (first.invariants.hasLists) {
     const { reached } = yield* run({ known: first.invariants.committed });
@@ -153,13 +157,12 @@ function* isInterleaved(section: Section): Work<boolean> {
 }
 
 function* runPass(
-  sections: readonly Section[],
+  { header, sections }: Execution,
   { lines: { start, slips }, omissions }: Surveys,
   view: View,
   indexing: Indexing,
   { known, keepsRequests = false, hasTime = false }: Pass,
 ): Work<{ reached: Reached | null; invariants: InvariantChecker; hasClients: boolean }> {
-  const header = readHandlerHeader(sections[0]?.header.value);
   const invariants = new InvariantChecker(header, indexing, undefined, known);
   const order = new SendsFirst(sections.length === 1);
   const past = new MissingPast({ keepsRequests });

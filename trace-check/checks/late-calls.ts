@@ -9,12 +9,12 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import type { OmittedRuns } from "../kernel/omitted.ts";
 import { Rejection } from "../kernel/verdict.ts";
+import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { WHOLE_FILE } from "../read/files/traces.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
-import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
-import { executionName } from "../read/handlers/groups.ts";
+import type { Call } from "../read/handlers/call.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { countsOf } from "../search/calls/summary.ts";
@@ -28,25 +28,26 @@ import { type CallOptions, checkAndCertifyCalls, NOT_SOUGHT, uncertified } from 
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
 import { accuseMessages } from "./messages-of-calls.ts";
+import { describeStop } from "./stop.ts";
 
 /** Where the search has stopped with one past. */
-interface Stop extends Omit<UncertifiedTrace, "trace" | "next"> {
+interface DeadEnd extends Omit<UncertifiedTrace, "trace" | "next"> {
   readonly checker?: CallChecker;
 }
 
 /**
- * @param sections canonical ones
  * @param need with `isNeeded`, also a cluster that looks new gets a past
  * @returns null if the cluster looks new, and so gets no past
  * @throws TraceFormatError
  */
 export function* checkLateCalls(
-  sections: readonly Section[],
+  execution: Execution,
   options: ChecksOptions,
   need: { readonly isNeeded?: boolean } = {},
 ): Work<Checked | null> {
+  const { name, sections } = execution;
   const first = sections[0] as Section;
-  const stops: Stop[] = [];
+  const stops: DeadEnd[] = [];
   let hasChanges = false;
   let omitted: OmittedRuns = [];
   let accused: readonly Found[] | undefined;
@@ -56,7 +57,7 @@ export function* checkLateCalls(
   }
 
   try {
-    const read = yield* readCallOpening(sections);
+    const read = yield* readCallOpening(execution);
     hasChanges = [...read.opening.tree.terms.values()].some(({ changes }) => changes.size > 0);
     omitted = read.omitted;
     // If the messages break a rule, no other pass and no other past can help.
@@ -65,11 +66,11 @@ export function* checkLateCalls(
     };
     for (const proposed of proposePasts(read.opening, need)) {
       const past = new PastOfCalls(read, proposed);
-      const learned = yield* surveyEntries(past.adapt(sections));
+      const learned = yield* surveyEntries({ ...execution, sections: past.adapt(sections) });
       const result = yield* tryPast(sections, { ...options, past, learned, failsAnyway });
       if ("findings" in result) return result;
       const lost = result.checker && accuseOfLoss(read, result.checker);
-      if (lost) return { ...lost, ...prepareForHarm(sections, omitted) };
+      if (lost) return { ...lost, ...prepareForHarm(execution, omitted) };
       stops.push(result);
       if (accused?.length) break;
     }
@@ -86,16 +87,16 @@ export function* checkLateCalls(
   const [furthest] = stops.sort((a, b) => b.line - a.line);
   if (furthest === undefined) return null;
   const { checker, ...stop } = furthest;
-  const name = executionName(first, readHandlerHeader(first.header.value));
   const hasTakenAll = checker?.failure === null;
   const findings = hasTakenAll ? (accused ?? []) : yield* accuse();
   const part = findings.length > 0 ? NOT_SOUGHT : uncertified({ trace: name, ...stop });
   const counts = checker ? countsOf(checker) : { allowed: [] };
   return {
     findings,
+    stop: { by: "past" },
     part,
     shown: { ready: { name, counts } },
-    ...prepareForHarm(sections, omitted),
+    ...prepareForHarm(execution, omitted),
   };
 }
 
@@ -105,7 +106,12 @@ function accuseOfLoss(read: CallOpening, checker: CallChecker): Omit<Checked, "n
   const shown = { checker };
   const found = describeFailedCall(checker, checker.failure);
   return /^Recovered(VotedFor|\w*Term)$/.test(found.rule)
-    ? { findings: [{ ...found, doubt: null }], part: NOT_SOUGHT, shown }
+    ? {
+        findings: [{ ...found, doubt: null }],
+        stop: describeStop(checker),
+        part: NOT_SOUGHT,
+        shown,
+      }
     : null;
 }
 
@@ -113,7 +119,7 @@ const MILLION = 1_000_000;
 
 /** The check for harm has a place for each index. So it gets the lines without whole millions of old entries. */
 function prepareForHarm(
-  sections: readonly Section[],
+  execution: Execution,
   omitted: OmittedRuns,
 ): Pick<Checked, "notes" | "forHarm"> {
   const runs = omitted
@@ -123,7 +129,7 @@ function prepareForHarm(
     ...line,
     value: shortenCall(fieldsOf(line.value), runs),
   });
-  const forHarm = sections.map(
+  const sections = execution.sections.map(
     (section): Section => ({
       ...section,
       *read(onError) {
@@ -135,10 +141,10 @@ function prepareForHarm(
     ([first, count]) =>
       `${sections[0]?.file}: a report of harm has the indexes from ${withCommas(first + count)} on less ${withCommas(count)}`,
   );
-  return { notes, forHarm };
+  return { notes, forHarm: { ...execution, sections } };
 }
 
-function* tryPast(sections: readonly Section[], options: CallOptions): Work<Checked | Stop> {
+function* tryPast(sections: readonly Section[], options: CallOptions): Work<Checked | DeadEnd> {
   try {
     const { checker, notes, part } = yield* checkAndCertifyCalls(sections, options);
     if (checker.failure !== null) {
@@ -151,11 +157,11 @@ function* tryPast(sections: readonly Section[], options: CallOptions): Work<Chec
       return { file, line, checker, reason, cause: lacksSend ? "unloggedSend" : "missingLines" };
     }
 
-    const [stop] = part.counts.uncertified ?? [];
-    return stop
-      ? { ...stop, checker }
+    return part.stuck
+      ? { ...part.stuck, checker }
       : {
           findings: [{ kind: "certificate" }],
+          stop: describeStop(checker),
           part,
           notes: [...describeLosses(checker), ...notes],
           shown: { checker },

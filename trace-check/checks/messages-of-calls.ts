@@ -5,6 +5,7 @@ import { toList } from "../kernel/json.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { mapBatches, type Work } from "../read/files/work.ts";
 import { extendHeaders } from "../read/late-start.ts";
+import { EFFORT, limitEffort } from "../survey/effort.ts";
 import { Guessed } from "../verdict/question.ts";
 import type { ChecksOptions, Found } from "./checked.ts";
 import { checkWire } from "./wire.ts";
@@ -26,7 +27,7 @@ export function* accuseMessages(
     },
   }));
   try {
-    const { accusations } = yield* checkWire(asMessages, { ...options, skipsCertificates: true });
+    const { accusations } = yield* checkWire(asMessages, limitEffort(options, EFFORT.faults));
     return accusations.filter(({ doubt }) => doubt === null || doubt instanceof Guessed);
   } catch (error) {
     if (error instanceof TraceFormatError) return [];

@@ -1,7 +1,7 @@
 /** Tries whether `votersChange` in the header would help a wire trace, before a report advises it. */
-import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
+import { extendHeaders } from "../read/late-start.ts";
 import type { WireHeader } from "../read/wire/format.ts";
 import type { WireReader } from "../read/wire/read.ts";
 import type { Certification } from "../search/feed.ts";
@@ -43,10 +43,7 @@ export function* suspectUnsentChange(
 ): Work<Certification> {
   if (result.verdict.isCertified || result.cause === "exceedsLimit") return result;
 
-  const changing = sections.map((section) => {
-    const value = { ...fieldsOf(section.header.value), votersChange: true };
-    return { ...section, header: { ...section.header, value } };
-  });
+  const changing = extendHeaders(sections, { votersChange: true });
   const { verdict } = yield* new WireCertifier(changing).certify(reading);
   return verdict.isCertified ? { ...result, cause: "unsentChange" } : result;
 }

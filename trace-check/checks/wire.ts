@@ -27,6 +27,7 @@ import {
   WireCertifier,
   type WireCertifierOptions,
 } from "../search/wire/certifier.ts";
+import { EFFORT, type Effort } from "../survey/effort.ts";
 import { askAboutFirstIndex } from "../survey/numbering.ts";
 import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
@@ -43,9 +44,8 @@ import { mayBeUnsentChange, suspectUnsentChange, takesVotersChange } from "./uns
 import { checkBestReading } from "./wire-reading.ts";
 
 export interface WireOptions extends WireCertifierOptions {
-  readonly skipsCertificates?: boolean | undefined;
-  /** Whether Lockstep itself has logged the messages and the restarts. */
-  readonly omitsNothing?: boolean | undefined;
+  /** By default, all that a verdict needs. */
+  readonly effort?: Effort;
   readonly from?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly allow?: readonly string[] | undefined;
@@ -78,6 +78,8 @@ interface WireAccusation extends Accusation {
 export interface WireResult extends Counted {
   /** The first rule that is broken and not allowed, and then the first harm of each kind. */
   readonly accusations: readonly WireAccusation[];
+  readonly allowed: readonly AllowedRule[];
+  readonly notes: readonly string[];
   /** Looks for its certificate, which reads it as the rules did. */
   readonly certify: () => Work<Certification>;
 }
@@ -105,7 +107,8 @@ function listReads(finding: WireFinding): Accusation["reads"] {
 /** Reads the files of one execution, and checks them by the rules. @throws TraceFormatError */
 export function* checkWire(sections: readonly Section[], options: WireOptions): Work<WireResult> {
   const certifier = new WireCertifier(sections, options);
-  const reader = new WireReader(options.skipsCertificates ? sections : certifier.sections);
+  const { effort = EFFORT.verdict } = options;
+  const reader = new WireReader(effort.has("certificate") ? certifier.sections : sections);
   const applied = yield* applyRulesOrAsk(sections, reader, options);
   const { reading, mayChange, isNumbered, ...result } = applied;
   const accusations = isNumbered
@@ -226,7 +229,7 @@ function* applyRules(
   );
   const isNumbered = !reader.header.lateStart || checker.facts.numbering.isShown;
   const { mayChange } = read.ended.members;
-  const result = { name, counts, accusations, reading, mayChange, isNumbered };
+  const result = { name, counts, allowed, notes, accusations, reading, mayChange, isNumbered };
   if (accusations.length > 0 || !options.needsEvents) return result;
 
   const { loaded } = pictureOf(name, reader.header, read.all);
@@ -250,6 +253,7 @@ function* show(
   eventAt: (at: At) => WireEvent,
 ) {
   const { first, reader, options, checker, ended, all } = read;
+  const { effort = EFFORT.verdict } = options;
   const { header } = reader;
 
   const failing = eventAt(finding.at);
@@ -268,7 +272,7 @@ function* show(
 
   const appointment = finding.rule === "IsMajority" && appointmentIn(checker.facts, finding.term);
   const hints = [
-    ...(options.omitsNothing ? [] : suspectTest(checker.facts, finding, failing, background)),
+    ...(effort.has("slips") ? suspectTest(checker.facts, finding, failing, background) : []),
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((yield* mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
     ...(header.lateStart && finding.lacksMajority ? [LATE_VOTERS] : []),

@@ -1,12 +1,12 @@
 /** Keeps the lines of a running program, and gives them to the stages as a file. */
 import { TraceFormatError } from "../../src/trace/error.ts";
-import type { ChecksOptions } from "../checks/checked.ts";
 import type { Ignored } from "../kernel/interpreter.ts";
 import { findSections } from "../read/files/sections.ts";
 import { HEADER_LINE } from "../read/files/traces.ts";
 import { runSync, type Work } from "../read/files/work.ts";
 import { splitByGroup } from "../read/handlers/groups.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
+import type { StageOptions } from "../stages/options.ts";
 import type { Outcome } from "../stages/outcome.ts";
 import { checkExecution } from "../stages/stages.ts";
 import { writeLine } from "./recordable.ts";
@@ -59,7 +59,7 @@ export class RecordedLines {
   }
 
   /** What `lockstep check` says of a file that ends with this line; null if that line is not kept. */
-  check(last: number, options: ChecksOptions): Answer | null {
+  check(last: number, options: StageOptions): Answer | null {
     for (const line of this.#unwritten.splice(0, last - this.#lines.count)) this.#write(...line);
     if (last > this.#lines.count) return null;
 
@@ -78,7 +78,7 @@ export class RecordedLines {
   }
 
   /** Of several Raft groups, the one with the worst verdict counts. */
-  *#checkGroups(last: number, options: ChecksOptions): Work<Answer> {
+  *#checkGroups(last: number, options: StageOptions): Work<Answer> {
     const sections = yield* findSections({ file: this.#file }, () => this.#readBatches(last));
 
     const all: Answer[] = [];

@@ -24,8 +24,3 @@ export function extendHeaders(sections: readonly Section[], fields: object): rea
     return { ...section, header: { ...section.header, value } };
   });
 }
-
-/** Whether the header of a canonical trace says that it begins late. */
-export function beginsLate([first]: readonly Section[]): boolean {
-  return fieldsOf(first?.header.value).lateStart === true;
-}

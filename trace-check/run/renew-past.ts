@@ -8,8 +8,10 @@ import { NO_WITNESS } from "../kernel/assumed.ts";
 import type { Certificate } from "../kernel/certificate.ts";
 import { LACKS_ENTRY } from "../kernel/losses.ts";
 import type { Verdict } from "../kernel/verdict.ts";
+import { openExecution } from "../read/execution.ts";
 import type { Section } from "../read/files/sections.ts";
 import { runAsync } from "../read/files/work.ts";
+import { EFFORT } from "../survey/effort.ts";
 
 const RENEWABLE: readonly string[] = [...Object.values(NO_WITNESS), LACKS_ENTRY];
 
@@ -20,6 +22,7 @@ export function lacksOnlyWitness(verdict: Verdict): boolean {
 
 /** Undefined if no possible past is found. @param sections as the stored certificate reads them */
 export async function renewPast(sections: readonly Section[]): Promise<Certificate | undefined> {
-  const { part } = await runAsync(checkRules(sections, { keepsCertificate: true }));
+  const options = { effort: EFFORT.certificate, keepsCertificate: true };
+  const { part } = await runAsync(checkRules(openExecution(sections), options));
   return part.certificate;
 }

@@ -1,13 +1,12 @@
 /** The command that a question tells the user to run next. It is printed only if it gets further. */
 import { TraceFormatError } from "../../src/trace/error.ts";
-import type { ChecksOptions } from "../checks/checked.ts";
 import { isIgnoring, requireRule } from "../kernel/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
 import { QuietTrace } from "../read/files/traces.ts";
 import type { Work } from "../read/files/work.ts";
 import { markLateStart } from "../read/late-start.ts";
 import { quoteWord } from "../report/explain/text.ts";
-import type { Names } from "../survey/names/doubts.ts";
+import type { Doubts } from "../survey/names/doubts.ts";
 import type { MappingOptions } from "../survey/names/survey.ts";
 import type { Decision } from "../verdict/decide.ts";
 import { type Answer, Question } from "../verdict/question.ts";
@@ -27,8 +26,8 @@ export interface CommandOptions extends MappingOptions {
 /** Gives an execution its verdict. */
 type Decide = (
   logged: readonly Section[],
-  options: ChecksOptions & CommandOptions,
-) => Work<{ readonly decision: Decision; readonly names: Names }>;
+  options: CommandOptions,
+) => Work<{ readonly decision: Decision; readonly names: Doubts }>;
 
 /** Null if no option helps, so that the user must first do what the question says. */
 export function* findNextCommand(

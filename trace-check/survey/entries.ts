@@ -1,27 +1,27 @@
 /** Learns the entries of a handler trace from its lines, before the search. */
 import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Execution } from "../read/execution.ts";
 import type { Section } from "../read/files/sections.ts";
 import { atLine } from "../read/files/traces.ts";
 import { type Batches, mapBatches, receive, type Work } from "../read/files/work.ts";
-import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
+import type { Call } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { LearnedEntries } from "../read/handlers/learned-entries.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import { isWireHeader } from "../read/wire/format.ts";
 
 /**
  * Reads ahead in canonical sections. It stops once the program is seen to log entries in both its
  * state and its messages: each line then has what the search needs.
  */
-export function* surveyEntries(sections: readonly Section[]): Work<LearnedEntries> {
+export function* surveyEntries({ format, header, sections }: Execution): Work<LearnedEntries> {
   const learned = new LearnedEntries();
-  if (isWireHeader(sections[0]?.header.value)) return learned;
+  if (format === "wire") return learned;
+  const { witnesses = [] } = header;
   let logsEntries = false;
-  const indexing = Indexing.of(sections);
+  const indexing = new Indexing(header.firstIndex);
   const isResumed = sections.some(({ initial }) => initial.length > 0);
 
   for (const section of sections) {
-    const { witnesses = [] } = readHandlerHeader(section.header.value);
     for (const batch of readValidCalls(section, indexing)) {
       for (const call of yield* receive(batch)) {
         learned.add(call, witnesses);

@@ -3,12 +3,11 @@
 import { FormatError } from "../../src/trace/error.ts";
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import type { Mapping } from "../kernel/mapping.ts";
-import type { Section } from "../read/files/sections.ts";
+import type { Execution } from "../read/execution.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import { isWireHeader, readWireHeader } from "../read/wire/format.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { CommandForms } from "./commands.ts";
 import { InitialSlips } from "./initial-slip.ts";
@@ -58,12 +57,14 @@ export class LineSurvey {
  *
  * @throws TraceFormatError if there are too many servers
  */
-export function* surveyLines(sections: readonly Section[], adopted?: Settled): Work<LineSurvey> {
-  const header = readWireHeader(sections[0]?.header.value);
-  const isWire = isWireHeader(sections[0]?.header.value);
+export function* surveyLines(
+  { format, header, sections }: Execution,
+  adopted?: Settled,
+): Work<LineSurvey> {
+  const isWire = format === "wire";
   const survey = new LineSurvey(header, sections[0]?.mapping);
   survey.numbering.settled = adopted ?? {};
-  const indexing = Indexing.of(sections, adopted?.fromZero);
+  const indexing = new Indexing(header.firstIndex, adopted?.fromZero);
 
   const { commands, start } = survey;
   const awaited = isWire || sections.length > 1 ? [] : header.servers;

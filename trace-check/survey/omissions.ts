@@ -1,6 +1,6 @@
 /** What the logger of a whole trace may have forgotten: restarts, a handler, an encoding, a batch or a shift. */
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
-import type { Section } from "../read/files/sections.ts";
+import type { Execution } from "../read/execution.ts";
 import { type ResultOf, receive } from "../read/files/work.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
@@ -17,8 +17,8 @@ export type Omissions = ResultOf<typeof surveyOmissions>;
 
 /** Reads all valid lines, because one line is enough to show that the logger has not forgotten. */
 export function* surveyOmissions(
-  sections: readonly Section[],
-  { header, numbering, shown, start }: LineSurvey,
+  { header, sections }: Execution,
+  { numbering, shown, start }: LineSurvey,
   { isSimulated = false }: { readonly isSimulated?: boolean | undefined },
 ) {
   const stated = [...(sections[0]?.mapping?.stated ?? [])];
@@ -30,7 +30,7 @@ export function* surveyOmissions(
   const snapshots = new OmittedSnapshots();
   const tails = new LogTails(header, start.seemsLate);
   const batches = new Batches(header, shown);
-  const indexing = Indexing.of(sections, numbering.settled.fromZero);
+  const indexing = new Indexing(header.firstIndex, numbering.settled.fromZero);
   const files = sections.map((section) => new Cuts(section));
 
   for (const cuts of files) {

@@ -3,6 +3,7 @@
  * The empty logs then contradict it, or the headers contradict each other.
  */
 import { escapeName } from "../kernel/notation.ts";
+import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Work } from "../read/files/work.ts";
@@ -18,9 +19,11 @@ interface OwnField {
 /** Null unless the trace contradicts the `firstIndex` of its header. */
 export function* findOwnFirstIndex(
   logged: readonly Section[],
-  canonical: readonly Section[],
+  canonical: Execution,
 ): Work<OwnField | null> {
-  const declared = new Set(canonical.map(({ header }) => fieldsOf(header.value).firstIndex));
+  const declared = new Set(
+    canonical.sections.map(({ header }) => fieldsOf(header.value).firstIndex),
+  );
   if (!declared.has(0) && !declared.has(1)) return null;
   const headersDiffer = declared.size > 1;
   if (!headersDiffer && !(yield* surveyLines(canonical)).numbering.contradictsHeader) return null;

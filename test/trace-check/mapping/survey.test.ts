@@ -1,11 +1,10 @@
 /** What rests on a guess or on an unread name is a question. All else gets its verdict. */
 import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { checkRules } from "../../../trace-check/checks/checks.ts";
 import { HandlerChecker } from "../../../trace-check/index.ts";
 import { sectionsOf } from "../../../trace-check/read/files/sections.ts";
 import { runAsync } from "../../../trace-check/read/files/work.ts";
-import { surveyNames } from "../../../trace-check/survey/names/survey.ts";
+import { decideExecution } from "../../../trace-check/stages/stages.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { append, committed, HEADER, LOG, leading, standingOf } from "../handlers/lines.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
@@ -126,7 +125,7 @@ describe("in a long trace", () => {
   });
 });
 
-test("a trace in known names costs one trial, whose sections the check gets, and no sample", async () => {
+test("a trace in known names costs one check, and no sample", async () => {
   const content = Buffer.from(
     [HEADER, ...committed].map((it) => `${JSON.stringify(it)}\n`).join(""),
   );
@@ -139,16 +138,11 @@ test("a trace in known names costs one trial, whose sections the check gets, and
     },
   }));
 
-  const tried: unknown[] = [];
-  const names = await runAsync(
-    surveyNames(sections, {}, function* (canonical) {
-      tried.push(canonical);
-      return { ...(yield* checkRules(canonical, {})), stuck: undefined };
-    }),
-  );
+  const { decision } = await runAsync(decideExecution(sections, {}));
 
-  expect(tried).toEqual([names.sections]);
-  expect(readings).toBe(1);
+  expect(decision.verdict).toBe("PASSED");
+  // The check reads ahead for the start and for the entries, and then follows the calls.
+  expect(readings).toBe(3);
 });
 
 test("a trace of the same shape does not change a verdict", async () => {

@@ -3,9 +3,7 @@
  * give it index 0, and write -1 for "no entry". Others begin with a placeholder: an entry of term
  * 0.
  */
-import type { Section } from "../files/sections.ts";
 import type { Call, LoggedLog, LoggedMessage, LoggedState } from "./call.ts";
-import { readHandlerHeader } from "./call.ts";
 
 /** Fields for positions in the log. A program may number them differently from PROGRESS_FIELDS. */
 const POSITION_FIELDS = [
@@ -51,11 +49,6 @@ export class Indexing {
     this.#firstIndex = firstIndex;
     this.#needsConverting = firstIndex === 0;
     if (fromZero) this.fix(fromZero);
-  }
-
-  /** For canonical sections. */
-  static of([first]: readonly Section[], fromZero?: FromZero): Indexing {
-    return new Indexing(readHandlerHeader(first?.header.value).firstIndex, fromZero);
   }
 
   /** The numberings that a trace may have if it does not show its empty logs. Each is fixed. */

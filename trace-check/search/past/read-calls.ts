@@ -4,6 +4,7 @@ import type { DecodedCall } from "../../kernel/decode.ts";
 import type { OmittedRuns } from "../../kernel/omitted.ts";
 import { type Line, readLine } from "../../kernel/read-line.ts";
 import { reject } from "../../kernel/verdict.ts";
+import type { Execution } from "../../read/execution.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { atLine } from "../../read/files/traces.ts";
 import { receive, type Work } from "../../read/files/work.ts";
@@ -37,9 +38,10 @@ export function placeLine(section: number, line: number): number {
 }
 
 /** @throws TraceFormatError, or Rejection if the kernel cannot read a line */
-export function* readCallOpening(sections: readonly Section[]): Work<CallOpening> {
+export function* readCallOpening(execution: Execution): Work<CallOpening> {
+  const { sections } = execution;
   const { file } = sections[0] as Section;
-  const indexing = Indexing.of(sections);
+  const indexing = new Indexing(execution.header.firstIndex);
   const calls = new CallReader(file, indexing);
   const named = new NamedIndexes();
   yield* readAll(sections, ANY_NUMBERING, (line, _, parsed) => {

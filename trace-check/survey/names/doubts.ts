@@ -1,7 +1,7 @@
 /** What the survey of names gives to the later stages. */
-import type { Section } from "../../read/files/sections.ts";
 import type { InvalidInput, Unknown } from "../../verdict/findings.ts";
 import type { Question } from "../../verdict/question.ts";
+import type { Trial } from "./trial.ts";
 
 export interface Doubts {
   /** An accusation that rests on one of these is only a question. */
@@ -13,10 +13,12 @@ export interface Doubts {
   readonly notes: readonly string[];
 }
 
-export interface Names extends Doubts {
-  /** The canonical sections. */
-  readonly sections: readonly Section[];
+export interface Names<Result = unknown> extends Doubts {
+  /** The trial of the mapping that counts. */
+  readonly trial: Trial<Result>;
 }
+
+export const NO_DOUBTS = combine([]);
 
 /** The question of an earlier part comes first. */
 export function combine(parts: readonly Partial<Doubts>[]): Doubts {

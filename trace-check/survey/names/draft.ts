@@ -2,7 +2,7 @@
 import type { Rule } from "../../kernel/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { Work } from "../../read/files/work.ts";
-import { mapSections, openMapping, readHeaderEntries } from "../../read/mapping/canonical.ts";
+import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import type { Census } from "../../read/mapping/census.ts";
 import type { Guess } from "../../read/mapping/guess/guess.ts";
 import { type Blank, listLeftovers, makeBlank, writeLeft } from "../../read/mapping/leftovers.ts";
@@ -10,6 +10,7 @@ import { Forms, type Sample, takeSample } from "../../read/mapping/sample.ts";
 import { groupBy } from "../../read/mapping/values.ts";
 import type { Draft } from "../../read/mapping/write.ts";
 import { isWireHeader } from "../../read/wire/format.ts";
+import { EFFORT } from "../effort.ts";
 import { surveyLines } from "../lines.ts";
 import { findProposal } from "./refine.ts";
 import { type MappingOptions, parseEntries } from "./survey.ts";
@@ -18,6 +19,7 @@ import {
   type Probe,
   passes,
   RESULTS,
+  readExecution,
   type Trial,
   type Trials,
   tryKnownNames,
@@ -106,17 +108,16 @@ function* draftFamily(
 ): Work<Draft> {
   const each: Trials[] = [];
   for (const logged of tried)
-    each.push(yield* tryKnownNames(logged, stated, "lenient", probe, { skipsHarm: true }));
+    each.push(yield* tryKnownNames(logged, stated, "lenient", probe, EFFORT.passOrFirstFault));
   const proposal = yield* findProposal(sample, stated, joinTrials(each), { clearsSuspects: false });
   const { guesses, picked, unpicked, census } = proposal;
 
   let needsFirstIndex = false;
   for (const logged of tried) {
-    const mapping = openMapping(logged[0]?.header.value, [...guesses, ...stated], {
+    const { execution } = yield* readExecution(logged, [...guesses, ...stated], {
       mode: "lenient",
     });
-    const sections = yield* mapSections(logged, mapping);
-    needsFirstIndex ||= (yield* surveyLines(sections)).numbering.needsHeader;
+    needsFirstIndex ||= (yield* surveyLines(execution)).numbering.needsHeader;
   }
 
   // Only the verdict speaks for a picked entry, and a real fault would look the same.
@@ -159,7 +160,7 @@ function joinTrials(each: readonly Trials[]): Trials {
 
   const run = function* (entries: readonly Rule[]) {
     const trials: Trial[] = [];
-    for (const it of each) trials.push(yield* it.run(entries, { skipsHarm: true }));
+    for (const it of each) trials.push(yield* it.run(entries, EFFORT.passOrFirstFault));
     return joinEndings(trials);
   };
   const plain = joinEndings(each.map((it) => it.plain));

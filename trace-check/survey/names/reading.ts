@@ -3,7 +3,6 @@
 import type { Work } from "../../read/files/work.ts";
 import { BASIC_KINDS } from "../../read/mapping/census.ts";
 import { type Guess, isAnswer } from "../../read/mapping/guess/guess.ts";
-import { isWireHeader } from "../../read/wire/format.ts";
 import { ALL_VALUES, readsAny } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
 import { askToConfirm, listUses } from "./ask.ts";
@@ -12,17 +11,17 @@ import { isWellFounded, listDoubted, makesPreVote, onlyAdds } from "./effects.ts
 import type { TriedProposal } from "./refine.ts";
 import { passes, type Trial, type Trials } from "./trial.ts";
 
-interface Reading extends Partial<Doubts> {
-  /** Its sections are checked. */
-  readonly trial: Trial;
+interface Reading<Result> extends Partial<Doubts> {
+  /** Its findings count. */
+  readonly trial: Trial<Result>;
 }
 
 /** docs/mapping.md has an example of each case. @param file where the proposal is written */
-export function* chooseReading(
-  proposal: TriedProposal,
-  trials: Trials,
+export function* chooseReading<Result>(
+  proposal: TriedProposal<Result>,
+  trials: Trials<Result>,
   file?: string,
-): Work<Reading> {
+): Work<Reading<Result>> {
   const { plain } = trials;
   const { guesses, suspects, trial: guessed } = proposal;
   const isSuspect = suspects.length > 0 && plain.result === "certified";
@@ -66,7 +65,7 @@ export function onlyFillsGaps(
   { guesses, trial }: Pick<TriedProposal, "guesses" | "trial">,
   plain: Trial,
 ): boolean {
-  const isWire = isWireHeader(trial.sections[0]?.header.value);
+  const isWire = trial.execution.format === "wire";
   const dropsEvidence = plain.result === "failed" && guesses.some(makesPreVote);
   return isWire && passes(trial) && guesses.every(isWellFounded) && !dropsEvidence;
 }

@@ -10,8 +10,8 @@ import { isBetter, type Trial, type Trials } from "./trial.ts";
 
 const MAX_CHANGES = 12;
 
-export interface TriedProposal extends Proposal {
-  readonly trial: Trial;
+export interface TriedProposal<Result = unknown> extends Proposal {
+  readonly trial: Trial<Result>;
   /** The guesses that a trial has put in or taken out, because the trace then gets further. */
   readonly picked: readonly Guess[];
   /** How the trace ends before any is picked, as a clause. */
@@ -33,12 +33,12 @@ interface Scope {
  * A guess by name always stays, because a failure with it may be a real fault. A guess by values
  * may give way to another path. An entry without evidence is taken only if it helps.
  */
-export function* findProposal(
+export function* findProposal<Result>(
   sample: Sample,
   stated: readonly Rule[],
-  trials: Trials,
+  trials: Trials<Result>,
   { matters = () => true, clearsSuspects = true }: Scope = {},
-): Work<TriedProposal> {
+): Work<TriedProposal<Result>> {
   let lessons: Lessons = trials.spelling;
   let best = propose(sample, stated, lessons);
   let trial = best.guesses.some(matters)

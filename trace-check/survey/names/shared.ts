@@ -14,11 +14,12 @@ import { writeLeft } from "../../read/mapping/leftovers.ts";
 import { isWireHeader } from "../../read/wire/format.ts";
 import { ALL_VALUES, findQuestion } from "../../verdict/doubt.ts";
 import type { Accusation } from "../../verdict/findings.ts";
+import { EFFORT } from "../effort.ts";
 import { askAboutGuesses, describeGuesses } from "./ask.ts";
 import { combine, type Doubts, type Names } from "./doubts.ts";
 import { onlyFillsGaps, stands } from "./reading.ts";
 import type { TriedProposal } from "./refine.ts";
-import { isQuiet, type Probe, passes, SHALLOW, type Trial, tryKnownNames } from "./trial.ts";
+import { isQuiet, type Probe, passes, stopsAlike, type Trial, tryKnownNames } from "./trial.ts";
 
 interface Guessed {
   readonly guesses: readonly Guess[];
@@ -61,35 +62,34 @@ export class SharedGuesses {
    *
    * @param file where the guesses are written
    */
-  *apply(
+  *apply<Result>(
     logged: readonly Section[],
     stated: readonly Rule[],
-    probe: Probe,
+    probe: Probe<Result>,
     file: string | undefined,
-  ): Work<Names | null> {
+  ): Work<Names<Result> | null> {
     const [first] = logged;
     const shared = this.#byFormat.get(isWireHeader(first?.header.value));
     if (shared === undefined || first === undefined) return null;
     const { guesses, leftovers, isOpen } = shared;
 
-    const { plain, run } = yield* tryKnownNames(logged, stated, undefined, probe, SHALLOW);
+    const { plain, run } = yield* tryKnownNames(logged, stated, undefined, probe, EFFORT.stop);
     const { unknown, libraries } = plain.mapping.speller;
     const isInvalid = plain.findings.some(({ kind }) => kind === "invalid");
     const needsGuess = isInvalid || [...unknown].some((it) => !leftovers.has(it));
     if (!needsGuess || libraries.used.size > 0) return null;
     if (passes(plain) && !hidesMessages(plain, guesses)) return null;
 
-    const trial = yield* run([...guesses, ...stated], { skipsCertificates: true });
-    if (isQuiet(trial) || (isInvalid && trial.clause === plain.clause)) return null;
+    const trial = yield* run([...guesses, ...stated], EFFORT.faults);
+    if (isQuiet(trial) || (isInvalid && stopsAlike(trial, plain))) return null;
 
     const clause = passes(trial) ? "no rule is broken" : trial.clause;
     const location = { file: first.file, line: logged.length === 1 ? plain.line : WHOLE_FILE };
     const question = askAboutGuesses(location, describeGuesses(guesses, clause), file);
-    const { sections } = trial;
 
     const hasNewName = [...trial.mapping.speller.unknown].some((it) => !leftovers.has(it));
     const isClean = passes(plain) ? passes(trial) : onlyFillsGaps({ guesses, trial }, plain);
-    if (isClean && !hasNewName) return { sections, ...combine([{ unconfirmed: question }]) };
+    if (isClean && !hasNewName) return { trial, ...combine([{ unconfirmed: question }]) };
 
     // A run that is green so far stays green, unless a trace's own guesses say otherwise.
     const mayFail =
@@ -97,7 +97,7 @@ export class SharedGuesses {
       plain.accusations.some((it) => stands(it, { guesses, trial }));
     if (!isOpen || mayFail) return null;
     return {
-      sections,
+      trial,
       unknowns: [{ doubts: ALL_VALUES, askAbout: () => question }],
       findings: [{ kind: "invalid", question }],
       unconfirmed: question,
@@ -107,11 +107,11 @@ export class SharedGuesses {
 }
 
 /** Whether a wire trace has votes or entries under a guessed type. Then it cannot be certified. */
-function hidesMessages({ mapping, sections }: Trial, guesses: readonly Guess[]): boolean {
+function hidesMessages({ mapping, execution }: Trial, guesses: readonly Guess[]): boolean {
   const unread = [...mapping.speller.unknown].map(requireRule).filter((it) => it.field === "kind");
   const isUnread = ({ selector }: Guess) =>
     unread.some((it) => it.selector?.name === selector?.text);
   const isBasic = ({ field, right, evidence }: Guess) =>
     field === "kind" && evidence === "name" && BASIC_KINDS.includes(right);
-  return isWireHeader(sections[0]?.header.value) && guesses.filter(isBasic).some(isUnread);
+  return execution.format === "wire" && guesses.filter(isBasic).some(isUnread);
 }

@@ -8,14 +8,20 @@ import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import { takeCensus } from "../../read/mapping/census.ts";
 import { convertReplyNames, namesReply } from "../../read/mapping/released.ts";
 import { takeSample } from "../../read/mapping/sample.ts";
-import { combine, type Names } from "./doubts.ts";
+import { combine, type Names, NO_DOUBTS } from "./doubts.ts";
 import { doubtIdleEntries } from "./idle-entries.ts";
 import { doubtIgnores } from "./ignored-names.ts";
 import { doubtLibrary } from "./library-limits.ts";
 import { chooseReading } from "./reading.ts";
 import { findProposal } from "./refine.ts";
 import type { SharedGuesses } from "./shared.ts";
-import { type Probe, type Trial, tryKnownNames } from "./trial.ts";
+import {
+  type FirstTrial,
+  openTrials,
+  type Probe,
+  type Trial,
+  tryWithoutLibraries,
+} from "./trial.ts";
 import { listUnread } from "./unread.ts";
 import { doubtNumbers } from "./wrong-entries.ts";
 
@@ -38,32 +44,35 @@ export interface MappingOptions {
     | undefined;
 }
 
-/** @throws TraceFormatError if a header is invalid */
-export function* surveyNames(
-  logged: readonly Section[],
-  options: MappingOptions & { readonly from?: string | undefined },
-  probe: Probe,
-): Work<Names> {
-  // The format of etcd's raft has fixed names.
-  if (options.from !== undefined) return { sections: logged, ...combine([]) };
-
-  const { mapping, proposalFile, shared, onCanonical } = options;
-  const { stated, ofFile } = yield* parseEntries(logged, options);
-  const mayGuess = mapping === undefined || proposalFile !== undefined;
-  const asBefore =
-    shared && !onCanonical && (yield* shared.apply(logged, stated, probe, proposalFile));
-  if (asBefore) return asBefore;
-
-  // Any line may have a new name, and only reading it shows that. So this trial takes all lines.
-  const trials = yield* tryKnownNames(logged, stated, mayGuess ? undefined : "strict", probe);
-  const { plain } = trials;
-  if (isClear(plain, ofFile) && !onCanonical) return { sections: plain.sections, ...combine([]) };
+/**
+ * Guesses the names that the first trial has left unclear, and tries the guesses. The user's entries
+ * and the known spellings count as logged. An accusation rests on an unknown if
+ * - only a guess by name shows it. One that only a guess by values shows is a note;
+ * - it goes away with the guesses, or needs a guessed message or a guessed field of one;
+ * - it needs a field that no message of its kind has, beside an unread name;
+ * - it needs a misspelled entry.
+ * Harm needs few names: two leaders of one term need no vote and no log.
+ *
+ * @param ofFile the entries that only the file of a whole mapping has
+ */
+export function* surveyNames<Result>(
+  first: FirstTrial<Result>,
+  ofFile: readonly Rule[],
+  options: MappingOptions,
+  probe: Probe<Result>,
+): Work<Names<Result>> {
+  const { proposalFile, shared, onCanonical } = options;
+  const trials = openTrials(yield* tryWithoutLibraries(first, probe), probe);
+  const { logged, stated, spelling, plain } = trials;
+  // Without a library's names, the trace may be clear after all.
+  if (isClear(plain, ofFile) && !onCanonical) return { trial: plain, ...NO_DOUBTS };
 
   const sample = yield* takeSample(logged);
-  const census = takeCensus(sample, stated, trials.spelling);
+  const census = takeCensus(sample, stated, spelling);
+  const mayGuess = spelling.mode !== "strict";
   const proposal = mayGuess ? yield* findProposal(sample, stated, trials) : null;
   const guessed = proposal?.trial ?? plain;
-  if (onCanonical) yield* waitFor(onCanonical(guessed.sections, guessed !== plain));
+  if (onCanonical) yield* waitFor(onCanonical(guessed.execution.sections, guessed !== plain));
 
   // The user gets one question. A wrong entry comes first, because it leaves a name to be guessed.
   const reading = proposal && (yield* chooseReading(proposal, trials, proposalFile));
@@ -78,7 +87,7 @@ export function* surveyNames(
     yield* doubtIgnores(sample, trials, ofFile),
     yield* doubtNumbers(census, trials, options.hasTriedEntries),
   ]);
-  return { sections: trial.sections, ...doubts };
+  return { trial, ...doubts };
 }
 
 /** The user's entries, and those of them that only the file of a whole mapping has. */
@@ -95,7 +104,7 @@ export function* parseEntries(
 }
 
 /** Whether the trial has left nothing to ask about names. */
-function isClear(
+export function isClear(
   { result, mapping: { speller, stated } }: Trial,
   ofFile: readonly Rule[],
 ): boolean {

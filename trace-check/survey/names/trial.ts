@@ -1,5 +1,6 @@
 /** A trial shows how far a trace gets with one mapping. It gives no verdict. */
 import type { Rule } from "../../kernel/notation.ts";
+import { type Execution, openExecution } from "../../read/execution.ts";
 import type { ParsedLine, Section } from "../../read/files/sections.ts";
 import { type FileLocation, QuietTrace } from "../../read/files/traces.ts";
 import { receive, type Work } from "../../read/files/work.ts";
@@ -7,33 +8,19 @@ import { mapSections, type OpenMapping, openMapping } from "../../read/mapping/c
 import type { SpellingOptions } from "../../read/mapping/spellings.ts";
 import { decide } from "../../verdict/decide.ts";
 import { type Accusation, type Finding, isAccusation } from "../../verdict/findings.ts";
+import { EFFORT, type Effort } from "../effort.ts";
 
 /** An alternative is first tried on so many lines of each long file. */
 const FIRST_LINES = 2000;
 
-export interface Effort {
-  /** Whether to end at the first broken rule. Such a trial can only show that a trace passes. */
-  readonly skipsHarm?: boolean;
-  /** Whether to seek no slip of the logger behind a failure. */
-  readonly omitsNothing?: boolean | undefined;
-  /** Whether a wire trace goes straight to the rules. Its survey only explains what they find. */
-  readonly skipsSurvey?: boolean;
-  /** A trial that breaks no rule then counts as certified. */
-  readonly skipsCertificates?: boolean | undefined;
-}
+/** Checks an execution. The survey does not look into `Result`, which is for the later stages. */
+export type Probe<Result = unknown> = (
+  execution: Execution,
+  effort: Effort,
+) => Work<Probed<Result>>;
 
-/** It shows only whether a trace has a line that stops the check. */
-export const SHALLOW: Effort = {
-  skipsHarm: true,
-  omitsNothing: true,
-  skipsCertificates: true,
-  skipsSurvey: true,
-};
-
-/** Checks canonical sections. */
-export type Probe = (sections: readonly Section[], effort: Effort) => Work<Probed>;
-
-export interface Probed {
+export interface Probed<Result = unknown> {
+  readonly checked: Result;
   readonly findings: readonly Finding[];
   /** Where the search for a certificate has ended without one. */
   readonly stuck: (FileLocation & { readonly reason: string }) | undefined;
@@ -50,76 +37,100 @@ interface Ending {
   readonly clause: string;
 }
 
-export interface Trial extends Ending {
+/** Logged lines, read with one mapping. */
+interface Mapped {
   readonly mapping: OpenMapping;
-  readonly sections: readonly Section[];
-  readonly findings: readonly Finding[];
+  readonly execution: Execution;
+}
+
+export interface Trial<Result = unknown> extends Mapped, Probed<Result>, Ending {
+  readonly effort: Effort;
   readonly accusations: readonly Accusation[];
 }
 
-/** The trials of one execution. */
-export interface Trials {
+/** The first trial of an execution, and how it has read the lines. */
+export interface FirstTrial<Result = unknown> {
+  readonly logged: readonly Section[];
   /** The user's entries. */
   readonly stated: readonly Rule[];
   readonly spelling: SpellingOptions;
   /** The trial with those entries and the known spellings, and without a guess. */
-  readonly plain: Trial;
-  run(entries: readonly Rule[], effort?: Effort): Work<Trial>;
-  /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
-  challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Work<Trial>;
-  /** Only the rules, on so many lines of each file. */
-  runFirst(count: number, entries: readonly Rule[]): Work<Trial>;
+  readonly plain: Trial<Result>;
 }
 
-/** Makes the first trial. @throws TraceFormatError if a header is invalid */
-export function* tryKnownNames(
+/** The trials of one execution. */
+export interface Trials<Result = unknown> extends FirstTrial<Result> {
+  run(entries: readonly Rule[], effort?: Effort): Work<Trial<Result>>;
+  /** The same, but it ends after the first lines if they show that `rival` is at least as good. */
+  challenge(rival: Trial, entries: readonly Rule[], effort?: Effort): Work<Trial<Result>>;
+  /** Only the rules, on so many lines of each file. */
+  runFirst(count: number, entries: readonly Rule[]): Work<Trial<Result>>;
+}
+
+/** Reads lines with these entries and the known spellings. @throws TraceFormatError if a header is invalid */
+export function* readExecution(
+  logged: readonly Section[],
+  entries: readonly Rule[],
+  spelling: SpellingOptions,
+): Work<Mapped> {
+  const mapping = openMapping(logged[0]?.header.value, entries, spelling);
+  return { mapping, execution: openExecution(yield* mapSections(logged, mapping)) };
+}
+
+/** A finished check as a trial, which can be compared with others. */
+export function toTrial<Result>(
+  mapped: Mapped,
+  effort: Effort,
+  probed: Probed<Result>,
+): Trial<Result> {
+  const accusations = probed.findings.filter(isAccusation);
+  return { ...mapped, ...probed, ...findEnding(probed), effort, accusations };
+}
+
+function* runTrial<Result>(mapped: Mapped, effort: Effort, probe: Probe<Result>) {
+  return toTrial(mapped, effort, yield* probe(mapped.execution, effort));
+}
+
+/** Makes a first trial with less effort than the check. @throws TraceFormatError if a header is invalid */
+export function* tryKnownNames<Result>(
   logged: readonly Section[],
   stated: readonly Rule[],
   mode: SpellingOptions["mode"],
-  probe: Probe,
-  effort: Effort = {},
-): Work<Trials> {
-  const usual = yield* openTrials(logged, stated, { mode }, probe, effort);
-  const { result, mapping } = usual.plain;
+  probe: Probe<Result>,
+  effort: Effort,
+): Work<Trials<Result>> {
+  const spelling = { mode };
+  const plain = yield* runTrial(yield* readExecution(logged, stated, spelling), effort, probe);
+  return openTrials(yield* tryWithoutLibraries({ logged, stated, spelling, plain }, probe), probe);
+}
+
+/** A program may use a library's names for something else. If the trace is then certified, that counts. */
+export function* tryWithoutLibraries<Result>(
+  usual: FirstTrial<Result>,
+  probe: Probe<Result>,
+): Work<FirstTrial<Result>> {
+  const { logged, stated } = usual;
+  const { result, mapping, effort } = usual.plain;
   const { used, readsState } = mapping.speller.libraries;
   if (used.size === 0 || result === "certified" || (result === "failed" && !readsState))
     return usual;
 
-  // A program may use a library's names for something else.
-  const other = yield* openTrials(logged, stated, { mode, withoutLibraries: true }, probe, effort);
-  return other.plain.result === "certified" ? other : usual;
+  const spelling = { ...usual.spelling, withoutLibraries: true };
+  const plain = yield* runTrial(yield* readExecution(logged, stated, spelling), effort, probe);
+  return plain.result === "certified" ? { logged, stated, spelling, plain } : usual;
 }
 
-function* openTrials(
-  logged: readonly Section[],
-  stated: readonly Rule[],
-  spelling: SpellingOptions,
-  probe: Probe,
-  firstEffort: Effort,
-): Work<Trials> {
-  const tryOn = function* (
-    lines: readonly Section[],
-    entries: readonly Rule[],
-    options: SpellingOptions,
-    effort: Effort = {},
-  ) {
-    const mapping = openMapping(lines[0]?.header.value, entries, options);
-    const sections = yield* mapSections(lines, mapping);
-    const probed = yield* probe(sections, effort);
-
-    const { findings } = probed;
-    return {
-      mapping,
-      sections,
-      findings,
-      accusations: findings.filter(isAccusation),
-      ...findEnding(probed),
-    };
-  };
-
-  const lenient: SpellingOptions = { ...spelling, mode: "lenient" };
-  const run = (entries: readonly Rule[], effort?: Effort) =>
-    tryOn(logged, entries, lenient, effort);
+/** Prepares the trials of other mappings. */
+export function openTrials<Result>(
+  first: FirstTrial<Result>,
+  probe: Probe<Result>,
+): Trials<Result> {
+  const { logged } = first;
+  const lenient: SpellingOptions = { ...first.spelling, mode: "lenient" };
+  function* tryOn(lines: readonly Section[], entries: readonly Rule[], effort = EFFORT.verdict) {
+    return yield* runTrial(yield* readExecution(lines, entries, lenient), effort, probe);
+  }
+  const run = (entries: readonly Rule[], effort?: Effort) => tryOn(logged, entries, effort);
 
   const heads = new Map<number, readonly Section[]>();
   function* getHead(count: number) {
@@ -128,8 +139,7 @@ function* openTrials(
     return head;
   }
   function* runFirst(count: number, entries: readonly Rule[]) {
-    const effort = { skipsHarm: true, skipsCertificates: true };
-    return yield* tryOn(yield* getHead(count), entries, lenient, effort);
+    return yield* tryOn(yield* getHead(count), entries, EFFORT.firstFault);
   }
 
   const challenge = function* (rival: Trial, entries: readonly Rule[], effort?: Effort) {
@@ -138,15 +148,14 @@ function* openTrials(
       return yield* run(entries, effort);
     const lines = yield* getHead(FIRST_LINES);
 
-    const trial = yield* tryOn(lines, entries, lenient, effort);
+    const trial = yield* tryOn(lines, entries, effort);
     if (trial.result !== "failed" || trial.line > rival.line) return yield* run(entries, effort);
 
     // A cut can break a rule too. It has not, if the rival gets as far as without it.
-    const control = yield* tryOn(lines, [...rival.mapping.stated].reverse(), lenient, effort);
+    const control = yield* tryOn(lines, [...rival.mapping.stated].reverse(), effort);
     return control.line === rival.line ? trial : yield* run(entries, effort);
   };
-  const plain = yield* tryOn(logged, stated, spelling, firstEffort);
-  return { stated, spelling, plain, run, challenge, runFirst };
+  return { ...first, run, challenge, runFirst };
 }
 
 /** The first lines of each file. */
@@ -198,6 +207,16 @@ export function passes({ result }: Trial): boolean {
 /** Whether a trial has found nothing to check. */
 export function isQuiet({ findings }: Pick<Trial, "findings">): boolean {
   return findings.some((it) => it.kind === "invalid" && it.question instanceof QuietTrace);
+}
+
+/** Whether two trials end at one line, with the same broken rule or the same error. */
+export function stopsAlike(one: Trial, other: Trial): boolean {
+  const [a, b] = [decide(one.findings), decide(other.findings)];
+  if (one.line !== other.line) return false;
+  if (a.verdict === "FAILED" && b.verdict === "FAILED")
+    return a.first.file === b.first.file && a.first.rule === b.first.rule;
+  if (a.verdict !== "NO VERDICT" || b.verdict !== "NO VERDICT") return false;
+  return (["file", "field", "problem"] as const).every((it) => a.question[it] === b.question[it]);
 }
 
 /** Whether one trial gets further than another. To turn a question into a failure does not count. */

@@ -11,6 +11,7 @@ import { isPlausible } from "../../read/mapping/guess/candidates.ts";
 import { isAnswer } from "../../read/mapping/guess/guess.ts";
 import { isNumber, listValuesIn } from "../../read/mapping/values.ts";
 import { saysNo, saysYes } from "../../read/mapping/words.ts";
+import { EFFORT } from "../effort.ts";
 import { listUses } from "./ask.ts";
 import type { Doubts } from "./doubts.ts";
 import type { Trials } from "./trial.ts";
@@ -72,7 +73,7 @@ function* findPassingChange(
   { plain, stated, runFirst, challenge }: Trials,
 ): Work<Change | undefined> {
   const countFirst = (count: number) =>
-    plain.sections.reduce((sum, { lineCount }) => sum + Math.min(count, lineCount), 0);
+    plain.execution.sections.reduce((sum, { lineCount }) => sum + Math.min(count, lineCount), 0);
   const size = countFirst(Number.POSITIVE_INFINITY);
   let left = Math.max(MIN_LINES_TO_READ, size / 2);
 
@@ -81,7 +82,7 @@ function* findPassingChange(
   const last = plain.line + LINES_AFTER_FAILURE;
   for (const count of plain.line > FIRST_LINES ? [FIRST_LINES, last] : [last]) {
     if (countFirst(count) >= Math.min(size, left)) break;
-    const { line } = plain.sections.length > 1 ? yield* runFirst(count, stated) : plain;
+    const { line } = plain.execution.sections.length > 1 ? yield* runFirst(count, stated) : plain;
     if (line === 0 || line === plain.line) cuts.push(count);
   }
 
@@ -99,7 +100,7 @@ function* findPassingChange(
     if (!(yield* passesCuts(entries))) continue;
 
     left -= size;
-    const { result } = yield* challenge(plain, entries, { skipsHarm: true });
+    const { result } = yield* challenge(plain, entries, EFFORT.passOrFirstFault);
     if (result === "certified") return change;
   }
   return undefined;
