@@ -31,6 +31,9 @@ inputs:
   require-certificate:
     description: Whether the step fails if the verdict is UNCERTIFIED. Otherwise that is a warning.
     default: "false"
+  no-assumptions:
+    description: Whether each trace needs a certificate without an assumption. Only for a check of traces.
+    default: "false"
   minimise:
     description: Whether to keep a short form of each trace that fails.
     default: "true"
@@ -70,6 +73,7 @@ runs:
         LOCKSTEP_LABRPC: ${{ inputs.labrpc }}
         LOCKSTEP_OPTIONS: ${{ inputs.options }}
         LOCKSTEP_REQUIRE_CERTIFICATE: ${{ inputs.require-certificate }}
+        LOCKSTEP_NO_ASSUMPTIONS: ${{ inputs.no-assumptions }}
         LOCKSTEP_MINIMISE: ${{ inputs.minimise }}
         LOCKSTEP_REPORTS: ${{ inputs.reports }}
         LOCKSTEP_ARTIFACT: ${{ inputs.artifact }}

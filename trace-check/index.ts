@@ -38,6 +38,7 @@ export {
   joinAllowed,
   proofWarning,
 } from "./report/formats/allowed.ts";
+export { describeAssumptions } from "./report/formats/assumptions.ts";
 export {
   type CertificateCounts,
   listUncertified,
@@ -115,6 +116,11 @@ export { locateTlcInstallation, type TlcInstallation } from "./search/tlc/instal
 export { checkExactSteps, decodeExactSteps } from "./steps/exact-steps.ts";
 export { checkSteps, loadSteps, openSteps } from "./steps/steps.ts";
 export { describeAssumed } from "./verdict/assumed.ts";
+export {
+  type Assumption,
+  assumeNoTrace,
+  explainAssumption,
+} from "./verdict/assumptions.ts";
 export { Question } from "./verdict/question.ts";
 export { checkForViewer, recordingOfChecked, type ViewerOptions } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

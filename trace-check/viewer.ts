@@ -5,6 +5,7 @@
 
 import type { Source } from "./read/files/source.ts";
 import { readWords } from "./report/explain/words.ts";
+import { describeAssumptions } from "./report/formats/assumptions.ts";
 import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
 import { type Recording, recordingOf, recordingOfMessages } from "./report/formats/recording.ts";
 import { checkPaths } from "./run/check.ts";
@@ -58,7 +59,10 @@ export function recordingOfChecked(checked: CheckedTrace): Recording | null {
 function verdictSentence({ certificates = {} }: CheckedTrace): string {
   const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
   if (certifiedTraces === 1)
-    return `PASSED, certified. Unread: ${unreadText({ values, unread }, true)}.`;
+    return [
+      `PASSED, certified. Unread: ${unreadText({ ...certificates, values, unread }, true)}.`,
+      ...describeAssumptions(certificates.assumptions).map((it) => `It has ${it}.`),
+    ].join(" ");
   const where = first === undefined ? "" : ` ${uncertifiedText(first)}. ${first.next}.`;
   return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
 }

@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import {
   describeAssumed,
+  describeAssumptions,
+  explainAssumption,
   listTraces,
   printable,
   type Verified,
@@ -118,6 +120,7 @@ function linesOf(
   const details = [
     ...(verdict.isRenewed ? [`  note: ${RENEWED}`] : []),
     ...(verdict.question ? [`  note: lockstep check has a question: ${verdict.question}`] : []),
+    ...describeAssumptions(verdict.assumptions?.map(explainAssumption)).map((it) => `  ${it}`),
     ...(assumed ? describeAssumed(assumed) : []).map((it) => `  assumed: ${it}`),
     ...readAs.map(({ place, logged, name }) => `  read as ${name}: the ${place} ${logged}`),
     ...(isVerbose ? unread : []).map(

@@ -124,6 +124,7 @@ export class Assumptions {
   #endHole(host: Host, lost: number): void {
     const isFirst = host.lastLine < 0;
     this.#lateSends.set(host, new LateSends(this.#context.spec.of("currentTerm", host.server)));
+    host.offers.loseTrack();
     if (isFirst) host.machine.loseTrack(this.#offered.get(host) ?? 0);
     else this.#closeGap(host, lost);
     if (this.#inGap.delete(host) && isFirst) this.#late.push(host.server);
@@ -140,6 +141,7 @@ export class Assumptions {
     if (used > lost) overflow();
 
     this.#lostLines += lost;
+    this.#context.reader.excuses.add("lostLines");
     const snapshot = this.#brought.get(host.server) ?? 0;
     host.machine.loseLines(shape.countCommands(lost, used), snapshot, overflow);
   }

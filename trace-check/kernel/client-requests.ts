@@ -1,6 +1,7 @@
 /** What the kernel keeps of the requests of clients, and of the entries that hold their commands. */
 
 import { type Context, commandOf } from "./entries.ts";
+import type { Origin } from "./excuses.ts";
 import type { Entry } from "./read-entry.ts";
 import type { Spec, Value } from "./spec.ts";
 import { need } from "./verdict.ts";
@@ -47,8 +48,8 @@ export interface EqualRequests {
   lastRejected?: Request;
   /** The one that was asked last. */
   newest: Request;
-  /** Whether there are more entries than attempts. Then one may belong to a rejected request. */
-  hasSurplus?: boolean;
+  /** Where there were first more entries than attempts. Then one may belong to a rejected request. */
+  surplusAt?: Origin;
   /** The attempts of all these requests, and the entries with their command. */
   attempts: number;
   copies: Copy[];

@@ -189,8 +189,8 @@ export class Clients {
     const queue = this.#nameQueue(host);
     const waiting = candidates.filter((it) => it.queue === queue && isOpen(it));
     if (waiting[0]) waiting[0].queue = undefined;
-    else
-      equals.hasSurplus ||= candidates.every(({ copies, attempts }) => copies.length >= attempts);
+    else if (candidates.every(({ copies, attempts }) => copies.length >= attempts))
+      equals.surplusAt ??= this.#context.reader.excuses.mark();
     for (const request of candidates) request.copies = request.copies.concat(copy);
 
     // A request whose attempts all have their entries leaves this one to the others.
@@ -306,7 +306,7 @@ export class Clients {
     if (++this.#periods % PERIODS_OF_REQUESTS !== 0) return;
     this.#reads.forget();
     this.#requests.forget((request, id) => isOpen(request) || this.#drop(request, id));
-    this.#byCommand.forget((it) => Boolean(it.unanswered || it.lastRejected || it.hasSurplus));
+    this.#byCommand.forget((it) => Boolean(it.unanswered || it.lastRejected || it.surplusAt));
   }
 
   finish(): void {
@@ -315,18 +315,24 @@ export class Clients {
       if (lastRejected) rejected.set(json, [lastRejected, lastRejected === newest]);
     this.#unrequested.finish(rejected);
 
-    for (const [, equals] of this.#byCommand) if (equals.hasSurplus) this.#checkSurplus(equals);
+    for (const [, equals] of this.#byCommand) if (equals.surplusAt) this.#checkSurplus(equals);
     for (const [id, request] of this.#requests) this.#drop(request, id);
   }
 
   /** A command has more entries than attempts. A session drops such copies, by their serial number. */
-  #checkSurplus({ lastRejected, newest, mayBeForwarded, copies, attempts }: EqualRequests): void {
+  #checkSurplus(equals: EqualRequests): void {
+    const { lastRejected, newest, mayBeForwarded, copies, attempts, surplusAt } = equals;
     need(lastRejected === undefined, "a command is rejected, and has more entries than attempts", {
       cause: "repeatedAttempt",
     });
-    if (mayBeForwarded || this.#context.reader.mapping.hasMark("serial", newest.command)) return;
+    const { mapping, excuses } = this.#context.reader;
+    if (mapping.hasMark("serial", newest.command)) return;
     const committed = copies.filter((copy) => isCommitted(this.#context, copy));
-    need(committed.length <= attempts, "a command is committed more often than it was requested");
+    need(
+      mayBeForwarded || committed.length <= attempts,
+      "a command is committed more often than it was requested",
+    );
+    if (committed.length > attempts) excuses.addAt("forwardedTwice", surplusAt);
   }
 
   /** Counts what was never compared of a request that is not kept. */

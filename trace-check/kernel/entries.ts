@@ -3,6 +3,8 @@
  * defines the real command for that number. Every later line must log the same command.
  */
 
+import type { Origin } from "./excuses.ts";
+import { FixedVoters } from "./fixed-voters.ts";
 import { canonical, isObject, isSame, NONE } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
 import { type Entry, makeVoters, readEntry, type Voters } from "./read-entry.ts";
@@ -38,6 +40,9 @@ export interface Content {
   parts?: readonly unknown[];
   /** Whether its command was compared with a second value of the trace. */
   isConfirmed?: true;
+  /** Where a step has made this change, and where it was first skipped before a line logged it. */
+  changedAt?: Origin;
+  skippedAt?: Origin;
 }
 
 export const commandOf = fieldOf("command");
@@ -61,6 +66,7 @@ export class Entries {
   readonly contents: Content[] = [];
   /** How many entries were committed before the trace. */
   committedAtStart = 0;
+  readonly fixedVoters: FixedVoters;
   readonly #reader: Reader;
   /** Whether any entry is logged with a command, and whether one without is applied as a command. */
   #logsCommands = false;
@@ -72,11 +78,14 @@ export class Entries {
 
   constructor(reader: Reader) {
     this.#reader = reader;
+    this.fixedVoters = new FixedVoters(reader);
   }
 
   /** The command for a new entry. */
   newCommand(isChange = false): number {
-    return this.contents.push({ isChange, isUnloggedChange: isChange }) - 1;
+    const content: Content = { isChange, isUnloggedChange: isChange };
+    if (isChange) content.changedAt = this.#reader.excuses.mark();
+    return this.contents.push(content) - 1;
   }
 
   contentOf(entry: Value): Content {
@@ -110,6 +119,7 @@ export class Entries {
       return;
     }
     content.firstLogged = logged;
+    if (index > this.committedAtStart) this.fixedVoters.takeEntry(logged);
     this.#logsCommands ||= !isBare(logged);
     if (content.applied !== undefined) this.apply(content.applied.value, entry, index);
     if (content.isSkipped) this.skip(entry, index);
@@ -203,6 +213,7 @@ export class Entries {
     if (index > this.committedAtStart && covered.every(({ firstLogged }) => firstLogged))
       reject(`the snapshot up to ${index} has other voters than in the spec`);
     this.#reader.leaveUnread("voters that no logged entry has", logged);
+    if (index > this.committedAtStart) this.#reader.excuses.add("hiddenChange");
   }
 
   /** Notes that a state machine or a client treats this entry as a command. */
@@ -217,6 +228,8 @@ export class Entries {
   skip(entry: Value, index: number): void {
     const content = this.contentOf(entry);
     content.isSkipped = true;
+    if (content.firstLogged === undefined && index > this.committedAtStart)
+      content.skippedAt ??= this.#reader.excuses.mark();
     if (content.firstLogged === undefined ? content.isApplied : !this.isEmpty(entry))
       reject(`the state machine did not get entry ${index} in its turn`, {
         ...LASTING,
@@ -260,6 +273,16 @@ export class Entries {
           firstLogged?.others,
           applied,
         ]);
+    this.#excuseUnlogged();
+  }
+
+  #excuseUnlogged(): void {
+    const { excuses } = this.#reader;
+    this.fixedVoters.finish();
+    for (const { firstLogged, isUnloggedChange, changedAt, skippedAt } of this.contents) {
+      if (isUnloggedChange) excuses.addAt("hiddenChange", changedAt);
+      else if (firstLogged === undefined) excuses.addAt("unseenEmptyEntry", skippedAt);
+    }
   }
 
   #compareVoters({ configuration: logged }: Entry, entry: Value, index: number): void {

@@ -2,7 +2,9 @@
 
 import type { Context } from "./entries.ts";
 import { StateMachine } from "./machine.ts";
+import { Offers } from "./offers.ts";
 import type { Value } from "./spec.ts";
+import type { SpecMessage } from "./spec-message.ts";
 
 export class Host {
   /** Its number in the spec. */
@@ -30,6 +32,11 @@ export class Host {
 
   /** By peer: how many more requests it has received than it has logged replies. */
   readonly unanswered: number[] = [];
+  /** The highest term that its logged messages show it to have reached. */
+  shownTerm = 0;
+  /** By peer: that term when the first of those requests arrived. */
+  readonly shownWhenAsked: number[] = [];
+  readonly offers: Offers;
   readonly machine: StateMachine;
   /** The first line with a snapshot that is ahead of that state machine. */
   earlySnapshotLine: number | undefined;
@@ -40,5 +47,17 @@ export class Host {
     this.machine = new StateMachine(server, context);
     this.server = server;
     this.isWitness = isWitness;
+    this.offers = new Offers(server, context);
+  }
+
+  receiveRequest(request: SpecMessage): void {
+    const { type, from } = request;
+    if (!this.unanswered[from]) this.shownWhenAsked[from] = this.shownTerm;
+    this.unanswered[from] = (this.unanswered[from] ?? 0) + 1;
+    if (type === "Entries" || type === "Commit") this.offers.receive(request);
+  }
+
+  showTerm(term = 0): void {
+    this.shownTerm = Math.max(this.shownTerm, term);
   }
 }

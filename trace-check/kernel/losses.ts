@@ -251,7 +251,11 @@ export class Losses {
 
   #compare(server: Server, message: Message, logEnd: LogEnd): void {
     // Some programs say 0 for a log that a snapshot has emptied.
-    if (logEnd.index <= 0 && server.hasSnapshot) return;
+    if (logEnd.index <= 0 && server.hasSnapshot) {
+      const hasPromised = listEarlierPromises(server, message, logEnd).some(([, it]) => it > 0);
+      if (hasPromised) this.#reader.excuses.add("zeroLogEnd");
+      return;
+    }
     const { omitted, numbering } = this.#reader;
     const end = omitted.roundUp(logEnd.index) + numbering.positions;
 

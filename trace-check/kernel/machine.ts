@@ -1,6 +1,7 @@
 /** A server's state machine. It applies the committed entries in their order, and each once. */
 
 import type { Context, Entries } from "./entries.ts";
+import type { Excuses, Origin } from "./excuses.ts";
 import { isSame } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
 import type { Spec, Value } from "./spec.ts";
@@ -40,6 +41,9 @@ export class StateMachine {
   #hiddenUpTo = -1;
   /** Lost lines may have applied so many commands, up to that index. */
   #lost = { commands: 0, upTo: 0, overflow() {} };
+  /** The line that has last raised lastApplied. */
+  #claimedAt: Origin | undefined;
+  readonly #excuses: Excuses;
   readonly #server: number;
   readonly #spec: Spec;
   readonly #entries: Entries;
@@ -47,6 +51,7 @@ export class StateMachine {
 
   constructor(server: number, { spec, entries, reader }: Context) {
     this.#mapping = reader.mapping;
+    this.#excuses = reader.excuses;
     this.#server = server;
     this.#spec = spec;
     this.#entries = entries;
@@ -79,9 +84,16 @@ export class StateMachine {
     if (this.isBehind) this.#skipTo(this.#claimed);
   }
 
+  /** A crash or the end of the trace may cut off a list that comes late. */
+  excuseUnlisted(): void {
+    const isOwed = this.isBehind && this.#waitsForList(this.#position ?? 0, this.#claimed);
+    if (isOwed) this.#excuses.addAt("cutOffApplied", this.#claimedAt);
+  }
+
   restart(): void {
     this.#isSnapshotUnknown = true;
     if (!this.listsLate) this.requireListed();
+    else this.excuseUnlisted();
     this.#claimed = 0;
     this.#stored = Math.max(this.#stored, this.#lastSnapshot);
     this.#position = undefined;
@@ -215,6 +227,7 @@ export class StateMachine {
     const isRising = index >= this.#claimed;
     this.#requireServed(index);
     if (!isRising) this.requireListed();
+    if (index > this.#claimed) this.#claimedAt = this.#excuses.mark();
     this.#claimed = index;
     if (index === this.#position) return;
     this.#spec.take("Apply", this.#server, index);

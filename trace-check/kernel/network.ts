@@ -9,6 +9,7 @@ import type { Host } from "./host.ts";
 import { nameOf } from "./json.ts";
 import { claimsNothing, isReply, type Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
+import { Replies } from "./replies.ts";
 import { Requests } from "./requests.ts";
 import { hashMessage, looksSame } from "./same-message.ts";
 import { itemsOf, termOf, type Value } from "./spec.ts";
@@ -41,6 +42,7 @@ export class Network {
   /** By their hashes. */
   readonly #copies = new Recent<number, readonly Copies[]>();
   readonly #requests: Requests;
+  readonly #replies: Replies;
   readonly #header: Header;
   readonly #context: Context;
   /** Whether some AppendEntries logs its entries, and whether some omits entries that it has. */
@@ -51,6 +53,7 @@ export class Network {
     this.#header = header;
     this.#context = context;
     this.#requests = new Requests(header.format);
+    this.#replies = new Replies(context.reader.excuses);
   }
 
   /** Counts a step of a server, and keeps the message that it has sent. */
@@ -93,6 +96,7 @@ export class Network {
     else if (isVoid) {
       this.#compare({ ...logged, indexTerm: undefined }, message, host, received);
       this.#context.reader.leaveUnread("a prevLogTerm of 0 for a compacted entry", 0);
+      this.#context.reader.excuses.add("zeroPrevLogTerm");
     } else this.#compare(logged, message, host, received);
     this.#requireTermOfRejection(logged, host);
 
@@ -104,6 +108,24 @@ export class Network {
     const commit = this.#namedCommit(logged, commits, host);
     if (message !== undefined && !isVoid) putInFlight(message, logged, copies);
     if (commit !== undefined) putInFlight(commit, logged, copies);
+  }
+
+  /** Records the assumptions that a message of a logged line needs. */
+  review(logged: Message, step: unknown, host: Host, received: readonly Message[]): void {
+    // The tracer of etcd's raft lists no servers, and logs a reply before it is true.
+    if (this.#header.format === "etcd") return;
+    const message = step === 0 ? undefined : this.sentBy(step);
+    if (isReply(logged)) {
+      const requests = this.#requests.findAnswered(logged, host, received);
+      if (requests !== undefined) this.#replies.takeAnswer(logged, requests, host);
+      else if (logged.kind === "Ack") this.#replies.takeUnpaired(logged, host);
+      else if (message !== undefined) host.showTerm(logged.term);
+      if (message?.type === "Ack") host.offers.settle(message);
+    } else if (message !== undefined) {
+      host.showTerm(logged.term);
+      if (message.type === "Entries") host.offers.send(message);
+      if (logged.to > this.#header.listed) this.#context.entries.fixedVoters.takeUnlisted();
+    }
   }
 
   /** A message that no step has sent must claim nothing, or be a reply that promises nothing. */
@@ -186,8 +208,7 @@ export class Network {
       copies.unreceived = 0;
     }
     const message = copies?.message;
-    if (message !== undefined && !isReply(logged))
-      host.unanswered[logged.from] = (host.unanswered[logged.from] ?? 0) + 1;
+    if (message !== undefined && !isReply(logged)) host.receiveRequest(message);
     if (message?.type === "Commit") this.#compareVoters(logged, message);
     if (message?.type === "Entries") {
       this.#compareEntries(logged, message);
@@ -210,6 +231,7 @@ export class Network {
       !(this.#logsEntries && this.#omitsEntries),
       "a request without entries has some in the spec",
     );
+    this.#replies.finish();
     // Two periods without a message forget all, and so count the lost ones.
     this.forget(() => false);
     this.forget(() => false);

@@ -2,6 +2,7 @@
 
 import { PLACES } from "./canonical.ts";
 import type { Numbering } from "./certificate.ts";
+import { Excuses } from "./excuses.ts";
 import { type Ignored, Interpreter } from "./interpreter.ts";
 import { countValues, type Fields, hasOnly, NONE, natural } from "./json.ts";
 import { MAX_NAMES, type Mapping } from "./mapping.ts";
@@ -27,12 +28,14 @@ export class Reader {
   readonly omitted: Omitted;
   readonly logEnds: LogEndReader;
   readonly unread = new Map<string, number>();
+  readonly excuses: Excuses;
   readonly mapping: Mapping;
   readonly #hasMinusOne = { positions: false, progress: false };
 
   constructor(
     mapping: Mapping,
     { positions, progress, logFrom, hasPlaceholder, uncounted = [], omitted = [] }: Numbering,
+    place = { file: "", line: 0 },
   ) {
     const isKnown = [positions, progress, Math.abs(logFrom)].every((it) => it === 0 || it === 1);
     need(isKnown && typeof logFrom === "number", "the certificate has an unknown numbering");
@@ -41,6 +44,7 @@ export class Reader {
       "the uncounted entries are not in rising order",
     );
     this.mapping = mapping;
+    this.excuses = new Excuses(place);
     this.logEnds = new LogEndReader(mapping);
     this.omitted = new Omitted(omitted, positions);
     this.numbering = {

@@ -130,6 +130,7 @@ export class Replay {
     // If a program lists commands late, its trace may end before the last list.
     if (!this.#servers.some(({ machine }) => machine.listsLate))
       for (const { machine } of this.#servers) machine.requireListed();
+    else for (const { machine } of this.#servers) machine.excuseUnlisted();
     requireWholeSnapshots(this.#servers, this.#lines.place);
     reader.finish({ mayHideNumbering: this.#mayHideNumbering });
     entries.finish();
@@ -138,6 +139,7 @@ export class Replay {
     this.#etcd?.finish();
     this.#losses?.finish();
     this.#shownCommits?.finish();
+    const assumptions = reader.excuses.list();
     return {
       isCertified: true,
       steps: this.#network.steps,
@@ -145,6 +147,7 @@ export class Replay {
       unread: [...reader.unread].map(([kind, count]) => ({ kind, count })),
       readAs: reader.mapping.readAs,
       assumed: this.#assumptions.finish(),
+      ...(assumptions.length > 0 && { assumptions }),
       unseen: [...this.#unseen.keys()],
       hiddenEntries: entries.contents.filter(({ firstLogged }) => firstLogged === undefined).length,
     };
@@ -218,6 +221,8 @@ export class Replay {
         : "a step uses a message that its server has not received",
       this.#unmatched ? { cause: "unloggedSend" } : undefined,
     );
+    if (!message.isReceived && message.from !== server && this.#hasBegun)
+      this.#context.reader.excuses.add("cutOffCall");
     return message.value;
   }
 
@@ -334,6 +339,7 @@ export class Replay {
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
       this.#network.send(logged, step, commits, host, line.received);
+      if (line === this.#lastLogged) this.#network.review(logged, step, host, line.received);
       if (step !== 0) this.#losses?.tie(logged, this.#network.sentBy(step));
     }
     if (line === this.#lastLogged) this.#losses?.takeLine(line, host);

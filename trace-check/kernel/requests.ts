@@ -9,17 +9,21 @@ import { NONE } from "./json.ts";
 import type { Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { toKey } from "./same-message.ts";
-import type { SpecMessage } from "./spec-message.ts";
+import { findEndTerm, type SpecMessage } from "./spec-message.ts";
 import { need } from "./verdict.ts";
 
 /** A request that a server has received. */
-interface Request {
+export interface Request {
   readonly kind: Message["kind"];
   readonly from: number;
   readonly term: number | undefined;
   /** The last index that an acknowledgement of it covers. It is 0 for a part of a snapshot. */
   readonly end: number;
+  /** The term at that index. */
+  readonly endTerm: number;
   readonly hasEntries: boolean;
+  /** The term that its receiver had shown by then. */
+  readonly shownTerm: number;
   /** How many steps came before the receipt. */
   readonly time: number;
   /** What `IsNeeded` calls it. */
@@ -73,7 +77,7 @@ export class Requests {
   receive(
     logged: Message,
     message: SpecMessage | undefined,
-    { server }: Host,
+    { server, shownTerm }: Host,
     time: number,
     step: number,
   ): void {
@@ -87,7 +91,9 @@ export class Requests {
       from,
       term,
       end,
+      endTerm: message === undefined ? 0 : findEndTerm(message),
       hasEntries: count > 0,
+      shownTerm,
       time,
       step,
     };
@@ -165,6 +171,12 @@ export class Requests {
     if ((reply.term as number) < (own.term as number)) return true;
     // If the reply to a snapshot has a different term, it only reports that term to the old leader.
     return own.end === 0 || (own.kind === "Commit" && own.term !== reply.term);
+  }
+
+  /** The requests that a reply may answer. Undefined if neither an id nor its line names them. */
+  findAnswered(reply: Message, host: Host, received: readonly Message[]) {
+    const own = this.#ofSameCall(reply, received);
+    return own === undefined ? this.#namedById(reply, host) : [own];
   }
 
   /** The requests that a reply of a wire trace names. Undefined if it has no id. */

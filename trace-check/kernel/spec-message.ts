@@ -1,5 +1,5 @@
 /** A message that a step of the spec has sent. */
-import { fieldOf, lengthOf, termOf, type Value } from "./spec.ts";
+import { fieldOf, itemsOf, lengthOf, termOf, type Value } from "./spec.ts";
 
 export interface SpecMessage {
   readonly value: Value;
@@ -70,4 +70,9 @@ export function specMessage(value: Value, step: number, incarnation: number): Sp
     id: undefined,
     clock: undefined,
   };
+}
+
+/** The term of the last entry that a request carries or names. */
+export function findEndTerm({ type, entries, count, indexTerm }: SpecMessage): number {
+  return type === "Entries" && count > 0 ? termOf(itemsOf(entries)[count - 1] as Value) : indexTerm;
 }

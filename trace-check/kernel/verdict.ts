@@ -1,4 +1,5 @@
 /** The kernel's verdict. Every check either holds or throws, and a throw means "not certified". */
+import type { Excused } from "./excuses.ts";
 
 /** What a certificate takes for granted. */
 export interface Assumed {
@@ -50,6 +51,8 @@ export interface Certified {
   /** How many entries of the behavior are not logged in any line. */
   readonly hiddenEntries: number;
   readonly assumed?: Assumed | undefined;
+  /** Left out if the trace needs none. */
+  readonly assumptions?: readonly Excused[];
 }
 
 /** For some rejections, a report knows what to do. This changes no verdict. */

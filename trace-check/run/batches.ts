@@ -349,6 +349,7 @@ export class Check {
       divergence: explanation,
       questions: trace.questions,
       uncertified: all.uncertified,
+      assumptions: all.assumptions,
       isCertified: all.certifiedTraces === 1 && !all.uncertified?.length,
     });
     this.tally.add({

@@ -9,6 +9,7 @@ import type { Source } from "../read/files/source.ts";
 import type { CheckResult } from "../report/formats/result.ts";
 import { createPathRows } from "../report/formats/rows.ts";
 import { SharedGuesses } from "../survey/names/shared.ts";
+import { assumeNoTrace } from "../verdict/assumptions.ts";
 import { Check, nameByFile } from "./batches.ts";
 import type { CheckOptions } from "./check-options.ts";
 import { executionKey } from "./executions.ts";
@@ -24,12 +25,13 @@ export async function checkPaths(
   options: CheckOptions,
 ): Promise<CheckResult> {
   const started = process.uptime();
-  const { sources, ...unread } = await listTraces(paths);
+  const { sources, unreadTraces, ...unread } = await listTraces(paths);
   const folder = paths.map((path) => (typeof path === "string" ? path : path.file));
   const isFolder = sources.length > 1;
   const check = new Check(isFolder ? { folder, shared: new SharedGuesses(), ...options } : options);
   const executions = new Map<string, Section[]>();
-  check.tally.add({ ...unread, rows: createPathRows(unread.malformed) });
+  const assumptions = unreadTraces.map(assumeNoTrace);
+  check.tally.add({ ...unread, assumptions, rows: createPathRows(unread.malformed) });
   const singleFiles = sources.map((source) => ({
     files: source.content ? [] : [source.file],
     execution: null,

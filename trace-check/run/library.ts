@@ -45,6 +45,8 @@ export interface CheckTracesOptions {
   readonly coverage?: boolean;
   /** Whether `passed` is false if the verdict is UNCERTIFIED. */
   readonly requireCertificate?: boolean;
+  /** The same, and a trace whose certificate needs an assumption is UNCERTIFIED. */
+  readonly noAssumptions?: boolean;
   /** The text of a file of expectations. It changes `accepted`, and neither `passed` nor `certified`. */
   readonly expect?: string;
 }
@@ -86,6 +88,7 @@ async function runCheck(
     from,
     coverage = false,
     requireCertificate = false,
+    noAssumptions = false,
     expect,
   }: CheckTracesOptions,
 ): Promise<CheckResult> {
@@ -114,7 +117,7 @@ async function runCheck(
     from,
   });
   const paths = sources.map((source) => (typeof source === "string" ? source : source.file));
-  return concludeRun(result, { paths, expectations, requireCertificate });
+  return concludeRun(result, { paths, expectations, requireCertificate, noAssumptions });
 }
 
 /** @throws TypeError */

@@ -5,6 +5,7 @@
 
 import type { RowCause } from "../report/explain/explain.ts";
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
+import { rejectAssumptions } from "../report/formats/assumptions.ts";
 import {
   type CheckResult,
   hasCheckedNothing,
@@ -20,6 +21,8 @@ export interface SuiteOptions {
   readonly paths: readonly string[];
   readonly expectations?: readonly Expectation[] | undefined;
   readonly requireCertificate?: boolean;
+  /** It requires a certificate too. */
+  readonly noAssumptions?: boolean;
   readonly requireCoverage?: boolean;
 }
 
@@ -28,7 +31,9 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   const [firstPath = ""] = options.paths;
   let result = setQuietApart(checked);
   if (options.requireCoverage) result = requireCoverage(result, firstPath);
-  if (options.requireCertificate) result = requireCertificate(result, firstPath);
+  if (options.noAssumptions) result = rejectAssumptions(result);
+  if (options.requireCertificate || options.noAssumptions)
+    result = requireCertificate(result, firstPath);
 
   const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
   return isOneFile && !options.expectations
@@ -41,6 +46,8 @@ function needsMapping({ kind, cause }: RowCause): boolean {
   return (
     cause === "guessedName" ||
     cause === "unmatchedCommand" ||
+    cause === "unlistedServer" ||
+    cause === "unmarkedChange" ||
     kind === "names" ||
     kind === "mapping"
   );

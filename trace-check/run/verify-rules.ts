@@ -11,6 +11,7 @@ import { runAsync } from "../read/files/work.ts";
 import { readHeaderEntries } from "../read/mapping/canonical.ts";
 import { isWireHeader } from "../read/wire/format.ts";
 import { decideExecution } from "../stages/stages.ts";
+import type { Assumption } from "../verdict/assumptions.ts";
 
 /** The kernel's verdict, unless `check` fails the trace with the user's entries in the certificate. */
 export async function applyRules(
@@ -28,13 +29,22 @@ export async function applyRules(
   };
 
   try {
-    const { decision } = await runAsync(decideExecution(sections, options));
+    const { decision, checked } = await runAsync(decideExecution(sections, options));
     if (decision.verdict === "NO VERDICT") throw decision.question;
-    if (decision.verdict !== "FAILED") return certified;
+    if (decision.verdict !== "FAILED")
+      return addFreshReply(certified, checked.part.counts.assumptions);
     const { file, line, rule, text } = decision.first;
     return { isCertified: false, file, line, rule, reason: `${rule}: ${text}` };
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
     return { ...certified, question: error.message };
   }
+}
+
+/** The kernel takes each receipt for the last equal send. The search knows whether that is a guess. */
+function addFreshReply(certified: Certified, ofCheck: readonly Assumption[] = []): Certified {
+  const found = ofCheck.find(({ name }) => name === "freshReply");
+  if (found === undefined) return certified;
+  const added = { name: "freshReply", file: found.file, line: found.line } as const;
+  return { ...certified, assumptions: [...(certified.assumptions ?? []), added] };
 }

@@ -32,6 +32,7 @@ export interface Inputs {
   readonly options: readonly string[];
   readonly minimises: boolean;
   readonly requiresCertificate: boolean;
+  readonly rejectsAssumptions: boolean;
   /** The folder that is uploaded. The user and other steps may have files in it too. */
   readonly reports: string;
   /** The name under which the reports of a failure are uploaded. Empty for no upload. */
@@ -45,6 +46,8 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     input(name)
       .split(separator)
       .filter((item) => item !== "");
+  // A misspelled value must not switch a demand off.
+  const isDemanded = (name: string) => !["", "false"].includes(input(name).toLowerCase());
   const targets = { exec: input("EXEC"), maelstrom: input("MAELSTROM"), labrpc: input("LABRPC") };
   return {
     job: FUZZ_JOBS.find((job) => targets[job] !== "") ?? "check",
@@ -55,8 +58,8 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     ...targets,
     options: listed("OPTIONS", /\s+/),
     minimises: input("MINIMISE") === "true",
-    // A misspelled value must not switch the requirement off.
-    requiresCertificate: !["", "false"].includes(input("REQUIRE_CERTIFICATE").toLowerCase()),
+    requiresCertificate: isDemanded("REQUIRE_CERTIFICATE"),
+    rejectsAssumptions: isDemanded("NO_ASSUMPTIONS"),
     reports: input("REPORTS"),
     artifact: input("ARTIFACT"),
   };
@@ -79,6 +82,7 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
     ...expect,
     ...late,
     ...required,
+    ...(inputs.rejectsAssumptions ? ["--no-assumptions"] : []),
     ...inputs.options,
     "--format=github",
     ...reports,

@@ -52,6 +52,8 @@ export const CHECK_OPTIONS = {
     term=epoch for a field, or sync=AppendEntriesRequest for a type of message`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
+  "no-assumptions": `the same, and a trace is UNCERTIFIED if it passes only by an assumption that
+    could hide a bug. See docs/assumptions.md`,
   "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
     exit code, and never a verdict. See docs/expectations.md`,
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
@@ -131,6 +133,7 @@ export function parseCheckArguments(args: readonly string[]) {
     countRules: values.coverage || values["require-coverage"],
     requireCoverage: values["require-coverage"],
     requireCertificate: values["require-certificate"],
+    noAssumptions: values["no-assumptions"],
     expectations: readExpectations(values.expect, [
       ...fileReports.map(({ file }) => file),
       values.certificate,
@@ -163,6 +166,7 @@ function requireCompatibleWithLint(
     "report",
     "require-coverage",
     "require-certificate",
+    "no-assumptions",
     "expect",
     "certificate",
     "coverage",

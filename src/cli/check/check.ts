@@ -73,8 +73,8 @@ ${optionsHelp(OPTIONS)}
 Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
-  lockstep check --require-certificate traces/
-  lockstep check --require-certificate --expect expected.txt traces/
+  lockstep check --no-assumptions traces/
+  lockstep check --no-assumptions --expect expected.txt traces/
   lockstep check --write-mapping raft.mapping traces/
   lockstep check --mapping raft.mapping traces/
   lockstep check --read leaderCommit=decided --read success=status=ok traces/

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import {
+  assumeNoTrace,
   type CheckOptions,
   type CheckResult,
   checkPaths,
@@ -49,7 +50,7 @@ export async function checkResumably(
   options: ResumableOptions,
 ): Promise<ResumedResult> {
   const known = openJournal(options.journal, options.checkedBy);
-  const { files, malformed, notes } = await filesOf(paths);
+  const { files, ...unread } = await filesOf(paths);
   const digests = new Map<string, string>();
   // An unreadable file gets a fixed digest, so it is checked again once it can be read.
   for (const file of files) digests.set(file, (await digestFile(file)) ?? "unreadable");
@@ -78,7 +79,7 @@ export async function checkResumably(
   // Reused parts come before new ones, so the results are sorted back into the order of the files.
   const indexOfFile = new Map(files.map((file, number) => [file, number]));
   return {
-    result: combinedResult(parts, { malformed, notes }, options.checkedBy, indexOfFile),
+    result: combinedResult(parts, unread, options.checkedBy, indexOfFile),
     pictured: inOrder(
       parts.flatMap(({ pictured }) => pictured),
       ({ divergence }) => indexOfFile.get(divergence.file),
@@ -96,8 +97,12 @@ export function specDigest(): string {
 
 /** The traces that the paths name, and what is wrong with the others. */
 export async function filesOf(paths: readonly string[]) {
-  const { sources, ...unread } = await listTraces(paths);
-  return { files: sources.map(({ file }) => file), ...unread };
+  const { sources, unreadTraces, ...unread } = await listTraces(paths);
+  return {
+    files: sources.map(({ file }) => file),
+    ...unread,
+    assumptions: unreadTraces.map(assumeNoTrace),
+  };
 }
 
 function hasUnchangedFiles({ files }: Part, digests: ReadonlyMap<string, string>): boolean {
@@ -191,7 +196,7 @@ async function checkPart(
 /** The parts as one result, in the order of the files. */
 function combinedResult(
   parts: readonly Part[],
-  { malformed, notes }: Pick<CheckResult, "malformed" | "notes">,
+  unread: Pick<CheckResult, "malformed" | "notes" | "assumptions">,
   { engine, countRules }: CheckedBy,
   indexOfFile: ReadonlyMap<string, number>,
 ): CheckResult {
@@ -200,7 +205,7 @@ function combinedResult(
   // A result of two engines names them as "tlc and compiled". Each name must appear only once.
   const engines = new Set(results.flatMap((each) => each.engine.split(" and ")));
   const tally = new Tally([...engines].join(" and ") || engine, rules);
-  for (const part of [{ malformed, notes, rows: createPathRows(malformed) }, ...results])
+  for (const part of [{ ...unread, rows: createPathRows(unread.malformed) }, ...results])
     tally.add(part);
   // A result has only its speed, so its time is computed from that. A speed of 0 counts as no time.
   const seconds = results.map(({ events, eventsPerSecond: rate }) => rate && events / rate);

@@ -1,6 +1,7 @@
 /** What the reports of `fuzz --exec` and `fuzz --maelstrom` say about certificates. */
 import {
   type AllowedRule,
+  describeAssumptions,
   listUncertified,
   type Outline,
   printable,
@@ -41,6 +42,7 @@ export function certificateLines({ runs, certificates }: PassedRuns): readonly s
   const others = tried < runs ? `, as a sample of all ${withCommas(runs)}` : "";
   return [
     `certified ${withCommas(certified)} of ${counted(tried, "run")} tried${others}`,
+    ...describeAssumptions(certificates.assumptions),
     ...listUncertified(uncertified.slice(0, MAX_NAMED)).map(printable),
   ];
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PROGRESS_PROPERTIES } from "../../../src/fuzz/targets/adapter/progress.ts";
 import { ROOT, readDocument } from "../documents.ts";
+import { assumptionsPage } from "./assumptions-page.ts";
 import { contractPage } from "./contract-page.ts";
 import { questionsPage } from "./questions-page.ts";
 import { rulesPage } from "./rules-page.ts";
@@ -12,6 +13,7 @@ test.each([
   ["docs/adapters.md", adapterPage],
   ["docs/trace-fields.md", traceFieldsPage],
   ["docs/rules.md", rulesPage],
+  ["docs/assumptions.md", assumptionsPage],
   ["docs/questions.md", questionsPage],
   ["docs/host-contract.md", contractPage],
 ])("%s is what its sources say", (name, generate) => {

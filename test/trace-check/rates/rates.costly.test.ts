@@ -63,6 +63,13 @@ test.for([
   expect(missed.length, missed.join("\n")).toBeLessThanOrEqual(allowed);
 });
 
+test("95 % of the certified wire traces and whole states need no assumption", () => {
+  const runs = select((it) => isPlain(it) && !isSparse(it) && it.verdict === "PASSED");
+  const missed = runs.flatMap((it) => (it.assumptions ? summarize(it) + it.assumptions : []));
+  if (isLong) console.log([`${missed.length} of ${runs.length} need one`, ...missed].join("\n"));
+  expect(missed.length, missed.join("\n")).toBeLessThanOrEqual(countAllowed(runs.length, 0.95));
+});
+
 test("visible harm is FAILED. Behind a slip, it may be a question", async () => {
   const runs = select(({ truth }) => truth === "visible harm");
   const missed = runs.filter(

@@ -37,11 +37,13 @@ function groupByCheck(rows: readonly Row[]) {
   return [...checks];
 }
 
-function toResult(path: string, { name, verdict, causes: [first] }: TraceRow) {
+function toResult(path: string, { name, verdict, causes: [cause], assumptions }: TraceRow) {
+  const first = cause ?? assumptions?.[0];
+  const assumed = assumptions?.map((it) => it.name).join();
   return {
     trace: path + (/[#@][^/]*$/.exec(name)?.[0] ?? ""),
     verdict,
-    cause: first?.cause ?? first?.kind ?? first?.name ?? "",
+    cause: assumed ?? cause?.cause ?? cause?.kind ?? cause?.name ?? "",
     line: `${first?.line ?? ""}`,
   };
 }

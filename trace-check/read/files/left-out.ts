@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import { counted } from "../../../src/support/counted.ts";
 import { statsOf } from "../../../src/support/folders.ts";
 import { fieldsOf } from "./fields.ts";
-import { isLogName, isPutAside, nameUnpacked } from "./names.ts";
+import { isEditorsFile, isLogName, isPutAside, nameUnpacked } from "./names.ts";
 import { isBinary, readFirstLines } from "./records.ts";
 import { firstValueOf } from "./sections.ts";
 
@@ -33,16 +33,29 @@ export async function describeLeftOut(
   folder: string,
   files: readonly string[],
   copies: readonly string[],
-): Promise<readonly string[]> {
-  const notes: string[] = [];
+) {
+  const whole: string[] = [];
   const others: string[] = [];
+  const packed: string[] = [];
   for (const file of files.filter((it) => statsOf(it)?.isFile())) {
-    if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format)))
-      notes.push(`${file}: not read, but it has the header of a trace. To check it, name ${file}`);
+    if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format))) whole.push(file);
+    else if (await cannotUnpack(file)) packed.push(file);
     else if (isNamedLikeLog(file) || (await hasTextOfTrace(file))) others.push(file);
   }
-  const rest = [...others, ...copies];
-  return rest.length === 0 ? notes : [...notes, describeOthers(folder, rest)];
+
+  const notes = whole.map(
+    (file) => `${file}: not read, but it has the header of a trace. To check it, name ${file}`,
+  );
+  const rest = [...packed, ...others, ...copies];
+  if (rest.length > 0) notes.push(describeOthers(folder, rest));
+  // By such a name, the user has said that a file is no part of this run.
+  const unreadTraces = [...whole, ...packed].filter((it) => !isPutAside(it) && !isEditorsFile(it));
+  return { notes, unreadTraces };
+}
+
+async function cannotUnpack(file: string): Promise<boolean> {
+  if (/\.(tgz|tar(\.\w+)?|7z|br)$/i.test(file)) return true;
+  return nameUnpacked(file) !== file && (await readFirstLines(file, 1)).length === 0;
 }
 
 async function hasTextOfTrace(file: string): Promise<boolean> {

@@ -35,13 +35,16 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     for (const file of await lister.filesAt(path))
       if (!sources.has(resolve(file))) sources.set(resolve(file), { file });
   }
-  return { sources: [...sources.values()], malformed: lister.malformed, notes: lister.notes };
+  const { malformed, notes } = lister;
+  const unreadTraces = [...lister.unreadTraces].filter((file) => !sources.has(resolve(file)));
+  return { sources: [...sources.values()], malformed, notes, unreadTraces };
 }
 
 /** Finds trace files, and collects what it has to report about the paths. */
 class FileLister {
   readonly malformed: MalformedTrace[] = [];
   readonly notes: string[] = [];
+  readonly unreadTraces = new Set<string>();
 
   /** The file itself, or the traces below a folder. A folder without any is an error. */
   async filesAt(path: string): Promise<readonly string[]> {
@@ -52,7 +55,9 @@ class FileLister {
     const { traces, skipped, copies } = await sortOut([...this.#walk(path)]);
     if (traces.length === 0 && this.malformed.length === faults)
       this.#report(path, "no trace (*.ndjson) is below this folder. Name one that has some.");
-    for (const note of await describeLeftOut(path, skipped, copies)) this.notes.push(note);
+    const leftOut = await describeLeftOut(path, skipped, copies);
+    for (const note of leftOut.notes) this.notes.push(note);
+    for (const file of leftOut.unreadTraces) this.unreadTraces.add(file);
     return traces;
   }
 

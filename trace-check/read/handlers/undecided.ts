@@ -3,12 +3,15 @@
  * changes no verdict. If the kernel certifies the trace, the report counts them as assumed.
  */
 import { Recent } from "../../kernel/recent.ts";
+import type { FileLocation } from "../files/traces.ts";
 
 /** A request is counted once, unless this many others are counted between its two doubts. */
 const RECENT_IDS = 10_000;
 
 export class Undecided {
   count = 0;
+  /** The first answer to a read whose evidence may be the copy of an older reply. */
+  firstGuessedRead: FileLocation | undefined;
 
   readonly #ids = new Recent<string, true>(RECENT_IDS);
 

@@ -5,6 +5,7 @@ import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unprov
 import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
+import type { Assumption } from "../../verdict/assumptions.ts";
 import type { UncertifiedCause } from "../../verdict/uncertified.ts";
 import { adviseOnUnread } from "./unread-advice.ts";
 
@@ -18,6 +19,8 @@ export interface UncertifiedTrace {
   readonly reason: string;
   /** The kind of the reason. An expectation may name it. */
   readonly cause: UncertifiedCause;
+  /** With `--no-assumptions`: what would explain the line. An expectation then names this. */
+  readonly assumption?: string;
   /** What to do, in sentences without the last full stop. */
   readonly next: string;
   /** What answers it, if the reason is a question. */
@@ -41,6 +44,8 @@ export interface CertificateCounts {
   readonly hiddenEntries: number;
   /** The start of each late trace, and the lines that are lost. Left out if there are none. */
   readonly assumed?: readonly string[];
+  /** What each trace needs to pass, although a bug would write the same lines. Left out if none does. */
+  readonly assumptions?: readonly Assumption[];
 }
 
 /** Adds up the counts of traces. A trace that brings none is not certified. */
@@ -51,6 +56,7 @@ export class CertificateTally {
   #hiddenEntries = 0;
   readonly #uncertified: UncertifiedTrace[] = [];
   readonly #assumed: string[] = [];
+  readonly #assumptions: Assumption[] = [];
   readonly #unread = new Map<string, number>();
   readonly #readAs = new Map<string, ReadAs>();
 
@@ -60,6 +66,7 @@ export class CertificateTally {
     this.#values += part.values ?? 0;
     this.#hiddenEntries += part.hiddenEntries ?? 0;
     for (const each of part.assumed ?? []) this.#assumed.push(each);
+    for (const each of part.assumptions ?? []) this.#assumptions.push(each);
     for (const each of part.uncertified ?? []) this.#uncertified.push(each);
     for (const { kind, count } of part.unread ?? [])
       this.#unread.set(kind, (this.#unread.get(kind) ?? 0) + count);
@@ -78,6 +85,7 @@ export class CertificateTally {
       ...(this.#unseen && { unseen: this.#unseen }),
       hiddenEntries: this.#hiddenEntries,
       ...(this.#assumed.length > 0 && { assumed: this.#assumed }),
+      ...(this.#assumptions.length > 0 && { assumptions: this.#assumptions }),
     };
   }
 }
@@ -93,8 +101,8 @@ export function uncertifiedText(trace: UncertifiedTrace): string {
 }
 
 /** The next step, after the name of the cause. */
-export function describeNextStep({ cause, next }: UncertifiedTrace): string {
-  return `to do (${cause}): ${next}`;
+export function describeNextStep({ cause, assumption, next }: UncertifiedTrace): string {
+  return `to do (${assumption ?? cause}): ${next}`;
 }
 
 /** A line for each of these traces, and then the next step for each of their causes. */
@@ -106,6 +114,14 @@ export function listUncertified(traces: readonly UncertifiedTrace[]): readonly s
 /** What the verdict UNCERTIFIED says, wherever it is reported. */
 export const UNCERTIFIED_MEANS = `nothing failed, but ${IS_SPEC_PROVED ? "no certificate was found" : SPEC_IS_UNPROVED}, so the Raft is neither accused nor cleared`;
 
+/** The same, unless `--no-assumptions` has rejected the certificates of all these traces. */
+export function describeMeaning(traces: readonly Pick<UncertifiedTrace, "assumption">[]): string {
+  const areRejected = traces.length > 0 && traces.every(({ assumption }) => assumption);
+  return areRejected
+    ? "nothing failed, but a pass needs an assumption, and a bug would look the same"
+    : UNCERTIFIED_MEANS;
+}
+
 /** The kinds of unread values get about this many characters in a short report. */
 const MAX_KINDS_LENGTH = 60;
 
@@ -115,13 +131,16 @@ const MAX_KINDS_LENGTH = 60;
  * @param isShort whether to name only the kinds that fit into one line
  */
 export function unreadText(
-  { values, unread }: Pick<CertificateCounts, "values" | "unread">,
+  { values, unread, assumptions }: Pick<CertificateCounts, "values" | "unread" | "assumptions">,
   isShort: boolean,
 ): string {
   const total = unread.reduce((sum, { count }) => sum + count, 0);
   if (total === 0) return `none of ${counted(values, "value")}`;
   const sorted = unread.toSorted((a, b) => b.count - a.count);
-  const advice = adviseOnUnread(sorted.map(({ kind }) => kind));
+  const advice = adviseOnUnread(
+    sorted.map(({ kind }) => kind),
+    { hasAssumptions: assumptions !== undefined },
+  );
   const all = sorted.map(({ kind, count }) => `${kind} (${withCommas(count)})`);
   let length = 0;
   const shown = all.filter((text, position) => {

@@ -4,9 +4,9 @@ import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
 import {
+  describeMeaning,
   describeNextStep,
   locationText,
-  UNCERTIFIED_MEANS,
   type UncertifiedTrace,
 } from "./certification.ts";
 import { type CheckResult, notesOf, type OtherFailure, printable } from "./result.ts";
@@ -134,7 +134,7 @@ export function uncertifiedReport(trace: UncertifiedTrace): ReportedFailure {
     kind: "uncertified",
     title: "no certificate",
     brief: printable(`uncertified: ${reason}`),
-    text: `${text}\n${describeNextStep(trace)}\nThis means that ${UNCERTIFIED_MEANS}.`,
+    text: `${text}\n${describeNextStep(trace)}\nThis means that ${describeMeaning([trace])}.`,
   };
 }
 

@@ -1,5 +1,6 @@
 /** One row for each trace of a run. The reports and the exit code are made from the rows. */
 import type { MalformedTrace } from "../../read/files/traces.ts";
+import type { Assumption } from "../../verdict/assumptions.ts";
 import { withCause } from "../../verdict/questions.ts";
 import type { Explanation, RowCause } from "../explain/explain.ts";
 import type { UncertifiedTrace } from "./certification.ts";
@@ -13,6 +14,8 @@ export interface TraceRow {
   readonly verdict: "PASSED" | "UNCERTIFIED" | "FAILED" | "NO VERDICT" | "NOTHING TO CHECK";
   /** The report explains the first one. The others may be its consequences. */
   readonly causes: readonly RowCause[];
+  /** What its certificate assumes. Left out if it needs nothing. */
+  readonly assumptions?: readonly Assumption[];
   /** Whether the run can have exit code 0 with this row. */
   readonly accepted: boolean;
   /** The reasons of the expectations, if they expect all its causes. */
@@ -40,16 +43,17 @@ interface Findings {
   readonly questions?: readonly MalformedTrace[] | undefined;
   readonly uncertified?: readonly UncertifiedTrace[] | undefined;
   readonly isCertified?: boolean;
+  readonly assumptions?: readonly Assumption[] | undefined;
 }
 
 export function createRow(name: RowName, findings: Findings): TraceRow {
-  const { divergence, questions = [], uncertified = [] } = findings;
+  const { divergence, questions = [], uncertified = [], assumptions } = findings;
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
-    ...uncertified.map(({ file, line, reason, kind, cause }) => ({
+    ...uncertified.map(({ file, line, reason, kind, cause, assumption }) => ({
       name: "UNCERTIFIED",
-      cause,
+      cause: assumption ?? cause,
       ...(kind && { kind }),
       file,
       line,
@@ -57,7 +61,14 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
     })),
   ];
   const verdict = nameVerdict(findings);
-  return { ...name, verdict, causes, accepted: verdict === "PASSED" || verdict === "UNCERTIFIED" };
+  const accepted = verdict === "PASSED" || verdict === "UNCERTIFIED";
+  return {
+    ...name,
+    verdict,
+    causes,
+    ...(verdict === "PASSED" && assumptions && { assumptions }),
+    accepted,
+  };
 }
 
 /** The rows of paths that cannot be read. */

@@ -4,7 +4,7 @@ import type { Log, Result } from "sarif";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { allowedText, proofWarning } from "./allowed.ts";
-import { UNCERTIFIED_MEANS } from "./certification.ts";
+import { describeMeaning } from "./certification.ts";
 import { pathInRepository } from "./repository.ts";
 import { type CheckResult, hasOther, isAsExpected, notesOf, printable } from "./result.ts";
 import { detailRows } from "./row-details.ts";
@@ -74,7 +74,7 @@ export function sarifReport(result: CheckResult, version: string): string {
     .map(({ reason, ...location }) =>
       resultOf(
         "uncertified",
-        `${printable(reason)}.\nThis means that ${UNCERTIFIED_MEANS}.`,
+        `${printable(reason)}.\nThis means that ${describeMeaning([location])}.`,
         location,
       ),
     );

@@ -3,11 +3,13 @@
 import { counted, withCommas } from "../../../src/support/counted.ts";
 import { coverageOf } from "../../search/steps/coverage.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
+import { describeAssumptions } from "./assumptions.ts";
+import { describeNextStep } from "./certification.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import { describeExpectations, proposeEntries, tabulateRows } from "./rows-text.ts";
 import {
   assumedLines,
-  listAssumptions,
+  listAssumedPasts,
   listUnseen,
   meaningLines,
   PLAIN,
@@ -42,14 +44,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...describeExpectations(result),
     ...someUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
-    ...fitted(listAssumptions(result), isVerbose ? Number.POSITIVE_INFINITY : MAX_UNCERTIFIED),
-    seenLine(result),
-    ...listUnseen(result),
-    ...testedLines(result),
-    ...(!isVerbose && (result.basis.undecided || result.basis.undecidedEntries)
-      ? assumedLines(result)
-      : []),
-    ...unreadLines(result, true),
+    ...describeLimits(result, isVerbose),
   ];
   const remarks = [
     ...littleSeen(result),
@@ -63,6 +58,28 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...describeRows(result, isVerbose),
     ...detailsOf(result, isVerbose),
   ]);
+}
+
+/** What the traces have shown, and what their passes rest on. Each verdict has these lines. */
+function describeLimits(result: CheckResult, isVerbose: boolean): readonly string[] {
+  const { assumptions = [], basis } = result;
+  const named = isVerbose
+    ? assumptions.flatMap((each) => describeAssumptions([each]))
+    : describeAssumptions(assumptions);
+  const red = new Set(result.rows.flatMap(({ accepted, name }) => (accepted ? [] : name)));
+  const rejected = result.uncertified.filter(
+    ({ assumption, trace }) => assumption && red.has(trace),
+  );
+  return [
+    ...named,
+    ...new Set(rejected.map(describeNextStep)),
+    ...fitted(listAssumedPasts(result), isVerbose ? Number.POSITIVE_INFINITY : MAX_UNCERTIFIED),
+    seenLine(result),
+    ...listUnseen(result),
+    ...testedLines(result),
+    ...(!isVerbose && (basis.undecided || basis.undecidedEntries) ? assumedLines(result) : []),
+    ...unreadLines(result, true),
+  ];
 }
 
 function describeRows(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
@@ -86,7 +103,7 @@ export function failureSummary(
   if (result.traces === 0) return joinParagraphs([...table, [verdictLine(result, style)]]);
   const lines = [
     ...someUncertified(result, isVerbose),
-    seenLine(result),
+    ...describeLimits(result, isVerbose),
     ...allowedLines(result.allowed).map(printable),
     ...littleSeen(result),
     ...describeExpectations(result),
@@ -103,7 +120,9 @@ function fitted(lines: readonly string[], room: number): readonly string[] {
 }
 
 /** Each cause is shown, also if its first trace comes late. */
-function someUncertified({ uncertified: all }: CheckResult, isVerbose: boolean): readonly string[] {
+function someUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
+  // A rejected assumption has its place in the line `assumed`.
+  const all = result.uncertified.filter(({ assumption }) => assumption === undefined);
   const firsts = new Map(all.toReversed().map((each) => [each.cause, each]));
   // One answer settles the names of all traces, so that question is asked once.
   const uncertified = all.filter(

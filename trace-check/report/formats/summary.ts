@@ -4,7 +4,8 @@ import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { CORE_VARIABLES } from "../../read/basis.ts";
 import { allowedLines } from "./allowed.ts";
-import { listUncertified, UNCERTIFIED_MEANS, unreadText } from "./certification.ts";
+import { describeAssumptions } from "./assumptions.ts";
+import { describeMeaning, listUncertified, unreadText } from "./certification.ts";
 import { type CheckResult, isAsExpected, littleSeen, printable, verdictWordOf } from "./result.ts";
 import { describeExpectations } from "./rows-text.ts";
 
@@ -96,7 +97,7 @@ const PASSED_MEANS =
 /** What PASSED or UNCERTIFIED establishes. Empty for any other verdict. */
 export function meaningLines(result: CheckResult): readonly string[] {
   const word = verdictWordOf(result);
-  if (word === "UNCERTIFIED") return [`means: ${UNCERTIFIED_MEANS}`];
+  if (word === "UNCERTIFIED") return [`means: ${describeMeaning(result.uncertified)}`];
   return word === "PASSED" ? [`means: ${PASSED_MEANS}`] : [];
 }
 
@@ -150,17 +151,21 @@ export function testedLines({ basis: { tested = {} } }: CheckResult): readonly s
   ];
 }
 
+/** How many certificates `--no-assumptions` has rejected. */
+function countRejected({ rows }: CheckResult): number {
+  return rows.filter(({ verdict, assumptions }) => assumptions && verdict !== "PASSED").length;
+}
+
 /** How much was not compared. Empty if no trace is certified, because only those are counted. */
 export function unreadLines(result: CheckResult, isShort: boolean): readonly string[] {
-  const { certifiedTraces, traces } = result;
-  if (certifiedTraces === 0) return [];
-  const where =
-    certifiedTraces < traces ? ` in ${counted(certifiedTraces, "certified trace")}` : "";
+  const count = result.certifiedTraces + countRejected(result);
+  if (count === 0) return [];
+  const where = count < result.traces ? ` in ${counted(count, "certified trace")}` : "";
   return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
 }
 
 /** The starts and the lost lines that the certificates assume. */
-export function listAssumptions({ assumed = [] }: CheckResult): readonly string[] {
+export function listAssumedPasts({ assumed = [] }: CheckResult): readonly string[] {
   return assumed.map((it) => printable(`assumed: ${it}`));
 }
 
@@ -196,7 +201,8 @@ export function runLines(result: CheckResult): readonly string[] {
     ...listUnseen(result),
     ...testedLines(result),
     ...unreadLines(result, false),
-    ...listAssumptions(result),
+    ...describeAssumptions(result.assumptions),
+    ...listAssumedPasts(result),
     ...assumedLines(result),
     ...allowedLines(result.allowed).map(printable),
     ...littleSeen(result),

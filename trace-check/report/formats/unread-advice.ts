@@ -42,11 +42,11 @@ const BELOW_LIMIT = " below its limit";
 const OWN_NAME = /^(the field|messages of the type) /;
 
 /** @param kinds those of the unread values, the most frequent first */
-export function adviseOnUnread(kinds: readonly string[]): string {
+export function adviseOnUnread(kinds: readonly string[], { hasAssumptions = false } = {}): string {
   const unusual = kinds.filter((kind) => !ROUTINE.has(kind) && !kind.endsWith(BELOW_LIMIT));
-  if (unusual.length === 0) return "no action needed";
-
   const gap = unusual.find((kind) => !OWN_NAME.test(kind));
+  if (gap === undefined && hasAssumptions) return "review what is assumed";
+  if (unusual.length === 0) return "no action needed";
   if (gap === undefined)
     return "no action needed, unless a field or message of your own holds a term, a vote, entries or a commit index";
 

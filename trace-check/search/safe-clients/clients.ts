@@ -296,7 +296,10 @@ export class Clients {
         this.#undecided.add(id);
       if (byLast === null) this.#undecided.add(id);
       // The evidence may rest on a guess which message the server has received.
-      if (deliveries.hasGuessedSince(server, (reads[0] as Read).call)) this.#undecided.add(id);
+      if (deliveries.hasGuessedSince(server, (reads[0] as Read).call)) {
+        this.#undecided.add(id);
+        this.#undecided.firstGuessedRead ??= { file: call.file, line: call.line };
+      }
     } else if (
       this.#isInOrder ||
       !this.#reordering.excuses(deliveries, server, call, request, index)

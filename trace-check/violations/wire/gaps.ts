@@ -2,8 +2,10 @@
  * What a wire trace leaves out. If a rule may be false only because of such a gap, no server is
  * blamed. A question names what to log.
  */
+
 import { withArticle } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
+import { WORDS_OF_CHANGES } from "../../kernel/fixed-voters.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { entryJson, wordsOf } from "../../read/handlers/entries.ts";
@@ -252,8 +254,6 @@ function configurationOfStart({ facts, start }: Ended): Voters | undefined {
         last = { index, members: entry.configuration };
   return last?.members;
 }
-
-const WORDS_OF_CHANGES = /conf(ig|_?change)|member|voter|(add|remove)_?(node|server|peer)/i;
 
 /**
  * An entry up to a term that speaks of members and names a server, if no entry is a configuration.

@@ -2,6 +2,7 @@
 
 import {
   type AllowedRule,
+  type Assumption,
   checkPaths,
   createCompiledEngine,
   isCertified,
@@ -20,6 +21,8 @@ export interface RunCertificates {
   readonly certified: number;
   /** The first ten runs that were tried and not certified. */
   readonly uncertified: readonly UncertifiedTrace[];
+  /** What the certified runs assume, each with its first run. Left out if they need nothing. */
+  readonly assumptions?: readonly Assumption[];
 }
 
 export const NONE_TRIED: RunCertificates = { tried: 0, certified: 0, uncertified: [] };
@@ -45,10 +48,14 @@ export function isSampled(sampling: Sampling | undefined, number: number): boole
 
 /** The counts of two sets of runs together. */
 export function joinCertificates(one: RunCertificates, other: RunCertificates): RunCertificates {
+  const assumptions = [...(one.assumptions ?? []), ...(other.assumptions ?? [])].filter(
+    (each, position, all) => all.findIndex(({ name }) => name === each.name) === position,
+  );
   return {
     tried: one.tried + other.tried,
     certified: one.certified + other.certified,
     uncertified: [...one.uncertified, ...other.uncertified].slice(0, MAX_LISTED),
+    ...(assumptions.length > 0 && { assumptions }),
   };
 }
 
@@ -82,7 +89,9 @@ export async function certifyRun(
   allow: readonly string[] = [],
 ): Promise<RunCertificates> {
   const result = await checkPaths([trace], { engine: createCompiledEngine(), allow });
-  if (isCertified(result)) return { tried: 1, certified: 1, uncertified: [] };
+  const { assumptions } = result;
+  if (isCertified(result))
+    return { tried: 1, certified: 1, uncertified: [], ...(assumptions && { assumptions }) };
   // The run has passed, so any other verdict is a fault of Lockstep. It must not accuse the Raft.
   const { file } = trace;
   const { line = 0 } = result.divergences[0] ?? result.malformed[0] ?? {};

@@ -8,7 +8,7 @@ import type { Source } from "../../../../../trace-check/browser.ts";
 
 /** The page has already listed the dropped folders. */
 export async function listTraces(sources: readonly Source[]) {
-  return { sources, malformed: [], notes: [] };
+  return { sources, malformed: [], notes: [], unreadTraces: [] };
 }
 
 export function inThreads(): readonly never[] {

@@ -1,0 +1,74 @@
+/**
+ * A reply may need no step, and its term may be unread. This finds those among them that the
+ * paper's Raft cannot have sent. It goes by the logged lines, so another certificate cannot hide one.
+ */
+import type { Excuses, Origin } from "./excuses.ts";
+import type { Host } from "./host.ts";
+import type { Message } from "./read-message.ts";
+import type { Request } from "./requests.ts";
+
+export class Replies {
+  readonly #excuses: Excuses;
+  /** A program may never set the term in some sort of reply. These sorts have had a term. */
+  readonly #withTerm = new Set<string>();
+  /** By sort: the first reply whose term has fallen to 0. */
+  readonly #fallenToZero = new Map<string, Origin>();
+
+  constructor(excuses: Excuses) {
+    this.#excuses = excuses;
+  }
+
+  /** A line sends a reply to one of these requests. */
+  takeAnswer(reply: Message, requests: readonly Request[], host: Host): void {
+    // The reply to a pre-vote may have a term that nobody is in.
+    if (requests.length === 0 || requests.some(({ kind }) => kind === "PreVote")) return;
+    const [{ kind, term: requestTerm = 0 }] = requests as [Request];
+    const { term, isPositive } = reply;
+
+    // A rejection may repeat the term of its request.
+    const hasFallen = (it: Request) => (term ?? it.shownTerm) < it.shownTerm && term !== it.term;
+    this.#takeTerm(`${kind} ${isPositive}`, term, { hasFallen: requests.every(hasFallen) });
+    if (isPositive) this.#takeAcceptance(reply, requests, host);
+
+    // A handler may fill in its reply before it adopts the term. Its next reply must have that term.
+    if (isPositive && requests.length === 1) host.showTerm(requestTerm);
+    if (kind !== "Ask" || term !== requestTerm) host.showTerm(term);
+  }
+
+  /** A line sends an acknowledgement, and its request is unknown. */
+  takeUnpaired({ to, term, index, isPositive }: Message, host: Host): void {
+    if (!isPositive || term === undefined) return;
+    this.#takeTerm("unpaired", term, { hasFallen: term < (host.shownWhenAsked[to] ?? 0) });
+    if (!host.offers.acceptAny(term) && index === undefined)
+      this.#excuses.add("uncheckedHeartbeat");
+    host.showTerm(term);
+  }
+
+  finish(): void {
+    for (const sort of this.#withTerm)
+      this.#excuses.addAt("fallenTerm", this.#fallenToZero.get(sort));
+  }
+
+  #takeTerm(sort: string, term: number | undefined, { hasFallen }: { hasFallen: boolean }): void {
+    if (term) this.#withTerm.add(sort);
+    if (!hasFallen) return;
+    if (term) this.#excuses.add("fallenTerm");
+    else if (!this.#fallenToZero.has(sort)) this.#fallenToZero.set(sort, this.#excuses.mark());
+  }
+
+  #takeAcceptance(
+    { index, term: own = 0 }: Message,
+    requests: readonly Request[],
+    { offers }: Host,
+  ): void {
+    // etcd's raft rejects a stale request by an acknowledgement of index 0 in its own term.
+    const isStale = ({ term = 0, shownTerm }: Request) =>
+      term < shownTerm && !(index === 0 && own > term);
+    const fitsLog = ({ kind, term = 0, end, endTerm }: Request) =>
+      kind !== "Entries" || offers.mayAccept(term, end, endTerm);
+
+    if (requests.every(isStale)) this.#excuses.add("staleRequestAccepted");
+    else if (index === undefined && !requests.some(fitsLog))
+      this.#excuses.add("uncheckedHeartbeat");
+  }
+}
