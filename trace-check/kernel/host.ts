@@ -6,6 +6,16 @@ import { Offers } from "./offers.ts";
 import type { Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";
 
+/** A reply without an id may answer any request that waits for one. */
+interface Waiting {
+  /** The term that the server had shown when the first of them arrived. */
+  readonly shownTerm: number;
+  /** Their lowest term. It is 0 if one is a RequestVote, whose term a server need not adopt. */
+  readonly leaderTerm: number;
+  /** Whether each has arrived after the server had shown a later term. */
+  readonly areStale: boolean;
+}
+
 export class Host {
   /** Its number in the spec. */
   readonly server: number;
@@ -34,8 +44,8 @@ export class Host {
   readonly unanswered: number[] = [];
   /** The highest term that its logged messages show it to have reached. */
   shownTerm = 0;
-  /** By peer: that term when the first of those requests arrived. */
-  readonly shownWhenAsked: number[] = [];
+  /** By peer: what all those requests have in common. */
+  readonly waiting: Waiting[] = [];
   readonly offers: Offers;
   readonly machine: StateMachine;
   /** The first line with a snapshot that is ahead of that state machine. */
@@ -51,10 +61,16 @@ export class Host {
   }
 
   receiveRequest(request: SpecMessage): void {
-    const { type, from } = request;
-    if (!this.unanswered[from]) this.shownWhenAsked[from] = this.shownTerm;
+    const { type, from, term } = request;
+    const isOfLeader = type === "Entries" || type === "Commit";
+    const earlier = this.unanswered[from] ? this.waiting[from] : undefined;
+    this.waiting[from] = {
+      shownTerm: earlier?.shownTerm ?? this.shownTerm,
+      leaderTerm: Math.min(earlier?.leaderTerm ?? term, isOfLeader ? term : 0),
+      areStale: (earlier?.areStale ?? true) && term < this.shownTerm,
+    };
     this.unanswered[from] = (this.unanswered[from] ?? 0) + 1;
-    if (type === "Entries" || type === "Commit") this.offers.receive(request);
+    if (isOfLeader) this.offers.receive(request);
   }
 
   showTerm(term = 0): void {

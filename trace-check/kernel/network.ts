@@ -118,7 +118,7 @@ export class Network {
     if (isReply(logged)) {
       const requests = this.#requests.findAnswered(logged, host, received);
       if (requests !== undefined) this.#replies.takeAnswer(logged, requests, host);
-      else if (logged.kind === "Ack") this.#replies.takeUnpaired(logged, host);
+      else if (logged.kind !== "Vote") this.#replies.takeUnpaired(logged, host);
       else if (message !== undefined) host.showTerm(logged.term);
       if (message?.type === "Ack") host.offers.settle(message);
     } else if (message !== undefined) {

@@ -25,23 +25,27 @@ export class Replies {
     const [{ kind, term: requestTerm = 0 }] = requests as [Request];
     const { term, isPositive } = reply;
 
-    // A rejection may repeat the term of its request.
-    const hasFallen = (it: Request) => (term ?? it.shownTerm) < it.shownTerm && term !== it.term;
+    const hasFallen = (it: Request) => (term ?? it.shownTerm) < it.shownTerm;
     this.#takeTerm(`${kind} ${isPositive}`, term, { hasFallen: requests.every(hasFallen) });
     if (isPositive) this.#takeAcceptance(reply, requests, host);
 
     // A handler may fill in its reply before it adopts the term. Its next reply must have that term.
-    if (isPositive && requests.length === 1) host.showTerm(requestTerm);
-    if (kind !== "Ask" || term !== requestTerm) host.showTerm(term);
+    // Only a RequestVote may be rejected without adopting its term (Raft, section 6).
+    if ((isPositive || kind !== "Ask") && requests.length === 1) host.showTerm(requestTerm);
+    host.showTerm(term);
   }
 
-  /** A line sends an acknowledgement, and its request is unknown. */
+  /** A line sends an acknowledgement or a rejection, and its request is unknown. */
   takeUnpaired({ to, term, index, isPositive }: Message, host: Host): void {
-    if (!isPositive || term === undefined) return;
-    this.#takeTerm("unpaired", term, { hasFallen: term < (host.shownWhenAsked[to] ?? 0) });
-    if (!host.offers.acceptAny(term) && index === undefined)
+    const waiting = host.waiting[to];
+    if (term === undefined || waiting === undefined) return;
+    this.#takeTerm(`unpaired ${isPositive}`, term, { hasFallen: term < waiting.shownTerm });
+    host.showTerm(Math.max(term, waiting.leaderTerm));
+    if (!isPositive) return;
+
+    if (waiting.areStale && index !== 0) this.#excuses.add("staleRequestAccepted");
+    else if (!host.offers.acceptAny(term) && index === undefined)
       this.#excuses.add("uncheckedHeartbeat");
-    host.showTerm(term);
   }
 
   finish(): void {

@@ -38,7 +38,7 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     bug: "a follower does not compare prevLogIndex and prevLogTerm",
   },
   fallenTerm: {
-    seen: "a reply has a lower term than its server had reached before the request",
+    seen: "a reply has a lower term than its server must have reached before the request",
     safe: "a reply carries another number as its term, or a restart loses a term that nobody relied on",
     bug: "a server resets its term, does not persist it, or does not adopt a higher one",
   },

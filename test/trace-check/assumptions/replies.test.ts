@@ -31,7 +31,9 @@ const TWINS: readonly [title: string, assumption: string, write: (isSafe: boolea
       const run = elect();
       const heartbeat = run.append(1, 2, 2, EMPTY);
       if (isSafe) run.receive(heartbeat);
-      run.elect(3, "2", 3).agree(isSafe ? heartbeat : run.receive(heartbeat));
+      run
+        .elect(3, "2", 3)
+        .agree(isSafe ? heartbeat : run.receive(heartbeat), { term: isSafe ? 2 : 3 });
       return run;
     },
   ],

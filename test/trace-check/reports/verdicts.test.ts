@@ -44,7 +44,8 @@ function resultOf(...parts: readonly Partial<CheckResult>[]): CheckResult {
 describe("PASSED", () => {
   test("says the verdict, what it means, what was seen, and what was unread", async () => {
     const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
-    expect([exitCode, stderr]).toEqual([0, ""]);
+    // On a busy machine, it has time to report its progress.
+    expect([exitCode, stderr.replace(/^checked .*\n/gm, "")]).toEqual([0, ""]);
     expect(linesOf(stdout).slice(0, 5)).toEqual([
       expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events$/),
       expect.stringMatching(/^means: .* proved safe, explains every line/),

@@ -1,17 +1,16 @@
 /** The notes on the files below a folder that are not read. Any of them may have the fault. */
+
 import { relative } from "node:path";
 import { counted } from "../../../src/support/counted.ts";
 import { statsOf } from "../../../src/support/folders.ts";
+import { TraceFormatError } from "../../../src/trace/error.ts";
 import { fieldsOf } from "./fields.ts";
 import { isEditorsFile, isLogName, isPutAside, nameUnpacked } from "./names.ts";
-import { isBinary, readFirstLines } from "./records.ts";
+import { isBinary, readAnyLines, readFirstLines } from "./records.ts";
 import { firstValueOf } from "./sections.ts";
 
 /** The note on the files without a header names at most so many. */
 const MAX_NAMES = 3;
-
-/** A file that is no log is searched so far for a line of a trace. */
-const SEARCHED_LINES = 1000;
 
 const TRACE_FORMAT = /^lockstep-raft-(wire|handlers|trace)$/;
 
@@ -55,13 +54,24 @@ export async function describeLeftOut(
 
 async function cannotUnpack(file: string): Promise<boolean> {
   if (/\.(tgz|tar(\.\w+)?|7z|br)$/i.test(file)) return true;
-  return nameUnpacked(file) !== file && (await readFirstLines(file, 1)).length === 0;
+  return nameUnpacked(file) !== file && (await search(file, () => true)) === "unreadable";
 }
 
 async function hasTextOfTrace(file: string): Promise<boolean> {
   const [first] = await readFirstLines(file, 1);
   if (first === undefined || (await isBinary(file))) return false;
-  return (await readFirstLines(file, SEARCHED_LINES)).some((text) => TRACE_TEXT.test(text));
+  return (await search(file, (text) => TRACE_TEXT.test(text))) === "found";
+}
+
+async function search(file: string, fits: (text: string) => boolean) {
+  try {
+    for await (const lines of readAnyLines(file))
+      if (lines.some((text) => text && fits(text))) return "found";
+    return "absent";
+  } catch (error) {
+    if (error instanceof TraceFormatError) return "unreadable";
+    throw error;
+  }
 }
 
 function describeOthers(folder: string, files: readonly string[]): string {

@@ -5,7 +5,6 @@
 
 import { withArticle } from "../../../src/support/counted.ts";
 import { FormatError } from "../../../src/trace/error.ts";
-import { WORDS_OF_CHANGES } from "../../kernel/fixed-voters.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { entryJson, wordsOf } from "../../read/handlers/entries.ts";
@@ -21,6 +20,9 @@ import { type LogPoint, nameOf } from "./logs.ts";
 import type { Voters } from "./members.ts";
 import { isSameSet } from "./quorums.ts";
 import { WIRE_RULES, type WireRuleName } from "./rules.ts";
+
+/** What programs call an entry that changes the members. */
+const WORDS_OF_CHANGES = /conf(ig|_?change)|member|voter|(add|remove)_?(node|server|peer)/i;
 
 type Field = keyof LoggedMessage;
 

@@ -1,0 +1,69 @@
+/**
+ * Whether a command may be about the members of the cluster. Where servers are numbered, almost any
+ * command has the name of one. So a number needs more words around it than another name does.
+ */
+import type { Reader } from "./reader.ts";
+
+type Servers = Reader["servers"];
+
+const VERB = /\b(add|remove|delete|join|leave|promote|demote)/;
+const NOUN = /(node|server|peer|voter|member|learner|replica)s?\b/;
+const CHANGE = /\bconf(ig|iguration)? ?change/;
+/** Beside a name such as `n2`, one of these is enough. */
+const TOPIC = /\b(conf(ig\w*)?|member(s|ship)?|voters?|join|leave|promote|demote)\b/;
+const NUMBER = /^\d+$/;
+
+/** A text or a number in a command, and the keys that lead to it. */
+interface Leaf {
+  readonly keys: readonly string[];
+  readonly value: unknown;
+}
+
+/** Whether an entry with this content seems to change the members. */
+export function seemsToChangeMembers(content: unknown, servers: Servers): boolean {
+  const leaves = listLeaves(content);
+  const named = leaves.flatMap((leaf) => listNames(leaf).filter((it) => servers.has(it)));
+  if (named.length === 0) return false;
+
+  const words = joinWords(leaves);
+  if (CHANGE.test(words) || (VERB.test(words) && NOUN.test(words))) return true;
+  if (named.some((name) => !NUMBER.test(name))) return TOPIC.test(words);
+  return leaves.some((leaf) => isListOfMembers(leaf) && servers.has(String(leaf.value)));
+}
+
+/** Whether a number of JSON in this request may be a server. In `{"key":"x","value":2}` it is not. */
+export function mayNumberBeServer(request: unknown): boolean {
+  const words = joinWords(listLeaves(request));
+  const isData = /\b(val|value|amount|delta|key)\b/.test(words);
+  return !isData || [VERB, NOUN, CHANGE, TOPIC].some((it) => it.test(words));
+}
+
+/** A field that is null or false says nothing, as in `"isConfigChange":false`. */
+function listLeaves(value: unknown, keys: readonly string[] = []): readonly Leaf[] {
+  if (value === undefined || value === null || value === false) return [];
+  if (typeof value !== "object") return [{ keys, value }];
+  return Object.entries(value).flatMap(([key, it]) =>
+    listLeaves(it, [...keys, Array.isArray(value) ? "" : key]),
+  );
+}
+
+function listNames({ keys, value }: Leaf): readonly string[] {
+  const text = String(value);
+  return [...keys, text, ...text.split(/\s+/), ...text.split(/[^\w.-]+/)];
+}
+
+/** As in `"voters":[1,2,3]`. */
+function isListOfMembers({ keys }: Leaf): boolean {
+  return keys.at(-1) === "" && NOUN.test(splitWords(keys.at(-2) ?? ""));
+}
+
+function joinWords(leaves: readonly Leaf[]): string {
+  return splitWords(leaves.flatMap(({ keys, value }) => [...keys, value]).join(" "));
+}
+
+function splitWords(text: string): string {
+  return text
+    .replace(/([a-z])([A-Z])/g, "$1 $2")
+    .replaceAll("_", " ")
+    .toLowerCase();
+}
