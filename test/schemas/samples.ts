@@ -82,7 +82,7 @@ export function checkerReading(header: unknown, call?: unknown): Reading {
       ({ field, right }) =>
         /^(candidate|leader|time)$/.test(right) || (field === "kind" && right === "Other"),
     );
-    return isRespelled || lines.notices.length + reader.notices.length > 0 ? "is lenient" : "reads";
+    return isRespelled || lines.notices.size + reader.notices.size > 0 ? "is lenient" : "reads";
   } catch (error) {
     if (error instanceof FormatError || error instanceof TraceFormatError) return "rejects";
     throw error;

@@ -8,6 +8,7 @@ import { decodeEtcd } from "../read/etcd-raft/read.ts";
 import { openExecution } from "../read/execution.ts";
 import { mergeStreams } from "../read/files/causal-order.ts";
 import { requireSame } from "../read/files/merge.ts";
+import { gatherNotices } from "../read/files/notices.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { atLine } from "../read/files/traces.ts";
 import { type Batches, mapBatches, receive, type Work } from "../read/files/work.ts";
@@ -46,7 +47,7 @@ export function* handlerCalls(section: Section, indexing: Indexing): Batches<Cal
       lines.filter(({ line }) => !initial.has(line)).map(decode),
     );
   } finally {
-    for (const notice of reader.notices) section.notices.add(notice);
+    section.notices.addAll(reader.notices);
   }
 }
 
@@ -119,7 +120,7 @@ export function* checkCalls(
     const confirmedFailures = new Set([...(options.confirmedFailures ?? []), ...deferred]);
     return yield* checkCalls(sections, { ...options, confirmedFailures }, pass);
   }
-  const notices = sections.flatMap((section) => [...section.notices]);
+  const notices = gatherNotices(sections);
   return { checker, certifier, notes: notesAtEnd(first.file, checker, notices) };
 }
 

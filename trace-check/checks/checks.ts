@@ -3,7 +3,9 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { accuseOfHarm } from "../diagnosis/accusation.ts";
 import type { Execution } from "../read/execution.ts";
+import { gatherNotices } from "../read/files/notices.ts";
 import type { Section } from "../read/files/sections.ts";
+import { QuietTrace, WHOLE_FILE } from "../read/files/traces.ts";
 import { finished, type Work } from "../read/files/work.ts";
 import { showsState } from "../read/wire/stateless.ts";
 import { explainHarm } from "../report/explain/calls/explain-harm.ts";
@@ -208,6 +210,7 @@ function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Wo
 function* checkAsMessages(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
   const wire = yield* checkWire(sections, options);
   const part = options.effort.has("certificate") ? yield* certifyMessages(wire) : NOT_SOUGHT;
+  if (part.showsNothing) rejectEmptyPart(sections);
   const advice = part.stuck && options.lateQuestion ? [options.lateQuestion.message] : [];
   const findings = [...wire.accusations, ...listCertificate(part)];
   return {
@@ -217,6 +220,19 @@ function* checkAsMessages(sections: readonly Section[], options: ChecksOptions):
     notes: [...advice, ...wire.notes],
     shown: { ready: wire },
   };
+}
+
+/**
+ * A test may end just after it has begun another trace in its file. That part may have only a late
+ * reply. A whole file of that kind stays UNCERTIFIED, so that it keeps its exit code.
+ *
+ * @throws QuietTrace
+ */
+function rejectEmptyPart(sections: readonly Section[]): void {
+  const [first] = sections;
+  if (!first?.isFurther || gatherNotices(sections).listLosses().length > 0) return;
+  const problem = "it has only replies to requests from before its first line";
+  throw new QuietTrace(first.file, WHOLE_FILE, problem, "Log a longer run");
 }
 
 function listCertificate({ isCertified }: CertifiedPart): Finding<Found>[] {

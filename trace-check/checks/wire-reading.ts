@@ -1,6 +1,7 @@
 import { counted } from "../../src/support/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { areOfPlainText, type Section } from "../read/files/sections.ts";
+import { gatherNotices } from "../read/files/notices.ts";
+import type { Section } from "../read/files/sections.ts";
 import { invalid, QuietTrace, WHOLE_FILE } from "../read/files/traces.ts";
 import type { ResultOf } from "../read/files/work.ts";
 import { LATE_START } from "../read/late-start.ts";
@@ -88,8 +89,9 @@ function* checkEvents(
     if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
     if (keepsEvents) all.push(event);
   }, takeGap);
-  const notes = sections.flatMap(({ notices }) => [...notices]);
-  if (checker.messages === 0) rejectSilence(file, checker, [...notes, ...describeGaps(gaps)]);
+  const notes = gatherNotices(sections);
+  if (checker.messages === 0)
+    rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps)]);
   const ending = checker.end();
   const { commitQuorum, votersChange } = reader.header;
   if (commitQuorum !== null && (votersChange || checker.coverage.ChangeConfiguration > 0)) {
@@ -106,15 +108,15 @@ function* checkEvents(
 }
 
 /** A trace without messages is quiet only if nothing suggests that some are missing. */
-function rejectSilence(file: string, checker: WireChecker, notes: readonly string[]): never {
+function rejectSilence(file: string, checker: WireChecker, losses: readonly string[]): never {
   const problem = "it has no message about votes or logs";
   const place = { file, line: WHOLE_FILE };
-  if (!areOfPlainText(notes))
+  if (losses.length > 0)
     invalid(
       place,
       "",
       problem,
-      `${notes[0]}. Use the names of docs/wire.md, or add --read TYPE=KIND`,
+      `${losses[0]}. Use the names of docs/wire.md, or add --read TYPE=KIND`,
     );
 
   checker.end();

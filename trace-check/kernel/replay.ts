@@ -25,7 +25,7 @@ import { SUBJECTS } from "./subjects.ts";
 import { type Certified, need, reject } from "./verdict.ts";
 
 /** Nothing passes because nothing happened. */
-export const SHOWS_NOTHING = "the trace logs no state and no message of Raft";
+const SHOWS_NOTHING = "the trace logs no state and no message of Raft";
 
 export class Replay {
   readonly #lines: Lines;
@@ -114,7 +114,9 @@ export class Replay {
     const { reader, entries } = this.#context;
     need(this.#open === undefined, "the certificate ends inside a line");
     this.#lines.finish();
-    need(this.#hasComparedState || this.#network.hasCompared, SHOWS_NOTHING);
+    need(this.#hasComparedState || this.#network.hasCompared, SHOWS_NOTHING, {
+      showsNothing: true,
+    });
     // In one file, the order of the lines determines what a client could know at its request.
     need(
       !this.#clients.hasAnswers || this.#lines.isInOrder,

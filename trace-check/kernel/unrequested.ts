@@ -1,7 +1,9 @@
 /** The entries that no request is known to explain. None of them may hold a rejected command. */
+
 import { type Copy, holds, isCommitted, listForms, type Request } from "./client-requests.ts";
 import { type Context, commandOf } from "./entries.ts";
 import { canonical, isSame } from "./json.ts";
+import { mayNumberBeServer } from "./member-words.ts";
 import type { Value } from "./spec.ts";
 import { need } from "./verdict.ts";
 
@@ -89,7 +91,8 @@ export class UnrequestedEntries {
     if (later.length === 0) return false;
 
     const words = listWords(command);
-    if (words.some((word) => this.#context.reader.servers.has(word))) return true;
+    const names = mayNumberBeServer(command) ? words : listWords(omitNumbers(command));
+    if (names.some((word) => this.#context.reader.servers.has(word))) return true;
     return (
       words.length > 0 &&
       later.some((entry) => {
@@ -109,4 +112,8 @@ export class UnrequestedEntries {
 
 function listWords(command: unknown): readonly string[] {
   return canonical(command).match(/[^\s"',=:()[\]{}+\\]+/g) ?? [];
+}
+
+function omitNumbers(command: unknown): unknown {
+  return JSON.parse(JSON.stringify(command, (_, it) => (typeof it === "number" ? null : it)));
 }

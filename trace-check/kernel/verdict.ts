@@ -75,6 +75,8 @@ export interface NotCertified {
   /** The guard or the comparison that is false, as a sentence without a full stop. */
   readonly reason: string;
   readonly cause?: RejectionCause;
+  /** Whether the behavior explains every line, but no line has anything to compare. */
+  readonly showsNothing?: true;
 }
 
 export type Verdict = Certified | NotCertified;
@@ -84,9 +86,10 @@ export class Rejection extends Error {
   override name = "Rejection";
   override cause?: RejectionCause;
   isLasting = false;
+  showsNothing = false;
 }
 
-type Mark = Partial<Pick<Rejection, "cause" | "isLasting">>;
+type Mark = Partial<Pick<Rejection, "cause" | "isLasting" | "showsNothing">>;
 
 /**
  * Marks a rejection that no forgotten message can have caused. It only saves the search another pass

@@ -78,9 +78,11 @@ export class Kernel {
         error instanceof Rejection || error instanceof FormatError
           ? error.message
           : `the certificate is damaged (${error})`;
-      const cause = error instanceof Rejection && error.cause;
-      this.rejection = { isCertified: false, ...this.#place, reason, ...(cause && { cause }) };
-      this.isLasting = error instanceof Rejection && error.isLasting;
+      const { cause, isLasting, showsNothing } =
+        error instanceof Rejection ? error : new Rejection();
+      const marks = { ...(cause && { cause }), ...(showsNothing && { showsNothing }) };
+      this.rejection = { isCertified: false, ...this.#place, reason, ...marks };
+      this.isLasting = isLasting;
     }
     return undefined;
   }

@@ -1,4 +1,5 @@
 /** The search on lines that are still being written. It says when a run stops, and the stages say why. */
+
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { accuseCall } from "../diagnosis/accusation.ts";
 import { findAllowedCause } from "../diagnosis/after-allowed.ts";
@@ -6,6 +7,7 @@ import { diagnosisOf } from "../diagnosis/diagnosis.ts";
 import { listDesigns } from "../diagnosis/find-design.ts";
 import type { DecodedCall } from "../kernel/decode.ts";
 import type { Ignored } from "../kernel/interpreter.ts";
+import { gatherNotices } from "../read/files/notices.ts";
 import { atLine, HEADER_LINE } from "../read/files/traces.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
@@ -126,7 +128,7 @@ export class RunningSearch {
 
   /** The notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
   listNotes(): readonly string[] {
-    const notices = [...this.#lines.notices, ...this.#reader.notices];
+    const notices = gatherNotices([this.#lines, this.#reader]);
     return notesAtEnd(this.checker.name, this.checker, notices);
   }
 

@@ -27,10 +27,9 @@ import { checkExecution } from "../stages/stages.ts";
 import { checkExactSteps } from "../steps/exact-steps.ts";
 import { stepCounter } from "../steps/step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "../steps/steps.ts";
-import type { SeenHarm } from "../verdict/findings.ts";
 import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
-import { showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
+import { type Sequel, showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
 import { executionKey, formatOf, groupSectionsOf, validSteps } from "./executions.ts";
 import { nameRow, nameSections } from "./row-names.ts";
 import { inThreads } from "./threads.ts";
@@ -56,7 +55,7 @@ interface CheckedCalls extends Named {
   readonly checker: CallChecker;
   readonly group: string | undefined;
   readonly part: CertifiedPart;
-  readonly harm: SeenHarm | null;
+  readonly sequel: Sequel;
 }
 
 /** How many events to have in memory before TLC gets them. */
@@ -248,19 +247,27 @@ export class Check {
     };
     await options.onExecution?.(sections);
     const outcome = await runAsync(checkExecution(sections, settings));
-    const { notes, part, harm = null } = outcome;
+    const { notes, part, harm = null, setting } = outcome;
+    const sequel = { harm, setting };
     this.#hasFailure ||= outcome.broken !== undefined;
     if ("ready" in outcome) {
       await this.endBatch();
       if (engine.confirm) this.tally.add({ notes: [TLC_NEEDS_VERIFY] });
       const { counts } = outcome.ready;
-      const shown = showCounted(outcome.ready, harm);
+      const shown = showCounted(outcome.ready, sequel);
       return await this.#report(this.#nameTrace(sections), { ...counts, notes }, shown, part);
     }
     const { checker } = outcome;
     this.tally.add({ notes });
     const group = groupOf(sections[0]?.header.value);
-    const calls = { ...this.#nameTrace(sections), name: checker.name, checker, group, part, harm };
+    const calls = {
+      ...this.#nameTrace(sections),
+      name: checker.name,
+      checker,
+      group,
+      part,
+      sequel,
+    };
     // The verdict is known, but `endBatch` reports it only after the engine has confirmed it.
     this.#calls.push(calls);
     this.#eventsWaiting += checker.cluster.spec.steps?.length ?? 0;
@@ -330,10 +337,10 @@ export class Check {
     return [counts, { loaded, verdict, explanation }, part];
   }
 
-  #resultOfCalls({ checker: calls, group, part, harm }: CheckedCalls): TraceResult {
+  #resultOfCalls({ checker: calls, group, part, sequel }: CheckedCalls): TraceResult {
     const { needsEvents } = this.#options;
     if (calls.failure === null && !needsEvents) return [countsOf(calls), undefined, part];
-    return [countsOf(calls), showCalls(calls, { group, harm }, () => this.#words), part];
+    return [countsOf(calls), showCalls(calls, { group, ...sequel }, () => this.#words), part];
   }
 
   /** Adds one trace to the result, and reports it to the caller of `checkPaths`. */

@@ -1,11 +1,13 @@
 /** Explains a trace of calls or messages, and carries the explanation out of a worker thread. */
+
 import type { Counted } from "../checks/wire.ts";
 import type { FileLocation, TraceToCheck } from "../read/files/traces.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
+import type { Explanation } from "../report/explain/explain.ts";
 import type { Words } from "../report/explain/meanings.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
-import type { SeenHarm } from "../verdict/findings.ts";
+import type { HelpingSetting, SeenHarm } from "../verdict/findings.ts";
 import type { CheckedTrace } from "./check-options.ts";
 
 /** A checked trace as plain data, which a thread can send. */
@@ -14,26 +16,38 @@ export interface PackedTrace extends Pick<CheckedTrace, "verdict" | "explanation
   readonly locations: readonly FileLocation[];
 }
 
+/** What the stages know of a failure, beyond its own explanation. */
+export interface Sequel {
+  readonly harm?: SeenHarm | null;
+  readonly setting?: HelpingSetting | undefined;
+}
+
+function addSequel(explanation: Explanation, { harm = null, setting }: Sequel): Explanation {
+  if (setting === undefined) return { ...explanation, harm };
+  const others = explanation.hints.filter((it) => !it.startsWith(setting.advice));
+  const hints = [`${setting.advice}. The check then gets past this line.`, ...others];
+  return { ...explanation, harm, hints, setting: setting.text };
+}
+
 /** Takes the verdict from the checker, and explains a failure. The failing call is the last event. */
 export function showCalls(
   calls: CallChecker,
-  { group, harm }: { readonly group: string | undefined; readonly harm: SeenHarm | null },
+  { group, ...sequel }: Sequel & { readonly group: string | undefined },
   getWords: () => Words,
 ): CheckedTrace {
   const loaded = asEvents(calls);
   const explanation = calls.failure && {
-    ...explainCall(calls, calls.failure, loaded, getWords()),
+    ...addSequel(explainCall(calls, calls.failure, loaded, getWords()), sequel),
     ...(group !== undefined && { group }),
-    harm,
   };
   const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
   const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
   return { loaded, verdict, explanation, calls };
 }
 
-/** Adds the harm to what a check has explained already. */
-export function showCounted({ checked }: Counted, harm: SeenHarm | null): CheckedTrace | undefined {
-  const explanation = checked?.explanation ? { ...checked.explanation, harm } : null;
+/** Adds the harm and the setting to what a check has explained already. */
+export function showCounted({ checked }: Counted, sequel: Sequel): CheckedTrace | undefined {
+  const explanation = checked?.explanation ? addSequel(checked.explanation, sequel) : null;
   return checked && { ...checked, explanation };
 }
 

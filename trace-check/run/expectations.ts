@@ -1,8 +1,10 @@
 /** The file of `--expect`: each line has a pattern of names, what is expected, and a reason. */
+
 import { suggestion } from "../../src/support/suggest.ts";
 import type { RowCause } from "../report/explain/explain.ts";
 import { printable } from "../report/formats/result.ts";
 import { type Expectation, nameCauses, type TraceRow } from "../report/formats/rows.ts";
+import { mayPropose, writeReason } from "./proposed-entries.ts";
 import { nameFile } from "./row-names.ts";
 
 /** The rows of a run, and the files and folders that the user has named. */
@@ -128,7 +130,7 @@ export function reviewEntries(entries: readonly Expectation[], suite: Suite): re
   });
 }
 
-/** Returns a function that writes the entry for some causes of a row. That gives null if none can. */
+/** Returns a function that writes the entry for some causes of a row. That gives null if none is safe. */
 export function prepareEntries({ rows, paths }: Suite) {
   // By each pattern without a wildcard: how many rows it fits.
   const fitting = new Map<string, number>();
@@ -144,10 +146,11 @@ export function prepareEntries({ rows, paths }: Suite) {
   };
 
   return (row: TraceRow, causes: readonly RowCause[]): string | null => {
-    if (causes.length === 0 || causes.some(({ name }) => name === "ERROR")) return null;
+    if (causes.length === 0 || !causes.every(mayPropose)) return null;
     // A race shows in another test in each run.
-    const isKnown = causes.every(({ fits }) => fits);
-    return `${isKnown ? "*" : writePattern(row)}  ${nameCauses(causes).join()}  # TODO: say why`;
+    const pattern = causes.every(({ fits }) => fits) ? "*" : writePattern(row);
+    const reason = writeReason(pattern === "*" ? pattern : row.name);
+    return `${pattern}  ${nameCauses(causes).join()}  # ${reason}`;
   };
 }
 

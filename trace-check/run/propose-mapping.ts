@@ -1,4 +1,5 @@
 /** `--write-mapping`: proposes one mapping for all traces, and tries the very text that it writes. */
+
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
@@ -6,6 +7,9 @@ import type { MalformedTrace } from "../read/files/traces.ts";
 import { runAsync } from "../read/files/work.ts";
 import { CanonicalLines } from "../read/mapping/canonical.ts";
 import { parseMappingFile } from "../read/mapping/entries.ts";
+import { makeGuess } from "../read/mapping/guess/guess.ts";
+import { type Blank, makeBlank, writeLeft } from "../read/mapping/leftovers.ts";
+import { groupBy } from "../read/mapping/values.ts";
 import { type Draft, NEEDS_FIRST_INDEX, writeBlank, writeDraft } from "../read/mapping/write.ts";
 import type { MappingProposal } from "../report/formats/result.ts";
 import type { TraceRow } from "../report/formats/rows.ts";
@@ -69,6 +73,9 @@ export class MappingProposer {
     if (draft.blanks.length > 0) return this.#describe(draft);
 
     const { rows, question } = await this.#try(writeDraft(draft, this.#isAddition));
+    const unsettled = askAboutEntries(rows);
+    if (unsettled.length > 0) return this.#describe({ ...draft, blanks: unsettled });
+
     const failed = rows.find(({ verdict }) => verdict === "FAILED");
     const cause = (failed ?? rows.find(hasNotPassed))?.causes[0];
     if (cause !== undefined) {
@@ -117,6 +124,18 @@ export class MappingProposer {
     };
     return { text: writeDraft(draft, this.#isAddition), proposal };
   }
+}
+
+/** Only the user knows whether such a setting describes a design, or hides a bug. */
+function askAboutEntries(rows: readonly TraceRow[]): readonly Blank[] {
+  const helping = rows
+    .flatMap(({ causes }) => causes)
+    .flatMap(({ setting, file, line }) =>
+      setting?.startsWith("entry.") ? makeGuess(setting, `${file}:${line}`) : [],
+    );
+  return [...groupBy(helping, writeLeft).values()].map((some) =>
+    makeBlank(some, "a trace gets further with this setting, but a bug would look the same"),
+  );
 }
 
 function hasNotPassed({ verdict }: TraceRow): boolean {

@@ -3,7 +3,6 @@
  * a trace.
  */
 
-import type { RowCause } from "../report/explain/explain.ts";
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
 import { rejectAssumptions } from "../report/formats/assumptions.ts";
 import {
@@ -39,18 +38,6 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   return isOneFile && !options.expectations
     ? result
     : applyExpectations(suspectSetUp(result), options);
-}
-
-/** Such a question needs its answer, and no expectation. */
-function needsMapping({ kind, cause }: RowCause): boolean {
-  return (
-    cause === "guessedName" ||
-    cause === "unmatchedCommand" ||
-    cause === "unlistedServer" ||
-    cause === "unmarkedChange" ||
-    kind === "names" ||
-    kind === "mapping"
-  );
 }
 
 function suspectSetUp(result: CheckResult): CheckResult {
@@ -98,7 +85,7 @@ function applyExpectations(
       const reasons = new Set(used.map(({ entry }) => entry.reason));
       return { ...row, accepted: true, expected: [...reasons].join("; ") };
     }
-    const entry = row.accepted || open.some(needsMapping) ? null : writeEntry(row, open);
+    const entry = row.accepted ? null : writeEntry(row, open);
     return entry === null ? row : { ...row, entry };
   });
   return {

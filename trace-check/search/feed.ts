@@ -2,7 +2,7 @@ import type { Certificate, MessageName, Move, Reading } from "../kernel/certific
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
 import { fieldsOf } from "../read/files/fields.ts";
-import { isLossNotice } from "../read/files/lines.ts";
+import { gatherNotices } from "../read/files/notices.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { type Batches, receive } from "../read/files/work.ts";
 import type { UncertifiedCause } from "../verdict/uncertified.ts";
@@ -57,7 +57,7 @@ export function rejectAtHeader([first]: readonly Section[], reason: string): Not
 
 /** The kernel's verdict, unless the decoding of a file has lost characters. */
 export function finishKernel(kernel: Kernel, sections: readonly Section[]): Verdict {
-  const loss = sections.flatMap(({ notices }) => [...notices]).find(isLossNotice);
+  const [loss] = gatherNotices(sections).list("lostCharacters");
   return loss === undefined
     ? kernel.finish()
     : { ...rejectAtHeader(sections, loss), cause: "lostCharacters" };

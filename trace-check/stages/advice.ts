@@ -24,7 +24,7 @@ export interface CommandOptions extends MappingOptions {
 }
 
 /** Gives an execution its verdict. */
-type Decide = (
+export type Decide = (
   logged: readonly Section[],
   options: CommandOptions,
 ) => Work<{ readonly decision: Decision; readonly names: Doubts }>;

@@ -8,7 +8,7 @@ import { MEANINGS } from "../report/explain/meanings.ts";
 import { locationText } from "../report/formats/certification.ts";
 import { listBroken } from "../report/formats/rows.ts";
 import type { Decision } from "../verdict/decide.ts";
-import type { Accusation, SeenHarm } from "../verdict/findings.ts";
+import type { Accusation, HelpingSetting, SeenHarm } from "../verdict/findings.ts";
 import { Guessed, Question } from "../verdict/question.ts";
 
 /** An execution that has a verdict. */
@@ -18,6 +18,8 @@ export type Outcome = Shown & {
   /** If it is FAILED: the finding that the report explains, and the first harm if there is any. */
   readonly broken?: Accusation | undefined;
   readonly harm?: SeenHarm | null;
+  /** If it is FAILED: the setting with which the check gets past that line. */
+  readonly setting?: HelpingSetting | undefined;
 };
 
 /** @throws TraceFormatError with the question, for NO VERDICT */

@@ -21,6 +21,7 @@ import { type Unknown, weigh } from "../verdict/findings.ts";
 import { writeInOneLine } from "./advice.ts";
 import { checkOnce } from "./check-once.ts";
 import { examineStop } from "./examine-stop.ts";
+import { addAdvice } from "./next-step.ts";
 import { resolveOptions, type Settings, type StageOptions } from "./options.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { Progress } from "./progress.ts";
@@ -41,13 +42,15 @@ interface Decided {
 export function* checkExecution(logged: readonly Section[], options: StageOptions): Work<Outcome> {
   // Stages 1 to 4.
   const decided = yield* decideExecution(logged, options);
-  const { decision, checked, names, settings, progress } = decided;
+  const { decision, execution, checked, names, settings, progress } = decided;
 
   // 5. Report.
   progress.begin("finding the lines for the report");
   const isUncertified = decision.verdict === "UNCERTIFIED";
   const part = isUncertified ? yield* explainUncertified(logged, settings, decided) : checked.part;
-  return yield* report(decision, { ...checked, part, notes: [...names.notes, ...checked.notes] });
+  const notes = [...names.notes, ...checked.notes];
+  const outcome = yield* report(decision, { ...checked, part, notes });
+  return yield* addAdvice(outcome, { logged, execution, settings }, decideExecution);
 }
 
 /** The stages before the report. @throws TraceFormatError if a header or a mapping is invalid */

@@ -5,11 +5,10 @@
  * - Each command of a batch is logged in the form of an entry, as in `{"index":2,"command":"b"}`.
  * - A server lists the commands of an entry that it has not shown, as after a late start.
  */
-import type { FileLocation } from "../read/files/traces.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
-import { Question } from "../verdict/question.ts";
+import { Guessed, Question } from "../verdict/question.ts";
 import { obtain } from "../violations/wire/collections.ts";
 import type { ShownEntries } from "./shown-entries.ts";
 
@@ -35,14 +34,17 @@ class Machine {
 
 export class Batches {
   readonly #shown: ShownEntries;
-  readonly #soleVoter: string | undefined;
+  readonly #firstVoters: readonly string[];
   readonly #machines = new Map<string, Machine>();
   readonly #applied = new Set<string>();
   #firstOpen: Call | undefined;
   #firstWrapped: Call | undefined;
 
-  /** The lines of the sole voter that have more commands than the entries from `first` to `last`. */
-  readonly #crowded: (FileLocation & { readonly first: number; readonly last: number })[] = [];
+  /** The lines of a sole voter that have more commands than the entries from `first` to `last`. */
+  readonly #crowded: (Pick<Call, "file" | "line" | "server"> & {
+    readonly first: number;
+    readonly last: number;
+  })[] = [];
   #showsEnd = false;
   readonly #commandById = new Map<string, string | null>();
   readonly #firstRequestLine = new Map<string, number>();
@@ -53,7 +55,7 @@ export class Batches {
 
   constructor({ voters }: HandlerHeader, shown: ShownEntries) {
     this.#shown = shown;
-    this.#soleVoter = voters.length === 1 ? voters[0] : undefined;
+    this.#firstVoters = voters;
   }
 
   /** The calls of each server must come in their order, each after its entries are recorded. */
@@ -70,7 +72,7 @@ export class Batches {
       obtain(this.#machines, server, () => new Machine()),
       call,
     );
-    if (server !== this.#soleVoter) return;
+    if (!this.#mayBeAlone(server)) return;
     this.#showsEnd ||= state.lastLogIndex !== undefined && !call.isInitial;
     this.#takeAnswers(call);
   }
@@ -78,6 +80,12 @@ export class Batches {
   /** After the last line: the first case that applies. Null if no batch is open. */
   findOpen(): OpenBatches | null {
     return this.#findUnsent() ?? this.#findWrapped() ?? this.#findUnshown();
+  }
+
+  /** Whether a server is the only voter at the start, or after a change that a line has shown. */
+  #mayBeAlone(server: string): boolean {
+    const [first, second] = this.#firstVoters;
+    return (first === server && second === undefined) || this.#shown.soleVoters.has(server);
   }
 
   #takeList(machine: Machine, call: Call): void {
@@ -96,10 +104,10 @@ export class Batches {
     }
 
     const last = lastApplied ?? bound;
-    if (server !== this.#soleVoter || !last || start + applied.length <= last) return;
+    if (!this.#mayBeAlone(server) || !last || start + applied.length <= last) return;
     // Only lastApplied says where a list begins. Without it, an earlier list may have had the batch.
     const first = lastApplied === undefined ? Math.min(start + 1, last) : start + 1;
-    this.#crowded.push({ file, line, first, last });
+    this.#crowded.push({ file, line, server, first, last });
   }
 
   #mayLackEntry({ snapshot, openLines, lastApplied }: Machine, call: Call, start: number): boolean {
@@ -114,7 +122,7 @@ export class Batches {
   }
 
   /** A command that is first requested after the answer for an entry cannot be in that entry. */
-  #takeAnswers({ file, line, asked = [], answered = [] }: Call): void {
+  #takeAnswers({ file, line, server, asked = [], answered = [] }: Call): void {
     for (const { id, command } of asked) {
       this.#commandById.set(id, command);
       if (command !== null) obtain(this.#firstRequestLine, command, () => line);
@@ -125,26 +133,26 @@ export class Batches {
       if (command == null || index === null) continue;
       const first = obtain(this.#firstAnswer, index, () => ({ id, line }));
       if (first.id === id || (this.#firstRequestLine.get(command) ?? line) > first.line) continue;
-      this.#furtherAnswers.set(`${line} ${id}`, index);
-      this.#crowded.push({ file, line, first: index, last: index });
+      this.#furtherAnswers.set(`${server} ${line} ${id}`, index);
+      this.#crowded.push({ file, line, server, first: index, last: index });
     }
   }
 
   #findUnsent(): OpenBatches | null {
     const sign = this.#crowded.find(({ first, last }) => this.#shown.lacksAny(first, last));
     if (sign === undefined) return null;
-    const question = new Question(sign, {
+    const question = new Guessed(sign, {
       cause: "unloggedBatch",
       field: "state",
-      problem: `${this.#soleVoter} has several commands at one index, and no line shows whether that entry is a batch`,
+      problem: `${sign.server} has several commands at one index, and no line shows whether that entry is a batch`,
       remedy: "Add `log` to the state",
     });
 
     // No list can be divided. The first answer at each index stays, so a stale read still shows.
     const keepKnown = (call: Call) => {
       const answered = call.answered?.filter(({ id }) => {
-        const index = this.#furtherAnswers.get(`${call.line} ${id}`);
-        return call.server !== this.#soleVoter || !index || !this.#shown.lacksAny(index, index);
+        const index = this.#furtherAnswers.get(`${call.server} ${call.line} ${id}`);
+        return !index || !this.#shown.lacksAny(index, index);
       });
       return { ...call, applied: undefined, answered };
     };

@@ -15,6 +15,8 @@ export class ShownEntries {
   /** The commands inside batches, and those that are an entry by themselves. */
   readonly parts = new Set<string>();
   readonly wholes = new Set<string | undefined>();
+  /** The servers that some configuration makes the only voter. */
+  readonly soleVoters = new Set<string>();
   /** By server. Only its own lines have a sure order. */
   readonly #indexes = new Map<string, Set<number>>();
 
@@ -45,6 +47,11 @@ export class ShownEntries {
       const index = from + offset;
       indexes.add(index);
       this.wholes.add(entry.command);
+      for (const [voter, other] of [
+        entry.configuration?.voters ?? [],
+        entry.configuration?.newVoters ?? [],
+      ])
+        if (voter !== undefined && other === undefined) this.soleVoters.add(voter);
       for (const json of batchOf(entry)?.keys() ?? []) this.parts.add(json);
       if (index <= MAX_KEPT_INDEX)
         obtain(this.first, index, () => new Map()).set(entryJson(entry), entry);

@@ -74,3 +74,11 @@ export function weigh<Found extends Accusation>(
     return { ...it, doubt: ask(it) ?? (isConfirmed ? null : it.doubt) };
   });
 }
+
+/** A setting of the mapping or a field of the header, with which the check gets further. */
+export interface HelpingSetting {
+  /** As the user writes it, such as `entry.ignore=committed`. */
+  readonly text: string;
+  /** When it is right, and where it goes. It is a sentence without a full stop. */
+  readonly advice: string;
+}

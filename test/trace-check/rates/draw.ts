@@ -71,7 +71,7 @@ export function draw(seed: number, chosen?: Format) {
 }
 
 /** Removes the combinations that mean nothing, or that the manual rules out. */
-function reconcile(on: Switches, format: Format): void {
+export function reconcile(on: Switches, format: Format): void {
   if (on.volatileVote) on.asyncWrites = true;
   if (on.members || on.five) on.evenQuorum = false;
   if (!on.snapshots) on.snapshotByFollower = false;

@@ -2,6 +2,7 @@
  * Gets the bytes of a source from Node: reads the file, and decompresses it. The explorer's page
  * replaces this module with one for browsers, and shares the rest of the decoder.
  */
+
 import { closeSync, openSync, readSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { pipeline } from "node:stream";
@@ -11,6 +12,7 @@ import { constants, createGunzip } from "node:zlib";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { cannotRead } from "../../../src/trace/reader.ts";
+import type { Notices } from "./notices.ts";
 import { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./source.ts";
 import { WHOLE_FILE } from "./traces.ts";
 
@@ -24,7 +26,7 @@ type Bytes = AsyncIterable<Uint8Array>;
  * @param notices collects notices about the file
  * @throws TraceFormatError
  */
-export function bytesOf(source: Source, notices?: Set<string>): Bytes {
+export function bytesOf(source: Source, notices?: Notices): Bytes {
   return unzipped(() => storedBytesOf(source), source.file, notices);
 }
 
@@ -63,7 +65,7 @@ async function* storedBytesOf({ file, content }: Source): Bytes {
  *
  * @param open reads them from the start
  */
-async function* unzipped(open: () => Bytes, file: string, notices?: Set<string>): Bytes {
+async function* unzipped(open: () => Bytes, file: string, notices?: Notices): Bytes {
   let isZipped: boolean | undefined;
   for await (const bytes of open()) {
     isZipped ??= isGzip(bytes);
@@ -90,11 +92,7 @@ function gunzip(open: () => Bytes, finishFlush: number) {
  * Adds a notice if a compressed file is incomplete, or has bytes that zlib does not read. An error
  * discards a stream's buffer, so this needs a stream of its own.
  */
-async function noteUnreadBytes(
-  open: () => Bytes,
-  file: string,
-  notices: Set<string>,
-): Promise<void> {
+async function noteUnreadBytes(open: () => Bytes, file: string, notices: Notices): Promise<void> {
   const whole = gunzip(open, constants.Z_FINISH);
   try {
     await finished(whole.resume(), { writable: false });

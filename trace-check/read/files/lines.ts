@@ -7,6 +7,7 @@ import { encodingOf } from "../../../src/support/typed-text.ts";
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { LineSplitter } from "../../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";
+import type { Notices } from "./notices.ts";
 import { requireUnpacked, type Source } from "./source.ts";
 
 /** A line that is not blank. */
@@ -29,20 +30,18 @@ const REPLACEMENT = "\ufffd";
 
 const LOSS = "are not compared. Write binary commands as hex or base64";
 
-/** Whether `linesOf` has made this notice, for characters that the encoding has lost. */
-export const isLossNotice = (notice: string): boolean => notice.endsWith(LOSS);
-
 /**
  * Reads lines in batches.
  *
  * @param notices collects notices about the file
  * @throws TraceFormatError
  */
-export async function* linesOf(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
+export async function* linesOf(source: Source, notices?: Notices): AsyncGenerator<TextLine[]> {
   const { endLine = Infinity } = source;
   const lines: TextLine[] = [];
   let line = 0;
-  const noteLoss = (what: string) => notices?.add(`${source.file}: ${what} ${LOSS}`);
+  const noteLoss = (what: string) =>
+    notices?.add(`${source.file}: ${what} ${LOSS}`, "lostCharacters");
   const splitter = new LineSplitter((whole, hasEnd) => {
     line++;
     // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.

@@ -3,6 +3,7 @@
 import { parseRule } from "../../kernel/notation.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { canonicalJson } from "../files/json.ts";
+import { Notices } from "../files/notices.ts";
 import type { ParsedLine, Section } from "../files/sections.ts";
 import { type Batches, mapBatches, receive, type Work } from "../files/work.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
@@ -61,7 +62,7 @@ export function* splitByGroup(
       header: { ...section.header, value: headerOf(section, group) },
       initial: section.initial.filter((line) => findGroup(line) === group),
       lineCount: sizes.get(group) ?? 0,
-      notices: new Set(section.notices),
+      notices: new Notices().addAll(section.notices),
       read: () => read(group),
     }));
   });

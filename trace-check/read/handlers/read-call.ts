@@ -11,6 +11,7 @@ import {
 import { decodeAt } from "../../kernel/forms.ts";
 import { toList } from "../../kernel/json.ts";
 import { canonicalJson } from "../files/json.ts";
+import type { Notices } from "../files/notices.ts";
 import type { Asked, Call, LoggedMessage, LoggedState, OtherMessage } from "./call.ts";
 import { isEmptyCommand } from "./empty-entries.ts";
 import { flatNameOf } from "./entries.ts";
@@ -32,7 +33,7 @@ export class CallReader {
   }
 
   /** Notices about fields and messages that the check has ignored so far. */
-  get notices(): readonly string[] {
+  get notices(): Notices {
     return this.#messages.notices;
   }
 

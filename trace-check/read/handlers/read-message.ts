@@ -8,6 +8,7 @@ import {
 } from "../../kernel/decode.ts";
 import { nameOf } from "../../kernel/json.ts";
 import { canonicalJson } from "../files/json.ts";
+import { Notices } from "../files/notices.ts";
 import type { LoggedMessage, OtherMessage } from "./call.ts";
 import { readEntry, toConfiguration } from "./read-entry.ts";
 
@@ -23,9 +24,10 @@ export class MessageReader {
   }
 
   /** A notice about the values that the check has ignored so far. */
-  get notices(): readonly string[] {
+  get notices(): Notices {
     const names = [...this.#ignored].join(", ");
-    return names === "" ? [] : [`${this.#file}: ignored, because they claim nothing: ${names}`];
+    const text = `${this.#file}: ignored, because they claim nothing: ${names}`;
+    return names === "" ? new Notices() : new Notices().add(text, "claimsNothing");
   }
 
   ignore(what: string): void {

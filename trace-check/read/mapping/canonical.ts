@@ -10,6 +10,7 @@ import type { Rule } from "../../kernel/notation.ts";
 import { MAX_SERVERS } from "../../kernel/reader.ts";
 import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
+import { Notices } from "../files/notices.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
 import { atLine } from "../files/traces.ts";
 import { mapBatches, receive, type Work } from "../files/work.ts";
@@ -122,9 +123,9 @@ export class CanonicalLines {
     return speller instanceof KnownSpellings && (speller.unknown.size > 0 || speller.isUnsure);
   }
 
-  get notices(): readonly string[] {
+  get notices(): Notices {
     const { speller } = this.#mapping;
-    return speller instanceof KnownSpellings ? speller.listNotices(this.#file) : [];
+    return speller instanceof KnownSpellings ? speller.listNotices(this.#file) : new Notices();
   }
 }
 
@@ -140,15 +141,15 @@ export function* mapSections(
   const isStated = (field: string) => [...mapping.stated].some((it) => it.field === field);
   const mapped: Section[] = [];
   // The first section has the notices of the mapping, as they are after the latest reading.
-  let shared: readonly string[] = [];
+  let shared = new Notices();
   const shareNotices = () => {
     const [first] = mapped;
-    for (const notice of shared) first?.notices.delete(notice);
+    first?.notices.removeAll(shared);
     shared = new CanonicalLines(sections[0] as Section, mapping).notices;
-    for (const notice of shared) first?.notices.add(notice);
+    first?.notices.addAll(shared);
   };
   for (const section of sections) {
-    const notices = new Set(section.notices);
+    const notices = new Notices().addAll(section.notices);
     // A check needs the initial states before any other line. So their error comes first.
     let invalidStart: TraceFormatError | undefined;
     const keep: OnLineError = (error) => {
@@ -161,7 +162,7 @@ export function* mapSections(
       try {
         yield* mapBatches(section.read(onError), (batch) => lines.readAll(batch, onError));
       } finally {
-        for (const notice of section.notices) notices.add(notice);
+        notices.addAll(section.notices);
         shareNotices();
       }
     };

@@ -8,6 +8,7 @@ import { type Fields, isObject, nameOf } from "../../kernel/json.ts";
 import { MAX_NAMES, type Speller } from "../../kernel/mapping.ts";
 import { escapeName, NO_TYPE, type Path, writeKeys, writePath } from "../../kernel/notation.ts";
 import type { Plan, Subject } from "../../kernel/plan.ts";
+import { Notices } from "../files/notices.ts";
 import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
@@ -96,19 +97,22 @@ export class KnownSpellings implements Speller {
   }
 
   /** What was ignored so far, and what was read without a known name. */
-  listNotices(file: string): readonly string[] {
-    const list = (label: string, names: ReadonlySet<string>) =>
-      names.size === 0 ? [] : [`${file}: ${label}: ${[...names].join(", ")}`];
-    return [
-      ...list("ignored, because the check does not know them", this.#ignored),
-      ...list(
-        "read by their fields, because the check does not know their names",
-        this.#readByFields,
-      ),
-      // These have no file name, so that a report on many files shows them once.
-      ...(this.#hasUnknownTypes ? [HOW_TO_NAME_MESSAGES] : []),
-      ...[...this.libraries.used].map(({ name }) => `read with the names of ${name}`),
-    ];
+  listNotices(file: string): Notices {
+    const notices = new Notices();
+    const addNames = (label: string, names: ReadonlySet<string>) => {
+      if (names.size > 0) notices.add(`${file}: ${label}: ${[...names].join(", ")}`);
+    };
+    addNames("ignored, because the check does not know them", this.#ignored);
+    addNames(
+      "read by their fields, because the check does not know their names",
+      this.#readByFields,
+    );
+
+    // These have no file name, so that a report on many files shows them once.
+    if (this.#hasUnknownTypes) notices.add(HOW_TO_NAME_MESSAGES);
+    for (const { name } of this.libraries.used)
+      notices.add(`read with the names of ${name}`, "remark");
+    return notices;
   }
 
   readonly spellMark = spellMark;

@@ -2,6 +2,7 @@
  * Reads a file of steps in one pass, if it is exact: UTF-8, one header in its first line, and
  * events in the format's own names and values. The lenient decoder reads any other file.
  */
+
 import { isUtf8 } from "node:buffer";
 import { requireHeap } from "../../../src/support/heap.ts";
 import { checkEvent } from "../../../src/trace/event.ts";
@@ -11,6 +12,7 @@ import { type TraceForm, traceForm } from "../../../src/trace/trace-form.ts";
 import { bytesOf } from "../files/bytes.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { parseJson } from "../files/json.ts";
+import { Notices } from "../files/notices.ts";
 import type { Source } from "../files/source.ts";
 import { UnreadValues } from "../lenient/unread-values.ts";
 import { type DecodedEvent, decodeEvent } from "../steps/event-records.ts";
@@ -136,7 +138,7 @@ function countReceipts(block: Buffer, scanner: LineScanner, receipts: Receipts):
 
 /** The bytes of a file in blocks of whole lines. The last line gets a newline if it has none. */
 async function* blocksOf(source: Source): AsyncGenerator<Buffer> {
-  const notices = new Set<string>();
+  const notices = new Notices();
   let partial: Buffer[] = [];
   let partialBytes = 0;
   for await (const chunk of bytesOf(source, notices)) {

@@ -102,7 +102,7 @@ export class WireReader {
           for (const { value, line } of yield* receive(batch))
             atLine(file, line, () => readLine(value as DecodedWireLine, line));
       } finally {
-        for (const notice of readers.messages.notices) notices.add(notice);
+        notices.addAll(readers.messages.notices);
       }
     }
   }

@@ -33,6 +33,8 @@ export interface RowCause extends FileLocation {
   readonly rulesAtStake?: readonly string[];
   /** What answers it, if it is a question. */
   readonly kind?: QuestionKind;
+  /** A setting of the mapping or a field of the header, with which the check gets past this line. */
+  readonly setting?: string;
   readonly text: string;
 }
 
@@ -69,6 +71,8 @@ export interface Explanation
   readonly knownFault?: string | undefined;
   /** The rule of an earlier line that may be the cause, but rests on a guess. */
   readonly rulesAtStake?: readonly string[];
+  /** A setting of the mapping or a field of the header, with which the check gets past this line. */
+  readonly setting?: string;
   /** In a wire trace: the other broken rules. They may be consequences, or come from missing lines. */
   readonly further?: readonly RowCause[];
   /** The server's state in the spec before the event. `stateText` has the same in one line. */

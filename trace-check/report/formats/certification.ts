@@ -23,6 +23,8 @@ export interface UncertifiedTrace {
   readonly assumption?: string;
   /** What to do, in sentences without the last full stop. */
   readonly next: string;
+  /** A setting of the mapping or a field of the header, with which the check gets past this line. */
+  readonly setting?: string;
   /** What answers it, if the reason is a question. */
   readonly kind?: QuestionKind;
 }

@@ -51,10 +51,11 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
-    ...uncertified.map(({ file, line, reason, kind, cause, assumption }) => ({
+    ...uncertified.map(({ file, line, reason, kind, cause, assumption, setting }) => ({
       name: "UNCERTIFIED",
       cause: assumption ?? cause,
       ...(kind && { kind }),
+      ...(setting && { setting }),
       file,
       line,
       text: reason,
@@ -100,10 +101,17 @@ function toCause(question: MalformedTrace): RowCause {
 
 /** The causes of a failure. */
 export function listBroken(divergence: Explanation): readonly RowCause[] {
-  const { file, line, did, harm, further = [], rulesAtStake } = divergence;
+  const { file, line, did, harm, further = [], rulesAtStake, setting } = divergence;
   const fits = divergence.knownFault ?? divergence.safeDesign?.name;
   const causes = [
-    { name: nameRule(divergence), ...(fits && { fits }), file, line, text: did },
+    {
+      name: nameRule(divergence),
+      ...(fits && { fits }),
+      ...(setting && { setting }),
+      file,
+      line,
+      text: did,
+    },
     ...further,
   ].map((it) => (rulesAtStake && it.name !== harm?.rule ? { ...it, rulesAtStake } : it));
   if (!harm || causes.some((it) => it.name === harm.rule && !it.fits)) return causes;

@@ -3,7 +3,7 @@
 import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
-import { areOfPlainText } from "../../read/files/sections.ts";
+import type { Notices } from "../../read/files/notices.ts";
 import { invalid, QuietTrace, WHOLE_FILE } from "../../read/files/traces.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
@@ -49,11 +49,7 @@ export function basisOf(checker: CallChecker): Basis {
  *
  * @throws TraceFormatError if the execution shows nothing to compare
  */
-export function notesAtEnd(
-  file: string,
-  checker: CallChecker,
-  notices: readonly string[],
-): string[] {
+export function notesAtEnd(file: string, checker: CallChecker, notices: Notices): string[] {
   // This may still set `failure`, so it comes before that is read.
   checker.end();
   const { name, cluster, indexing, failure } = checker;
@@ -75,7 +71,7 @@ export function notesAtEnd(
   return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : []))];
 }
 
-export const NOTHING_TO_COMPARE =
+const NOTHING_TO_COMPARE =
   "nothing in it can be compared: it has no vote, role, log, commit index or message of Raft";
 
 /**
@@ -84,19 +80,32 @@ export const NOTHING_TO_COMPARE =
  *
  * @throws TraceFormatError
  */
-function requireEvidence(file: string, checker: CallChecker, notices: readonly string[]): void {
+function requireEvidence(file: string, checker: CallChecker, notices: Notices): void {
   checker.begin();
+  const losses = notices.listLosses();
   const lacks = (problem: string, remedy: string) =>
-    invalid({ file, line: WHOLE_FILE }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
-  if (checker.calls === 0 && areOfPlainText(notices))
+    invalid(
+      { file, line: WHOLE_FILE },
+      "",
+      problem,
+      [...[...notices].slice(0, 1), remedy].join(". "),
+    );
+  if (checker.calls === 0 && losses.length === 0)
     throw new QuietTrace(file, WHOLE_FILE, "it has no calls", "Log at least one call");
   if (checker.calls === 0) lacks("it has no calls", "Log at least one call");
   // A term alone is too little if the rest was logged under names that the check does not know.
-  const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.length === 0);
+  const names = CORE_VARIABLES.filter((name) => name !== "currentTerm" || notices.size === 0);
   const showsState = checker.cluster.servers.some((server) =>
     names.some((name) => shows(server, name)),
   );
   if (showsState || checker.messages > 0) return;
+  if (losses.length === 0 && notices.list("claimsNothing").length > 0)
+    throw new QuietTrace(
+      file,
+      WHOLE_FILE,
+      NOTHING_TO_COMPARE,
+      "Check a run in which servers elect a leader",
+    );
   lacks(NOTHING_TO_COMPARE, "Use the names of docs/trace-fields.md");
 }
 

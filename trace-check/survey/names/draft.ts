@@ -1,10 +1,11 @@
 /** One proposed mapping for all traces of a folder. Its names are guessed once, from one sample. */
+
 import type { Rule } from "../../kernel/notation.ts";
 import type { Section } from "../../read/files/sections.ts";
 import type { Work } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import type { Census } from "../../read/mapping/census.ts";
-import type { Guess } from "../../read/mapping/guess/guess.ts";
+import { type Guess, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { type Blank, listLeftovers, makeBlank, writeLeft } from "../../read/mapping/leftovers.ts";
 import { Forms, type Sample, takeSample } from "../../read/mapping/sample.ts";
 import { groupBy } from "../../read/mapping/values.ts";
@@ -12,6 +13,8 @@ import type { Draft } from "../../read/mapping/write.ts";
 import { isWireHeader } from "../../read/wire/format.ts";
 import { EFFORT } from "../effort.ts";
 import { surveyLines } from "../lines.ts";
+import { listUses } from "./ask.ts";
+import { keepEvidence } from "./kept-evidence.ts";
 import { findProposal } from "./refine.ts";
 import { type MappingOptions, parseEntries } from "./survey.ts";
 import {
@@ -37,6 +40,8 @@ interface Family {
   readonly forms: Forms;
   readonly sample: Sample[number][];
   readonly tried: (readonly Section[])[];
+  /** Their lines stay in their files. */
+  readonly all: (readonly Section[])[];
 }
 
 /** Takes the executions one by one, and keeps only those that a guess needs. */
@@ -46,10 +51,16 @@ export class FolderSample {
   /** @throws TraceFormatError if a header is invalid */
   *add(logged: readonly Section[]): Work<void> {
     const key = JSON.stringify([isWireHeader(logged[0]?.header.value), readHeaderEntries(logged)]);
-    const family = this.#families.get(key) ?? { forms: new Forms(), sample: [], tried: [] };
+    const family = this.#families.get(key) ?? {
+      forms: new Forms(),
+      sample: [],
+      tried: [],
+      all: [],
+    };
     this.#families.set(key, family);
 
-    const { forms, sample, tried } = family;
+    const { forms, sample, tried, all } = family;
+    all.push(logged);
     const known = forms.size;
     const own = yield* takeSample(logged, forms, tried.length < MIN_TRIED ? undefined : 0);
     if (forms.size === known && tried.length >= MIN_TRIED) return;
@@ -60,10 +71,10 @@ export class FolderSample {
   /** Null if there is no execution. A later family gets guesses only for its further names. */
   *draft(options: MappingOptions, probe: Probe): Work<Draft | null> {
     const drafts: Draft[] = [];
-    for (const { sample, tried } of this.#families.values()) {
-      const { stated } = yield* parseEntries(tried[0] ?? [], options);
+    for (const family of this.#families.values()) {
+      const { stated } = yield* parseEntries(family.tried[0] ?? [], options);
       const earlier = drafts.flatMap(({ guesses }) => guesses);
-      drafts.push(yield* draftFamily(sample, tried, [...earlier, ...stated], probe));
+      drafts.push(yield* draftFamily(family, [...earlier, ...stated], probe));
     }
     if (drafts.length === 0) return null;
 
@@ -101,8 +112,7 @@ function dropRepeats<Item>(items: readonly Item[], findKey: (item: Item) => stri
 }
 
 function* draftFamily(
-  sample: Sample,
-  tried: readonly (readonly Section[])[],
+  { sample, tried, all }: Family,
   stated: readonly Rule[],
   probe: Probe,
 ): Work<Draft> {
@@ -110,11 +120,11 @@ function* draftFamily(
   for (const logged of tried)
     each.push(yield* tryKnownNames(logged, stated, "lenient", probe, EFFORT.passOrFirstFault));
   const proposal = yield* findProposal(sample, stated, joinTrials(each), { clearsSuspects: false });
-  const { guesses, picked, unpicked, census } = proposal;
+  const { picked, unpicked, census } = proposal;
 
   let needsFirstIndex = false;
   for (const logged of tried) {
-    const { execution } = yield* readExecution(logged, [...guesses, ...stated], {
+    const { execution } = yield* readExecution(logged, [...proposal.guesses, ...stated], {
       mode: "lenient",
     });
     needsFirstIndex ||= (yield* surveyLines(execution)).numbering.needsHeader;
@@ -123,8 +133,28 @@ function* draftFamily(
   // Only the verdict speaks for a picked entry, and a real fault would look the same.
   const { ignores, blanks } = listLeftovers(proposal);
   const asked = askAbout(picked, `only a trial suggests this. Without it, ${unpicked}`);
-  const known = listSpellings(census);
-  return { stated: [], guesses, ignores, blanks: [...blanks, ...asked], known, needsFirstIndex };
+  const kept = yield* keepEvidence(all, ignores, [...proposal.guesses, ...stated]);
+  return {
+    stated: [],
+    guesses: [...listKindsByKeys(census), ...proposal.guesses, ...kept.guesses],
+    ignores: kept.ignores,
+    blanks: [...blanks, ...asked],
+    known: listSpellings(census),
+    needsFirstIndex,
+  };
+}
+
+/** The name of such a type says nothing. A request for a handover may have the fields of a RequestVote. */
+function listKindsByKeys(census: Census): readonly Guess[] {
+  const known = [...census.mapping.known.values()];
+  return known.filter(isKindByKeys).flatMap((rule) => {
+    const [use] = listUses(rule, census);
+    return use === undefined ? [] : makeGuess(rule.text, use.logged, "values");
+  });
+}
+
+function isKindByKeys({ field, right, selector }: Rule): boolean {
+  return field === "kind" && right !== "Other" && selector?.keys !== undefined;
 }
 
 function askAbout(guesses: readonly Guess[], reason: string): readonly Blank[] {
@@ -132,9 +162,11 @@ function askAbout(guesses: readonly Guess[], reason: string): readonly Blank[] {
 }
 
 function listSpellings({ mapping: { known, speller } }: Census): readonly string[] {
-  return [...known.values()].flatMap(({ text, selector, right }) =>
-    speller.unknown.has(text) || selector?.text === "Other" || right === "seq" ? [] : text,
-  );
+  return [...known.values()].flatMap((rule) => {
+    const { text, selector, right } = rule;
+    const isGuessed = speller.unknown.has(text) || isKindByKeys(rule);
+    return isGuessed || selector?.text === "Other" || right === "seq" ? [] : text;
+  });
 }
 
 /**

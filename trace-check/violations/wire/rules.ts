@@ -108,7 +108,7 @@ export const WIRE_RULES = {
       "Two entries with the same index and term must be equal, and so must the logs before them.",
     instead:
       "A leader should write each index once. A follower should check prevLogTerm before it appends.",
-    hint: "Log an entry alike in all messages, without fields that differ between servers.",
+    hint: "Log an entry alike in all messages. Name a field that differs between servers in entry.ignore.",
   },
   LeaderAppendOnly: {
     reads: ["sentLog", "entryIndex"],

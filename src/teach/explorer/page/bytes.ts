@@ -9,7 +9,7 @@ import {
 /** The decompressed bytes of a source. In a page, every source has its content in memory. */
 export async function* bytesOf(
   { file, content = new Uint8Array() }: Source,
-  notices?: Set<string>,
+  notices?: { add(text: string): unknown },
 ): AsyncIterable<Uint8Array> {
   let bytes = content;
   while (isGzip(bytes)) bytes = await gunzip(file, bytes, notices);
@@ -22,7 +22,11 @@ export async function rereadable(source: Source): Promise<Source> {
 }
 
 /** A browser gives the same error for an incomplete file and a damaged one. Both keep their beginning. */
-async function gunzip(file: string, bytes: Uint8Array, notices?: Set<string>): Promise<Uint8Array> {
+async function gunzip(
+  file: string,
+  bytes: Uint8Array,
+  notices?: { add(text: string): unknown },
+): Promise<Uint8Array> {
   const compressed = new Blob([bytes as BlobPart]).stream();
   const reader = compressed.pipeThrough(new DecompressionStream("gzip")).getReader();
   const chunks: BlobPart[] = [];

@@ -15,6 +15,11 @@ const LOCAL_NOTE =
 const BOOKKEEPING = /\b(index|type|kind|class|id|time|timestamp|at|checksum|crc( 32)?)$/;
 const USUAL_TYPE = /no.?op|nop|blank|empty|barrier|normal|init|term|leader|app|command|data|conf/i;
 
+/** Whether the name of a field suggests that each server has its own value. */
+export function isLocalNote(key: string): boolean {
+  return LOCAL_NOTE.test(splitName(key));
+}
+
 /** Guesses the payload of entries, and the notes in them that may differ between servers. */
 export function guessContent(census: Census): readonly Guess[] {
   const entries = listSightings(census, "entry");
@@ -23,7 +28,7 @@ export function guessContent(census: Census): readonly Guess[] {
   if (others.size === 0) return [];
 
   const notes = [...others]
-    .filter(([key]) => LOCAL_NOTE.test(splitName(key)))
+    .filter(([key]) => isLocalNote(key))
     .map(([key, value]) => makeGuess(`entry.ignore=${key}`, value, "none"));
   return [...notes, ...guessPayload(census, entries, others)];
 }
@@ -38,11 +43,7 @@ function guessPayload(
   const isCount = (key: string) =>
     isPlaceInTuple(key) && !isAlone && entries.every(({ read }) => isNumber(read[key]));
   const [payload, second] = [...others.keys()].filter(
-    (key) =>
-      key !== "" &&
-      !BOOKKEEPING.test(splitName(key)) &&
-      !LOCAL_NOTE.test(splitName(key)) &&
-      !isCount(key),
+    (key) => key !== "" && !BOOKKEEPING.test(splitName(key)) && !isLocalNote(key) && !isCount(key),
   );
 
   if (entries.some(({ read }) => "command" in read)) {

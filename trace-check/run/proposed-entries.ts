@@ -1,0 +1,45 @@
+/**
+ * Which red rows get a proposed expectation. Users copy each proposal, and keep it for years. So a
+ * proposal must not accept the next bug in its trace.
+ */
+import type { RowCause } from "../report/explain/explain.ts";
+
+/** A setting or a better log answers these. An expectation would leave the trace unchecked. */
+const ANSWERABLE = [
+  "guessedName",
+  "unmatchedCommand",
+  "unsentChange",
+  "skippedEntry",
+  "shortenedLog",
+  "lostCharacters",
+  "unprovedSpec",
+  "unlistedServer",
+  "unmarkedChange",
+];
+
+/** Any bug that no rule knows gets this cause. */
+const UNNAMED = "unexplainedLine";
+
+/** The loggers give this name to a trace whose test they cannot find. */
+const NAMED_BY_ORDER = /(^|\/)cluster(-\d+)?\.ndjson/;
+
+/** Whether the report may propose to expect this cause. */
+export function mayPropose({ name, cause, setting }: RowCause): boolean {
+  if (setting !== undefined) return false;
+  switch (name) {
+    case "ERROR":
+    // Behind a question, the check does not know which rules hold.
+    case "NO_VERDICT":
+      return false;
+    case "UNCERTIFIED":
+      return cause !== undefined && cause !== UNNAMED && !ANSWERABLE.includes(cause);
+    default:
+      return true;
+  }
+}
+
+/** The reason of a proposal for the trace with this name, which the user completes. */
+export function writeReason(name: string): string {
+  if (!NAMED_BY_ORDER.test(name)) return "TODO: say why";
+  return "TODO: say why. In the next run, this name may be another test's: name the trace with record_as";
+}

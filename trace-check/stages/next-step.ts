@@ -1,0 +1,54 @@
+/** Makes the next step of a report as exact as the trace allows. It changes no verdict. */
+import { uncertified } from "../checks/certifying.ts";
+import type { Execution } from "../read/execution.ts";
+import { fieldsOf } from "../read/files/fields.ts";
+import type { Section } from "../read/files/sections.ts";
+import { receive, type Work } from "../read/files/work.ts";
+import { NEXT_STEPS } from "../verdict/uncertified.ts";
+import type { Decide } from "./advice.ts";
+import { findHelpingSetting } from "./helping-setting.ts";
+import type { Settings } from "./options.ts";
+import type { Outcome } from "./outcome.ts";
+
+interface Subject {
+  readonly logged: readonly Section[];
+  readonly execution: Execution;
+  readonly settings: Settings;
+}
+
+const ADD_LOG =
+  "Add `log` to each state. Without it, no line shows an entry that its leader has not sent";
+
+/** The same outcome, with the setting or the missing field that helps. */
+export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): Work<Outcome> {
+  const { logged, execution, settings } = subject;
+  const { broken, part } = outcome;
+  if (broken !== undefined) {
+    const setting = yield* findHelpingSetting(logged, execution, { broken }, settings, decide);
+    return setting === null ? outcome : { ...outcome, setting };
+  }
+
+  const { stuck } = part;
+  if (stuck === undefined) return outcome;
+  const { cause } = stuck;
+  if (cause === "unmatchedCommand" && (yield* lacksLog(execution)))
+    return { ...outcome, part: uncertified(stuck, `${ADD_LOG}. ${NEXT_STEPS[cause]}`) };
+
+  const setting = yield* findHelpingSetting(logged, execution, { cause }, settings, decide);
+  if (setting === null) return outcome;
+  const otherwise = cause === "unsentChange" ? NEXT_STEPS[cause] : "Otherwise suspect a bug here";
+  const next = `${setting.advice}. The trace then passes. ${otherwise}`;
+  return { ...outcome, part: uncertified({ ...stuck, setting: setting.text }, next) };
+}
+
+/** Whether it is a handler trace in which no call has the field `log`. */
+function* lacksLog({ format, sections }: Execution): Work<boolean> {
+  if (format !== "handler") return false;
+  for (const { read } of sections)
+    for (const batch of read(() => {}))
+      for (const { value } of yield* receive(batch)) {
+        const { state, initial } = fieldsOf(value);
+        if (!initial && fieldsOf(state).log !== undefined) return false;
+      }
+  return true;
+}
