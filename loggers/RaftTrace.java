@@ -149,8 +149,22 @@ public final class RaftTrace implements AutoCloseable {
   /** The same with more fields in the header. */
   public static RaftTrace record(Collection<?> voters, Map<String, ?> more) {
     RunningTest test = RunningTest.find();
+    return record(test, test.parts(), voters, more);
+  }
+
+  /** Opens a new file with this name, as {@link Wire#recordAs} does. */
+  public static RaftTrace recordAs(String name, Collection<?> voters) {
+    return recordAs(name, voters, Map.of());
+  }
+
+  /** The same with more fields in the header. */
+  public static RaftTrace recordAs(String name, Collection<?> voters, Map<String, ?> more) {
+    return record(RunningTest.find(), RunningTest.partsOf(name), voters, more);
+  }
+
+  private static RaftTrace record(RunningTest test, List<String> parts, Collection<?> voters, Map<String, ?> more) {
     try {
-      RaftTrace trace = new RaftTrace(test.createFile(), names(voters), null, more);
+      RaftTrace trace = new RaftTrace(RunningTest.createFile(parts), names(voters), null, more);
       test.atEnd(trace::release, true);
       return trace;
     } catch (IOException error) {
@@ -314,12 +328,24 @@ public final class RaftTrace implements AutoCloseable {
       }
     }
 
+    /** The folder and the name of its trace. */
+    List<String> parts() {
+      return List.of(type.getName().substring(type.getName().lastIndexOf('.') + 1), name);
+    }
+
+    static List<String> partsOf(String name) {
+      List<String> parts = new ArrayList<>(List.of(name == null ? new String[0] : name.split("/")));
+      parts.removeIf(String::isEmpty);
+      if (parts.isEmpty()) throw new IllegalArgumentException("recordAs needs a name first, such as \"log/election\".");
+      return parts;
+    }
+
     /** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
-    String createFile() throws IOException {
+    static String createFile(List<String> parts) throws IOException {
       String traces = System.getenv().getOrDefault("LOCKSTEP_TRACES", "");
-      String className = type.getName().substring(type.getName().lastIndexOf('.') + 1);
-      Path folder = Files.createDirectories(Path.of(traces.isEmpty() ? "traces" : traces, fileName(className)));
-      Path stem = folder.resolve(fileName(name)).toAbsolutePath();
+      Path stem = Path.of(traces.isEmpty() ? "traces" : traces).toAbsolutePath();
+      for (String part : parts) stem = stem.resolve(fileName(part));
+      Files.createDirectories(stem.getParent());
       while (true) {
         int number = NUMBERS.merge(stem, 1, Integer::sum);
         File file = new File(stem + (number > 1 ? "-" + number : "") + ".ndjson");
@@ -547,8 +573,25 @@ public final class RaftTrace implements AutoCloseable {
     /** The same with more fields in the header. */
     public static Wire record(Collection<?> voters, Map<String, ?> more) {
       RunningTest test = RunningTest.find();
+      return record(test, test.parts(), voters, more);
+    }
+
+    /**
+     * Opens a new file with this name: "log/election" gives "traces/log/election.ndjson". Use it where
+     * {@link #record} finds no test, as in the initializer of a field.
+     */
+    public static Wire recordAs(String name, Collection<?> voters) {
+      return recordAs(name, voters, Map.of());
+    }
+
+    /** The same with more fields in the header. */
+    public static Wire recordAs(String name, Collection<?> voters, Map<String, ?> more) {
+      return record(RunningTest.find(), RunningTest.partsOf(name), voters, more);
+    }
+
+    private static Wire record(RunningTest test, List<String> parts, Collection<?> voters, Map<String, ?> more) {
       try {
-        Wire wire = new Wire(test.createFile(), names(voters), null, more);
+        Wire wire = new Wire(RunningTest.createFile(parts), names(voters), null, more);
         test.atEnd(wire::release, false);
         return wire;
       } catch (IOException error) {

@@ -127,12 +127,31 @@ export class RaftTrace {
   ) {
     const { test, ...more } = options;
     const current = findTest(test);
-    const trace = new RaftTrace(createFile(current), { ...more, servers: [...voters] });
-    current.atEnd(() => {
-      if (atExit.delete(trace)) trace.#logLateChanges();
-      trace.#file.release();
+    return new RaftTrace(createFile(partsOfTest(current)), {
+      ...more,
+      servers: [...voters],
+    }).#endWith(current);
+  }
+
+  /** The same in a file with this name, as WireTrace.recordAs does. */
+  static recordAs(
+    /** @type {string} */ name,
+    /** @type {Iterable<unknown>} */ voters,
+    /** @type {RecordOptions} */ options = {},
+  ) {
+    const { test, ...more } = options;
+    const current = findTest(test);
+    return new RaftTrace(createFile(partsOfName(name)), { ...more, servers: [...voters] }).#endWith(
+      current,
+    );
+  }
+
+  #endWith(/** @type {Test} */ test) {
+    test.atEnd(() => {
+      if (atExit.delete(this)) this.#logLateChanges();
+      this.#file.release();
     });
-    return trace;
+    return this;
   }
 
   /** Says that the test's set-up is over, as in a WireTrace. */
@@ -308,7 +327,26 @@ export class WireTrace {
   ) {
     const { test, ...more } = options;
     const current = findTest(test);
-    const trace = new WireTrace(createFile(current), { ...more, servers: [...voters] });
+    const trace = new WireTrace(createFile(partsOfTest(current)), {
+      ...more,
+      servers: [...voters],
+    });
+    current.atEnd(() => trace.#file.release());
+    return trace;
+  }
+
+  /**
+   * The same in a file with this name: "log/election" gives "traces/log/election.ndjson". Use it where
+   * `record` finds no test, as in Jest, Mocha and tap. There, call `close` when the servers have stopped.
+   */
+  static recordAs(
+    /** @type {string} */ name,
+    /** @type {Iterable<unknown>} */ voters,
+    /** @type {RecordOptions} */ options = {},
+  ) {
+    const { test, ...more } = options;
+    const current = findTest(test);
+    const trace = new WireTrace(createFile(partsOfName(name)), { ...more, servers: [...voters] });
     current.atEnd(() => trace.#file.release());
     return trace;
   }
@@ -561,16 +599,22 @@ const FIRST_DIRECTORY = (() => {
   }
 })();
 
+/** The folder and the name of a test's trace. */
+function partsOfTest(/** @type {Test} */ { file, name }) {
+  return [basename(file).replace(/(\.(test|spec))?\.\w+$/, ""), name];
+}
+
+function partsOfName(/** @type {unknown} */ name) {
+  const parts = typeof name === "string" ? name.split("/").filter(Boolean) : [];
+  if (parts.length > 0) return parts;
+  throw new TypeError('recordAs needs a name first, such as "log/election".');
+}
+
 /** Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test. */
-function createFile(/** @type {Test} */ test) {
-  const { file, name } = test;
-  const folder = resolve(
-    FIRST_DIRECTORY,
-    process.env.LOCKSTEP_TRACES || "traces",
-    toFileName(basename(file).replace(/(\.(test|spec))?\.\w+$/, "")),
-  );
-  mkdirSync(folder, { recursive: true });
-  const stem = resolve(folder, toFileName(name));
+function createFile(/** @type {string[]} */ parts) {
+  const folder = process.env.LOCKSTEP_TRACES || "traces";
+  const stem = resolve(FIRST_DIRECTORY, folder, ...parts.map(toFileName));
+  mkdirSync(resolve(stem, ".."), { recursive: true });
   for (let number = (lastNumbers.get(stem) ?? 0) + 1; ; number++) {
     const path = `${stem}${number > 1 ? `-${number}` : ""}.ndjson`;
     try {

@@ -185,7 +185,12 @@ impl RaftTrace {
 
     /// Opens a new file for one cluster of the current test, as `WireTrace::record` does.
     pub fn record(header: impl Into<TraceHeader>) -> io::Result<RaftTrace> {
-        RaftTrace::open_with(create_file()?, header.into())
+        RaftTrace::open_with(create_file_of_test()?, header.into())
+    }
+
+    /// The same in a file with this name, as `WireTrace::record_as` does.
+    pub fn record_as(name: &str, header: impl Into<TraceHeader>) -> io::Result<RaftTrace> {
+        RaftTrace::open_with(create_named_file(name)?, header.into())
     }
 
     /// Says that the test's set-up is over, as in a `WireTrace`.
@@ -230,15 +235,41 @@ impl RaftTrace {
         sent: &[Message],
         clients: &[Client],
     ) -> io::Result<()> {
+        self.write_call(server, state, received, (received.map(message_json), sent.iter().map(message_json).collect()), clients)
+    }
+
+    /// The same, with each message as the text of a JSON object: see `WireTrace::sent_json`.
+    pub fn call_json(
+        &mut self,
+        server: &str,
+        state: &State,
+        received: Option<&str>,
+        sent: &[&str],
+        clients: &[Client],
+    ) -> io::Result<()> {
+        let received = received.map(object_on_one_line).transpose()?;
+        let sent = sent.iter().map(|each| object_on_one_line(each)).collect::<io::Result<_>>()?;
+        self.write_call(server, state, None, (received, sent), clients)
+    }
+
+    /// `request` only says which entries of a long log to compare at once.
+    fn write_call(
+        &mut self,
+        server: &str,
+        state: &State,
+        request: Option<&Message>,
+        (received, sent): (Option<String>, Vec<String>),
+        clients: &[Client],
+    ) -> io::Result<()> {
         let mut line = format!("{{\"server\":{}", text(server));
         if self.restarted.remove(server) {
             line += ",\"restarted\":true";
         }
         if let Some(message) = received {
-            line += &format!(",\"received\":{}", message_json(message));
+            line += &format!(",\"received\":{message}");
         }
         if !sent.is_empty() {
-            line += &format!(",\"sent\":{}", list(sent.iter().map(message_json)));
+            line += &format!(",\"sent\":{}", list(sent.into_iter()));
         }
         if let Some(applied) = &state.applied {
             line += &format!(",\"applied\":{}", list(applied.iter().map(command_json)));
@@ -249,7 +280,7 @@ impl RaftTrace {
                 line += &format!(",\"{name}\":{}", list(items.into_iter()));
             }
         }
-        line += &format!(",\"state\":{}}}\n", self.state_json(server, state, received, false));
+        line += &format!(",\"state\":{}}}\n", self.state_json(server, state, request, false));
         self.file.write_all(line.as_bytes())
     }
 
@@ -480,7 +511,12 @@ impl WireTrace {
     /// Call it in the test's own thread, whose name the file gets. The file is in the folder that
     /// LOCKSTEP_TRACES names, or else in "traces". It is closed when the trace is dropped, also in a panic.
     pub fn record(header: impl Into<TraceHeader>) -> io::Result<WireTrace> {
-        WireTrace::open_with(create_file()?, header.into())
+        WireTrace::open_with(create_file_of_test()?, header.into())
+    }
+
+    /// The same in a file with this name: "log/election" gives "traces/log/election.ndjson". Any thread may call it.
+    pub fn record_as(name: &str, header: impl Into<TraceHeader>) -> io::Result<WireTrace> {
+        WireTrace::open_with(create_named_file(name)?, header.into())
     }
 
     /// Says that the test's set-up is over, which may have seeded logs or appointed a leader. It removes the
@@ -502,6 +538,17 @@ impl WireTrace {
     /// Logs a message. Call it before the Raft gets the message.
     pub fn received<'a>(&self, server: impl Into<Life>, message: impl Into<WireMessage<'a>>) -> io::Result<bool> {
         self.log(server.into(), "received", &message.into().json())
+    }
+
+    /// As `sent`, for a message that is the text of a JSON object, such as serde_json gives.
+    /// It needs the fields of the format, or a mapping.
+    pub fn sent_json(&self, server: impl Into<Life>, message: &str) -> io::Result<bool> {
+        self.log(server.into(), "sent", &object_on_one_line(message)?)
+    }
+
+    /// As `received`, for such a text.
+    pub fn received_json(&self, server: impl Into<Life>, message: &str) -> io::Result<bool> {
+        self.log(server.into(), "received", &object_on_one_line(message)?)
     }
 
     /// Logs that the state machine gets the command of the entry at this index.
@@ -674,18 +721,39 @@ fn parse_server(line: &str) -> Option<String> {
     }
 }
 
-/// Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test.
-fn create_file() -> io::Result<PathBuf> {
+/// JSON has line breaks only between its values. `lockstep check` reports any other fault of the text.
+fn object_on_one_line(json: &str) -> io::Result<String> {
+    let json = json.trim();
+    if json.starts_with('{') && json.ends_with('}') {
+        return Ok(json.replace('\n', " ").replace('\r', " "));
+    }
+    let start: String = json.chars().take(60).collect();
+    Err(io::Error::new(io::ErrorKind::InvalidInput, format!("a message must be the text of a JSON object, and this is not: {start}")))
+}
+
+fn create_named_file(name: &str) -> io::Result<PathBuf> {
+    let parts: Vec<String> = name.split('/').map(file_name).filter(|part| !part.is_empty()).collect();
+    match parts.split_last() {
+        Some((name, folders)) => create_file(&folders.join("/"), name),
+        None => Err(io::Error::new(io::ErrorKind::InvalidInput, "record_as needs a name first, such as \"log/election\"")),
+    }
+}
+
+fn create_file_of_test() -> io::Result<PathBuf> {
     let program = std::env::current_exe()?;
     let program = program.file_stem().unwrap_or_default().to_string_lossy();
     // Cargo ends the name of a test's program with a hash.
     let program = program.rsplit_once('-').filter(|(_, hash)| hash.len() == 16).map_or(&*program, |(name, _)| name);
+    create_file(&file_name(program), &file_name(std::thread::current().name().unwrap_or("cluster")))
+}
+
+/// Creates an empty file. It replaces none, because that may have a fault, or belong to a parallel test.
+fn create_file(subfolder: &str, name: &str) -> io::Result<PathBuf> {
     let folder = std::env::var_os("LOCKSTEP_TRACES").filter(|name| !name.is_empty()).unwrap_or_else(|| "traces".into());
     // A test may change the directory, and nobody would check a trace there. Cargo starts it in this one.
     let package = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default();
-    let folder = Path::new(&package).join(folder).join(file_name(program));
+    let folder = Path::new(&package).join(folder).join(subfolder);
     std::fs::create_dir_all(&folder)?;
-    let name = file_name(std::thread::current().name().unwrap_or("cluster"));
     let mut number = 1;
     loop {
         let path = folder.join(if number > 1 { format!("{name}-{number}.ndjson") } else { format!("{name}.ndjson") });

@@ -653,12 +653,32 @@ var recorded = struct {
 // are separate clusters, and each cluster is a trace in that file.
 func Record(test NetworkTest, more ...Header) *Network {
 	test.Helper()
+	return recordNetwork(test, "", more)
+}
+
+// RecordAs is Record in a file with this name: "log/election" gives "traces/log/election.ndjson". Use it
+// where several tests share one testing.T, as in Ginkgo. Call it before Record and NewRaft, which then give
+// the same network. Close that network before you record the next one under another name.
+func RecordAs(test NetworkTest, name string, more ...Header) *Network {
+	test.Helper()
+	if strings.Trim(name, "/") == "" {
+		test.Fatalf("rafttrace: RecordAs needs a name, such as %q", "log/election")
+	}
+	return recordNetwork(test, name, more)
+}
+
+// recordNetwork takes an empty name for that of the test.
+func recordNetwork(test NetworkTest, name string, more []Header) *Network {
+	test.Helper()
 	recorded.Lock()
 	defer recorded.Unlock()
 	if network := recorded.byTest[test]; network != nil && !network.isClosed() {
+		if name != "" && name != network.recording.name {
+			test.Fatalf("rafttrace: the test has a network already: call RecordAs first, or close that network")
+		}
 		return network
 	}
-	network, err := startRecording(test, more)
+	network, err := startRecording(test, name, more)
 	if err != nil {
 		test.Fatalf("rafttrace: %v", err)
 	}
@@ -686,8 +706,15 @@ func (n *Network) isClosed() bool {
 	}
 }
 
-func startRecording(test NetworkTest, more []Header) (*Network, error) {
-	path, err := createFile(placeOf(test))
+func startRecording(test NetworkTest, name string, more []Header) (*Network, error) {
+	folder, stem := placeOf(test)
+	for position, part := range strings.FieldsFunc(name, func(letter rune) bool { return letter == '/' }) {
+		if position > 0 {
+			folder = filepath.Join(folder, stem)
+		}
+		stem = regexp.MustCompile(`\W`).ReplaceAllString(part, "_")
+	}
+	path, err := createFile(folder, stem)
 	if err != nil {
 		return nil, err
 	}
@@ -697,7 +724,7 @@ func startRecording(test NetworkTest, more []Header) (*Network, error) {
 	}
 	file := trace.trace.file
 	network := NewNetwork(trace)
-	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, recordingBuffer), more: more}
+	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, recordingBuffer), name: name, more: more}
 	network.recording.parts = []*part{{links: map[string]string{}}}
 	network.recording.firstVoters, network.recording.follows = map[string][]string{}, map[string]string{}
 	trace.out = network.recording
@@ -799,6 +826,9 @@ func (n *Network) closeTrace() (err error) {
 
 // recording collects the lines of a test. Only its end shows which servers belong together.
 type recording struct {
+	// name is that of RecordAs, or empty.
+	name string
+
 	file   *os.File
 	buffer *bufio.Writer
 	more   []Header

@@ -1,6 +1,8 @@
 /** `record` under the runners that need no download. runners.setup.ts describes their tests. */
+import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { RaftTrace, WireTrace } from "../../../loggers/raft-trace.mjs";
+import { assertCertified } from "../../../src/check.ts";
 import { has, newFolder, run, withLoggers } from "./folder.ts";
 import { expectOwnFiles, readFolder } from "./runners.setup.ts";
 
@@ -17,17 +19,24 @@ test.runIf(has("python3"))("Python writes to a descriptor, and records in its fi
     status: 0,
     output: "",
   });
-  expect(readFolder(folder)).toEqual({ descriptor: "a", "out/plain/cluster": "b" });
+  expect(readFolder(folder)).toEqual({
+    descriptor: "a",
+    "out/plain/cluster": "b",
+    "out/own/a_name": "c",
+    "out/test/calls": "",
+  });
 });
 
-test.runIf(has("rustc"))("Rust does the same", () =>
-  expectOwnFiles({
+test.runIf(has("rustc"))("Rust does the same, and takes messages as JSON", async () => {
+  const folder = expectOwnFiles({
     build: ["rustc --edition 2021 --test cases.rs"],
     command: "./cases",
     files: ["cases/two_clusters", "cases/fails"],
     closesByItself: true,
-  }),
-);
+  });
+  expect(readFolder(join(folder, "json"))).toEqual({ wire: "abab", calls: "abab" });
+  await assertCertified(join(folder, "json"));
+});
 
 describe("Vitest", () => {
   afterAll(() => void vi.unstubAllEnvs());

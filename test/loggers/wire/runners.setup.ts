@@ -1,7 +1,7 @@
 /**
  * `record` under each runner of tests. The programs of runners/ have the same tests: one has two
  * clusters, of which the second outlives it, and one fails. One changes the directory, if its
- * language can. Each program runs twice.
+ * language can. One names its two traces itself. Each program runs twice.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,14 @@ interface Runner {
   readonly closesByItself?: true;
 }
 
-export function expectOwnFiles({ build = [], command, files, more, closesByItself }: Runner): void {
+/** @returns the folder in which the program has run */
+export function expectOwnFiles({
+  build = [],
+  command,
+  files,
+  more,
+  closesByItself,
+}: Runner): string {
   const folder = withLoggers("runners");
   for (const each of build) expect(run(each, folder)).toMatchObject({ status: 0 });
   for (const _ of [1, 2]) {
@@ -43,6 +50,11 @@ export function expectOwnFiles({ build = [], command, files, more, closesByItsel
     [`${two}-4`]: "bb",
     [`${fails}`]: "a",
     [`${fails}-2`]: "a",
+    "own/a_name": "a",
+    "own/a_name-2": "a",
+    calls: "",
+    "calls-2": "",
     ...more,
   });
+  return folder;
 }

@@ -61,6 +61,19 @@ func TestRecord(t *testing.T) {
 [a] [] false`, got)
 }
 
+func TestRecordAs(t *testing.T) {
+	folder := t.TempDir()
+	t.Setenv("LOCKSTEP_TRACES", folder)
+	for _, server := range []string{"a", "b"} {
+		network := rafttrace.RecordAs(t, "/own/name of "+server)
+		expect(t, rafttrace.Record(t) == network, "Record gives another network")
+		network.Start(server)
+		expect(t, network.Close() == nil, "the trace has an error")
+		got := outline(folder + "/own/name_of_" + server + ".ndjson")
+		expect(t, got == "\n["+server+"] [] false", got)
+	}
+}
+
 func TestNamesAServerThatTheHeaderLacks(t *testing.T) {
 	trace, _ := rafttrace.OpenWire(t.TempDir()+"/trace.ndjson", []string{"a"}, "")
 	network := rafttrace.NewNetwork(trace)

@@ -42,6 +42,12 @@ class Cases {
 
 class WithoutExtension {
   @Test
+  void namesItsTraces() {
+    RaftTrace.Wire.recordAs("/own/a name", List.of("a")).restarted("a");
+    RaftTrace.recordAs("calls", List.of("a"));
+  }
+
+  @Test
   void isNamed() {
     Cases.record("a");
   }

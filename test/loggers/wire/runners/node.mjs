@@ -1,7 +1,8 @@
 // Tests of node:test. runners.costly.test.ts describes them.
+import { throws } from "node:assert";
 import { readdirSync, readlinkSync } from "node:fs";
 import { before, describe, test } from "node:test";
-import { WireTrace } from "./raft-trace.mjs";
+import { RaftTrace, WireTrace } from "./raft-trace.mjs";
 
 const record = (test, server) => {
   const trace = WireTrace.record([server], { test });
@@ -19,6 +20,12 @@ test("fails", (t) => {
   process.chdir("rafttrace");
   record(t, "a");
   throw new Error("as planned");
+});
+
+test("names its traces", (t) => {
+  throws(() => WireTrace.recordAs(["a"]), /needs a name/);
+  WireTrace.recordAs("/own/a name", ["a"], { test: t }).restarted("a");
+  RaftTrace.recordAs("calls", ["a"]).close();
 });
 
 test("has closed", () => {

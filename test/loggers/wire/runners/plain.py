@@ -2,7 +2,7 @@
 
 import os
 
-from raft_trace import WireTrace
+from raft_trace import RaftTrace, WireTrace
 
 trace = WireTrace(os.open("descriptor.ndjson", os.O_RDWR | os.O_CREAT), ["a"])
 trace.restarted("a")
@@ -10,3 +10,6 @@ trace.close()
 
 os.chdir("rafttrace")
 WireTrace.record(["b"]).restarted("b")
+WireTrace.record_as("/own/a name", ["c"]).restarted("c")
+# No name leads out of the folder.
+RaftTrace.record_as("../calls", ["c"]).close()

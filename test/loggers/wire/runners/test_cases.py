@@ -3,7 +3,7 @@
 import unittest
 
 import pytest
-from raft_trace import WireTrace
+from raft_trace import RaftTrace, WireTrace
 
 traces = []
 
@@ -33,3 +33,10 @@ def test_has_closed():
     traces[1].restarted("b")
     if all(each._trace._file.stream.closed for each in traces):
         print("all closed")
+
+
+def test_names_its_traces():
+    with pytest.raises(ValueError, match="needs a name"):
+        WireTrace.record_as(["a"], ["a"])
+    WireTrace.record_as("/own/a name", ["a"]).restarted("a")
+    RaftTrace.record_as("calls", ["a"])
