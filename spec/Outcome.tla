@@ -53,6 +53,21 @@ OneEntryPerIndex(t) ==
   \A a, b \in Committed(t) :
     a.index = b.index => a.entry.term = b.entry.term /\ (a.isWhole /\ b.isWhole => a.entry = b.entry)
 
+\* Line j is of a leader, and raises its commitIndex.  Any other server may have learned its
+\* commitIndex from a later term than its own.
+LeaderCommits(t, j) ==
+  LET own == {n \in 1 .. (j - 1) : t[n].server = t[j].server}
+  IN  /\ t[j].isLeader
+      /\ \A n \in own : (\A other \in own : other <= n) => t[n].commitIndex < t[j].commitIndex
+
+\* The leader of a later term has what a leader has committed.  A stale leader of an earlier term need
+\* not.  Nor need the same server: a sole voter may commit in memory, and crash before anybody knows.
+LaterLeadersHaveCommitted(t) ==
+  \A j \in {n \in Lines(t) : LeaderCommits(t, n)} : \A k \in (j + 1) .. Len(t) :
+    (t[k].isLeader /\ ~t[k].isInitial /\ t[k].term > t[j].term /\ t[k].server # t[j].server) =>
+      \A i \in 1 .. Len(t[j].log) :
+        i <= t[j].commitIndex => i <= Len(t[k].log) /\ t[k].log[i].term = t[j].log[i].term
+
 -----------------------------------------------------------------------------
 (* State machines *)
 
@@ -200,5 +215,9 @@ Violated(t) ==
         \cup If(ReadsAreApplied(t), "ReadsAreApplied") \cup If(OneStatePerIndex(t), "OneStatePerIndex")
 
 \* If no line has failed, these are the properties that are false at the end of the trace.
-ViolatedAtEnd(t) == IF AcknowledgedIsKept(t) THEN {} ELSE {"AcknowledgedIsKept"}
+\* A leader without a committed entry has the name that it has in Wire.tla.  It waits for the end,
+\* so that it hides no other harm.
+ViolatedAtEnd(t) ==
+  (IF AcknowledgedIsKept(t) THEN {} ELSE {"AcknowledgedIsKept"})
+    \cup (IF LaterLeadersHaveCommitted(t) THEN {} ELSE {"OneEntryPerIndex"})
 =============================================================================

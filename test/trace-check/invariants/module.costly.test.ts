@@ -98,7 +98,7 @@ function byChecker(trace: readonly ModuleLine[]): { first: number; property: str
     const property = take(asCall(line));
     if (property !== null) return { first: position + 1, property };
   }
-  return { first: 0, property: checker.end()?.property ?? null };
+  return { first: 0, property: checker.end({ isWaived: true })?.property ?? null };
 }
 
 test("the invariant check gives the verdicts of spec/Outcome.tla", {

@@ -19,6 +19,7 @@ import type { KnownLog } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
 import { Digests } from "./digests.ts";
 import { Kept } from "./kept.ts";
+import { LaterLeaders } from "./later-leaders.ts";
 import { MissingLists } from "./missing-lists.ts";
 import { ObservedLog } from "./observed-log.ts";
 import { Sequences } from "./sequences.ts";
@@ -89,6 +90,7 @@ export class InvariantChecker {
   readonly #known: Committed;
   readonly #answers: Answers;
   readonly #kept = new Kept();
+  readonly #laterLeaders = new LaterLeaders(this.#committed);
   readonly #undecided: Undecided;
   readonly #servers = new Map<string, ServerRecord>();
   /** By term, the first line that showed a leader. */
@@ -172,7 +174,10 @@ export class InvariantChecker {
     // An initial state is not a call that could fail, and must not hide one that does.
     const ofCalls = all.filter(({ call }) => !call.isInitial);
     ofCalls.sort((a, b) => a.call.line - b.call.line);
-    return ofCalls.find(({ lacksList }) => !lacksList) ?? ofCalls[0] ?? null;
+    // If no rule was false, the proof of SafeRaft says that each leader has the committed entries.
+    // Other harm goes first, because users expect it by its name.
+    const lacking = isWaived ? this.#laterLeaders.violation : null;
+    return ofCalls.find(({ lacksList }) => !lacksList) ?? lacking ?? ofCalls[0] ?? null;
   }
 
   /** Where a server's last list of applied commands most likely begins and ends. */
@@ -250,6 +255,8 @@ export class InvariantChecker {
     this.#answers.takeAnswers(call, machine);
     const lost = this.#kept.take(call, this.#answers.lastWrite);
     if (lost !== null) this.pendingViolations.push(lost);
+    const lacking = this.#laterLeaders.take(call, log);
+    if (lacking !== null) this.pendingViolations.push(lacking);
   }
 
   /** Follows a server's term and role. */

@@ -27,6 +27,20 @@ class EntriesByIndex {
     if (index > this.end) this.end = index;
   }
 
+  /** The lowest index in a range whose entry fits; undefined if there is none. */
+  find(first: number, last: number, fits: (index: number, entry: LoggedEntry) => boolean) {
+    const end = Math.min(last, this.end);
+    // Walk the range or the map, whichever is shorter.
+    const indexes =
+      end - first <= this.#byIndex.size
+        ? Array.from({ length: end - first + 1 }, (_, offset) => first + offset)
+        : [...this.#byIndex.keys()].filter((at) => at >= first && at <= end).sort((a, b) => a - b);
+    return indexes.find((index) => {
+      const entry = this.#byIndex.get(index);
+      return entry !== undefined && fits(index, entry);
+    });
+  }
+
   /** Removes the entries in a range, and gives each to `take`. */
   remove(first: number, last: number, take?: (index: number, entry: LoggedEntry) => void): void {
     const entries = this.#byIndex;
@@ -115,6 +129,24 @@ export class ObservedLog {
     if (own === undefined) return index <= this.#loggedUpTo;
     const committed = this.#committed.at(index);
     return termsAgree(own, committed) && agrees(committed, own);
+  }
+
+  /**
+   * The first index from `first` to `last` at which it is known to lack the committed entry, with the
+   * term of its own entry there, if it has one. Null if there is no such index.
+   *
+   * @param end the end of its log in the last line
+   */
+  findLacked(first: number, last: number, end: number) {
+    // A snapshot may have replaced these. And `Committed` has compared those that a line has shown.
+    const settled = Math.max(this.#decided, this.#absorbed);
+    if (last <= settled) return null;
+
+    const differs = (index: number, own: LoggedEntry) =>
+      !termsAgree(own, this.#committed.at(index));
+    const index = this.#stored.find(Math.max(first, settled + 1), Math.min(last, end), differs);
+    if (index !== undefined) return { index, term: this.#stored.get(index)?.term ?? null };
+    return end < last ? { index: Math.max(end, settled) + 1, term: null } : null;
   }
 
   /**

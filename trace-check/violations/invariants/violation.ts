@@ -6,7 +6,7 @@ export const OUTCOME_PROPERTIES = {
   OneLeaderPerTerm: ["5.2", "Two servers must not be the leader of the same term."],
   OneEntryPerIndex: [
     "5.4.3",
-    "All lines that show an index as committed must show the same entry.",
+    "All lines that show an index as committed must show the same entry, and each later leader must have it.",
   ],
   AppliedInOrder: ["5.3", "A state machine must get the committed commands in order, each once."],
   OneStatePerIndex: [
