@@ -11,7 +11,8 @@ import { failureOutput, saveFailure, saveUnshrunk } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
 import { keepGoing } from "./search.ts";
 
-interface CauseSetup extends Pick<Setup<RunSummary, never, never>, "job" | "fits" | "onRun"> {
+interface CauseSetup
+  extends Pick<Setup<RunSummary, never, never>, "job" | "fits" | "onRun" | "describeSoFar"> {
   readonly target: AdapterTarget;
   /** The command that repeats a failure, from this file or else by so many runs. */
   replayOf(scheduleFile: string | null, runs: number): string;

@@ -229,7 +229,8 @@ function failureOf(
   };
 }
 
-function coverageLines(report: FuzzReport): readonly string[] {
+/** What the runs have done, and their notes. */
+export function coverageLines(report: FuzzReport): readonly string[] {
   const { runs, events, commands, snapshots, faults, notes, reach, verdict } = report;
   const counts = [
     counted(runs, "run"),

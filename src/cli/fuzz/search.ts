@@ -13,6 +13,7 @@ import type { CommandIo } from "../command.ts";
 import { counted } from "../progress.ts";
 import { type Interruption, interruption } from "../signals.ts";
 import type { FuzzOptions } from "./options.ts";
+import { printAtSignal } from "./so-far.ts";
 import type { Job } from "./worker.ts";
 
 /** What the command needs to search a target. */
@@ -25,6 +26,8 @@ export interface Search<Plan, Run, Found> {
   onRun?(run: Run, plan: Plan, made: number): void;
   /** Saves what a kill must not lose. @returns more words for the line of progress */
   checkpoint?(): string;
+  /** What the runs so far have covered, for a search that a signal ends. */
+  describeSoFar?(): readonly string[];
 }
 
 const PROGRESS_EVERY_RUNS: Readonly<Record<Job["kind"], number>> = {
@@ -55,7 +58,9 @@ export async function runSearch<Plan, Run, Found>(
 ): Promise<Found | null> {
   const started = performance.now();
   let lastCheckpoint = started;
+  let runsMade = 0;
   const onRun = (run: Run, plan: Plan, made: number) => {
+    runsMade = made;
     hooks.onRun?.(run, plan, made);
     if (duration === null && made % PROGRESS_EVERY_RUNS[job.kind] === 0)
       io.stderr(`${made} of ${counted(runs, "run")}\n`);
@@ -73,6 +78,11 @@ export async function runSearch<Plan, Run, Found>(
   const workers = Array.from({ length }, () => startWorker<Plan, Run>(job));
   const runners = length === 0 ? [target.runner] : workers.map(({ run }) => run);
   const deadline = causes?.deadline ?? new Deadline(1000 * (duration ?? Infinity));
+  const endPrinting = printAtSignal(io, () => ({
+    runs: runsMade,
+    milliseconds: performance.now() - started,
+    details: runsMade === 0 ? [] : (hooks.describeSoFar?.() ?? []),
+  }));
   try {
     return await search(target, { seed, runs, runners, deadline, causes, onRun });
   } catch (error) {
@@ -80,6 +90,7 @@ export async function runSearch<Plan, Run, Found>(
     if (deadline.isAborted) return null;
     throw error;
   } finally {
+    endPrinting();
     for (const worker of workers) worker.close();
     // Their folder of traces is removed next.
     if (job.kind === "whole-servers") await Promise.all(workers.map(({ ended }) => ended));

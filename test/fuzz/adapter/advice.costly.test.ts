@@ -86,12 +86,16 @@ test.each(DESIGN_NAMES.filter((name) => !NEVER_IN_A_SEARCH.includes(name)))(
 
 test("the advice for a stall gives a pass that names the demand", async () => {
   const failed = await runCommand("idleLeader", "--replay", (await saveFailure("idleLeader")).file);
-  const advice = /as known, add (--allow \w+)/.exec(failed.stdout)?.[1];
-  expect([failed.exitCode, advice]).toEqual([1, "--allow LastEntryCommits"]);
+  const advice = /as known, add (--allow [\w@]+)/.exec(failed.stdout)?.[1];
+  expect([failed.exitCode, advice]).toEqual([1, "--allow LastEntryCommits@commitNotLearned"]);
 
-  const { exitCode, stdout } = await runCommand("idleLeader", `--workers 1 --runs 3 ${advice}`);
+  // This leader misses the demand in both ways. The next report names the other.
+  const both = `${advice} --allow LastEntryCommits@lastEntryNotCommitted`;
+  const { exitCode, stdout } = await runCommand("idleLeader", `--workers 1 --runs 3 ${both}`);
   expect(exitCode, stdout).toBe(0);
-  expect(stdout).toContain("PASSED  nothing went wrong (not demanded: LastEntryCommits)");
+  expect(stdout).toContain(
+    "PASSED  nothing went wrong (not demanded: LastEntryCommits@commitNotLearned, ",
+  );
 });
 
 test("a run that cannot be checked beyond an allowed step ends, and is counted", async () => {

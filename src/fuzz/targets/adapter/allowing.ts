@@ -1,5 +1,5 @@
 /** What the report of a search says about `--allow`. */
-import { faultInAllowed, isAllowable } from "../../../../trace-check/index.ts";
+import { faultInAllowed } from "../../../../trace-check/index.ts";
 import { counted } from "../../../support/counted.ts";
 import { isHarm } from "../../engine/table.ts";
 import type { Schedule } from "../../moves/schedule.ts";
@@ -10,10 +10,15 @@ import { PROGRESS_PROPERTIES } from "./progress.ts";
 import { AdapterError, Interrupted } from "./protocol.ts";
 import { findRoot } from "./root-stalls.ts";
 import { MEMBERS_MATCH_LOG } from "./shown-members.ts";
+import { NARROW_DEMANDS } from "./stall-causes.ts";
 import type { Subject } from "./subject.ts";
 
 /** What `--allow` takes in a search, besides the rules and the safe designs. */
-export const ALLOWABLE_DEMANDS: readonly string[] = [...PROGRESS_PROPERTIES, MEMBERS_MATCH_LOG];
+export const ALLOWABLE_DEMANDS: readonly string[] = [
+  ...PROGRESS_PROPERTIES,
+  ...NARROW_DEMANDS,
+  MEMBERS_MATCH_LOG,
+];
 
 /** The demands among the allowed names. */
 export function listAllowedDemands(allow: readonly string[] = []): readonly string[] {
@@ -81,19 +86,20 @@ function describeSearch(name: string, { movesWithoutHarm, cutShort = [] }: Count
 
 async function nameDemand(
   subject: Subject,
-  { property, schedule }: Counterexample,
+  { property, narrowName = property, schedule }: Counterexample,
 ): Promise<string> {
   try {
-    return (await findRoot(subject, property, parseSchedule(schedule))) ?? property;
+    return (await findRoot(subject, property, parseSchedule(schedule))) ?? narrowName;
   } catch (error) {
     // The failure counts, even if the adapter answers no more calls.
-    if (error instanceof AdapterError || error instanceof Interrupted) return property;
+    if (error instanceof AdapterError || error instanceof Interrupted) return narrowName;
     throw error;
   }
 }
 
 function nameRule({
   property,
+  narrowName,
   explanation,
   firstWrongStep,
   harm,
@@ -104,5 +110,7 @@ function nameRule({
   if (property === "NeverThrows") return namePlace(explanation) ?? undefined;
   if (firstWrongStep?.safeDesign) return firstWrongStep.safeDesign.name;
   // Without a search, this would invite the reader to allow a rule that hides harm.
-  return movesWithoutHarm && isAllowable(property) ? property : undefined;
+  if (!movesWithoutHarm) return undefined;
+  // The whole rule would also hide each bug that breaks it in another handler.
+  return narrowName;
 }

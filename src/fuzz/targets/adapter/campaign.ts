@@ -140,6 +140,8 @@ export interface AdapterTarget extends MoveTarget<RunSummary, Counterexample> {
   finish(): Promise<null>;
   /** @throws OpenQuestion in place of a pass, if an offer has never worked, or most runs have ended early */
   reportOf(failures: readonly Counterexample[]): FuzzReport;
+  /** The counts of a search that has not ended. Its verdict means nothing. */
+  reportSoFar(): FuzzReport;
 }
 
 /** @param deadline when certifying must end */
@@ -184,6 +186,14 @@ export function adapterTarget(
       if (waiting.isFull) await finish();
       return run.counterexample;
     },
+    reportSoFar: () => ({
+      verdict: hasFailed ? "violated" : "holds",
+      ...totals,
+      requests,
+      notes: [...notes.values(), ...describeAllowed(totals)],
+      reach: reach.result(),
+      failures: [],
+    }),
     reportOf: (failures) => {
       // A failure may have ended the search before any server had a reason to write.
       if (!hasDisk && failures.length === 0)

@@ -111,7 +111,19 @@ export async function explainGroups(
   }));
 
   const listed = rows.flatMap(({ example }) => (isBystander(example) ? [] : example.property));
-  return rows.map((row) => describeGroup(row, listed)).sort((a, b) => compareRows(a.row, b.row));
+  const causes = rows.map((row) => describeGroup(row, listed));
+  return omitHarmfulAdvice(causes).sort((a, b) => compareRows(a.row, b.row));
+}
+
+/** No row advises a name after which some row shows harm. */
+function omitHarmfulAdvice(causes: readonly ListedCause[]): ListedCause[] {
+  const harmful = causes.flatMap(({ row, counterexample }) =>
+    row.harm === null || row.kind === "design" ? [] : (counterexample.narrowName ?? []),
+  );
+  return causes.map(({ row, counterexample }) => {
+    const isHarmful = row.kind === "rule" && harmful.includes(counterexample.narrowName ?? "");
+    return { row, counterexample: isHarmful ? omitAllowAdvice(counterexample) : counterexample };
+  });
 }
 
 /** Replaces the example of each group. Short ones go first, and leave their time to the long ones. */

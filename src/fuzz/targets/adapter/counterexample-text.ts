@@ -155,7 +155,9 @@ function startLines({ voters, settings }: Counterexample): readonly string[] {
 export function reasonLines(counterexample: Counterexample): readonly string[] {
   const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
-  const { did, because, instead, allow, known, safeDesign } = firstWrongStep;
+  const { did, because, instead, known, safeDesign } = firstWrongStep;
+  const { property, narrowName = property } = counterexample;
+  const allow = firstWrongStep.allow?.replace(`--allow ${property} `, `--allow ${narrowName} `);
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
   return [
     `${harm === null ? "Last move:" : "The cause:"} ${did}`,

@@ -44,6 +44,8 @@ export interface Counterexample {
   readonly servers: number;
   readonly property: string;
   readonly explanation: string;
+  /** A name for `allow` that takes fewer failures than `property`, if there is one, such as `VoteIsFree@RequestVoteRequest`. */
+  readonly narrowName?: string;
   /** How to correct a failure that the lab has found. */
   readonly advice?: string;
   /** The first voters, if the adapter can change its members. */

@@ -12,6 +12,7 @@ import type {
   Harm,
   ServerPicture,
 } from "./counterexample-types.ts";
+import { findNarrowName } from "./failure-cause.ts";
 import { listOtherRules } from "./harm-rules.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { excerpt, LONG_EXCERPT } from "./protocol.ts";
@@ -139,13 +140,16 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     violation?.cause?.kind === "leaderResigns" || violation?.cause?.kind === "quorumLosesLeader"
       ? []
       : (end?.loop.all ?? finalRepeatOf(records, moves));
+  // A counterexample with harm is named after the broken rule. The harm has its own field.
+  const property = trace.cause?.rule ?? violation?.property ?? "";
+  const narrowName = findNarrowName(world, property);
   return {
     seed: world.seed,
     servers: world.hosts.length,
     voters: world.offers.members ? world.firstVoters : null,
     settings: world.settings,
-    // A counterexample with harm is named after the broken rule. The harm has its own field.
-    property: trace.cause?.rule ?? violation?.property ?? "",
+    property,
+    ...(narrowName !== undefined && { narrowName }),
     explanation:
       likely?.explanation ?? inMoves(trace.cause?.message ?? violation?.explanation ?? ""),
     harm: harmOf(world, moveAt, scheduleText, inMoves),

@@ -2,11 +2,12 @@
  * Decides which failures have the same cause. The name of the property is not enough: two bugs may
  * break one rule, and one bug may stall a cluster in several ways.
  */
-import { nameCase } from "../../../../trace-check/index.ts";
+import { isAllowable, nameCase } from "../../../../trace-check/index.ts";
 import { isHarm } from "../../engine/table.ts";
 import { nameException } from "./exceptions.ts";
 import { replay } from "./replay.ts";
 import { IGNORES_FAILED_WRITE } from "./skips.ts";
+import { nameNarrowDemand } from "./stall-causes.ts";
 import { identifyStall } from "./stalls.ts";
 import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
 
@@ -15,7 +16,7 @@ import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
  * `--allow` takes. Null if the run has not failed.
  */
 export async function identifyCause(subject: Subject, world: AdapterWorld): Promise<string | null> {
-  const { violation, trace, records } = world;
+  const { violation, trace } = world;
   if (violation === null) return null;
 
   // A run that seeks harm has gone on after its cause.
@@ -27,20 +28,35 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
 
   if (trace.safeDesign !== undefined) return trace.safeDesign;
 
-  const position = trace.cause
-    ? records.findIndex(({ lines }) => lines?.some(({ line }) => line === trace.cause?.line))
-    : records.length - 1;
-  const moves = records.slice(0, position + 1);
+  const moves = listMovesToCause(world);
   const last = moves.at(-1);
   if (property === "NeverExits" || property === "NeverHangs")
     return `${property} in ${last?.received?.type ?? last?.call?.do}`;
 
   // Which rule that breaks depends only on what the write had.
   if (await needsFailedWrite(subject, world, moves)) return IGNORES_FAILED_WRITE;
+  return nameRuleInHandler(world, property);
+}
 
+/** A name for `--allow` that takes this failure, and not all of its property; undefined if none does. */
+export function findNarrowName(world: AdapterWorld, property: string): string | undefined {
+  if (isAllowable(property)) return nameRuleInHandler(world, property);
+  const stall = world.violation?.cause;
+  return stall && nameNarrowDemand(property, stall);
+}
+
+function nameRuleInHandler(world: AdapterWorld, property: string): string {
+  const moves = listMovesToCause(world);
+  const last = moves.at(-1);
   const before = moves.findLast((each) => each !== last && each.host === last?.host && each.state);
   const call = last?.lines?.at(-1);
   return call === undefined ? property : nameCase(property, call, before?.state?.role);
+}
+
+function listMovesToCause({ trace: { cause }, records }: AdapterWorld): readonly MoveRecord[] {
+  if (cause === null) return records;
+  const position = records.findIndex(({ lines }) => lines?.some(({ line }) => line === cause.line));
+  return records.slice(0, position + 1);
 }
 
 /** Whether a run fails by the cause that the subject must keep, if it has one. */

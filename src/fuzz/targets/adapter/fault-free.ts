@@ -6,6 +6,7 @@ import type { Move } from "../../moves/move.ts";
 import type { AdapterHost } from "./host.ts";
 import { ElectionWatch } from "./needless-elections.ts";
 import { electionTicksOf } from "./offers.ts";
+import { RejectionLoops } from "./rejection-loops.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
 /** The time between two heartbeats or ticks. A message takes one unit of time. */
@@ -45,6 +46,7 @@ export class FaultFreeRun {
   readonly #random: Random;
   readonly #maxCalls: number;
   readonly #elections: ElectionWatch;
+  readonly #rejectionLoops: RejectionLoops;
   /** When a link last dropped a message. */
   #lastDropAt = 0;
   /** Whether no message arrived in this unit of time. */
@@ -68,6 +70,7 @@ export class FaultFreeRun {
       toHandle: 2 * HEARTBEAT,
       toReach: this.electionTimeout / 2,
     });
+    this.#rejectionLoops = new RejectionLoops(world.records);
     world.takeSent();
     world.timerReset.fill(false);
     this.#chooseServers();
@@ -132,7 +135,8 @@ export class FaultFreeRun {
   #arrivals(): readonly Packet[] {
     const sent = this.#world.takeSent();
     this.#isSilent = sent.length === 0;
-    if (this.stormSince === null && this.deliveries + sent.length <= this.#maxCalls) return sent;
+    if (this.stormSince === null && this.deliveries + sent.length <= this.#maxCalls)
+      return this.#rejectionLoops.merge(sent);
     this.stormSince ??= this.now;
     const links = new Map<string, Packet[]>();
     for (const packet of sent) {

@@ -13,6 +13,9 @@ export interface Configuration {
   readonly members: readonly string[];
 }
 
+/** A Raft may refuse to go below so many voters, the fewest that survive a crash. */
+const SMALLEST_USUAL_CLUSTER = 3;
+
 /**
  * Tracks the configuration entries. It also knows those in snapshots, since each was in a log
  * first.
@@ -141,11 +144,34 @@ export class Members {
    */
   canChange(hosts: readonly AdapterHost[]): boolean {
     const earlier = this.#committed.flatMap(({ members }) => members);
-    const hasNewcomer = hosts.some(({ id }) => !earlier.includes(id));
     const hasRemoved = earlier.some((id) => !this.#lastCommitted.members.includes(id));
-    const voters = this.#lastCommitted.voterSets.at(-1) ?? [];
-    const isJoint = this.#lastCommitted.voterSets.length > 1;
-    return this.#hasSeenChange && (isJoint || hasNewcomer || (hasRemoved && voters.length > 1));
+    const canRemove = hasRemoved && countVoters(this.#lastCommitted) > 1;
+    return this.#hasSeenChange && (this.#canDoWithoutRemoval(hosts) || canRemove);
+  }
+
+  /**
+   * Whether a correct Raft may reject each further change: the cluster is small, and this run has
+   * shown neither that it shrinks further, nor that a removed server may return.
+   */
+  mayBeAtMinimum(hosts: readonly AdapterHost[]): boolean {
+    const voters = countVoters(this.#lastCommitted);
+    if (voters > SMALLEST_USUAL_CLUSTER || this.#canDoWithoutRemoval(hosts)) return false;
+
+    return !this.#committed.some((next, position) => {
+      const before = this.#committed[position - 1];
+      if (before === undefined) return false;
+      const isSmaller = countVoters(next) < Math.min(voters, countVoters(before));
+      const earlier = this.#committed.slice(0, position).flatMap(({ members }) => members);
+      const returns = (id: string) => earlier.includes(id) && !before.members.includes(id);
+      return isSmaller || next.members.some(returns);
+    });
+  }
+
+  /** Whether a joint phase must end, or a server was never a member. */
+  #canDoWithoutRemoval(hosts: readonly AdapterHost[]): boolean {
+    const isNew = ({ id }: AdapterHost) =>
+      !this.#committed.some(({ members }) => members.includes(id));
+    return this.#lastCommitted.voterSets.length > 1 || hosts.some(isNew);
   }
 
   /** The servers that are members now, or become members if an entry of some log is committed. */
@@ -208,6 +234,11 @@ export class Members {
       this.#committed.findLast(({ index }) => index <= Math.max(0, last)) ?? this.#lastCommitted
     );
   }
+}
+
+/** In a joint phase: the new voters. */
+function countVoters({ voterSets }: Configuration): number {
+  return voterSets.at(-1)?.length ?? 0;
 }
 
 /** Whether these servers are more than half of the voters. */

@@ -114,14 +114,20 @@ export class Phase {
    * Runs until `missing` returns null, or fails at the deadline. The client writes meanwhile. `ask`
    * may queue a request before each step.
    */
-  expect(property: string, missing: () => Stall | null, ask?: () => void): Promise<void> {
-    return this.expectWithoutWrites(property, missing, () => {
+  async expect(property: string, missing: () => Stall | null, ask?: () => void): Promise<void> {
+    const problem = await this.runWithWrites(property, missing, ask);
+    if (problem !== null) this.failLate(property, problem);
+  }
+
+  /** The same, but it does not fail. @returns as `runUntil` does */
+  runWithWrites(property: string, missing: () => Stall | null, ask?: () => void) {
+    return this.runUntil(property, missing, () => {
       this.#propose();
       ask?.();
     });
   }
 
-  /** The same, but the client does not write. */
+  /** As `expect`, but the client does not write. */
   async expectWithoutWrites(property: string, missing: () => Stall | null, ask?: () => void) {
     const problem = await this.runUntil(property, missing, ask);
     if (problem !== null) this.failLate(property, problem);
@@ -138,16 +144,15 @@ export class Phase {
     const { skips } = this.world;
     const mayLeaveOut = SEPARATE_DEMANDS.includes(property) || skips.isAllowed(property);
     if (mayLeaveOut && skips.skipDemand(property)) return null;
-    let comparesAt =
-      skips.has(property) || skips.hasStallOf(property)
-        ? run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout
-        : Infinity;
+    const earlyEnd = run.now + TIMEOUTS_IF_SKIPPED * run.electionTimeout;
+    let comparesAt = skips.has(property) || skips.hasStallOf(property) ? earlyEnd : Infinity;
     while (this.goesOn) {
       const problem = missing();
       this.#hasMetLastProperty = problem === null && property === this.#limits.lastProperty;
       if (problem === null) return null;
       const deadline = Math.max(this.#deadlineFrom, run.stormSince ?? 0) + this.#duration;
       if (run.now > deadline || run.isOverworked) return problem;
+      if (run.now > earlyEnd && skips.allowsStall(property, problem)) return problem;
       if (run.now > comparesAt) {
         if (this.#isSkipped(property, problem)) return problem;
         comparesAt = Infinity;
@@ -239,6 +244,10 @@ export class Phase {
    */
   failLate(property: string, problem: Stall): void {
     const { world, run } = this;
+    if (world.skips.allowsStall(property, problem)) {
+      this.renewDeadline();
+      return;
+    }
     this.#hasMissedSkipped ||= this.#isSkipped(property, problem);
     if (this.#hasMissedSkipped) return;
     if (world.closingPhase !== null && !world.members.isQuorum(this.#upAtStart)) {

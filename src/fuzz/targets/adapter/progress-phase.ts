@@ -1,5 +1,6 @@
 /** What a cluster must achieve in one phase without faults. */
 
+import { counted } from "../../../support/counted.ts";
 import { switchesIn } from "../../moves/scheduler/switches.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, Phase, type ProgressLimits } from "./phase.ts";
@@ -7,6 +8,7 @@ import { expectClosing } from "./progress-closing.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";
 import { expectEachRead, expectReads } from "./progress-reads.ts";
 import { expectNoTransferToLearner, expectTransfers } from "./progress-transfers.ts";
+import type { Stall } from "./stall-causes.ts";
 import type { AdapterWorld } from "./world.ts";
 
 /** A storm may have so many times the messages with which it counts as one. */
@@ -104,26 +106,39 @@ async function expectChange(phase: Phase): Promise<void> {
     const { committed } = world.members;
     return committed.index > index && committed.voterSets.length === 1;
   };
-  await phase.expect(
-    "ChangesComplete",
-    () => (isDone() ? null : { kind: "noChange" }),
-    // A leader may drop a change that follows a command, and then reject the next change too.
-    // So there are several attempts between two commands.
-    phase.throttled(run.electionTimeout / 4, (leader) => {
-      const current = world.members.committed.voterSets.at(-1) ?? [];
-      const others = world.hosts.filter((host) => host !== leader);
-      const toggled = others[attempts++ % others.length];
-      const voters = world.hosts
-        .filter((host) => current.includes(host.id) !== (host === toggled))
-        .map(({ serverIndex }) => serverIndex);
-      if (voters.length === 0) return;
-      world.apply({
-        type: "change",
-        server: leader.serverIndex,
-        voters,
-        learners: [],
-        held: false,
-      });
-    }),
-  );
+  // A leader may drop a change that follows a command, and then reject the next change too.
+  // So there are several attempts between two commands.
+  const askForChange = phase.throttled(run.electionTimeout / 4, (leader) => {
+    const current = world.members.committed.voterSets.at(-1) ?? [];
+    const others = world.hosts.filter((host) => host !== leader);
+    const toggled = others[attempts++ % others.length];
+    const voters = world.hosts
+      .filter((host) => current.includes(host.id) !== (host === toggled))
+      .map(({ serverIndex }) => serverIndex);
+    if (voters.length === 0) return;
+    world.apply({
+      type: "change",
+      server: leader.serverIndex,
+      voters,
+      learners: [],
+      held: false,
+    });
+  });
+
+  const missing = (): Stall | null => (isDone() ? null : { kind: "noChange" });
+  const problem = await phase.runWithWrites("ChangesComplete", missing, askForChange);
+  if (problem === null) return;
+  if (!hasRejectedAtMinimum(phase)) return phase.failLate("ChangesComplete", problem);
+
+  const voters = counted(world.members.committed.voterSets.flat().length, "voter");
+  const text = `With ${voters}, the leader removed none, and took no removed server back. That was not counted as a failure, because a Raft may keep a minimum of voters`;
+  world.noteProgress("minimum of voters", text);
+  phase.renewDeadline();
+}
+
+/** A change that a leader has accepted must complete, however small the cluster is. */
+function hasRejectedAtMinimum({ world: { members, hosts }, run }: Phase): boolean {
+  const { leader } = run;
+  if (leader === undefined || run.isOverworked || !members.knowsLogs) return false;
+  return !members.isChanging(leader) && members.mayBeAtMinimum(hosts);
 }

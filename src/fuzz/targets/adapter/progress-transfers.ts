@@ -29,6 +29,7 @@ async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void
     const miss = await attempt(phase, number);
     // One attempt without a miss is enough. In a storm, a miss may be due to a dropped message.
     if (miss === null || !phase.goesOn || !phase.isReliable) return;
+    if (phase.world.skips.allowsStall("TransfersComplete", miss)) return phase.renewDeadline();
     if (++misses >= MAX_MISSES && !phase.blameStorage("Transfers missed their target.")) {
       const explanation = `without faults, ${misses} transfers in a row did not elect their target. In the last one, ${describeStall(miss)}`;
       return phase.world.fail({ property: "TransfersComplete", explanation, cause: miss });

@@ -13,6 +13,7 @@
  */
 import { type AllowedRule, isAllowable } from "../../../../trace-check/index.ts";
 import { EXCEPTION, fitsPlace, nameException, nameMessage } from "./exceptions.ts";
+import { nameNarrowDemand, type Stall } from "./stall-causes.ts";
 
 /** A server that throws again after each restart would keep its run from ending. */
 const MAX_EXCEPTIONS = 20;
@@ -59,6 +60,12 @@ export class Skips {
 
   isAllowed(name: string): boolean {
     return this.allow.includes(name);
+  }
+
+  /** Whether the user allows a demand to be missed in this way. It is still made. */
+  allowsStall(property: string, stall: Stall): boolean {
+    const name = nameNarrowDemand(property, stall);
+    return name !== undefined && this.isAllowed(name);
   }
 
   /** The user's name for the place of this exception, if it has one. */

@@ -29,6 +29,24 @@ export type Stall =
   | { kind: "transferToLearner"; leader: string; learner: string; command: string }
   | { kind: "endlessStorm"; deliveries: number };
 
+/** The demands that separate bugs miss in separate ways. `--allow` takes each way by itself. */
+const KINDS_BY_DEMAND: Readonly<Record<string, readonly Stall["kind"][]>> = {
+  LastEntryCommits: ["lastEntryNotCommitted", "commitNotLearned"],
+  ReadsAreServed: ["noReadAtLeader", "noReadAtFollower", "noReadAtLearner"],
+  TransfersComplete: ["transferWithoutElection", "targetLoses", "transferElectsOther"],
+  ReadsNeedNoWrite: ["noIdleReadAtLeader", "noIdleReadAtMember", "idleReadsRejected"],
+};
+
+/** Such as `LastEntryCommits@commitNotLearned`. */
+export const NARROW_DEMANDS: readonly string[] = Object.entries(KINDS_BY_DEMAND).flatMap(
+  ([demand, kinds]) => kinds.map((kind) => `${demand}@${kind}`),
+);
+
+/** The name of `NARROW_DEMANDS` for a stall; undefined if its demand has only its own name. */
+export function nameNarrowDemand(property: string, { kind }: Stall): string | undefined {
+  return KINDS_BY_DEMAND[property]?.includes(kind) ? `${property}@${kind}` : undefined;
+}
+
 const NO_COMMAND = "No client has sent a command in that time";
 const NO_WRITE = "A read must not wait for the next command";
 
