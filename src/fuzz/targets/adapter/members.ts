@@ -13,7 +13,7 @@ export interface Configuration {
   readonly members: readonly string[];
 }
 
-/** A Raft may refuse to go below so many voters, the fewest that survive a crash. */
+/** A Raft may keep at least so many voters, the fewest that survive a crash. */
 const SMALLEST_USUAL_CLUSTER = 3;
 
 /**
