@@ -1,7 +1,7 @@
 /** The law of advice: whoever follows all of it still sees the next bug. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
-import { isLong, listSeeds } from "../../sample.ts";
+import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { saveFiles } from "../suite/traces.ts";
 import { drawProgram, type Program, type Recording } from "./programs.ts";
 import { TrustingUser } from "./trusting-user.ts";
@@ -56,9 +56,11 @@ async function tryProgram(seed: number) {
 
 test("the next bug turns the job red", { timeout: 3_600_000 }, async () => {
   const tried: NonNullable<Awaited<ReturnType<typeof tryProgram>>>[] = [];
-  for (const seed of listSeeds({ daily: 12, long: 40, soak: 400 })) {
+  const count = chooseCount({ daily: 5, long: 20, soak: 200 });
+  for (let seed = SEED_OFFSET + 1; tried.length < count; seed++) {
     const result = await tryProgram(seed);
     if (result !== null) tried.push(result);
+    if (result !== null && isLong) console.log(seed, JSON.stringify(result));
   }
 
   const hardCases = ["wasGreen", "hasMapping", "hasExpectation", "isInExpectedTrace"] as const;
