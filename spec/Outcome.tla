@@ -62,9 +62,11 @@ LeaderCommits(t, j) ==
 
 \* The leader of a later term has what a leader has committed.  A stale leader of an earlier term need
 \* not.  Nor need the same server: a sole voter may commit in memory, and crash before anybody knows.
+\* A safe design may fetch the entries after its election, so a leader counts once it has appended.
 LaterLeadersHaveCommitted(t) ==
   \A j \in {n \in Lines(t) : LeaderCommits(t, n)} : \A k \in (j + 1) .. Len(t) :
-    (t[k].isLeader /\ ~t[k].isInitial /\ t[k].term > t[j].term /\ t[k].server # t[j].server) =>
+    (/\ t[k].isLeader /\ ~t[k].isInitial /\ t[k].term > t[j].term /\ t[k].server # t[j].server
+     /\ t[k].log # <<>> /\ t[k].log[Len(t[k].log)].term = t[k].term) =>
       \A i \in 1 .. Len(t[j].log) :
         i <= t[j].commitIndex => i <= Len(t[k].log) /\ t[k].log[i].term = t[j].log[i].term
 

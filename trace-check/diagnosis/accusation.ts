@@ -8,6 +8,7 @@ import { listAssumptions } from "../survey/guessed-harm.ts";
 import { listReads } from "../verdict/call-rules.ts";
 import { findQuestion, type Value } from "../verdict/doubt.ts";
 import type { Accusation } from "../verdict/findings.ts";
+import { LeaderLacksEntry } from "../violations/invariants/later-leaders.ts";
 import type { Violation } from "../violations/invariants/violation.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 
@@ -46,6 +47,7 @@ export function accuseOfHarm(violation: Violation): Accusation {
   return {
     kind: "harm",
     ...found,
+    ...(violation instanceof LeaderLacksEntry && { isConsequence: true }),
     reads,
     doubt: findQuestion({ reads }, listAssumptions(violation)),
     listEvidence: () => [],

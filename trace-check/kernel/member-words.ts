@@ -8,9 +8,11 @@ type Servers = Reader["servers"];
 
 const VERB = /\b(add|remove|delete|join|leave|promote|demote)/;
 const NOUN = /(node|server|peer|voter|member|learner|replica)s?\b/;
-const CHANGE = /\bconf(ig|iguration)? ?change/;
+const CHANGE = /reconfig|\bconf(ig|iguration)? ?change/;
 /** Beside a name such as `n2`, one of these is enough. */
-const TOPIC = /\b(conf(ig\w*)?|member(s|ship)?|voters?|join|leave|promote|demote)\b/;
+const TOPIC = /config|\b(conf\b|member|voter|join|leave|promote|demote)/;
+/** These are the words of a command of a store. */
+const DATA = /\b(val|value|amount|delta|key)\b/;
 const NUMBER = /^\d+$/;
 
 /** A text or a number in a command, and the keys that lead to it. */
@@ -26,16 +28,18 @@ export function seemsToChangeMembers(content: unknown, servers: Servers): boolea
   if (named.length === 0) return false;
 
   const words = joinWords(leaves);
-  if (CHANGE.test(words) || (VERB.test(words) && NOUN.test(words))) return true;
-  if (named.some((name) => !NUMBER.test(name))) return TOPIC.test(words);
+  const isAction = VERB.test(words) && NOUN.test(words) && !DATA.test(words);
+  if (isAction || CHANGE.test(words)) return true;
+
+  const namesSurely = named.some((name) => !NUMBER.test(name)) || new Set(named).size > 1;
+  if (TOPIC.test(words) && (namesSurely || VERB.test(words))) return true;
   return leaves.some((leaf) => isListOfMembers(leaf) && servers.has(String(leaf.value)));
 }
 
 /** Whether a number of JSON in this request may be a server. In `{"key":"x","value":2}` it is not. */
 export function mayNumberBeServer(request: unknown): boolean {
   const words = joinWords(listLeaves(request));
-  const isData = /\b(val|value|amount|delta|key)\b/.test(words);
-  return !isData || [VERB, NOUN, CHANGE, TOPIC].some((it) => it.test(words));
+  return !DATA.test(words) || [VERB, NOUN, CHANGE, TOPIC].some((it) => it.test(words));
 }
 
 /** A field that is null or false says nothing, as in `"isConfigChange":false`. */

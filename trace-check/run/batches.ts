@@ -247,8 +247,8 @@ export class Check {
     };
     await options.onExecution?.(sections);
     const outcome = await runAsync(checkExecution(sections, settings));
-    const { notes, part, harm = null, setting } = outcome;
-    const sequel = { harm, setting };
+    const { notes, part, harm = null, setting, needsMapping } = outcome;
+    const sequel = { harm, setting, needsMapping };
     this.#hasFailure ||= outcome.broken !== undefined;
     if ("ready" in outcome) {
       await this.endBatch();

@@ -20,9 +20,18 @@ export interface PackedTrace extends Pick<CheckedTrace, "verdict" | "explanation
 export interface Sequel {
   readonly harm?: SeenHarm | null;
   readonly setting?: HelpingSetting | undefined;
+  readonly needsMapping?: boolean | undefined;
 }
 
-function addSequel(explanation: Explanation, { harm = null, setting }: Sequel): Explanation {
+const MAP_FIRST =
+  "Some types of messages are not known. Run --write-mapping before you expect this failure.";
+
+function addSequel(
+  explanation: Explanation,
+  { harm = null, setting, needsMapping }: Sequel,
+): Explanation {
+  if (needsMapping)
+    return { ...explanation, harm, hints: [...explanation.hints, MAP_FIRST], needsMapping };
   if (setting === undefined) return { ...explanation, harm };
   const others = explanation.hints.filter((it) => !it.startsWith(setting.advice));
   const hints = [`${setting.advice}. The check then gets past this line.`, ...others];

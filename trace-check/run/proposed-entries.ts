@@ -24,8 +24,8 @@ const UNNAMED = "unexplainedLine";
 const NAMED_BY_ORDER = /(^|\/)cluster(-\d+)?\.ndjson/;
 
 /** Whether the report may propose to expect this cause. */
-export function mayPropose({ name, cause, setting }: RowCause): boolean {
-  if (setting !== undefined) return false;
+export function mayPropose({ name, cause, setting, needsMapping }: RowCause): boolean {
+  if (setting !== undefined || needsMapping) return false;
   switch (name) {
     case "ERROR":
     // Behind a question, the check does not know which rules hold.

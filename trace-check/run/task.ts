@@ -78,7 +78,7 @@ async function checkCallsOrMessages(
 ): Promise<Answer | null> {
   const options = { ...task, onStage, keepsCalls: task.minimises === true };
   const outcome = await runAsync(checkExecution(sections, options));
-  const { notes, part, broken, harm = null, setting } = outcome;
+  const { notes, part, broken, harm = null, setting, needsMapping } = outcome;
   // The main thread asks about names, because it keeps the guesses for the other traces.
   if (part.counts.uncertified?.[0]?.kind === "names") return null;
   const own = "ready" in outcome ? outcome.ready.counts : countsOf(outcome.checker);
@@ -88,8 +88,8 @@ async function checkCallsOrMessages(
   const group = groupOf(sections[0]?.header.value);
   const checked =
     "ready" in outcome
-      ? showCounted(outcome.ready, { harm, setting })
-      : showCalls(outcome.checker, { group, harm, setting }, readWords);
+      ? showCounted(outcome.ready, { harm, setting, needsMapping })
+      : showCalls(outcome.checker, { group, harm, setting, needsMapping }, readWords);
   if (!checked?.explanation) throw new RangeError("a failure has no explanation");
   return { counts, failure: await packTrace(checked, task) };
 }

@@ -1,9 +1,11 @@
 /** Makes the next step of a report as exact as the trace allows. It changes no verdict. */
+
 import { uncertified } from "../checks/certifying.ts";
 import type { Execution } from "../read/execution.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
+import { KnownSpellings } from "../read/mapping/spellings.ts";
 import { NEXT_STEPS } from "../verdict/uncertified.ts";
 import type { Decide } from "./advice.ts";
 import { findHelpingSetting } from "./helping-setting.ts";
@@ -25,7 +27,12 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
   const { broken, part } = outcome;
   if (broken !== undefined) {
     const setting = yield* findHelpingSetting(logged, execution, { broken }, settings, decide);
-    return setting === null ? outcome : { ...outcome, setting };
+    if (setting !== null) return { ...outcome, setting };
+    const speller = execution.sections[0]?.mapping?.speller;
+    return {
+      ...outcome,
+      needsMapping: speller instanceof KnownSpellings && speller.hasUnknownTypes,
+    };
   }
 
   const { stuck } = part;

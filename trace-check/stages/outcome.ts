@@ -20,6 +20,8 @@ export type Outcome = Shown & {
   readonly harm?: SeenHarm | null;
   /** If it is FAILED: the setting with which the check gets past that line. */
   readonly setting?: HelpingSetting | undefined;
+  /** If it is FAILED: whether it has messages of an unknown type. */
+  readonly needsMapping?: boolean | undefined;
 };
 
 /** @throws TraceFormatError with the question, for NO VERDICT */
@@ -28,7 +30,7 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
   switch (decision.verdict) {
     case "FAILED": {
       const { first, harm, open } = decision;
-      const seen = harm && { file: harm.file, line: harm.line, rule: harm.rule, text: harm.text };
+      const seen = harm && describeHarm(harm);
       const explained = yield* addEarlierStop(yield* first.show(), open);
       return { ...explained, part: NOT_SOUGHT, notes, broken: first, harm: seen };
     }
@@ -41,6 +43,10 @@ export function* report(decision: Decision<Found>, checked: Checked): Work<Outco
       if (shown === null) throw new RangeError("an invalid trace has passed");
       return { ...shown, part, notes };
   }
+}
+
+function describeHarm({ file, line, rule, text, isConsequence }: Found): SeenHarm {
+  return { file, line, rule, text, ...(isConsequence && { isConsequence }) };
 }
 
 /** It names lines and no values, because the values may be the checker's own defaults. */

@@ -11,6 +11,8 @@ export interface SeenHarm extends FileLocation {
   readonly rule: string;
   /** What the lines show, in whole sentences. */
   readonly text: string;
+  /** Whether a later leader of a handler trace lacks a committed entry. An expectation of the broken rule accepts that too. */
+  readonly isConsequence?: true;
 }
 
 /** Harm, or a broken rule. Its location is the line that completes it. */

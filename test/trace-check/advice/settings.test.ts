@@ -95,6 +95,23 @@ test("a question gets no proposal, and an earlier expectation still accepts it",
   expect((await checkTraces(folder, stored)).accepted).toBe(true);
 });
 
+test("a failure beside an unknown type of message gets no proposal", async () => {
+  const lines = [...voteTwice().lines, { server: "n1", sent: { type: "Zork", to: "n2", load: 3 } }];
+  const folder = saveFiles({ "a.ndjson": toText({ lines }) });
+  expect((await checkOne(folder)).entry).toBeUndefined();
+  expect((await checkOne(folder, { read: ["Zork=ignore"] })).entry).toContain("VoteIsFree");
+});
+
+test("an expected rule also accepts the leader that lacks an entry because of it", async () => {
+  const report = await checkTraces(findSample("leader-lacks-entry.ndjson"), {
+    expect: "* LogIsUpToDate # known",
+  });
+  expect(report).toMatchObject({
+    accepted: true,
+    divergences: [{ harm: { isConsequence: true } }],
+  });
+});
+
 test("a proposal says if its name may be another test's in the next run", async () => {
   const folder = saveFiles({ "cluster-2.ndjson": voteTwice(), "test_a.ndjson": voteTwice() });
   const { rows } = await checkTraces(folder);

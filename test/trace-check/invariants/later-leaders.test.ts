@@ -18,9 +18,11 @@ function findHarm(calls: readonly object[], isWaived = true) {
 
 test.each([
   ["another entry", { log: entries(1, 4) }, "has an entry of term 4 there"],
-  ["a shorter log", { log: entries(1) }, "has no entry there"],
-  ["a shorter log, of which it logs only the end", { lastLogIndex: 1 }, "has no entry there"],
-  ["a shorter snapshot", { log: [], snapshotIndex: 1, snapshotTerm: 1 }, "has no entry there"],
+  [
+    "a shorter log, of which it logs only the end",
+    { lastLogIndex: 1, lastLogTerm: 4 },
+    "has no entry there",
+  ],
 ])("a later leader with %s is harm", (_, state, has) => {
   expect(findHarm([COMMITS, leads("n2", 4, state)])).toMatchObject({
     property: "OneEntryPerIndex",
@@ -39,14 +41,22 @@ test("so is a leader that removes the entry, or whose predecessor commits it lat
 
 test.each([
   ["has the entry", [COMMITS, leads("n2", 4, { log: entries(1, 3, 4) })]],
+  ["has appended nothing, and may still fetch it", [COMMITS, leads("n2", 4, { log: entries(1) })]],
   ["is stale, and of an earlier term", [COMMITS, leads("n2", 2, { log: entries(1, 2) })]],
   ["has it in a snapshot", [COMMITS, leads("n2", 4, { log: [], snapshotIndex: 2 })]],
-  ["has applied it", [COMMITS, leads("n2", 4, { lastLogIndex: 0, lastApplied: 2 })]],
+  [
+    "has applied it",
+    [COMMITS, leads("n2", 4, { lastLogIndex: 0, lastLogTerm: 4, lastApplied: 2 })],
+  ],
   ["does not log its log", [COMMITS, leads("n2", 4, {})]],
   ["does not log its role", [COMMITS, leads("n2", 4, { log: [], role: undefined })]],
   [
     "has replaced its entry in a line without the log",
-    [leads("n2", 2, { log: entries(1, 2) }), COMMITS, leads("n2", 4, { lastLogIndex: 3 })],
+    [
+      leads("n2", 2, { log: entries(1, 2) }),
+      COMMITS,
+      leads("n2", 4, { lastLogIndex: 3, lastLogTerm: 4 }),
+    ],
   ],
   [
     "lacks what a follower has learned from a still later term",
@@ -54,7 +64,7 @@ test.each([
   ],
   [
     "has lost its own commit in a crash, as a sole voter may",
-    [COMMITS, { ...leads("n1", 4, { log: entries(1), commitIndex: 0 }), restarted: true }],
+    [COMMITS, { ...leads("n1", 4, { log: entries(1, 4), commitIndex: 0 }), restarted: true }],
   ],
 ])("a leader that %s is no harm", (_, calls) => {
   expect(findHarm(calls)).toBeNull();

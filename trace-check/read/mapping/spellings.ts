@@ -84,11 +84,11 @@ export class KnownSpellings implements Speller {
   readonly libraries: LibraryNames;
   /** Whether an entry has fields of its own, or a type is known only by its fields. */
   isUnsure = false;
+  hasUnknownTypes = false;
   readonly #servers: readonly string[];
   readonly #options: SpellingOptions;
   readonly #ignored = new Set<string>();
   readonly #readByFields = new Set<string>();
-  #hasUnknownTypes = false;
 
   constructor(servers: unknown, options: SpellingOptions) {
     this.#servers = Array.isArray(servers) ? servers.map(nameOf) : [];
@@ -109,7 +109,7 @@ export class KnownSpellings implements Speller {
     );
 
     // These have no file name, so that a report on many files shows them once.
-    if (this.#hasUnknownTypes) notices.add(HOW_TO_NAME_MESSAGES);
+    if (this.hasUnknownTypes) notices.add(HOW_TO_NAME_MESSAGES);
     for (const { name } of this.libraries.used)
       notices.add(`read with the names of ${name}`, "remark");
     return notices;
@@ -163,7 +163,7 @@ export class KnownSpellings implements Speller {
       const problem = `the mapping does not say what the type ${shown} is`;
       throw new FormatError("type", problem, `Add ${type}=KIND or ${type}=ignore to it`, "names");
     }
-    this.#hasUnknownTypes = true;
+    this.hasUnknownTypes = true;
     return this.#ignoreUnknown(`${shape}=ignore`, `messages of the type ${shown}`);
   }
 

@@ -35,6 +35,8 @@ export interface RowCause extends FileLocation {
   readonly kind?: QuestionKind;
   /** A setting of the mapping or a field of the header, with which the check gets past this line. */
   readonly setting?: string;
+  /** Whether the trace has messages of an unknown type. With a mapping, its result may differ. */
+  readonly needsMapping?: true;
   readonly text: string;
 }
 
@@ -73,6 +75,8 @@ export interface Explanation
   readonly rulesAtStake?: readonly string[];
   /** A setting of the mapping or a field of the header, with which the check gets past this line. */
   readonly setting?: string;
+  /** Whether the trace has messages of an unknown type. With a mapping, its result may differ. */
+  readonly needsMapping?: true;
   /** In a wire trace: the other broken rules. They may be consequences, or come from missing lines. */
   readonly further?: readonly RowCause[];
   /** The server's state in the spec before the event. `stateText` has the same in one line. */

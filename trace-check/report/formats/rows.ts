@@ -101,20 +101,22 @@ function toCause(question: MalformedTrace): RowCause {
 
 /** The causes of a failure. */
 export function listBroken(divergence: Explanation): readonly RowCause[] {
-  const { file, line, did, harm, further = [], rulesAtStake, setting } = divergence;
+  const { file, line, did, harm, further = [], rulesAtStake, setting, needsMapping } = divergence;
+  const advice = { ...(setting && { setting }), ...(needsMapping && { needsMapping }) };
   const fits = divergence.knownFault ?? divergence.safeDesign?.name;
   const causes = [
     {
       name: nameRule(divergence),
       ...(fits && { fits }),
-      ...(setting && { setting }),
+      ...advice,
       file,
       line,
       text: did,
     },
     ...further,
   ].map((it) => (rulesAtStake && it.name !== harm?.rule ? { ...it, rulesAtStake } : it));
-  if (!harm || causes.some((it) => it.name === harm.rule && !it.fits)) return causes;
+  if (!harm || harm.isConsequence || causes.some((it) => it.name === harm.rule && !it.fits))
+    return causes;
   return [...causes, { name: harm.rule, file: harm.file, line: harm.line, text: harm.text }];
 }
 

@@ -1,6 +1,7 @@
 /**
  * Checks LaterLeadersHaveCommitted: a leader has each entry that a leader of an earlier term has
  * committed. Its followers may reject such a leader for ever, so that no second entry is committed.
+ * A safe design may fetch those entries after the election, so a leader counts once it has appended.
  */
 import { type Call, loggedEnd } from "../../read/handlers/call.ts";
 import type { Committed } from "./committed.ts";
@@ -20,7 +21,12 @@ interface ServerRecord {
   readonly commits: Commit[];
   /** The commit with which its last log was compared; null if it did not lead then. */
   compared: Commit | null;
+  /** The term of its last entry, in the last line that has shown one. */
+  lastTerm: number | undefined;
 }
+
+/** It always follows a broken rule, and no second entry need be committed. */
+export class LeaderLacksEntry extends Violation {}
 
 export class LaterLeaders {
   /** The first one. */
@@ -43,6 +49,8 @@ export class LaterLeaders {
     const { role, currentTerm, commitIndex = server.commitIndex } = call.state;
     const hasRisen = commitIndex > server.commitIndex;
     server.commitIndex = commitIndex;
+    server.lastTerm =
+      call.state.lastLogTerm ?? call.state.log?.entries.at(-1)?.term ?? server.lastTerm;
 
     if (role !== "Leader" || currentTerm === undefined) {
       server.compared = null;
@@ -52,12 +60,13 @@ export class LaterLeaders {
     // Any other server may have learned its commit index from a later term than its own.
     if (hasRisen) noteCommit(server.commits, call, currentTerm, commitIndex);
     // An initial state is not a call that could fail.
-    if (!call.isInitial) this.violation = this.#compare(server, call, currentTerm, log);
+    if (!call.isInitial && server.lastTerm === currentTerm)
+      this.violation = this.#compare(server, call, currentTerm, log);
     return this.violation;
   }
 
   #add(name: string): ServerRecord {
-    const server = { commitIndex: 0, commits: [], compared: null };
+    const server = { commitIndex: 0, commits: [], compared: null, lastTerm: undefined };
     this.#servers.set(name, server);
     return server;
   }
@@ -77,7 +86,7 @@ export class LaterLeaders {
     const has = own === null ? "has no entry there" : `has an entry of term ${own} there`;
     const facts = `${commit.server} has committed index ${index} as the leader of term ${commit.term} (${lineText(commit, call)}). ${call.server} leads term ${term}, and ${has}.`;
     const expected = this.#committed.at(index).term ?? null;
-    return new Violation("OneEntryPerIndex", call, facts, [expected, own]);
+    return new LeaderLacksEntry("OneEntryPerIndex", call, facts, [expected, own]);
   }
 
   /** The leader's own commits do not count: a sole voter may commit in memory, and then crash. */
