@@ -249,8 +249,10 @@ export class NodeServer implements RunningServer {
   }
 
   /**
-   * Transfers its leadership, accepts no more commands, answers the accepted ones, and stops. May be
-   * called again. It verifies its files, writes a lost snapshot again, and waits up to ten seconds
+   * Transfers its leadership, accepts no more commands, answers the accepted ones, and stops. That
+   * takes at most a second. Its clients then get up to a second to read their answers and leave.
+   *
+   * May be called again. It verifies its files, writes a lost snapshot again, and waits up to ten seconds
    * for a call of the state machine, or for one write. If any of this fails, `stopped` has the error.
    *
    * The folder stays locked until that call or write ends.
@@ -308,6 +310,9 @@ export class NodeServer implements RunningServer {
   async #close(error: Error | null, timeoutMs: number): Promise<void> {
     const { host, transport, endpoints, storage, trace, lock, folderWatch } = this.#parts;
     await host.stop(timeoutMs, error === null ? () => folderWatch.checkNow() : undefined);
+    // The peers must not take this server for a voter while it waits for its clients.
+    if (transport instanceof TcpTransport) void ignoreErrors(() => transport.leavePeers());
+    if (error === null) await ignoreErrors(() => endpoints.drain());
     await ignoreErrors(() => endpoints.close());
     await ignoreErrors(() => transport.close());
     await folderWatch.close();
@@ -322,7 +327,7 @@ export class NodeServer implements RunningServer {
 }
 
 /** An error during shutdown does not matter: everything important is already durable. */
-async function ignoreErrors(act: () => Promise<void>): Promise<void> {
+async function ignoreErrors(act: () => Promise<unknown>): Promise<void> {
   await act().catch(() => {});
 }
 

@@ -49,6 +49,8 @@ export class Connections {
         const reason = errorText(error);
         return { status: error instanceof HandshakeError ? "misdirected" : "unreachable", reason };
       }
+      // A goodbye may come together with the welcome. The request was not sent then.
+      if (connection.isEnded) return { status: "unreachable", reason: "it ended the connection" };
       this.#opened.set(server, connection);
       left = Math.max(1, milliseconds - (performance.now() - begunAt));
     }

@@ -10,10 +10,12 @@ import {
   MAX_RESPONSE_BYTES,
   NO_CLIENTS_YET,
   PROTOCOL_VERSION,
+  READS_GOODBYE,
   type RequestKind,
   type ResponseOutcome,
   readHelloAnswer,
   readResponse,
+  STOPPING,
   TOO_MANY_CLIENTS,
   writeHello,
   writeRequest,
@@ -148,10 +150,14 @@ export class ServerConnection {
 
   /** Closes the connection. Requests in flight are lost. */
   end(reason: string): void {
+    this.#endWith({ status: "lost", reason });
+  }
+
+  #endWith(answer: Answer & { readonly reason: string }): void {
     if (this.#endReason !== null) return;
-    this.#endReason = reason;
+    this.#endReason = answer.reason;
     this.#socket.destroy();
-    for (const resolve of this.#waiting.values()) resolve({ status: "lost", reason });
+    for (const resolve of this.#waiting.values()) resolve(answer);
     this.#waiting.clear();
   }
 
@@ -184,7 +190,7 @@ export class ServerConnection {
       clusterId: clusterId ?? "",
       from: name,
       to: id,
-      servers: "",
+      servers: READS_GOODBYE,
     });
     this.#sender.end();
   }
@@ -221,7 +227,12 @@ export class ServerConnection {
 
   #answer(body: Buffer): void {
     const reader = new ByteReader(body);
-    if (reader.byte() !== FRAME.response) throw new DecodeError("it does not answer as a server");
+    const kind = reader.byte();
+    if (kind === FRAME.goodbye) {
+      this.#endWith({ status: "refused", reason: STOPPING });
+      return;
+    }
+    if (kind !== FRAME.response) throw new DecodeError("it does not answer as a server");
     const { number, outcome } = readResponse(reader);
     const resolve = this.#waiting.get(number);
     this.#waiting.delete(number);

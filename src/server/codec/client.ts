@@ -48,6 +48,9 @@ export const ANSWERS_TOO_LONG = {
 export const RESERVED_FOR_MEMBERS =
   'a command must not begin with "§members ", which marks a change of the members';
 
+/** The reason to reject a request after a stop has begun. */
+export const STOPPING = "the server is stopping";
+
 /** The text of the request that begins a backup. */
 export const BEGIN_BACKUP = "";
 

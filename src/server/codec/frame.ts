@@ -25,6 +25,8 @@ export const FRAME = {
   voteAnswer: 11,
   /** A question or an answer of a pre-vote, with its round. It goes the way of a message. */
   preVote: 12,
+  /** The last frame to a client with READS_GOODBYE: no request without a response was taken. */
+  goodbye: 13,
 } as const;
 
 /** Announces that a server understands configuration entries and TimeoutNow. */

@@ -24,10 +24,13 @@ export interface Hello {
   readonly to: string;
   /**
    * A server sends the `serversDigest` of its cluster. After a membership change it sends its own
-   * address instead, with `announce`. A client leaves it empty.
+   * address instead, with `announce`. A client leaves it empty, or sends READS_GOODBYE.
    */
   readonly servers: string;
 }
+
+/** A client asks for the frame `goodbye` with this. Servers before release 0.12.0 ignore it. */
+export const READS_GOODBYE = "reads goodbye";
 
 /** The reasons for a rejection after which a client may retry. All others are final. */
 export const NO_CLIENTS_YET = "no clients are taken yet";

@@ -1,3 +1,4 @@
+import type { ServerId } from "../../core/index.ts";
 import { silentLog } from "../monitoring/log.ts";
 import type { Metric } from "../monitoring/metrics.ts";
 import type { RunningServer } from "../running-server.ts";
@@ -5,6 +6,7 @@ import { type AnyServerOptions, commandCharactersOf } from "../settings/options.
 import { TcpTransport } from "../transport/tcp.ts";
 import type { Transport } from "../transport/transport.ts";
 import { ClientListener, type ClientListenerCounters } from "./client-listener.ts";
+import { DRAIN_MILLISECONDS } from "./drain.ts";
 import { HealthApi } from "./health-api.ts";
 import { HttpApi } from "./http-api.ts";
 
@@ -27,17 +29,19 @@ export class ClientEndpoints {
   /** Throws a SettingError if the HTTP API cannot listen. */
   static async open(
     options: AnyServerOptions,
-    server: RunningServer,
+    server: RunningServer & { readonly otherLeader: ServerId | null },
     transport: Transport,
     metrics: () => readonly Metric[],
   ): Promise<ClientEndpoints> {
     const { id, servers, tls = null, http: addresses = null, log = silentLog } = options;
+    const otherLeader = () => server.otherLeader;
     const listen = addresses?.[id];
     const http =
       addresses === null || listen === undefined
         ? null
         : await HttpApi.open({
             server,
+            otherLeader,
             listen,
             tls,
             addresses,
@@ -51,7 +55,7 @@ export class ClientEndpoints {
     });
     const clients =
       transport instanceof TcpTransport
-        ? new ClientListener({ transport, server, addresses: servers, log })
+        ? new ClientListener({ transport, server, otherLeader, addresses: servers, log })
         : null;
     return new ClientEndpoints(clients, http, health);
   }
@@ -72,6 +76,12 @@ export class ClientEndpoints {
 
   clientCounters(): ClientListenerCounters | null {
     return this.#clients?.counters() ?? null;
+  }
+
+  /** For a server that has stopped: gives its clients their last answers, and lets them leave. */
+  async drain(): Promise<void> {
+    const end = performance.now() + DRAIN_MILLISECONDS;
+    await Promise.all([this.#clients?.drain(end), this.#http?.drain(end)]);
   }
 
   async close(): Promise<void> {

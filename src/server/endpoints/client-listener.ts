@@ -7,12 +7,14 @@ import {
   FRAME,
   FrameTooLong,
   MAX_RESPONSE_BYTES,
+  READS_GOODBYE,
   type Request,
   type ResponseOutcome,
   readRequest,
   WITH_ADDRESSES,
   writeResponse,
 } from "../codec/index.ts";
+import { waitWhile } from "../host/before-stop.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 import { FrameSender } from "../transport/frame-sender.ts";
@@ -20,10 +22,11 @@ import type { Accepted } from "../transport/listener.ts";
 import type { TcpTransport } from "../transport/tcp.ts";
 import { BackupParts, type BackupsInProgress } from "./backup-parts.ts";
 import { ClientMemory, HOLDS_MOST, type Holder, MAX_CLIENT_BUFFER_BYTES } from "./client-memory.ts";
+import { type KnowsLeader, QUIET_MILLISECONDS, redirectIfStopping } from "./drain.ts";
 import { handoverOutcome } from "./leader-route.ts";
 import { membersOutcome } from "./members-request.ts";
 
-export interface ClientListenerOptions {
+export interface ClientListenerOptions extends KnowsLeader {
   /** Clients connect to the same address as the other servers do. */
   readonly transport: TcpTransport;
   readonly server: RunningServer;
@@ -86,7 +89,7 @@ export class ClientListener {
 
   /** Begins to accept the transport's clients. */
   constructor(options: ClientListenerOptions) {
-    this.#options = { ...DEFAULT_BOUNDS, ...options };
+    this.#options = { ...DEFAULT_BOUNDS, otherLeader: () => null, ...options };
     this.#log = quietLog(options.log);
     this.#memory = new ClientMemory(this.#options.maxBufferBytes);
     this.#timer = setInterval(() => this.#sweep(), 1000).unref();
@@ -95,6 +98,18 @@ export class ClientListener {
 
   counters(): ClientListenerCounters {
     return { connections: this.#connections.size, requests: this.#requests };
+  }
+
+  /**
+   * For a server that has stopped, and gets no new clients: waits until its clients have left.
+   *
+   * @param end the latest time of `performance.now()`
+   */
+  async drain(end: number): Promise<void> {
+    await waitWhile(() => {
+      for (const connection of this.#connections) connection.dismiss();
+      return this.#connections.size > 0;
+    }, end);
   }
 
   /** Closes all connections. Clients do not learn the outcomes of their requests in flight. */
@@ -149,6 +164,9 @@ class ClientConnection implements Holder {
   #heldBytes = 0;
   #inFlight = 0;
   #isEnded = false;
+  #hasSaidGoodbye = false;
+  /** Since when a stopped server has seen no request on it; null if it has not looked since one. */
+  #quietSince: number | null = null;
   /** The number of sweeps in a row in which answers waited and the client read none. */
   #sweepsWithoutReading = 0;
   #writesDoneBefore = 0;
@@ -164,6 +182,8 @@ class ClientConnection implements Holder {
   /** Starts reading, first the bytes that arrived together with the handshake. */
   start(): void {
     this.#socket.on("data", (piece) => {
+      // The socket is still read: closing it with unread bytes would reset it, and lose the goodbye.
+      if (this.#hasSaidGoodbye) return;
       this.#options.accepted.reader.push(piece);
       this.#readRequests();
       this.#noteMemory();
@@ -181,6 +201,23 @@ class ClientConnection implements Holder {
     this.#sweepsWithoutReading = isStalled ? this.#sweepsWithoutReading + 1 : 0;
     if (this.#sweepsWithoutReading >= maxSweeps) this.end("it does not read its answers");
     else this.#resume();
+  }
+
+  /**
+   * Called again and again after the stop. A client that reads no goodbye cannot know whether its
+   * last request was taken. So it gets redirects until it is quiet.
+   */
+  dismiss(): void {
+    if (this.#inFlight > 0 || this.#hasSaidGoodbye) return;
+    if (this.#options.accepted.hello.servers === READS_GOODBYE) {
+      this.#hasSaidGoodbye = true;
+      this.#sender.begin().byte(FRAME.goodbye);
+      this.#sender.end();
+      return;
+    }
+    this.#quietSince ??= performance.now();
+    const isQuiet = performance.now() - this.#quietSince >= QUIET_MILLISECONDS;
+    if (isQuiet && this.#sender.isIdle) this.end(null);
   }
 
   end(reason: string | null): void {
@@ -219,7 +256,7 @@ class ClientConnection implements Holder {
   }
 
   #readRequests(): void {
-    while (!this.#isEnded) {
+    while (!this.#isEnded && !this.#hasSaidGoodbye) {
       if (this.#isBusy) {
         this.#socket.pause();
         return;
@@ -268,6 +305,7 @@ class ClientConnection implements Holder {
   #handle({ number, kind, text }: Request): void {
     const { server, onRequest } = this.#options;
     onRequest();
+    this.#quietSince = null;
     switch (kind) {
       case "status": {
         const more = text === WITH_ADDRESSES ? { addresses: addressesOf(server) } : {};
@@ -289,7 +327,8 @@ class ClientConnection implements Holder {
         this.#inFlight++;
         server[kind](text, (outcome) => {
           this.#inFlight--;
-          this.#respond(number, this.#bounded(kind, this.#withAddress(outcome)));
+          const response = this.#withAddress(redirectIfStopping(outcome, this.#options));
+          this.#respond(number, this.#bounded(kind, response));
           this.#resume();
         });
     }

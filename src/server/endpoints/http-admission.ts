@@ -75,6 +75,10 @@ export class HttpAdmission {
     server.on("tlsClientError", (_, socket: Socket) => socket.destroy());
   }
 
+  get clients(): ReadonlySet<Socket> {
+    return this.#clients;
+  }
+
   isClient(socket: Socket): boolean {
     return this.#clients.has(socket);
   }

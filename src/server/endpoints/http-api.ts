@@ -26,9 +26,11 @@ import { keepRenewed } from "../transport/renewable-tls.ts";
 import { serverTlsOf } from "../transport/tls.ts";
 import { bodyBytes, commandTooLong, MAX_COMMAND_CHARACTERS } from "../transport/transport.ts";
 import { HOLDS_MOST, MAX_CLIENT_BUFFER_BYTES } from "./client-memory.ts";
+import { type KnowsLeader, redirectIfStopping } from "./drain.ts";
 import { healthReply } from "./health-api.ts";
 import { HANDSHAKE_MILLISECONDS, HttpAdmission, MAX_HTTP_CLIENTS } from "./http-admission.ts";
 import { HttpConnections, MAX_UNANSWERED } from "./http-connections.ts";
+import { drainHttp } from "./http-drain.ts";
 import {
   Bodies,
   DEFAULT_ARRIVING_BYTES,
@@ -47,7 +49,7 @@ const HEADERS_MILLISECONDS = 5000;
 
 const KEEP_ALIVE_MILLISECONDS = 5000;
 
-export interface HttpApiOptions {
+export interface HttpApiOptions extends KnowsLeader {
   readonly server: RunningServer;
   /** `HOST:PORT` to listen on; port 0 takes any that is free. */
   readonly listen: string;
@@ -92,8 +94,15 @@ export class HttpApi {
   readonly address: string;
   readonly #server: Server;
   readonly #admission: HttpAdmission;
+  readonly #connections: HttpConnections;
 
-  private constructor(server: Server, admission: HttpAdmission, address: string) {
+  private constructor(
+    server: Server,
+    admission: HttpAdmission,
+    connections: HttpConnections,
+    address: string,
+  ) {
+    this.#connections = connections;
     this.#server = server;
     this.#admission = admission;
     this.address = address;
@@ -125,7 +134,13 @@ export class HttpApi {
       requests.connections.reject(error, socket),
     );
     const bound = await bindTo(server, address, { hasTls: options.tls !== null });
-    return new HttpApi(server, admission, addressText(bound));
+    return new HttpApi(server, admission, requests.connections, addressText(bound));
+  }
+
+  /** See `drainHttp`. */
+  drain(end: number): Promise<void> {
+    const { clients } = this.#admission;
+    return drainHttp({ server: this.#server, connections: this.#connections, clients }, end);
   }
 
   /** Stops listening and closes all connections. */
@@ -295,7 +310,7 @@ class Requests {
       const timer = setTimeout(() => resolve({ status: "unknown", reason }), requestMilliseconds);
       server[kind](text, (known) => {
         clearTimeout(timer);
-        resolve(known);
+        resolve(redirectIfStopping(known, this.#options));
       });
     });
     switch (outcome.status) {

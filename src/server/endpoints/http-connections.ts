@@ -1,5 +1,6 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
+import { STOPPING } from "../codec/index.ts";
 import { ClientMemory, type Holder } from "./client-memory.ts";
 import { errorReply, linger, type Reply, sendReply } from "./http-messages.ts";
 
@@ -35,6 +36,10 @@ interface HttpConnectionsOptions {
  * order, so an error of the connection is sent after all earlier answers.
  */
 export class HttpConnections {
+  /** When the last request began, by `performance.now()`. */
+  lastRequestAt = Number.NEGATIVE_INFINITY;
+  /** Whether each new request is the last one of its connection. */
+  isDraining = false;
   readonly #options: HttpConnectionsOptions;
   readonly #memory: ClientMemory;
   readonly #connections = new WeakMap<Socket, Connection>();
@@ -49,6 +54,8 @@ export class HttpConnections {
     const { socket } = request;
     const connection = this.#connections.get(socket) ?? this.#open(socket);
     if (connection.waiting.size >= MAX_UNANSWERED) return null;
+    this.lastRequestAt = performance.now();
+    if (this.isDraining) response.shouldKeepAlive = false;
     const exchange = { request, response };
     // The size of this answer. It counts from when it is sent until the response closes.
     let bytes = 0;
@@ -77,6 +84,15 @@ export class HttpConnections {
     return connection;
   }
 
+  /**
+   * Ends a connection on which no request waits. A request may be on its way, and takes this 503 for
+   * its answer. After a bare close, its client could not know that it did not run.
+   */
+  dismiss(socket: Socket): void {
+    if (!socket.writable || (this.#connections.get(socket)?.waiting.size ?? 0) > 0) return;
+    endWith(socket, errorReply(503, STOPPING, { "retry-after": "1" }));
+  }
+
   /** Answers a request that is malformed or too slow, and disconnects. */
   reject(error: NodeJS.ErrnoException, socket: Socket): void {
     if (error.code === "ECONNRESET" || !socket.writable) {
@@ -87,7 +103,7 @@ export class HttpConnections {
     const connection = this.#connections.get(socket);
     const last = [...(connection?.waiting ?? [])].at(-1);
     if (connection === undefined || last === undefined) {
-      endWith(socket, reply.status, `${JSON.stringify(reply.body)}\n`);
+      endWith(socket, reply);
     } else if (last.request.complete) {
       // The earlier requests are answered first. The parser fails again at each further piece, and
       // a second rejection would destroy the socket before the client has read them.
@@ -120,11 +136,13 @@ function malformedStatus(
   }
 }
 
-function endWith(socket: Socket, status: number, body: string): void {
+function endWith(socket: Socket, { status, headers = {}, body: value }: Reply): void {
+  const body = `${JSON.stringify(value)}\n`;
   const head = [
     `HTTP/1.1 ${status} ${STATUS_CODES[status]}`,
     "connection: close",
     "content-type: application/json",
+    ...Object.entries(headers).map(([name, text]) => `${name}: ${text}`),
     `content-length: ${Buffer.byteLength(body)}`,
   ];
   // The HTTP parser would fail again at each further piece.

@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import { type Command, isOfMembers, type Server } from "../../core/index.ts";
-import { RESERVED_FOR_MEMBERS } from "../codec/client.ts";
+import { RESERVED_FOR_MEMBERS, STOPPING } from "../codec/client.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { Outcome } from "../running-server.ts";
 import { hasLongKey, KEY_TOO_LONG } from "../session-commands.ts";
@@ -140,7 +140,7 @@ export class Requests {
   /** Why a command or a query is rejected whatever the server's role; null if it is not. */
   #rejectionOf(text: string): string | null {
     const { isOpen, maxCommandCharacters } = this.#options;
-    if (!isOpen()) return "the server is stopping";
+    if (!isOpen()) return STOPPING;
     // A JavaScript caller may pass any value, and it must not get into the log.
     if (typeof text !== "string") return `it is ${quoteValue(text)}, and a text is expected`;
     return text.length > maxCommandCharacters ? commandTooLong(maxCommandCharacters) : null;

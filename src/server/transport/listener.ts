@@ -68,6 +68,7 @@ export class Listener {
   readonly #sockets = new Set<Socket>();
   readonly #handshakes: Handshakes;
   #clients = 0;
+  #closed: Promise<void> | null = null;
   /** With TLS, this takes over the connections that `#server` accepts. */
   readonly #tlsServer: Server | null;
 
@@ -100,12 +101,17 @@ export class Listener {
     return bound;
   }
 
+  /** Only the accepted connections stay. */
+  stopListening(): void {
+    this.#closed ??= new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    this.#handshakes.close();
+  }
+
   /** Closes all connections and stops listening. */
   async close(): Promise<void> {
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.#handshakes.close();
+    this.stopListening();
     for (const socket of this.#sockets) socket.destroy();
-    await closed;
+    await this.#closed;
   }
 
   #createTls(tls: TlsOptions): Server {

@@ -94,6 +94,7 @@ export class TcpTransport implements Transport {
   readonly address: string;
   readonly #connections: Connections;
   readonly #timer: NodeJS.Timeout;
+  #leaving: Promise<unknown> | null = null;
 
   private constructor(connections: Connections, address: string) {
     this.#connections = connections;
@@ -151,9 +152,16 @@ export class TcpTransport implements Transport {
     return this.#connections.counters();
   }
 
-  async close(): Promise<void> {
+  /** Stops listening, and leaves the other servers. Clients stay connected until `close`. */
+  leavePeers(): Promise<unknown> {
     clearInterval(this.#timer);
-    await this.#connections.close();
+    this.#leaving ??= this.#connections.leavePeers();
+    return this.#leaving;
+  }
+
+  async close(): Promise<void> {
+    await this.leavePeers();
+    await this.#connections.listener.close();
   }
 }
 
@@ -313,12 +321,12 @@ class Connections {
     };
   }
 
-  async close(): Promise<void> {
+  leavePeers(): Promise<unknown> {
+    this.listener.stopListening();
     for (const link of this.links.values()) link.close();
-    await Promise.all(
+    return Promise.all(
       [...this.#incoming.values(), ...this.#unadmitted].map((peer) => peer.close()),
     );
-    await this.listener.close();
   }
 
   /** Why a connection with this hello is rejected; null if it is accepted. */

@@ -1,0 +1,34 @@
+import type { Server } from "node:http";
+import { Server as NetServer, type Socket } from "node:net";
+import { waitWhile } from "../host/before-stop.ts";
+import { QUIET_MILLISECONDS } from "./drain.ts";
+import type { HttpConnections } from "./http-connections.ts";
+
+interface Drained {
+  readonly server: Server;
+  readonly connections: HttpConnections;
+  readonly clients: ReadonlySet<Socket>;
+}
+
+/**
+ * For a server that has stopped: waits until its clients have left. HTTP has no goodbye. So a busy
+ * client gets `Connection: close` with its next answer, and an idle one gets a last 503.
+ *
+ * @param end the latest time of `performance.now()`
+ */
+export async function drainHttp({ server, connections, clients }: Drained, end: number) {
+  connections.isDraining = true;
+  // The end of listening resets the connections that are being opened, so it waits for a quiet moment.
+  const isBusy = () => performance.now() - connections.lastRequestAt < QUIET_MILLISECONDS;
+  await waitWhile(isBusy, (performance.now() + end) / 2);
+
+  let isOpen = true;
+  // The method of `node:http` would also close the idle connections, without a word.
+  NetServer.prototype.close.call(server, () => {
+    isOpen = false;
+  });
+  await waitWhile(() => {
+    for (const socket of clients) connections.dismiss(socket);
+    return isOpen;
+  }, end);
+}
