@@ -2,6 +2,7 @@ import type { Index } from "../core/index.ts";
 import { BYTES, checkedAnswer, checkMachine, wrappedAnswer } from "./machine/checks.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
+import { mapSnapshot } from "./machine/stable-cursor.ts";
 import { noteWrapped } from "./machine/used-machines.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
@@ -34,6 +35,7 @@ export interface BytesStateMachine {
 /** The same, with a snapshot that is read as that of a CursorStateMachine is. */
 export interface BytesCursorStateMachine extends Omit<BytesStateMachine, "snapshot"> {
   snapshot(): AsyncIterable<Uint8Array> | Promise<AsyncIterable<Uint8Array>>;
+  readonly cursorIsStable?: boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ export class BytesMachine implements AsyncStateMachine {
   }
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
-    return mapResult(readSnapshot(this.#machine, BYTES), textsOf);
+    return mapSnapshot(readSnapshot(this.#machine, BYTES), textsOf);
   }
 
   restore(snapshot: string): unknown {

@@ -3,6 +3,7 @@ import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
 import { FirstAnswers } from "./machine/first-answers.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
+import { mapSnapshot } from "./machine/stable-cursor.ts";
 import { findInnermost, noteWrapped } from "./machine/used-machines.ts";
 import {
   decodeSessionCommand,
@@ -146,7 +147,7 @@ export class SessionMachine implements AnyStateMachine {
       answered: this.#answered.list(),
     };
     const head = `${PREFIX}${JSON.stringify(state)}\n`;
-    return mapResult(readSnapshot(this.#machine, TEXTS), (pieces) => withHead(head, pieces));
+    return mapSnapshot(readSnapshot(this.#machine, TEXTS), (pieces) => withHead(head, pieces));
   }
 
   restore(snapshot: string): unknown {

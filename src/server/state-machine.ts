@@ -142,11 +142,21 @@ export interface AsyncStateMachine {
 
 /**
  * An AsyncStateMachine whose `snapshot` is an async generator, or returns a cursor or a stream. The
- * server reads all pieces into memory before any other call, also with `snapshotIsCopy`. Commands
- * and reads wait meanwhile; heartbeats do not.
+ * server reads all pieces into memory. Without `cursorIsStable` it makes no other call meanwhile,
+ * also with `snapshotIsCopy`. Commands and reads then wait; heartbeats do not.
  */
 export interface CursorStateMachine extends Omit<AsyncStateMachine, "snapshot"> {
   snapshot(): AsyncIterable<string> | Promise<AsyncIterable<string>>;
+  /**
+   * True if later commands do not change what the cursor gives, once it has given its first piece.
+   * That holds for an iterator of LevelDB, or in a transaction with snapshot isolation. The server
+   * then waits only for the first piece. It calls `apply`, `query` and `snapshot` while it reads the
+   * rest, so several cursors may be open. `restore` waits until all have ended.
+   *
+   * A server that stops ends the cursor early, by its method `return`. Inside a wrapper this field
+   * counts too, unless an object of your own awaits the wrapper's `snapshot`.
+   */
+  readonly cursorIsStable?: boolean;
 }
 
 /** A state machine, with or without async methods: every ReplicatedStateMachine is one. */

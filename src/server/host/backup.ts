@@ -26,6 +26,8 @@ interface BackupsOptions {
 
 interface BackupRequest {
   readonly signal: Abort | undefined;
+  /** Whether `snapshot` was called for it. A stable cursor is read during many turns. */
+  hasBegun?: true;
   resolve(backup: Backup): void;
   reject(error: Error): void;
 }
@@ -57,6 +59,8 @@ export class Backups {
     this.#dropAborted();
     for (const request of this.#waiting) {
       if (turns.isBusy) return;
+      if (request.hasBegun) continue;
+      request.hasBegun = true;
       const term = core.log.termAt(index);
       const snapshot = () => snapshotOf(machine, index, turns.skipping, () => stubs.noteBackup());
       turns.run("snapshot", index, snapshot, (pieces) => {

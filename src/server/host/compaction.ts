@@ -157,12 +157,12 @@ export class Compaction {
     const lastIncludedTerm = log.termAt(executed);
     const configuration = log.configurations.findLast(({ index }) => index <= executed);
     this.#phase = "saving";
+    // The entries stay in the log until `compact`, but no longer count towards the next snapshot.
+    this.#bytesBefore += this.#bytesSince;
+    this.#bytesSince = 0;
     const snapshot = () => snapshotOf(machine, executed, turns.skipping);
     turns.run("snapshot", executed, snapshot, (pieces) => {
       if (this.#isClosed) return dropRest(pieces);
-      // The entries stay in the log until `compact`, but no longer count towards the next snapshot.
-      this.#bytesBefore += this.#bytesSince;
-      this.#bytesSince = 0;
       const configurationField =
         configuration === undefined ? {} : { configuration: configuration.configuration };
       const info = { lastIncludedIndex: executed, lastIncludedTerm, ...configurationField };

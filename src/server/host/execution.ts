@@ -122,7 +122,7 @@ export class Execution {
   #restore(): void {
     const { core, machine, snapshots, turns, proposals, compaction } = this.#options;
     const snapshot = this.#installed;
-    if (snapshot === null || turns.isBusy) return;
+    if (snapshot === null || turns.isBusy || turns.hasCursor) return;
     const index = snapshot.lastIncludedIndex;
     const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
     const pace = new Pace();

@@ -12,7 +12,7 @@ export const CALL_MILLISECONDS = 10_000;
  * @returns an error if the call takes too long; the folder is freed whenever that call ends
  */
 export async function freeAfterLastCall(
-  turns: Pick<MachineTurns, "overdue" | "close" | "skipping">,
+  turns: Pick<MachineTurns, "overdue" | "silentCursor" | "close" | "skipping">,
   free: () => Promise<void>,
   log: Log,
 ): Promise<Error | null> {
@@ -29,7 +29,7 @@ export async function freeAfterLastCall(
   clearTimeout(timer);
   if (hangs) {
     return new Error(
-      `${reason}. The folder stays locked until that call returns or this process ends. Then start the server again.`,
+      `${reason ?? turns.silentCursor(anyDuration)}. The folder stays locked until that call returns or this process ends. Then start the server again.`,
     );
   }
   await freed;

@@ -34,7 +34,7 @@ export async function repairBeforeStop(options: LastRepairOptions): Promise<Erro
     if (!compaction.needsRepair) return error;
     if (repairs === MAX_REPAIRS) return notRepaired(failure ?? "each new snapshot was lost too");
     while (compaction.needsRepair && compaction.failure === null && !options.hasFailed()) {
-      const reason = turns.overdue(CALL_MILLISECONDS);
+      const reason = turns.overdue(CALL_MILLISECONDS) ?? turns.silentCursor(CALL_MILLISECONDS);
       if (reason !== null) return notRepaired(reason);
       options.schedule();
       await pause();

@@ -7,6 +7,7 @@ import { MissingWrapper, restoreInParts, restoreWhole } from "../machine/checked
 import { checkedAnswer, TEXTS, WrongResult } from "../machine/checks.ts";
 import { readSnapshot, type Skipping, SnapshotPieces } from "../machine/read-snapshot.ts";
 import { SealInState, withSeal } from "../machine/snapshot-marks.ts";
+import { findCursor, withCursor } from "../machine/stable-cursor.ts";
 import { quoteValue } from "../settings/settings.ts";
 import type { CommandContext, ServedMachine } from "../state-machine.ts";
 import { SnapshotDamage } from "../storage/snapshots.ts";
@@ -78,8 +79,8 @@ export function answerOf(
 
 /**
  * The current state, in pieces. All pieces are read at once, because a generator would read the
- * state only later. If the state machine sets `snapshotIsCopy`, they are read one by one instead:
- * give them to `dropRest` in the end.
+ * state only later. If the state machine sets `snapshotIsCopy`, or has given a stable cursor, they are
+ * read one by one instead: give them to `dropRest` in the end.
  *
  * @throws StateMachineFault, also while the pieces are read
  */
@@ -98,13 +99,13 @@ export function snapshotOf(
     }
     onRead();
   }
-  return mapResult(
-    withFaults("snapshot", where, () => readSnapshot(machine, TEXTS)),
-    (pieces) =>
-      machine.snapshotIsCopy === true
-        ? new SnapshotPieces(read(pieces), skipping)
-        : [...read(pieces)],
-  );
+  const result = withFaults("snapshot", where, () => readSnapshot(machine, TEXTS));
+  const cursor = findCursor(result);
+  const take = (pieces: Iterable<string>) =>
+    machine.snapshotIsCopy === true || cursor?.isOpen === true
+      ? new SnapshotPieces(read(pieces), skipping)
+      : [...read(pieces)];
+  return withCursor(mapResult(result, take), cursor);
 }
 
 /**
@@ -164,7 +165,8 @@ function withFaults<Value>(
   };
   try {
     const result = call();
-    return isThenable(result) ? Promise.resolve(result).catch(fail) : result;
+    if (!isThenable(result)) return result;
+    return withCursor(Promise.resolve(result).catch(fail), findCursor(result));
   } catch (error) {
     return fail(error);
   }

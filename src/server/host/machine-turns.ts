@@ -1,6 +1,7 @@
 import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
 import type { Skipping } from "../machine/read-snapshot.ts";
+import { findCursor, type StableCursor } from "../machine/stable-cursor.ts";
 import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
 import type { MaybePromise } from "../thenable.ts";
 
@@ -17,7 +18,7 @@ type Method = "apply" | "snapshot" | "restore";
 
 /**
  * Allows one call of the state machine at a time. An async call delays the next commands, reads and
- * snapshots, but not messages or heartbeats.
+ * snapshots, but not messages or heartbeats. The call for a stable cursor ends at its first piece.
  */
 export class MachineTurns {
   readonly skipping: Skipping = new Set();
@@ -26,6 +27,11 @@ export class MachineTurns {
   #call: { readonly method: Method; readonly index: Index; readonly begin: number } | null = null;
   /** Resolves when the last async call has returned or thrown. */
   #ended: Promise<void> = Promise.resolve();
+  /** The stable cursors that are being read. */
+  readonly #cursors = new Map<
+    StableCursor,
+    { readonly index: Index; readonly ended: Promise<void> }
+  >();
   #isClosed = false;
   #commandsFirstUntil = 0;
 
@@ -58,9 +64,24 @@ export class MachineTurns {
   }
 
   /** Resolves when no call runs any more. The server must have halted, so that none begins. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#isClosed = true;
-    return this.#ended;
+    for (const cursor of this.#cursors.keys()) cursor.isCancelled = true;
+    await Promise.all([this.#ended, ...[...this.#cursors.values()].map(({ ended }) => ended)]);
+  }
+
+  /** Whether a stable cursor is being read. A restore could close its database. */
+  get hasCursor(): boolean {
+    return this.#cursors.size > 0;
+  }
+
+  /** Describes a stable cursor that has given no piece for `milliseconds`; null if there is none. */
+  silentCursor(milliseconds: number): string | null {
+    for (const [cursor, { index }] of this.#cursors) {
+      if (cursor.silentMilliseconds > milliseconds)
+        return `the cursor of the state machine's snapshot at index ${index} has not given its next piece`;
+    }
+    return null;
   }
 
   /**
@@ -85,8 +106,33 @@ export class MachineTurns {
     const begin = performance.now();
     const result = call();
     this.called(method, index, begin);
-    if (result instanceof Promise) this.waitFor(method, index, begin, result, onResult);
-    else onResult(result);
+    if (!(result instanceof Promise)) {
+      onResult(result);
+      return;
+    }
+    const cursor = findCursor(result);
+    if (cursor === undefined) this.waitFor(method, index, begin, result, onResult);
+    else this.#readBeside(cursor, { index, begin }, result, onResult);
+  }
+
+  /** The state machine is busy only until the cursor's first piece. */
+  #readBeside<Value>(
+    cursor: StableCursor,
+    { index, begin }: { readonly index: Index; readonly begin: number },
+    result: Promise<Value>,
+    onResult: (value: Value) => void,
+  ): void {
+    const ended = result
+      .then(onResult)
+      .catch((error: unknown) => {
+        if (!cursor.isCancelled) this.#options.onFailure(error);
+      })
+      .then(() => {
+        this.#cursors.delete(cursor);
+        this.#options.onIdle();
+      });
+    this.#cursors.set(cursor, { index, ended });
+    this.waitFor("snapshot", index, begin, Promise.race([cursor.opened, ended]), () => {});
   }
 
   /** Logs a slow call that began at `begin` and has just returned. */

@@ -7,11 +7,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { type MaybePromise, mapResult } from "../thenable.ts";
 import { checkedPieces, type Form, WrongResult } from "./checks.ts";
 import { countCommands, watchPieces } from "./shown-states.ts";
+import { findCursor, StableCursor, withCursor } from "./stable-cursor.ts";
 
 /** A state machine of text or of bytes. */
 export interface HasSnapshot {
   snapshot(): unknown;
   readonly snapshotIsCopy?: boolean;
+  readonly cursorIsStable?: boolean;
 }
 
 /** A copy is read for this long at a time, so that heartbeats can pass. */
@@ -26,11 +28,15 @@ export function readSnapshot<Piece extends string | Uint8Array>(
   machine: HasSnapshot,
   form: Form<Piece>,
 ): MaybePromise<Iterable<Piece>> {
-  return mapResult(machine.snapshot(), (result) => {
-    const commands = countCommands(machine);
-    const watch = (pieces: unknown) => watchPieces(machine, checkedPieces(pieces, form), commands);
-    return isOnlyAsyncIterable(result) ? collect(result).then(watch) : watch(result);
-  });
+  const commands = countCommands(machine);
+  const watch = (pieces: unknown) => watchPieces(machine, checkedPieces(pieces, form), commands);
+  const given = machine.snapshot();
+  const stable = machine.cursorIsStable === true ? new StableCursor() : undefined;
+  const pieces = mapResult(given, (result) =>
+    isOnlyAsyncIterable(result) ? collect(result, stable).then(watch) : watch(result),
+  );
+  // A wrapper gives the promise of the cursor inside it.
+  return withCursor(pieces, findCursor(given) ?? stable);
 }
 
 function isOnlyAsyncIterable(result: unknown): result is AsyncIterable<unknown> {
@@ -38,11 +44,12 @@ function isOnlyAsyncIterable(result: unknown): result is AsyncIterable<unknown> 
   return isObject && Symbol.asyncIterator in result && !(Symbol.iterator in result);
 }
 
-/** To the server, reading a cursor is one async call. So no command comes between its pieces. */
-async function collect(cursor: AsyncIterable<unknown>): Promise<unknown[]> {
+/** To the server, reading a cursor is one async call. For a stable one, that ends at the first piece. */
+async function collect(cursor: AsyncIterable<unknown>, stable?: StableCursor): Promise<unknown[]> {
   const pieces: unknown[] = [];
   let turnBeganAt = performance.now();
   for await (const piece of cursor) {
+    stable?.notePiece();
     // A cursor may fill the same buffer again.
     pieces.push(piece instanceof Uint8Array ? Buffer.from(piece) : piece);
     // A cursor that never waits for I/O would keep the thread.

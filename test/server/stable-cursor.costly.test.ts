@@ -1,0 +1,186 @@
+/** A cursor that is read while commands go on. */
+import { setTimeout } from "node:timers/promises";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import {
+  type AnyStateMachine,
+  BytesMachine,
+  type CursorStateMachine,
+  SessionMachine,
+} from "../../src/index.ts";
+import { LocalCluster, type Register, until } from "./cluster.ts";
+
+let cluster: LocalCluster;
+beforeEach(() => {
+  cluster = new LocalCluster(1, { traceFile: null });
+});
+afterEach(() => cluster.remove());
+
+/** Its cursor opens late, and then waits after the first row until the test lets it go on. */
+class Table {
+  cursorIsStable = true;
+  rows: string[] = [];
+  cursors = 0;
+  goOn: () => void = () => {};
+  held: Promise<void> = Promise.resolve();
+
+  hold(): void {
+    this.held = new Promise((resolve) => {
+      this.goOn = resolve;
+    });
+  }
+  apply = (command: string) => String(this.rows.push(command));
+  query = () => String(this.rows.length);
+  snapshot(): AsyncIterable<string> {
+    return this.#read();
+  }
+  async *#read() {
+    await setTimeout(20);
+    this.cursors++;
+    try {
+      for (const row of [...this.rows]) {
+        yield `${row}\n`;
+        await this.held;
+      }
+    } finally {
+      this.cursors--;
+    }
+  }
+  restore(text: string) {
+    this.rows = text.split("\n").slice(0, -1);
+  }
+}
+
+function asBytes(table: Table) {
+  return new BytesMachine({
+    cursorIsStable: true,
+    apply: (command) => Buffer.from(table.apply(`${command}`)),
+    query: () => Buffer.from(table.query()),
+    async *snapshot() {
+      for await (const row of table.snapshot()) yield Buffer.from(row);
+    },
+    restore: (bytes) => table.restore(`${bytes}`),
+  });
+}
+
+async function restart(machine: AnyStateMachine | CursorStateMachine) {
+  await cluster.stop("s1");
+  const server = await cluster.start("s1", {}, machine as Register);
+  await server.waitForLeader();
+  await server.barrier();
+  return server;
+}
+
+const untilOpen = (table: Table) => until(() => table.cursors === 1 || null);
+
+test.each([
+  ["alone", (table: Table) => table, String],
+  ["in a SessionMachine", (table: Table) => new SessionMachine(table), String],
+  ["in both wrappers", (table: Table) => new SessionMachine(asBytes(table)), Buffer.from],
+])("commands go on, and the snapshot has the state of its call: %s", async (_, wrap, encode) => {
+  const [first, second] = [new Table(), new Table()];
+  const server = await restart(wrap(first));
+  for (const row of "abc") await server.execute(encode(row));
+
+  first.hold();
+  const snapshot = server.takeSnapshot();
+  for (const row of "def") await server.execute(encode(row));
+  expect(await server.query(encode(""))).toMatchObject({ status: "executed" });
+  expect(first.cursors).toBe(1);
+  first.goOn();
+  expect(await snapshot).toBe(4);
+
+  await restart(wrap(second));
+  expect(second.rows).toEqual([..."abcdef"]);
+});
+
+test("snapshotIsCopy alone lets no command pass a cursor", async () => {
+  const table = Object.assign(new Table(), { cursorIsStable: false, snapshotIsCopy: true });
+  const server = await restart(table);
+  await server.execute("a");
+  table.hold();
+  const snapshot = server.takeSnapshot();
+  await untilOpen(table);
+  const executed = server.execute("b");
+  await until(() => server.status().commitIndex === 3 || null);
+  expect(table.rows).toEqual(["a"]);
+  table.goOn();
+  await Promise.all([snapshot, executed]);
+});
+
+test("each backup gets one cursor, with the state of its call", async () => {
+  const table = new Table();
+  const server = await restart(table);
+  await server.execute("a");
+  table.hold();
+  const first = server.backup();
+  await server.execute("b");
+  const second = server.backup();
+  await server.execute("c");
+  expect(table.cursors).toBe(2);
+  table.goOn();
+  const backups = await Promise.all([first, second]);
+  expect(backups.map(({ texts }) => [...texts].join(""))).toEqual(["a\n", "a\nb\n"]);
+});
+
+test("a stop closes an endless cursor, and waits for that", async () => {
+  const table = new Table();
+  const server = await restart(table);
+  await server.execute("a");
+  table.snapshot = async function* () {
+    table.cursors++;
+    try {
+      for (;;) yield await setTimeout(1, "row");
+    } finally {
+      await setTimeout(20);
+      table.cursors--;
+    }
+  };
+  const rejected = expect(server.takeSnapshot()).rejects.toThrow("no snapshot was taken");
+  await untilOpen(table);
+  await Promise.all([server.stop(), rejected]);
+  expect(await server.stopped).toBeNull();
+  expect(table.cursors).toBe(0);
+});
+
+test("a cursor that fails after further commands stops the server, and loses nothing", async () => {
+  const [first, second] = [new Table(), new Table()];
+  const server = await restart(first);
+  await server.execute("a");
+  first.hold();
+  first.held = first.held.then(() => Promise.reject(new Error("a bad page")));
+  server.takeSnapshot().catch(() => {});
+  await server.execute("b");
+  first.goOn();
+  expect((await server.stopped)?.message).toMatch(/snapshot threw at index 2: a bad page/);
+  await restart(second);
+  expect(second.rows).toEqual(["a", "b"]);
+});
+
+test("the leader's snapshot is restored only after the cursor has ended", async () => {
+  await cluster.remove();
+  cluster = new LocalCluster(3, { traceFile: null });
+  const table = new Table();
+  const timing = { heartbeatMs: 30, electionTimeoutMs: 600_000 };
+  const follower = await cluster.start("s3", { timing }, table as unknown as Register);
+  for (const id of ["s1", "s2"]) {
+    await cluster.start(id, {}, new Table() as unknown as Register);
+  }
+  await cluster.execute("a");
+  await until(() => table.rows.length > 0 || null);
+  table.hold();
+  const before = follower.backup();
+  await untilOpen(table);
+
+  cluster.passes = (...ends) => !ends.includes("s3");
+  const { index } = await cluster.execute("b");
+  await (await cluster.leader()).takeSnapshot();
+  cluster.passes = () => true;
+  await until(() => follower.status().snapshotIndex >= index || null);
+  const after = follower.backup();
+  await setTimeout(0);
+  expect(table.rows).not.toContain("b");
+
+  table.goOn();
+  expect([...(await before).texts].join("")).not.toContain("b");
+  expect([...(await after).texts].join("")).toContain("b");
+});
