@@ -31,6 +31,23 @@ const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
   ],
 };
 
+/** Planned work fails or pauses writes, or a stable cursor gives a wrong state. */
+const OF_PLANNED_WORK: Readonly<Record<string, readonly Replacement[]>> = {
+  "planned: a stop closes its connections at once": [
+    at("node-server", "endpoints.drain()", "Promise.resolve()"),
+  ],
+  "planned: a stop waits for quiet clients, and says no goodbye": [
+    at("endpoints/client-listener", "hello.servers === READS_GOODBYE", "hello === null"),
+  ],
+  "planned: a stop does not hand over": [at("host/host", "if (timeoutMs > 0)", "if (false)")],
+  "planned: commands wait for a stable cursor": [
+    at("machine/read-snapshot", "machine.cursorIsStable === true", "false"),
+  ],
+  "planned: commands do not wait for a cursor to open": [
+    at("host/machine-turns", "Promise.race([cursor.opened, ended])", "Promise.resolve()"),
+  ],
+};
+
 /** Faults beside a slow state machine, and of operations that overlap. */
 const OF_OPERATIONS: Readonly<Record<string, readonly Replacement[]>> = {
   "operations: a server with a backlog takes over": [
@@ -134,6 +151,7 @@ const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
 
 export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   ...OF_OPERATIONS,
+  ...OF_PLANNED_WORK,
   ...OF_CALLS,
   ...OF_PRE_VOTES,
   ...OF_SETTINGS,

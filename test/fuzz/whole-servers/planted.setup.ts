@@ -8,7 +8,11 @@ import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { LAST_TASKS } from "../../../src/fuzz/targets/whole-servers/run.ts";
 import type { Simulator } from "../../../src/fuzz/targets/whole-servers/simulator.ts";
-import { chooseSubject, type Subject } from "../../../src/fuzz/targets/whole-servers/subject.ts";
+import {
+  chooseSubject,
+  hasPlannedWork,
+  type Subject,
+} from "../../../src/fuzz/targets/whole-servers/subject.ts";
 import { BUSY_THREADS } from "../../../src/fuzz/targets/whole-servers/tasks/busy-threads.ts";
 import { ONE_WAY } from "../../../src/fuzz/targets/whole-servers/tasks/one-way.ts";
 import { OWN_PROGRAM } from "../../../src/fuzz/targets/whole-servers/tasks/own-program.ts";
@@ -60,13 +64,13 @@ export async function expectFound(name: string, { isReplayed = true } = {}): Pro
     rmSync(traces, { recursive: true, force: true });
     return simulator.run({ seed, sizes: DEFAULT_SIZES, traces });
   };
-  const task = { calls: OWN_PROGRAM, "pre-votes": ONE_WAY, timers: BUSY_THREADS }[
-    name.split(":", 1).join()
-  ];
-  const isPromising = (seed: number) =>
+  const group = name.split(":", 1).join();
+  const task = { calls: OWN_PROGRAM, "pre-votes": ONE_WAY, timers: BUSY_THREADS }[group];
+  const hasSubject = (seed: number) =>
     task === undefined
       ? chooseSubject(seed) === subjectThatFinds(name)
       : LAST_TASKS[seed % LAST_TASKS.length] === task;
+  const isPromising = group === "planned" ? hasPlannedWork : hasSubject;
   const cpuBefore = process.cpuUsage();
   try {
     await SEEDS.find(

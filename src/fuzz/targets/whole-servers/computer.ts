@@ -1,6 +1,10 @@
 import type { NodeServer } from "../../../server/node-server.ts";
 import { SessionMachine } from "../../../server/session-machine.ts";
-import { DEFAULT_TIMING, type NodeServerOptions } from "../../../server/settings/options.ts";
+import {
+  type AnyServerOptions,
+  DEFAULT_TIMING,
+  type NodeServerOptions,
+} from "../../../server/settings/options.ts";
 import { startServer } from "../../../server/start-server.ts";
 import { encodeQuery } from "../../../server/state-machine/index.ts";
 import { type AnyStateMachine, KeyValueMachine } from "../../../server/state-machine.ts";
@@ -9,6 +13,7 @@ import { errorText } from "../../../support/unknown.ts";
 import { Process } from "./clock.ts";
 import type { Cluster } from "./contract/cluster.ts";
 import type { Incarnation } from "./contract/incarnation.ts";
+import { withStableCursor } from "./cursor-machine.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
 import { StrictMachine } from "./strict-machine.ts";
@@ -72,6 +77,8 @@ export class Computer {
   store = new KeyValueMachine();
   /** The longest time of a call of the state machine, in milliseconds. */
   machineMilliseconds = 0;
+  /** How long a snapshot's stable cursor is read; null if its next state machine has no cursor. */
+  cursorMilliseconds: number | null = null;
   /** Returns a promise for a call of the state machine that must wait for it; otherwise null. */
   holdCall: (method: "apply" | "snapshot" | "restore") => Promise<void> | null = () => null;
   /** The last advice that the server has logged since its start; empty for none. */
@@ -157,14 +164,18 @@ export class Computer {
       count: (what) => world.monitor.count(what),
       fail: (what) => world.fail("MachineIsCalledAsStated", `${id} ${what}`),
     });
-    const options: NodeServerOptions = {
+    const machine =
+      this.cursorMilliseconds === null
+        ? strict.machine
+        : withStableCursor(strict.machine, world, () => this.cursorMilliseconds ?? 0);
+    const options: AnyServerOptions = {
       ...flags,
       id,
       clusterId: CLUSTER,
       folder,
       files,
       listen,
-      machine: lacksWrapper ? this.store : strict.machine,
+      machine: lacksWrapper ? this.store : machine,
       timing: { electionTimeoutMs: this.electionTimeoutMs },
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]), ...this.limits },

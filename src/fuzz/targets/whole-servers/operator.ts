@@ -18,6 +18,9 @@ export interface TakenBackup {
 const CHANGE_MILLISECONDS = 3000;
 const REQUEST_MILLISECONDS = 2000;
 
+/** Long enough for commands, stops and a leader's snapshot to come while a cursor is read. */
+const CURSOR_MILLISECONDS = 100;
+
 /** How many servers may join a cluster that traces. */
 const LATER_SERVERS = 4;
 
@@ -29,6 +32,7 @@ export class Operator {
   members: Computer[] = [];
   /** Computers of other histories that still run. */
   readonly strangers: Computer[] = [];
+  readonly #cursorMilliseconds: number | null;
   readonly #all: Computer[] = [];
   readonly #traces: string | null;
   readonly #names: readonly string[];
@@ -36,7 +40,8 @@ export class Operator {
   #ports = 7000;
 
   /** @param traces the folder for the traces; null for none */
-  constructor(world: World, size: number, traces: string | null) {
+  constructor(world: World, size: number, traces: string | null, { hasCursors = false } = {}) {
+    this.#cursorMilliseconds = hasCursors ? CURSOR_MILLISECONDS : null;
     this.world = world;
     this.#traces = traces;
     this.#names = Array.from({ length: size + LATER_SERVERS }, (_, index) => `s${index + 1}`);
@@ -63,6 +68,7 @@ export class Operator {
     const flags: Flags = { cluster, servers: {}, joins: true, ...tracing };
     const computer = new Computer(this.world, id, this.newAddress(), flags);
     computer.machineMilliseconds = this.world.random.pick([0, 0, 5, 60]);
+    computer.cursorMilliseconds = this.#cursorMilliseconds;
     computer.isInContainer = this.world.random.happens(500);
     this.#all.push(computer);
     return computer;

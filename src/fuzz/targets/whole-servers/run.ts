@@ -5,7 +5,7 @@ import { tap } from "./contract/monitor.ts";
 import { ALL_OPERATIONS } from "./operations/rounds.ts";
 import { Operator } from "./operator.ts";
 import { enter } from "./platform.ts";
-import { chooseSubject, type Subject } from "./subject.ts";
+import { chooseSubject, hasCursors, hasPlannedWork, type Subject } from "./subject.ts";
 import { BAD_DISKS } from "./tasks/bad-disks.ts";
 import { BUSY_THREADS } from "./tasks/busy-threads.ts";
 import { CONNECTIONS } from "./tasks/connections.ts";
@@ -17,6 +17,7 @@ import { MISTAKES } from "./tasks/mistakes.ts";
 import { ONE_WAY } from "./tasks/one-way.ts";
 import { JOIN_UPGRADED_LOG, OTHER_SETTINGS } from "./tasks/other-settings.ts";
 import { OWN_PROGRAM } from "./tasks/own-program.ts";
+import { PLANNED_WORK } from "./tasks/planned-work.ts";
 import { ROUTINE } from "./tasks/routine.ts";
 import { SLOW_LEADER } from "./tasks/slow-leader.ts";
 import { SMALL_FILES } from "./tasks/small-files.ts";
@@ -92,7 +93,9 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   network.delay = random.pick([2, 2, 20]);
   const subject = chooseSubject(seed);
   const isTraced = random.happens(250) && subject !== "recovery";
-  const operator = new Operator(world, random.pick(sizes), isTraced ? traces : null);
+  const operator = new Operator(world, random.pick(sizes), isTraced ? traces : null, {
+    hasCursors: hasCursors(seed),
+  });
   const tasks: string[] = [];
   const crash = (error: unknown): void => {
     world.note(error instanceof Error ? `${error.stack}` : "");
@@ -150,4 +153,5 @@ async function operate(
   if (last && isPossible(last)) await perform(last);
   await clients.stop();
   await operator.expectService();
+  if (hasPlannedWork(seed)) await perform(PLANNED_WORK);
 }

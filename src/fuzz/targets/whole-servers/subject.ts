@@ -12,3 +12,13 @@ export function chooseSubject(seed: number): Subject {
   if (seed % OPERATIONS_EVERY === 0) return "operations";
   return seed % RECOVERY_EVERY === FIRST_RECOVERY ? "recovery" : "any";
 }
+
+/** Whether the run ends with planned work on a healthy cluster. */
+export function hasPlannedWork(seed: number): boolean {
+  return seed % 4 === 0;
+}
+
+/** Whether its state machines give their snapshots from stable cursors, also under faults. */
+export function hasCursors(seed: number): boolean {
+  return seed % 5 === 0;
+}

@@ -25,6 +25,7 @@ export type Property =
   | "LogsStayBounded"
   | "SlowMachinesAreNoticed"
   | "NothingStarves"
+  | "PlannedWorkFailsNoWrite"
   | "OneProcessWrites"
   | "CommandsKeepTheirRules"
   | "HostKeepsContract"
