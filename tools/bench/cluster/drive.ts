@@ -63,6 +63,8 @@ export async function drive<Inspected>(
   inspect: (folder: string, seconds: number) => Promise<Inspected>,
 ): Promise<LoadResult & { readonly inspected: Inspected }> {
   const cluster = await Cluster.of(peer, bench);
+  // Each server warns of the others while they start and stop.
+  cluster.stderr = "onFailure";
   cluster.startAll();
   const warmup = sized(bench, WARMUP_SECONDS);
   const secondsUnderLoad = warmup + seconds;

@@ -14,6 +14,9 @@ const STOP_TIMEOUT_MILLISECONDS = 5000;
 /** Two for each of the three founders, and two for the spare server. */
 const PORTS = 8;
 
+/** How much of a failed server's log is shown. */
+const SHOWN_CHARACTERS = 4000;
+
 /** What Linux calls a file system that is in memory. */
 const TMPFS = 0x01021994;
 
@@ -25,8 +28,8 @@ export class Cluster {
   readonly founders: readonly Member[];
   /** A fourth server, which `startAll` leaves out. */
   readonly spare: Member;
-  /** Where their standard error goes. */
-  stderr: "inherit" | "ignore" = "inherit";
+  /** Where their standard error goes. With "onFailure", its end is shown if a server ends by itself. */
+  stderr: "inherit" | "ignore" | "onFailure" = "inherit";
   readonly #children = new Map<string, ChildProcess>();
 
   /**
@@ -72,8 +75,17 @@ export class Cluster {
 
   start(member: Member, founders = this.founders): void {
     const args = this.peer.args(member, founders);
-    const child = startChild(this.peer.program, args, { stdio: ["ignore", "ignore", this.stderr] });
+    const stderr = this.stderr === "onFailure" ? "pipe" : this.stderr;
+    const child = startChild(this.peer.program, args, { stdio: ["ignore", "ignore", stderr] });
     this.#children.set(member.id, child);
+
+    let last = "";
+    child.stderr?.on("data", (text) => {
+      last = `${last}${text}`.slice(-SHOWN_CHARACTERS);
+    });
+    child.on("close", () => {
+      if (!child.killed) process.stderr.write(last);
+    });
   }
 
   /** Sends a signal to a server, to pause, continue or end it. */
