@@ -90,7 +90,10 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: "Run one server of a cluster.",
     use: SERVER,
     common: ["config", "id", "cluster", "server", "folder", "http"],
-    load: async () => (await import("./serve/serve.ts")).serveCommand,
+    load: async () => {
+      const { loadCompiled } = await import("./tune-v8.ts");
+      return (await loadCompiled(() => import("./serve/serve.ts"))).serveCommand;
+    },
   },
   {
     name: "client",

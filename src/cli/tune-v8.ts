@@ -57,15 +57,62 @@ export function collectYoungGarbage(): void {
 }
 
 /**
+ * Loads modules, and compiles all their functions to bytecode at once. V8 would compile each at its
+ * first call. For the code of a stop and an election, clients would wait for that.
+ */
+export async function loadCompiled<Module>(load: () => Promise<Module>): Promise<Module> {
+  setFlagsFromString("--no-flush-bytecode");
+  setFlagsFromString("--no-lazy");
+  return await load().finally(() => setFlagsFromString("--lazy"));
+}
+
+/** After how many bytes of executed bytecode V8 looks at a function. Its own value is 66 KiB. */
+const BUDGET = { first: 132 * 1024, last: 5000 };
+
+/** The budget halves with each so many commands. That spreads the compiling about evenly over them. */
+const HALVING_COMMANDS = 500;
+
+const LOOK_MILLISECONDS = 50;
+
+/** A replay or a large batch runs most functions only once, so it must not count in full. */
+const MAX_COMMANDS_PER_LOOK = 50;
+
+interface Progress {
+  readonly role: string;
+  readonly lastApplied: number;
+}
+
+/** Returns a function that gives V8's budget for each further look at a server. */
+export function planBudgets(first: Progress): (now: Progress) => number {
+  let [before, commands] = [first, 0];
+  return (now) => {
+    const applied = Math.min(now.lastApplied - before.lastApplied, MAX_COMMANDS_PER_LOOK);
+    // A new role runs other functions.
+    commands = now.role === before.role ? commands + applied : 0;
+    before = now;
+    return Math.max(BUDGET.last, Math.round(BUDGET.first / 2 ** (commands / HALVING_COMMANDS)));
+  };
+}
+
+/**
  * For a server. V8 optimises a function after it has run for a while, and a server with few clients
  * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
+ * With a low threshold from the start, a new server or leader would compile all its code at once,
+ * just when clients wait for it. So the threshold sinks step by step.
  */
-export function optimiseSooner(): void {
+export function optimiseSooner(server: { status(): Progress }): void {
   if (!process.versions.node.startsWith("20.")) return;
-  setFlagsFromString("--interrupt-budget=5000");
   // A command passes through many small functions. With more of them inlined, one client gets its
   // answers sooner.
   setFlagsFromString("--max-inlined-bytecode-size=1000");
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
   setFlagsFromString("--min-inlining-frequency=0.02");
+
+  const nextBudget = planBudgets(server.status());
+  let budget = BUDGET.first;
+  setInterval(() => {
+    const next = nextBudget(server.status());
+    if (next !== budget) setFlagsFromString(`--interrupt-budget=${next}`);
+    budget = next;
+  }, LOOK_MILLISECONDS).unref();
 }

@@ -53,11 +53,11 @@ export const serveCommand: Command = {
 async function serve(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { settings, json } = parseServeArguments(args, io.env);
   boundHeap();
-  optimiseSooner();
   // Before the start, so that a signal during the start also stops the server in order.
   const signalled = stopSignal();
   const log = logTo(io, settings.id, settings.logLevel);
   const server = await start(settings, log);
+  optimiseSooner(server);
   const renewals = settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
   if (json) {
     const { address, httpAddress } = server;
