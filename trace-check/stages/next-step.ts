@@ -43,8 +43,12 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
 
   const setting = yield* findHelpingSetting(logged, execution, { cause }, settings, decide);
   if (setting === null) return outcome;
-  const otherwise = cause === "unsentChange" ? NEXT_STEPS[cause] : "Otherwise suspect a bug here";
-  const next = `${setting.advice}. The trace then passes. ${otherwise}`;
+  const advice = `${setting.advice}. The trace then passes`;
+  // That cause has a tried setting of its own.
+  const next =
+    cause === "unsentChange"
+      ? `${NEXT_STEPS[cause]}. ${advice}`
+      : `${advice}. Otherwise suspect a bug here`;
   return { ...outcome, part: uncertified({ ...stuck, setting: setting.text }, next) };
 }
 

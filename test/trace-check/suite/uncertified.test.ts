@@ -34,11 +34,12 @@ test.each([
   ["allowedRule", allowed()],
   ["unsentChange", removesFollower()],
   ["unexplainedCommit", commitsWithHalf()],
-] as const)("%s is printed, proposed and accepted", async (cause, script) => {
+] as const)("%s is printed and accepted", async (cause, script) => {
   const folder = saveFiles({ "a.ndjson": script });
   const { stdout } = await check("--require-certificate", folder);
   expect(stdout).toContain(`to do (${cause}): ${NEXT_STEPS[cause]}`);
-  expect(stdout).toContain(`a.ndjson  ${cause}  # TODO`);
+  // A setting answers unsentChange.
+  expect(stdout.includes(`a.ndjson  ${cause}  # TODO`)).toBe(cause !== "unsentChange");
 
   const accepts = async (name: string) =>
     (await checkTraces(folder, { requireCertificate: true, expect: `a ${name} # why` })).accepted;
