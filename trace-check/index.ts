@@ -49,6 +49,7 @@ export { htmlReport, type PicturedDivergence } from "./report/formats/html.ts";
 export { itfText } from "./report/formats/itf.ts";
 export { junitReport } from "./report/formats/junit.ts";
 export { markdownReport } from "./report/formats/markdown.ts";
+export { summarizeCheck } from "./report/formats/outcome.ts";
 export {
   type Outline,
   outlineOf,

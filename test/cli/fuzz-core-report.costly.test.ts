@@ -1,5 +1,5 @@
 /** What `lockstep fuzz` says about a bug that somebody has written into src/core. */
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 import { sampled } from "../sample.ts";
 import { useCopiedClone } from "../tools/copied-clone.ts";
 
@@ -26,3 +26,41 @@ sampled(BUGS, ([name]) => name !== "setTermAndVote")(
     expect(exitCode).toBe(1);
   },
 );
+
+const STALE_SNAPSHOT = "fuzz --replay docs/examples/stale-snapshot.schedule.json";
+const FIELDS = "lastIncludedIndex, lastLogIndex }";
+
+test.each([
+  ["lastIncludedIndex }", "without lastLogIndex, which MessageTypeOK (spec/Raft.tla:"],
+  ["lastIncludedIndex, lastLogIndex, hint: 0 }", "with hint, which MessageTypeOK (spec/Raft.tla:"],
+])("a rejection that ends in %s fails, with the field and both places", async (wrong, fault) => {
+  edit("src/core/snapshot.ts", FIELDS, wrong);
+
+  for (const command of [STALE_SNAPSHOT, "fuzz --workers 1"]) {
+    const { exitCode, stdout } = await lockstep(command);
+
+    expect(stdout).toContain(fault);
+    expect(stdout).toContain("handleInstallSnapshotRequest, src/core/snapshot.ts:");
+    expect(exitCode).toBe(1);
+  }
+});
+
+test("a replay whose trace cannot be read does not pass", async () => {
+  edit("src/core/snapshot.ts", FIELDS, "lastIncludedIndex, lastLogIndex: -1 }");
+
+  const { exitCode, stdout } = await lockstep(STALE_SNAPSHOT);
+
+  expect(stdout).toMatch(/^FAILED .*The spec cannot check this trace: .*lastLogIndex/s);
+  expect(exitCode).toBe(1);
+});
+
+test("an action of the spec that leaves out a declared field is named", async () => {
+  edit("spec/RaftSnapshots.tla", /,\s*lastLogIndex \|-> LastIndex\(s\)\]/, "]");
+
+  const { exitCode, stdout } = await lockstep(STALE_SNAPSHOT);
+
+  expect(stdout.replace(/\s+/g, " ")).toMatch(
+    /without lastLogIndex\..* correct HandleInstallSnapshotRequest in spec\/RaftSnapshots.tla:\d+/,
+  );
+  expect(exitCode).toBe(1);
+});

@@ -1,5 +1,5 @@
 /** The summary with which `lockstep cluster` ends. */
-import { type CheckResult, textReport } from "../../../trace-check/index.ts";
+import { type CheckResult, summarizeCheck, textReport } from "../../../trace-check/index.ts";
 import type { MemberChangeCounts } from "../../fuzz/cluster/chaos/member-changes.ts";
 import type { ClusterResult } from "../../fuzz/cluster/run-cluster.ts";
 import { styleOf } from "../check/engine.ts";
@@ -23,8 +23,8 @@ export interface CheckedRun {
 }
 
 /** A check that has seen no trace does not count as valid. */
-function isEveryEventValid({ traces, invalid, malformed }: CheckResult): boolean {
-  return traces > 0 && invalid === 0 && malformed.length === 0;
+function isEveryEventValid(check: CheckResult): boolean {
+  return summarizeCheck(check).kind === "valid";
 }
 
 export function verdictOf({ result, check }: CheckedRun): RunVerdict {

@@ -10,6 +10,7 @@ import {
   type Divergence,
   type Engine,
   locateTlcInstallation,
+  summarizeCheck,
   Watch,
 } from "../../../trace-check/index.ts";
 import type { Schedule } from "../../fuzz/moves/schedule.ts";
@@ -165,8 +166,9 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
   // Only the trace is saved, also if the run passes. The schedule is in `file` already.
   const files = saveFailure(output, "replayed", { ...counterexample, schedule: null });
   const failure = await described(counterexample, { ...files, scheduleFile: file }, engine);
-  // A run fails if it violates a property, or if the engine rejects one of its steps.
-  const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
+  // A run without a step has no trace. Any other passes only if the spec has allowed each step.
+  const isOfSpec = failure.events === 0 || summarizeCheck(failure.check).kind === "valid";
+  const fails = failure.property !== null || !isOfSpec;
   const verdict = verdictOnRun(fails ? failure : null, failure.undecided);
   return {
     verdict,

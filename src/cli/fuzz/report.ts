@@ -1,9 +1,10 @@
 /** The frame of every report of `lockstep fuzz`, and the reports on our own core. */
-import { explanationText, labelled, PLAIN } from "../../../trace-check/index.ts";
+import { explanationText, labelled, PLAIN, summarizeCheck } from "../../../trace-check/index.ts";
 import { FAULT_KINDS } from "../../fuzz/moves/faults.ts";
 import { failureText, moveLine } from "../../fuzz/moves/report.ts";
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/targets/core/campaign.ts";
 import { findMeaning } from "../../fuzz/targets/core/oracles/meanings.ts";
+import { MESSAGE_IS_DECLARED } from "../../fuzz/targets/core/oracles/message-fields.ts";
 import type { CommandIo } from "../command.ts";
 import { RESERVATION, styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
@@ -92,7 +93,12 @@ export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string
 }
 
 function writeHeadline(failure: ReplayedFailure, io: CommandIo): string {
-  if (failure.property === null) return "a step diverges from the spec";
+  if (failure.property === null) {
+    const isUnchecked = summarizeCheck(failure.check).kind === "unchecked";
+    return isUnchecked
+      ? "the run was not checked against the spec"
+      : "a step diverges from the spec";
+  }
   const property = styled(io, "bold", failure.property);
   return findStaleCopy(failure) === null
     ? `${property} is violated: ${failure.explanation}`
@@ -112,20 +118,25 @@ function explainOwnProperty({ property, explanation }: ReplayedFailure): string[
 }
 
 /** What the check of the trace adds. It has no verdict of its own: the run has failed. */
-function compareWithSpec({ check }: ReplayedFailure): string[] {
-  if (check === null) return ["The trace was not checked against the spec."];
-  const [wrong] = check.divergences;
-  if (wrong !== undefined) {
-    // The report has the replay command at its end. Advice on loggers is for other people's Rafts.
-    const text = explanationText(
-      { ...wrong, replay: null, hints: [] },
-      { ...PLAIN, bad: () => "" },
-    );
-    return ["Against the spec:", text.replace(" (no harm seen)", "").trim()];
+function compareWithSpec({ check, property }: ReplayedFailure): string[] {
+  const outcome = summarizeCheck(check);
+  // The trace ends before the step with that message.
+  if (property === MESSAGE_IS_DECLARED.property && outcome.kind !== "diverges") return [];
+  switch (outcome.kind) {
+    case "diverges": {
+      // The report has the replay command at its end. Advice on loggers is for other people's Rafts.
+      const text = explanationText(
+        { ...outcome.divergence, replay: null, hints: [] },
+        { ...PLAIN, bad: () => "" },
+      );
+      return ["Against the spec:", text.replace(" (no harm seen)", "").trim()];
+    }
+    case "unchecked":
+      if (check === null) return ["The trace was not checked against the spec."];
+      return [`The spec cannot check this trace: ${outcome.why}`];
+    case "valid":
+      return ["The spec allows each step of this run. It does not see disks, clients or time."];
   }
-  const [unread] = check.malformed;
-  if (unread !== undefined) return [`The spec cannot check this trace: ${unread.message}`];
-  return ["The spec allows each step of this run. It does not see disks, clients or time."];
 }
 
 function listFunctions({ functions, check }: ReplayedFailure): string[] {

@@ -1,4 +1,5 @@
 /** The simulator repeats parts of the spec. After an edit of the spec, those can be out of date. */
+import { summarizeCheck } from "../../../trace-check/index.ts";
 import { findCopy } from "../../fuzz/targets/core/oracles/copies.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
@@ -6,7 +7,7 @@ import type { ReplayedFailure } from "./failure.ts";
 
 /** The file whose check has failed, if the spec keeps the same property in the whole run. */
 function findDisagreeingCopy({ property, check }: ReplayedFailure): string | null {
-  if (property === null || check === null || check.invalid > 0) return null;
+  if (property === null || summarizeCheck(check).kind !== "valid") return null;
   return findCopy(property);
 }
 

@@ -518,6 +518,18 @@ export const MESSAGE = {
   },
 } as const;
 
+/** The type invariant that declares the fields of each type of message. */
+export const MESSAGE_INVARIANT = {
+  RequestVoteRequest: { name: "MessageTypeOK", line: 105 },
+  RequestVoteResponse: { name: "MessageTypeOK", line: 105 },
+  AppendEntriesRequest: { name: "MessageTypeOK", line: 105 },
+  AppendEntriesResponse: { name: "MessageTypeOK", line: 105 },
+  InstallSnapshotRequest: { name: "SnapshotMessageTypeOK", line: 35 },
+  ConfirmLeadershipRequest: { name: "ReadMessageTypeOK", line: 51 },
+  ConfirmLeadershipResponse: { name: "ReadMessageTypeOK", line: 51 },
+  TimeoutNow: { name: "LeadershipMessageTypeOK", line: 27 },
+} as const;
+
 /** Of each variable what it may be, and whether it has such a value for each other server. */
 export const VARIABLE = {
   currentTerm: { module: "Raft", line: 53, domain: "natural", isByPeer: false, role: null },

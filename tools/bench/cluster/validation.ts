@@ -7,6 +7,7 @@ import {
   checkPaths,
   createFileEngine,
   readWords,
+  summarizeCheck,
 } from "../../../trace-check/index.ts";
 import { startCpuClock } from "../measuring.ts";
 
@@ -41,11 +42,12 @@ export async function measureValidation(
 ): Promise<Validation> {
   const begin = performance.now();
   const cpuSeconds = startCpuClock();
-  const { events, valid, invalid, malformed, coverage } = await checkPaths([folder], {
+  const result = await checkPaths([folder], {
     engine: createFileEngine(workers),
     words: readWords(),
   });
-  if (valid !== executions || invalid > 0 || malformed.length > 0) {
+  const { events, traces, coverage } = result;
+  if (traces !== executions || summarizeCheck(result).kind !== "valid") {
     throw new Error(`the traces in ${folder} are not valid: lockstep check says why`);
   }
   return {

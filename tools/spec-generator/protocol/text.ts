@@ -60,7 +60,11 @@ export function vocabularyText(vocabulary: Vocabulary, diagnosis: string): strin
   const uncounted = [...rules.keys()].filter((name) => !diagnosis.includes(`"${name}"`));
   const actionRows = [...actions];
   const messageRows = [...messages].map(
-    ([type, { invariant: _, ...facts }]) => [type, facts] as const,
+    ([type, { invariant: _, invariantLine: __, ...facts }]) => [type, facts] as const,
+  );
+  const invariantRows = [...messages].map(
+    ([type, { invariant, invariantLine }]) =>
+      [type, { name: invariant, line: invariantLine }] as const,
   );
   return [
     HEAD,
@@ -104,6 +108,8 @@ export function vocabularyText(vocabulary: Vocabulary, diagnosis: string): strin
     " * each, with what they may be (`natural` from 0, `positive` from 1).",
     " */",
     table("MESSAGE", messageRows, " as const"),
+    "/** The type invariant that declares the fields of each type of message. */",
+    table("MESSAGE_INVARIANT", invariantRows, " as const"),
     "/** Of each variable what it may be, and whether it has such a value for each other server. */",
     table("VARIABLE", [...variables], " as const"),
     "/** Where each rule is defined, and its forgotten form if that is TRUE or FALSE. */",

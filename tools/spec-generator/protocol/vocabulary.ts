@@ -43,6 +43,7 @@ export interface ActionFacts extends DefinedAt {
 export interface MessageFacts extends DefinedAt {
   /** The name of its type invariant. */
   readonly invariant: string;
+  readonly invariantLine: number;
   /** The action that handles it. */
   readonly handler: string;
   readonly forms: readonly Fields[];
@@ -193,7 +194,8 @@ class Reader {
     if (invariant === undefined) {
       throw new RefusedError(`Module ${place.module} has no MessageTypeOK for its ${name}.`);
     }
-    return { invariant: invariant.name, handler, forms: messageForms(name, invariant, this.#spec) };
+    const forms = messageForms(name, invariant, this.#spec);
+    return { invariant: invariant.name, invariantLine: invariant.place.line, handler, forms };
   }
 }
 

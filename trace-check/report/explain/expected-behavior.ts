@@ -3,7 +3,7 @@
 import { counted, withArticle } from "../../../src/support/counted.ts";
 import { joined, truncate } from "../../../src/support/text.ts";
 import type { TraceAction } from "../../../src/trace/format.ts";
-import { ACTION, ACTION_WORDS } from "../../../src/trace/protocol/index.ts";
+import { ACTION, ACTION_WORDS, fileOfModule } from "../../../src/trace/protocol/index.ts";
 import { hasSameFields } from "../../diagnosis/phrases.ts";
 import { fieldsOf } from "../../read/files/fields.ts";
 import type { Divergence, Finding, Value } from "../../search/steps/engine.ts";
@@ -60,7 +60,10 @@ export function expectedBehavior(
   if (kind === "notSent")
     return "The trace should show each message as sent before it is received, with the same id in both lines.";
   if (kind === "mismatch")
-    return `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`;
+    return [
+      `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`,
+      ...findings.flatMap((it) => locateLackingFields(it, action)),
+    ].join(" ");
   // The action was not enabled. The advice is about the first guard that is false.
   const { name = "", expected, actual } = findings[0] ?? {};
   if (name === "NextIndexChoices")
@@ -103,8 +106,14 @@ function instead(
 function expectedMessages(expected: readonly Value[], actual: readonly Value[]): string {
   const one = expected[0] ?? null;
   const other = actual[0] ?? null;
-  if (expected.length === 1 && actual.length === 1 && hasSameFields(["type", "to"], one, other))
-    return `send its ${recordOf(one).type} with ${joined(fieldTexts(differingFields(one, other)))}`;
+  if (isOneMessage(expected, actual)) {
+    const [differing, surplus] = [differingFields(one, other), listSurplusFields(one, other)];
+    const parts = [
+      ...(differing.length > 0 ? [`with ${joined(fieldTexts(differing))}`] : []),
+      ...(surplus.length > 0 ? [`without ${joined(surplus)}`] : []),
+    ];
+    return `send its ${recordOf(one).type} ${parts.join(", and ")}`;
+  }
   const sending = (verb: string) => (message: Value) => {
     const { type, from: _, to, ...fields } = recordOf(message);
     return `${verb} ${to} ${withArticle(String(type))} (${fieldTexts(Object.entries(fields)).join(", ")})`;
@@ -115,6 +124,33 @@ function expectedMessages(expected: readonly Value[], actual: readonly Value[]):
   const more = all.length - MAX_MESSAGES;
   if (more <= 0) return joined(all);
   return `${all.slice(0, MAX_MESSAGES).join(", ")}, and so on for ${counted(more, "more message")}`;
+}
+
+function isOneMessage(expected: readonly Value[], actual: readonly Value[]): boolean {
+  if (expected.length !== 1 || actual.length !== 1) return false;
+  return hasSameFields(["type", "to"], expected[0] ?? null, actual[0] ?? null);
+}
+
+/** The fields that only the trace has. If one message is a rejection, the other's are no news. */
+function listSurplusFields(expected: Value, actual: Value): string[] {
+  const [ofSpec, ofTrace] = [recordOf(expected), recordOf(actual)];
+  if (ofSpec.success !== ofTrace.success) return [];
+  return Object.keys(ofTrace).filter((name) => !(name in ofSpec));
+}
+
+/** A trace has only declared fields. So an action that sends a message without one is wrong itself. */
+function locateLackingFields({ name, expected, actual }: Finding, action: TraceAction): string[] {
+  if (name !== "sent") return [];
+  const fields = list(expected).flatMap((ofSpec) =>
+    list(actual)
+      .filter((ofTrace) => hasSameFields(["type", "to"], ofSpec, ofTrace))
+      .flatMap((ofTrace) => listSurplusFields(ofSpec, ofTrace)),
+  );
+  if (fields.length === 0) return [];
+  const { module, line } = ACTION[action];
+  return [
+    `But the spec declares ${joined([...new Set(fields)])}, so correct ${action} in ${fileOfModule(module)}:${line}, which leaves that out.`,
+  ];
 }
 
 /** As many whole fields as fit in MAX_FIELDS_LENGTH. The first field is always included. */

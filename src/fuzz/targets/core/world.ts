@@ -30,6 +30,7 @@ import { Execution } from "./execution.ts";
 import { Host } from "./host.ts";
 import { type Input, OwnSteps } from "./oracles/hypotheses.ts";
 import { Invariants } from "./oracles/invariants.ts";
+import { checkMessageFields } from "./oracles/message-fields.ts";
 import { checkOutput } from "./oracles/output.ts";
 import { Service } from "./oracles/service.ts";
 import { type Reception, RequestHandler } from "./request-handler.ts";
@@ -397,7 +398,7 @@ export class World {
 
   /**
    * Writes a step to the disk, traces it and checks it. The invariants read the disk, so it comes
-   * first. The trace also gets a step that breaks one.
+   * first. The trace also gets a step that breaks one, unless its format cannot hold that step.
    *
    * @returns false if the step breaks an invariant
    */
@@ -408,11 +409,12 @@ export class World {
     if (record.action === "AdvanceCommitIndex") {
       this.#service.recordCommit(host.serverIndex, record.currentTerm);
     }
-    if (record.event !== null) {
+    const undeclared = checkMessageFields(record);
+    if (record.event !== null && undeclared === null) {
       host.countTraced();
       this.#trace?.(record.event);
     }
-    const violation = this.invariants.check(record);
+    const violation = undeclared ?? this.invariants.check(record);
     if (violation === null) return true;
     this.fail(violation);
     return false;

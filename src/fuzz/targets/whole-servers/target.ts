@@ -5,6 +5,7 @@ import {
   checkPaths,
   createCompiledEngine,
   readWords,
+  summarizeCheck,
   textReport,
 } from "../../../../trace-check/index.ts";
 import type { Target } from "../../engine/target.ts";
@@ -116,8 +117,8 @@ async function checkTraces(
   traces: string,
 ): Promise<Pick<CheckedRun, "violation" | "checkedEvents">> {
   const result = await checkPaths([traces], { engine: createCompiledEngine(), words: readWords() });
-  // The files of all servers are one execution. A count of 0 would mean that nothing was checked.
-  const passes = result.valid === 1 && result.invalid === 0 && result.malformed.length === 0;
+  // The files of all servers are one execution.
+  const passes = result.traces === 1 && summarizeCheck(result).kind === "valid";
   return {
     checkedEvents: result.events,
     violation: passes ? null : { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` },

@@ -17,6 +17,11 @@ export const MEANINGS: Readonly<Record<string, Meaning>> = {
       "Set that field with each change. If several steps wait for one write, the output must cover all of them.",
     functions: ["takeOutput"],
   },
+  MessageIsDeclared: {
+    why: "A message must have exactly the fields that the spec declares for its type. The spec cannot check any other.",
+    instead: "Give the message the same fields in the core and in the spec.",
+    functions: [],
+  },
   CoreNeverThrows: {
     why: "The core must handle each timer, message and request that a correct host gives it.",
     instead: "Correct the step that broke the assertion, or handle this case.",
@@ -143,6 +148,11 @@ export const WRITERS: Readonly<Record<string, readonly string[]>> = {
 /** Undefined for a property of the spec, which the check of the trace explains. */
 export function findMeaning({ property, explanation }: Violation): Meaning | undefined {
   const meaning = MEANINGS[property];
+  if (meaning && property === "MessageIsDeclared") {
+    // The explanation begins with the action, whose function has a small first letter.
+    const [, first = "", rest = ""] = /^(\w)(\w*)/.exec(explanation) ?? [];
+    return { ...meaning, functions: [first.toLowerCase() + rest] };
+  }
   const functions = WRITERS[/\boutput\.(\w+)/.exec(explanation)?.[1] ?? ""];
   return meaning && functions ? { ...meaning, functions } : meaning;
 }
