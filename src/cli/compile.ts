@@ -22,6 +22,7 @@ const HELP = `Writes the files that are generated from the spec:
 
   spec/generated/                  the actions of a trace
   spec/trace.schema.json           the schema of a trace's lines
+  spec/RaftTyping.tla              the lines for new fields, messages and variables
   src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
   src/tla/engine/generated/        the spec in TypeScript, for \`lockstep check\`
 

@@ -19,7 +19,20 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/tla/engine": [],
   "src/tla/edits": ["src/tla/engine", "src/tla/setup"],
   "src/tla/compiler": ["src/tla/edits", "src/tla/engine", "src/tla/setup"],
-  "tools/spec-generator": ["src/tla/compiler", "src/tla/edits", "src/tla/engine", "src/tla/setup"],
+  "src/tla/declared": [
+    "src/tla/compiler",
+    "src/tla/parser",
+    "src/tla/engine",
+    "src/tla/setup",
+    "src/trace/protocol",
+  ],
+  "tools/spec-generator": [
+    "src/tla/declared",
+    "src/tla/compiler",
+    "src/tla/edits",
+    "src/tla/engine",
+    "src/tla/setup",
+  ],
   "src/tla/parser": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
   "src/tla/model-check": [
     "src/tla/edits",
@@ -28,10 +41,27 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     "src/tla/compiler",
     "src/tla/engine",
   ],
-  "src/prove/prover": ["src/tla/edits", "src/tla/setup", "src/tla/compiler", "src/tla/engine"],
+  "src/prove/prover": [
+    "src/tla/declared",
+    "src/tla/edits",
+    "src/tla/setup",
+    "src/tla/compiler",
+    "src/tla/engine",
+  ],
   "src/prove/tlaps": ["src/tla/edits", "src/tla/setup", "src/tla/engine"],
-  "src/prove/code-proof": ["src/prove/prover", "src/tla/setup", "src/tla/engine"],
-  "src/prove/code-replay": ["src/prove/code-proof", "src/prove/prover", "src/core"],
+  "src/prove/code-proof": [
+    "src/prove/prover",
+    "src/tla/declared",
+    "src/tla/compiler",
+    "src/tla/setup",
+    "src/tla/engine",
+  ],
+  "src/prove/code-replay": [
+    "src/prove/code-proof",
+    "src/tla/declared",
+    "src/prove/prover",
+    "src/core",
+  ],
   "src/server/state-machine": ["src/core"],
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],
@@ -194,7 +224,7 @@ describe("data flows one way", () => {
 
   test("the program loads a command when it is asked for, and nothing of the others", () => {
     const light =
-      /^src\/(support\/|tla\/setup\/|tla\/engine\/unproved|cli\/(command|commands|common-options|dispatch|io|option-table|program|spec-users|spellings)\.ts)/;
+      /^src\/(support\/|tla\/setup\/|tla\/engine\/unproved|cli\/(command|commands|common-options|dispatch|io|next-command|option-table|program|spec-users|spellings)\.ts)/;
     const faults = ["main", "program", "commands", "common-options", "dispatch", "io"].flatMap(
       (name) => importedAtOnce(`src/cli/${name}.ts`).filter((target) => !light.test(target)),
     );

@@ -55,7 +55,7 @@ export const PRODUCTS = {
       "spec/copies.json",
     ],
     mayRead: ["src", "tools", "spec"],
-    writes: /\/generated[/.]|^spec\/trace\.schema\.json$/,
+    writes: /\/generated[/.]|^spec\/(trace\.schema\.json|RaftTyping\.tla)$/,
   },
   program: { output: "dist/src/cli/main.js", folders: SOURCES, names: /\.(ts|mjs)$/, files: [] },
   "check command": {

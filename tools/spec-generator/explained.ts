@@ -20,8 +20,8 @@ import {
   type Parameter,
   type SpecTree,
 } from "../../src/tla/compiler/tree.ts";
+import { armsOf, operandsOf, variableIn } from "../../src/tla/declared/syntax.ts";
 import type { ExplainedDefinition, ExplainedText, Part } from "../../src/tla/engine/explained.ts";
-import { armsOf, operandsOf, variableIn } from "./protocol/syntax.ts";
 
 /** The parts of a spec that are explained. */
 export interface ExplainedParts {

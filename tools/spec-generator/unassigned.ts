@@ -8,8 +8,8 @@ import {
   type Id,
   type SpecTree,
 } from "../../src/tla/compiler/tree.ts";
+import { appliedIn, armsOf, operandsOf, variableIn } from "../../src/tla/declared/syntax.ts";
 import { RefusedError, type SourceLocation } from "../../src/tla/engine/errors.ts";
-import { appliedIn, armsOf, operandsOf, variableIn } from "./protocol/syntax.ts";
 
 interface Behavior {
   readonly init: string;

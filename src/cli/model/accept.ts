@@ -11,6 +11,7 @@ import { readProof } from "../../prove/prover/modules.ts";
 import { prove } from "../../prove/prover/prove.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
+import { renewTyping } from "../../tla/declared/typing.ts";
 import { ACCEPTED_FILE, acceptEdits, findHome } from "../../tla/edits/accepted.ts";
 import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
 import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
@@ -56,6 +57,7 @@ async function proveAndAccept(
   { trusts }: AcceptOptions,
   io: CommandIo,
 ): Promise<ExitCode> {
+  await renewTyping(home);
   const edits = acceptEdits(home);
   // No checker is built from a copy of spec/, and its models need no trust. An old one lacks the file.
   const hasChecker = home === realpathSync(join(packageFolder(), "spec"));

@@ -10,6 +10,7 @@ import { readProof } from "../../prove/prover/modules.ts";
 import { type ProveOptions, proofFile, prove } from "../../prove/prover/prove.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
+import { withScratchFolder } from "../../support/scratch.ts";
 import { findUnchecked } from "../../tla/edits/unchecked.ts";
 import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
@@ -37,6 +38,7 @@ import {
 } from "./loop.ts";
 import { proveRaftActions } from "./raft-actions.ts";
 import { summaryText } from "./summary.ts";
+import { addTypeInvariant } from "./typed-plain.ts";
 
 /** Enough to meet every kind of fault, and to be over in well under a minute. */
 const DEFAULT_RUNS = 200;
@@ -189,7 +191,10 @@ async function proveRaft(
  */
 function checkBriefly(tlc: ModelChecker): ModelEngine {
   return (model) =>
-    checkModel({ ...model, seconds: 0, actionsCountedBy: SMOKE_MODEL }, tlc, { workers: 1 });
+    withScratchFolder("lockstep-start-", (scratch) => {
+      const brief = { ...model, seconds: 0, actionsCountedBy: SMOKE_MODEL };
+      return checkModel(addTypeInvariant(brief, scratch), tlc, { workers: 1 });
+    });
 }
 
 function exploreWith(compiler: ModelCompiler): ModelEngine {

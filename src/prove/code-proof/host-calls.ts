@@ -3,6 +3,7 @@
  * assumed of the host, and `@ensures` is promised to it. So a comment alone must not change them.
  */
 import type { ts } from "ts-morph";
+import type { Declarations } from "../../tla/declared/declarations.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { exportOf } from "./declarations.ts";
 import { HOST_CALLS } from "./host-contract.ts";
@@ -34,9 +35,12 @@ export function hostCallsOf(program: Program): Map<string, string[]> {
 }
 
 /** @throws RefusedError if the core's tags are not those of `HOST_CALLS`, or its types not those of host-types.ts */
-export function checkHostCalls(program: Program): void {
+export function checkHostCalls(program: Program, { messages }: Declarations): void {
   const [found, listed] = [hostCallsOf(program), new Map(Object.entries(HOST_CALLS))];
-  for (const name of new Set([...found.keys(), ...listed.keys()])) {
+  const taken = new Set([...listed.values()].map(([kind]) => kind));
+  // A host may not call the function of a new action. Step functions do, and their proofs cover that.
+  const known = [...found].flatMap(([name, [kind]]) => (taken.has(kind) ? name : []));
+  for (const name of new Set([...known, ...listed.keys()])) {
     const [actual, wanted] = [found, listed].map((each) => JSON.stringify(each.get(name) ?? []));
     if (actual === wanted) continue;
     const node = program.functions.get(name);
@@ -45,10 +49,10 @@ export function checkHostCalls(program: Program): void {
         "Restore them, or change the theorem: HOST_CALLS in src/prove/code-proof/host-contract.ts.",
     );
   }
-  checkHostTypes(program);
+  checkHostTypes(program, messages);
   for (const [name, node] of program.functions) {
     if (listed.has(name)) checkHostParameters(name, node);
-    else if (actionOf(node) !== undefined) {
+    else if (taken.has(actionOf(node))) {
       // It would lack the `@ensures` of the listed one, which says more than the spec's action.
       const what = `a second function of ${actionOf(node)}: remove the tag, and call it from the first`;
       throw notUnderstood(what, placeOf(node));

@@ -3,6 +3,7 @@
  * (machine.ts), beside spec/proofs/Code.tla (spec.ts). Each function with a tag (targets.ts) leaves
  * obligations (actions.ts, steps.ts, helpers.ts), which z3 proves (solve.ts).
  */
+import { readDeclarations } from "../../tla/declared/declarations.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { scriptOf } from "../prover/script.ts";
 import { Solver, type Z3Command } from "../prover/solver.ts";
@@ -109,7 +110,7 @@ export async function proveCode(
   checkPages();
   const subject: Subject = { program: load(sources), spec: specOf(tree) };
   const footprints = new Footprints(subject.program.files);
-  checkHostCalls(subject.program);
+  checkHostCalls(subject.program, readDeclarations(tree));
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
   const container = new Container(subject, packed);

@@ -39,6 +39,7 @@ export function inputsOf(core: Sources): Inputs {
       ([name, text]) => [`${folder}/${name}`, text] as const,
     ),
   );
+  const declared = readSources(join(packageFolder(), "src", "tla", "declared"));
   const isAsking = /\/(solver|z3-process|solve|sizes)\.ts$/;
   const modules = [...readModules("CodeLemmas", specFolders())];
   const texts = modules.map(([name, { text }]) => `${name} ${digest(text.replace(/\r/g, ""))}`);
@@ -52,7 +53,7 @@ export function inputsOf(core: Sources): Inputs {
     core: digestOfSources(core),
     container: digestOfSources(readContainer()),
     modules: digest(texts.sort().join()),
-    prover: digestOfSources(new Map(tools)),
+    prover: digestOfSources(new Map([...tools, ...declared])),
     solver: digest(
       version + axioms + digestOfSources(new Map(tools.filter(([name]) => isAsking.test(name)))),
     ),

@@ -1,4 +1,5 @@
 /** Code.tla with the unchanged spec, through the prover's own translation. */
+import type { DeclaredVariable } from "../../tla/declared/declarations.ts";
 import { type Branch, branchesOfAction, enabled } from "../prover/branches.ts";
 import { anyValue } from "../prover/shapes.ts";
 import type { State } from "../prover/states.ts";
@@ -12,6 +13,7 @@ import {
   type ProofTree,
   type ScopedExpr,
   Syntax,
+  withLocation,
 } from "../prover/syntax.ts";
 import { canonical, digest } from "../prover/terms.ts";
 import { Translator } from "../prover/translator.ts";
@@ -20,6 +22,7 @@ import { SETS } from "./commands.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { and, call, FALSE, implies, or, type Term, TRUE } from "./logic.ts";
 import { type Commands, type Members, unsupported } from "./machine.ts";
+import { isSameValue, listNewVariables } from "./new-variables.ts";
 
 /** The server of the spec that takes the step. */
 export const SELF = call("self", "Node");
@@ -70,6 +73,7 @@ export class Spec {
   readonly #states = new Map<string, State>();
   /** The ASSUMEs of the spec. */
   readonly assumptions: readonly Term[];
+  readonly newVariables: readonly DeclaredVariable[];
 
   constructor(tree: ProofTree) {
     this.syntax = new Syntax(tree);
@@ -82,6 +86,7 @@ export class Spec {
     }
     values.set(this.syntax.definition("GoesByApplied").id, FALSE);
     this.assumptions = assumptions.map((each) => this.#translator.truth(each, {}));
+    this.newVariables = listNewVariables(this.syntax);
     this.#findCalls(bodyOf(this.syntax.definition("ProofNext")), []);
   }
 
@@ -198,10 +203,27 @@ export class Spec {
   #translateConjuncts(name: string, args: readonly V.Value[], now?: State): Conjunct[] {
     const flat = (expr: ScopedExpr): ScopedExpr[] =>
       this.syntax.operator(expr) === "\\land" ? operands(expr).flatMap(flat) : [expr];
-    return flat(this.#applied(name, args)).map((each) => [
-      this.syntax.named(each)?.name ?? name,
-      this.#translator.truth(each, { now }),
-    ]);
+    const written = flat(this.#applied(name, args)).map(
+      (each): Conjunct => [
+        this.syntax.named(each)?.name ?? name,
+        this.#translator.truth(each, { now }),
+      ],
+    );
+    const [server] = args;
+    if (name !== "Represents" || server === undefined || now === undefined) return written;
+    return [...written, ...this.#compareNewVariables(V.as("record", server), now)];
+  }
+
+  /** A variable without a field in the server is the spec's alone, and may have any value. */
+  #compareNewVariables(server: V.RecordValue, now: State): Conjunct[] {
+    return this.newVariables.flatMap((variable): Conjunct[] => {
+      const { name } = variable;
+      const [ofCode, ofSpec] = [server.fields.get(name)?.value, now.get(name)];
+      if (ofCode === undefined || ofSpec === undefined) return [];
+      const { place } = this.syntax.definition("Represents");
+      const isSame = withLocation(place, () => isSameValue(variable, ofCode, ofSpec, SELF));
+      return [[`Same${name.charAt(0).toUpperCase()}${name.slice(1)}`, isSame]];
+    });
   }
 
   /** The branches of an action. */

@@ -6,6 +6,7 @@ import type { Entry, Read, Server } from "../../core/index.ts";
 import { int, variable } from "../code-proof/logic.ts";
 import type { ArrayRef, Value } from "../code-proof/values.ts";
 import { argument } from "../prover/terms.ts";
+import { readAdded } from "./declared-values.ts";
 import { logOf, type Scene } from "./scenes.ts";
 import type { World } from "./world.ts";
 
@@ -85,7 +86,12 @@ function fits(value: Value, real: unknown): boolean {
 export type Variables = ReturnType<typeof variablesOf>;
 
 /** The state of the spec for which a server stands. */
-export function variablesOf(server: Server, compacted: readonly Entry[], all: readonly string[]) {
+export function variablesOf(
+  server: Server,
+  compacted: readonly Entry[],
+  all: readonly string[],
+  added: Scene["added"] = [],
+) {
   const { currentTerm, votedFor, role, commitIndex, lastApplied, snapshotIndex, round } = server;
   const byPeer = (table: ReadonlyMap<string, number>, first: number): Record<string, number> =>
     Object.fromEntries(all.map((peer) => [peer, table.get(peer) ?? first]));
@@ -104,6 +110,7 @@ export function variablesOf(server: Server, compacted: readonly Entry[], all: re
     round,
     confirmedRound: byPeer(server.confirmedRound, 0),
     reads: server.reads.map((read) => ({ ...read, committedBefore: read.index })),
+    ...readAdded(server, added, all),
   };
 }
 
@@ -132,7 +139,7 @@ export function bindScene(world: World, scene: Scene, args: readonly Value[]): v
   world.roots.set("self", server.id);
   world.roots.set("c-InitialVoters", scene.initialVoters);
   world.roots.set("received-included", scene.included);
-  bindState(world, "v", server.id, variablesOf(server, compacted, servers));
+  bindState(world, "v", server.id, variablesOf(server, compacted, servers, scene.added));
   for (const [index, value] of args.entries()) {
     bind(world, value, scene.args[index]);
     const generation = value.kind === "object" && value.key?.[0];

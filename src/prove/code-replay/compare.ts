@@ -216,7 +216,8 @@ export class Checker {
   /** The variables and the messages after a step of the spec. */
   #stepOf({ next }: Branch, world: World, scene: Scene): Map<string, string> {
     const { server, compacted, servers } = scene;
-    const now = Object.entries(variablesOf(server, compacted, servers)).map(([name, old]) => {
+    const before = variablesOf(server, compacted, servers, scene.added);
+    const now = Object.entries(before).map(([name, old]) => {
       const later = next.get(name);
       return [name, later ? world.read(V.as("function", later).at(SELF)) : old];
     });
@@ -234,7 +235,8 @@ export class Checker {
 
   #bindAfter(world: World, scene: Scene, after: Server): void {
     bind(world, this.#unknowns.after, after);
-    bindState(world, "w", after.id, variablesOf(after, compactedOf(after, scene), scene.servers));
+    const variables = variablesOf(after, compactedOf(after, scene), scene.servers, scene.added);
+    bindState(world, "w", after.id, variables);
   }
 
   /** The conditions of Code.tla that a server breaks, after steps from a scene. */
@@ -313,7 +315,7 @@ export function wordsOf(
   scene: Scene,
   sent: readonly Message[],
 ): Map<string, string> {
-  const variables = variablesOf(server, compacted, scene.servers);
+  const variables = variablesOf(server, compacted, scene.servers, scene.added);
   return withSent(wordsForVariables(variables, server.id), sent, scene.server);
 }
 

@@ -4,12 +4,14 @@
  */
 import type { Server } from "../../core/index.ts";
 import { Random } from "../../support/random.ts";
+import { type Declarations, readDeclarations } from "../../tla/declared/declarations.ts";
 import { INIT } from "../code-proof/actions.ts";
 import { load } from "../code-proof/program.ts";
 import { type FunctionResult, specOf } from "../code-proof/prove-code.ts";
 import type { Sources } from "../code-proof/source.ts";
 import type { ProofTree } from "../prover/syntax.ts";
 import { type Checker, checkerOf, type Difference, wordsAfter, wordsOf } from "./compare.ts";
+import { addDeclared } from "./declared-values.ts";
 import { newFieldsIn } from "./new-fields.ts";
 import { type RealCall, RealCore } from "./real-core.ts";
 import { randomScene, type Scene } from "./scenes.ts";
@@ -63,6 +65,7 @@ const MORE_STATES = 300;
 /** Explains the results of a proof. It has no explanation for a lemma, or for PackedEntries. */
 export function explainerOf(sources: Sources, tree: ProofTree, seed: number, states = STATES) {
   const subject = { program: load(sources), spec: specOf(tree) };
+  const declared = { ...readDeclarations(tree), variables: subject.spec.newVariables };
   let core: RealCore | undefined;
   return (result: Pick<FunctionResult, "name" | "lost">): Explanation | undefined => {
     // The name of a result is `function`, or `function(MessageType)`.
@@ -71,13 +74,15 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number, sta
     if (node === undefined) return undefined;
     try {
       core ??= new RealCore(sources);
-      const newFields = newFieldsIn(core, result.lost);
+      const newFields = newFieldsIn(core, result.lost).filter((field) =>
+        declared.variables.every((variable) => variable.name !== field),
+      );
       if (newFields.length > 0) {
         return { variables: {}, counterexample: null, tried: 0, failure: null, newFields };
       }
       const checker = checkerOf(subject, node, messageType);
       const variables = result.lost.map(({ name }) => [name, checker.variablesIn(name)]);
-      const found = search(name, checker, core, namedTerms(sources), { seed, states });
+      const found = search(name, checker, core, namedTerms(sources), { seed, states, declared });
       return { variables: Object.fromEntries(variables), ...found, failure: null };
     } catch (error) {
       // A core may keep its state in another form. That must not hide the verdict.
@@ -100,20 +105,22 @@ function search(
   checker: Checker,
   core: RealCore,
   terms: number[],
-  { seed, states }: { seed: number; states: number },
+  { seed, states, declared }: { seed: number; states: number; declared: Declarations },
 ) {
   const random = new Random(seed);
   let best: Counterexample | null = null;
   // The other fields of the best state. They are added at the end, so their length does not count.
   let others: Record<string, string> = {};
   let tried = 0;
+  const messageTypes = declared.messages.map(({ type }) => type);
   for (let count = 0, end = states; count < end; count++) {
     const size = 1 + random.below(Math.min(MAX_SIZE, 1 + Math.floor(count / STATES_PER_SIZE)));
     // Some logs begin at a term that the source names, or up to two terms before it.
     const isLate = terms.length > 0 && count > STATES_WITH_EARLY_TERMS && random.happens(300);
     const firstTerm = isLate ? random.pick(terms) - random.below(3) : 1;
-    const options = { size, firstTerm, isNew: checker.action === INIT };
-    const scene = randomScene(core, checker.parameters, random, options);
+    const options = { size, firstTerm, isNew: checker.action === INIT, messageTypes };
+    const plain = randomScene(core, checker.parameters, random, options);
+    const scene = addDeclared(plain, declared, random, options);
     const call = core.run(name, scene.args);
     // The call does not end, or the proof's hypotheses rule out the scene. Neither is a
     // counterexample.

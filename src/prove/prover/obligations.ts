@@ -1,9 +1,11 @@
 /** The obligations of a proof. If all of them hold, each claim holds in every behavior of the spec. */
 import { type Branch, branchesOf } from "./branches.ts";
+import { FIELDS_CLAIM, haveFields, listNewFields } from "./declared.ts";
 import { withNeeds } from "./definedness.ts";
 import { DEFINED, FOLLOWS } from "./kinds.ts";
 import { INDUCTION, type Outline, WITNESSES } from "./outline.ts";
 import { progressClaims } from "./progress.ts";
+import type { State } from "./states.ts";
 import { bodyOf, invalid } from "./syntax.ts";
 import {
   and,
@@ -42,6 +44,13 @@ export function* obligationsOf(
   const { axioms, types, lemmas, consequences, steps, hints } = outline;
   const now = translator.state;
   const invariant = [...types, ...lemmas];
+  const newFields = listNewFields(translator, types);
+  // A claim about a state. It is the same formula where it is assumed, and where it is proved.
+  const claimIn = (name: string, state: State) => {
+    const written = translator.formula(name, { now: state });
+    const isExtended = name === FIELDS_CLAIM && newFields.length > 0;
+    return isExtended ? and(written, haveFields(newFields, state)) : written;
+  };
   // The clauses of each claim about a state, once its turn has come.
   const known = new Map<string, readonly Term[]>();
   // The clauses of the ASSUMEs.
@@ -73,7 +82,7 @@ export function* obligationsOf(
   // Each claim about a state has a value, and each consequence follows from its hints.
   for (const name of [...axioms, ...invariant, ...consequences]) {
     const { translated: formula, defined } = withNeeds(() =>
-      translator.formula(name, axioms.includes(name) ? {} : { now }),
+      axioms.includes(name) ? translator.formula(name, {}) : claimIn(name, now),
     );
     yield* oblige(name, DEFINED, using(), defined);
     const given = using(hints.get(name));
@@ -88,7 +97,7 @@ export function* obligationsOf(
   for (const { guard, next, needs } of branchesOf(translator, "ProofInit")) {
     yield* oblige(DEFINED, "Init", assumed, and(...needs));
     for (const name of invariant) {
-      yield* oblige(name, "Init", [...assumed, guard], translator.formula(name, { now: next }));
+      yield* oblige(name, "Init", [...assumed, guard], claimIn(name, next));
     }
   }
   // The step of the induction: each action keeps the invariant, and meets the claims about steps.
@@ -103,8 +112,7 @@ export function* obligationsOf(
       // one. That a claim about a step has a value is part of its goal.
       const cases = branches.map((branch) => {
         const { next } = branch;
-        if (!steps.includes(name))
-          return { ...branch, goal: translator.formula(name, { now: next }) };
+        if (!steps.includes(name)) return { ...branch, goal: claimIn(name, next) };
         if (hints.get(name)?.includes(WITNESSES)) {
           const claim = bodyOf(translator.syntax.definition(name));
           return { ...branch, goal: withWitnesses(translator, claim, branch) };

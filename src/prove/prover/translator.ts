@@ -4,6 +4,7 @@
  */
 import { enabled } from "./branches.ts";
 import { Constants } from "./constants.ts";
+import { addDeclaredShapes, widenMessageTypes } from "./declared.ts";
 import { need, under, withoutNeeds } from "./definedness.ts";
 import { atLeastZero, except, fieldName, STRICT, setOfRecords } from "./operators.ts";
 import { anyValue, type Shape, shapeOf } from "./shapes.ts";
@@ -61,6 +62,7 @@ export class Translator implements Expressions {
       if (!variable) invalid("Each conjunct of Shapes must be: variable \\in set", top.node.place);
       this.shapes.set(variable.name, shapeOf(syntax, operand(top, 1)));
     }
+    addDeclaredShapes(syntax, this.shapes);
     for (const id of syntax.tree.rootDeclarations) {
       const declared = syntax.tree.declarations.get(id);
       if (declared?.kind !== "variable") continue;
@@ -69,6 +71,8 @@ export class Translator implements Expressions {
       this.state.set(name, anyValue(shape, `v-${name}`));
       if (isInProof(declared)) this.ghosts.add(name);
     }
+    const widened = widenMessageTypes(this);
+    if (widened !== undefined) this.constants.values.set(...widened);
   }
 
   /** The formula that a name is defined as. */

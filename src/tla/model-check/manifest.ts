@@ -48,6 +48,8 @@ export interface Model {
   readonly digest?: string;
   /** Not in the manifest: it runs among others, which together must check each edit. */
   readonly sharesEdits?: true;
+  /** Not in the manifest: where its module and its `.cfg` are, if a command has written them. */
+  readonly folder?: string;
   /** The models that run after this one, if it is the only one named and has found no harm. */
   readonly companions?: readonly string[];
   /** For a model that forgets a rule: the result that it must have with the rule restored. */
@@ -68,8 +70,8 @@ export interface Simulation {
 }
 
 /** The folder of a model's module and configuration: TLC runs there. */
-export function folderOf({ module }: Pick<Model, "module">): string {
-  return dirname(specFile(`${module}.tla`));
+export function folderOf({ module, folder }: Pick<Model, "module" | "folder">): string {
+  return folder ?? dirname(specFile(`${module}.tla`));
 }
 
 /** The folder of the manifest. */

@@ -2,7 +2,7 @@
  * Hand-written descriptions and short codes of the spec's actions and messages. A missing one is a
  * compile error.
  */
-import { ACTIONS, type ActionName, type MessageName } from "./generated.ts";
+import { ACTIONS, type ActionName, MESSAGES, type MessageName } from "./generated.ts";
 import type { MessageContent } from "./messages.ts";
 
 export interface ActionWords {
@@ -201,7 +201,7 @@ export interface MessageWords<Message> {
   readonly tag: number;
 }
 
-export const MESSAGE_WORDS: {
+const WRITTEN_MESSAGES: {
   readonly [Type in MessageName]: MessageWords<MessageContent<Type>>;
 } = {
   RequestVoteRequest: {
@@ -281,6 +281,21 @@ export const MESSAGE_WORDS: {
       `${from}, which leads term ${term}, asks ${to} to begin an election at once`,
   },
 };
+
+/** So can a new type of message. */
+export const MESSAGE_WORDS = Object.fromEntries(
+  MESSAGES.map((type, at) => [type, WRITTEN_MESSAGES[type] ?? describeNewMessage(type, at)]),
+) as typeof WRITTEN_MESSAGES;
+
+/** Above the written tags. Such a tag changes with the order of the spec, so it is only for a trial. */
+function describeNewMessage(type: string, position: number): MessageWords<MessageContent> {
+  return {
+    tag: 32 + position,
+    noun: ({ term }) => `${type} in term ${term}`,
+    label: () => type,
+    sentence: ({ from, to, term }) => `${from} sends ${to} the new message ${type} in term ${term}`,
+  };
+}
 
 /** A message as "vote in term 2", after the name of its sender or receiver. */
 export function messageNoun(message: MessageContent): string {

@@ -17,6 +17,11 @@ import { checkPages } from "../../../src/prove/code-proof/page-memory.ts";
 import { load } from "../../../src/prove/code-proof/program.ts";
 import { readSources } from "../../../src/prove/code-proof/source.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
+import { readDeclarations } from "../../../src/tla/declared/declarations.ts";
+import { readTree } from "../../../src/tla/parser/in-node.ts";
+import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+
+const declared = readDeclarations(await readTree("RaftComplete", specFolders()));
 
 const core = readSources(join(packageFolder(), "src", "core"));
 
@@ -123,11 +128,11 @@ const AT_ONCE: [name: string, reason: RegExp, edits: Edit[]][] = [
 ];
 
 test.each(AT_ONCE)("%s is unsupported", (_, reason, edits) => {
-  expect(() => checkHostCalls(load(edited(edits)))).toThrow(reason);
+  expect(() => checkHostCalls(load(edited(edits)), declared)).toThrow(reason);
 });
 
 test("the core itself is supported", () => {
-  expect(() => checkHostCalls(load(core))).not.toThrow();
+  expect(() => checkHostCalls(load(core), declared)).not.toThrow();
 });
 
 test("a pages.ts that differs from the trusted one is rejected", () => {

@@ -1,7 +1,13 @@
 /** What an action reads, writes and sends, and which rules it uses, through all its operators. */
 import type { Argument, Id, SpecTree } from "../../../src/tla/compiler/tree.ts";
 import { type Application, parts } from "../../../src/tla/compiler/tree.ts";
-import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
+import {
+  appliedIn,
+  armsOf,
+  operandsOf,
+  textOf,
+  variableIn,
+} from "../../../src/tla/declared/syntax.ts";
 
 export interface Effects {
   /** The variables that the action depends on. */

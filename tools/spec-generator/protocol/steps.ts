@@ -1,8 +1,8 @@
 /** The actions of the spec: what its next-state relation chooses from. */
 
 import type { Argument, Definition, SpecTree } from "../../../src/tla/compiler/tree.ts";
+import { appliedIn, operandsOf } from "../../../src/tla/declared/syntax.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
-import { appliedIn, operandsOf } from "./syntax.ts";
 
 /** The next-state relation of spec/RaftComplete.tla. */
 export const NEXT = "CompleteNext";

@@ -1,5 +1,5 @@
 /** The text of `src/trace/protocol/generated.ts`. */
-import { isLogged } from "./declared-types.ts";
+import { isLogged } from "../../../src/tla/declared/types.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
 /** The header of every file that is generated from the spec. */

@@ -1,6 +1,7 @@
 /** The text of `spec/generated/TraceActions.tla`: the lists of actions, messages and variables for traces. */
+
+import { isLogged } from "../../../src/tla/declared/types.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
-import { isLogged } from "./declared-types.ts";
 import { DO } from "./steps.ts";
 import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
 

@@ -1,6 +1,7 @@
 /** The text of `spec/generated/TraceFields.tla`: the types of all that an event logs. */
+
+import { type Domain, isLogged } from "../../../src/tla/declared/types.ts";
 import { RefusedError } from "../../../src/tla/engine/errors.ts";
-import { type Domain, isLogged } from "./declared-types.ts";
 import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
 
 const HEAD = `---------------------------- MODULE TraceFields ----------------------------

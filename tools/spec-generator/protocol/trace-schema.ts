@@ -2,8 +2,9 @@
  * Updates `spec/trace.schema.json` with the spec's actions, messages and variables. The rest of the
  * schema, and all descriptions, are written by hand and are kept.
  */
+
+import { type Domain, isLogged } from "../../../src/tla/declared/types.ts";
 import { fieldsOfEvent, ROLES } from "../../../src/trace/protocol/index.ts";
-import { type Domain, isLogged } from "./declared-types.ts";
 import type { ActionFacts, VariableFacts, Vocabulary } from "./vocabulary.ts";
 
 type Json = { readonly [key: string]: unknown };

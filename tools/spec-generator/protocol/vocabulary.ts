@@ -11,17 +11,17 @@ import {
   type Id,
   type SpecTree,
 } from "../../../src/tla/compiler/tree.ts";
-import { RefusedError } from "../../../src/tla/engine/errors.ts";
+import { operandsOf } from "../../../src/tla/declared/syntax.ts";
 import {
   type Fields,
   messageForms,
   rolesOfVariables,
   type VariableType,
   variableTypes,
-} from "./declared-types.ts";
+} from "../../../src/tla/declared/types.ts";
+import { RefusedError } from "../../../src/tla/engine/errors.ts";
 import { effectsOf, receivedBy } from "./effects.ts";
 import { DO, NEXT, stepsIn } from "./steps.ts";
-import { operandsOf } from "./syntax.ts";
 
 /** Where the spec defines something. */
 export interface DefinedAt {

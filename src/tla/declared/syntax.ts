@@ -1,12 +1,6 @@
 /** Helpers that match expressions by the names of their built-in operators. */
-import type {
-  Argument,
-  Definition,
-  Expression,
-  Id,
-  SpecTree,
-} from "../../../src/tla/compiler/tree.ts";
-import { isExpression } from "../../../src/tla/compiler/tree.ts";
+import type { Argument, Definition, Expression, Id, SpecTree } from "../compiler/tree.ts";
+import { isExpression } from "../compiler/tree.ts";
 
 /** The operands, if the expression applies one of these built-in operators. Otherwise null. */
 export function operandsOf(

@@ -1,8 +1,8 @@
 /** The types that the spec's type invariants give to variables and to the fields of messages. */
 
-import type { Argument, Definition, Id, SpecTree } from "../../../src/tla/compiler/tree.ts";
-import { RefusedError, showLocation } from "../../../src/tla/engine/errors.ts";
-import type { Domains } from "../../../src/trace/protocol/index.ts";
+import type { Domains } from "../../trace/protocol/index.ts";
+import type { Argument, Definition, Id, SpecTree } from "../compiler/tree.ts";
+import { RefusedError, showLocation } from "../engine/errors.ts";
 import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
 
 /**
