@@ -164,6 +164,9 @@ export function codeDocument(proof: CodeProof) {
   };
 }
 
+const NO_SEARCH =
+  "  z3 has not proved this claim. No state is shown, because only the functions of the core are run on real states.";
+
 /** The lines that say what is not proved. `flags` repeat the run. */
 export function codeFailures(
   proof: CodeResult & Pick<CodeProof, "explanations">,
@@ -193,6 +196,7 @@ export function codeFailures(
     return [
       ...new Set(claims),
       ...(explanation ? explanationLines(explanation) : []),
+      ...(found === undefined && !first.isRefusal ? [NO_SEARCH] : []),
       `  To repeat: lockstep prove ${CODE}${flags} --only ${only}`,
     ];
   });

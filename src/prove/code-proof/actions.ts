@@ -89,6 +89,9 @@ export function executeAction(
 
   // From here on each obligation names the paths that it is about.
   run.paths = TRUE;
+  // A call that ends has a last turn of each loop. The invariants cover the earlier turns, so the
+  // unknowns of a loop now stand for that last one.
+  assume(not(run.inTurns));
   const { returns, notEnabled } = ran;
   const ends = named(or(returns, notEnabled));
   const takesOutput = action === NO_ACTION && node.type?.getText() === "Output";

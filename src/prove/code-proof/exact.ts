@@ -11,6 +11,7 @@
  */
 import { type Term, times } from "./logic.ts";
 import { unsupported } from "./machine.ts";
+import type { Value } from "./values.ts";
 
 const COUNT = 2 ** 32;
 /** It is above `NO_LIMIT`, and a sum of seven such numbers is exact. */
@@ -73,9 +74,15 @@ function computed({ op, args, facts, search, selects }: Term): number {
   return args.length === 0 ? COUNT : Math.max(a, b);
 }
 
-/** An unknown that is not a count. */
-export function asLarge(unknown: Term): Term {
-  return { ...unknown, magnitude: LARGE };
+/** An unknown that is not a count. It is at least as large as the value that it replaces. */
+export function asLarge(unknown: Term, replaced?: Value): Term {
+  const isNumber = replaced?.kind === "term" && replaced.sort === "Int";
+  return { ...unknown, magnitude: Math.max(LARGE, isNumber ? magnitudeOf(replaced) : 0) };
+}
+
+/** Whether a number is at most a few counts larger than another one can be. */
+export function hasGrownLittle(number: Term, before: Term): boolean {
+  return magnitudeOf(number) <= magnitudeOf(before) + 8 * COUNT;
 }
 
 /** Notes that the variable of a loop lies between two numbers. */
@@ -95,7 +102,7 @@ export function mayBeKept(number: Term, name: string): boolean {
   const bound = boundOf(name);
   if (bound === COUNT) return true;
   if (name.startsWith("the-")) return magnitudeOf(number) <= bound + 1024 * COUNT;
-  const isKept = /^((server|container|turn|step)\.|result)/.test(name);
+  const isKept = /^((server|container|step)\.|result)/.test(name);
   return !isKept || magnitudeOf(number) <= bound + 8 * COUNT;
 }
 

@@ -1,13 +1,27 @@
 /**
  * Loops with an `@invariant`, by Hoare's rule: the invariant holds at first, and one turn from any
- * state where it holds keeps it. That the loop ends is not proved.
+ * state where it holds keeps it. A loop that counts gets its invariant from counters.ts. That the loop ends is not proved.
  */
 import { ts } from "ts-morph";
+import { beginCounters, listUpdates } from "./counters.ts";
 import { isTruthy } from "./equality.ts";
-import { asLarge, mayBeKept, TOO_LARGE } from "./exact.ts";
+import { asLarge, hasGrownLittle, TOO_LARGE } from "./exact.ts";
 import { bind, reserve } from "./functions.ts";
 import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
-import { and, FALSE, le, lt, named, ONE, or, plus, type Term, TRUE, ZERO } from "./logic.ts";
+import {
+  and,
+  FALSE,
+  type LoopOrigin,
+  le,
+  lt,
+  named,
+  ONE,
+  or,
+  plus,
+  type Term,
+  TRUE,
+  ZERO,
+} from "./logic.ts";
 import { collectionOf, oneTurn, use } from "./loops.ts";
 import {
   assume,
@@ -45,26 +59,8 @@ export type BeginLoop = (node: ts.IterationStatement, scope: Scope) => Turns | u
 
 /** The local variables that a loop assigns. A change of any other one is unsupported. */
 function assignedIn(loop: ts.IterationStatement, scope: Scope): Cell[] {
-  const [assigned, declared] = [new Set<string>(), new Set<string>()];
-  const walk = (node: ts.Node): void => {
-    const isAssignment =
-      ts.isBinaryExpression(node) && ["=", "+=", "-="].includes(node.operatorToken.getText());
-    const isIncrement =
-      (ts.isPostfixUnaryExpression(node) || ts.isPrefixUnaryExpression(node)) &&
-      [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator);
-    const target = isAssignment ? node.left : isIncrement ? node.operand : undefined;
-    if (target !== undefined && ts.isIdentifier(target)) assigned.add(target.text);
-    if (ts.isVariableDeclaration(node)) declared.add(node.name.getText());
-    node.forEachChild(walk);
-  };
-  // The variables in the head of a counting loop outlive a turn.
-  loop.forEachChild((part) => {
-    if (!ts.isForStatement(loop) || part !== loop.initializer) walk(part);
-  });
-  // This goes by names, so it misses an outer variable that has a namesake in the loop, or that
-  // only a called function assigns. That is safe: `changingOnly` in `byInvariant` rejects the
-  // write.
-  return [...assigned].filter((name) => !declared.has(name)).map((name) => scope.find(name));
+  const names = new Set(listUpdates(loop).map(({ name }) => name));
+  return [...names].map((name) => scope.find(name));
 }
 
 function sortOf({ value }: Cell): string {
@@ -75,10 +71,19 @@ function sortOf({ value }: Cell): string {
       );
 }
 
-/** The next turn takes a number in a variable for a large one, so it must not be larger. */
-function checkSize({ value }: Cell): void {
+/** Gives a variable any value that earlier turns may have left in it. Returns that unknown. */
+function forgetVariable(cell: Cell, loop: LoopOrigin): Term {
+  // A `changingOnly` around this loop may forbid the change.
+  run.hooks.write?.(cell);
+  const any = { ...asLarge(unknown(sortOf(cell)), cell.value), loop };
+  cell.value = merge(run.paths, any, cell.value);
+  return any;
+}
+
+/** The next turn takes a number for one of the size of `any`, so it must not be much larger. */
+function checkSize({ value }: Cell, any: Term): void {
   const isNumber = value.kind === "term" && value.sort === "Int";
-  if (isNumber && !mayBeKept(value, "turn.variable")) unsupported(TOO_LARGE);
+  if (isNumber && !hasGrownLittle(value, any)) unsupported(TOO_LARGE);
 }
 
 /**
@@ -135,7 +140,20 @@ function withCounter(node: ts.ForStatement, outer: Scope): Scope {
   return scope;
 }
 
-/** Runs a loop by its invariants. */
+/** A loop without an `@invariant` may change only local variables. */
+export const beginLocalLoop: BeginLoop = () => ({
+  changing: () => [],
+  holds: () => unsupported("an @invariant of this loop"),
+  forget: () => {},
+  end: () => {},
+});
+
+function conditionOf(node: ts.IterationStatement): ts.Expression | undefined {
+  if (ts.isForStatement(node)) return node.condition;
+  return ts.isWhileStatement(node) ? node.expression : undefined;
+}
+
+/** Runs a loop by its invariants, or else by those of its counters. */
 export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: BeginLoop): void {
   if (run.loop !== null) unsupported("a loop in a loop without an @invariant");
   if (run.hooks.isContract) unsupported("a loop with an @invariant in a contract: it may not end");
@@ -165,18 +183,18 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
 
   // Any number of turns have run: of what they may change, only the invariants are known.
   const variables = assignedIn(node, scope);
-  const sorts = variables.map(sortOf);
-  for (const cell of variables) {
-    checkSize(cell);
-    // A `changingOnly` around this loop may forbid the change.
-    run.hooks.write?.(cell);
-    cell.value = merge(run.paths, asLarge(unknown(sortOf(cell))), cell.value);
-  }
+  const condition = conditionOf(node);
+  const isInferred = invariants.length === 0;
+  const counters = isInferred ? beginCounters(node, condition, scope) : [];
+  const origin = { place, isInferred, variable: listUpdates(node)[0]?.name ?? "" };
+  const forgotten = variables.map((cell) => [cell, forgetVariable(cell, origin)] as const);
   turns.forget();
   const count = counted ? unknown("Int") : ZERO;
   if (counted) assume(le(ZERO, count), le(count, counted.length));
   // One may rely on those before it.
   for (const text of invariants) assume(holds(text, count));
+  for (const counter of counters) assume(...counter.listFacts());
+  const beforeTurn = counters.map((counter) => [counter, counter.value] as const);
 
   // One more turn must keep the invariants. Its paths then end, unless they leave by `break`.
   const breaks: Term[] = [];
@@ -185,20 +203,21 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
     if (run.paths === FALSE) return UNDEFINED;
     if (ts.isForStatement(node) && node.incrementor) scope.evaluate(node.incrementor);
     // The unknown above has the first sort, so it would not cover a next turn with another one.
-    if (variables.some((cell, index) => sortOf(cell) !== sorts[index]))
+    if (forgotten.some(([cell, any]) => sortOf(cell) !== any.sort))
       unsupported("a variable's new type");
-    for (const cell of variables) checkSize(cell);
+    for (const [cell, any] of forgotten) checkSize(cell, any);
     turns.end();
     check("a turn keeps the invariant", plus(count, ONE));
-    end();
+    for (const [counter, before] of beforeTurn)
+      demand(`a turn counts ${counter.name} by one`, counter.isStepFrom(before));
+    run.inTurns = named(or(run.inTurns, end()));
     return UNDEFINED;
   };
-  const condition = ts.isForStatement(node)
-    ? node.condition
-    : (node as ts.WhileStatement).expression;
   changingOnly(
     [...variables, ...turns.changing()],
-    "a loop with an @invariant that changes an object: to take steps in it, use old in the invariant",
+    isInferred
+      ? "a loop that changes an object: write for … of, or give it an @invariant"
+      : "a loop with an @invariant that changes an object: to take steps in it, use old in the invariant",
     () => {
       if (collection === undefined) {
         branch(condition ? isTruthy(scope.evaluate(condition)) : TRUE, turn, () => UNDEFINED);

@@ -34,6 +34,17 @@ export interface Term extends T.Term {
   readonly isOpen?: boolean;
   /** How large this unknown can be, if its name does not say that: see exact.ts. */
   readonly magnitude?: number;
+  /** It stands for the value of a variable after any number of turns of this loop. */
+  readonly loop?: LoopOrigin;
+}
+
+/** A loop that is proved by induction, for a report. */
+export interface LoopOrigin {
+  readonly place: string;
+  /** It has no `@invariant`. */
+  readonly isInferred: boolean;
+  /** One of the variables that it changes. */
+  readonly variable: string;
 }
 
 /** A variable with `low <= i < high`. */

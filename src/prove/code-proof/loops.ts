@@ -1,6 +1,7 @@
 /** Loops without an invariant: their turns must not depend on each other. */
 import { ts } from "ts-morph";
 import { positionsOf } from "./arrays.ts";
+import { listUpdates, readUpdate } from "./counters.ts";
 import { noteRange } from "./exact.ts";
 import { bind, nameOf, reserve } from "./functions.ts";
 import { allocate, current, inTurn, reading } from "./heap.ts";
@@ -19,10 +20,12 @@ import {
   type Term,
   TRUE,
   variable,
+  ZERO,
 } from "./logic.ts";
 import { noteTaken, rejoin, run, split, termOf, unsupported } from "./machine.ts";
 import type { Frame, Scope, Turn } from "./scope.ts";
 import { search } from "./searches.ts";
+import { isLoop } from "./source.ts";
 import { itemOf } from "./tables.ts";
 import { allNumbers, allTurns, applyPushes, forEachServer } from "./turns.ts";
 import { type ArrayRef, describe, type MapIterator, UNDEFINED, type Value } from "./values.ts";
@@ -113,33 +116,55 @@ function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): voi
   }
 }
 
+/** By the comparison and the step of a head: what to add to the bound, for the end of a `Range`. */
+const HEADS: Readonly<Record<string, Term>> = {
+  "< up": ZERO,
+  "<= up": ONE,
+  "> down": ONE,
+  ">= down": ZERO,
+};
+
+/** The parts of `for (let i = first; i < bound; i++)`. Undefined for any other head. */
+function readHead(node: ts.ForStatement) {
+  const { initializer: list, condition } = node;
+  // With `const`, the real loop would throw at its first `++` or `--`.
+  if (!list || !ts.isVariableDeclarationList(list) || !(list.flags & ts.NodeFlags.Let)) return;
+  const [counter, other] = list.declarations;
+  if (!counter?.initializer || other || !condition || !ts.isBinaryExpression(condition)) return;
+
+  const name = nameOf(counter.name);
+  const step = node.incrementor && readUpdate(node.incrementor);
+  if (step?.name !== name || step.direction === null || condition.left.getText() !== name) return;
+  const { direction } = step;
+  const shift = HEADS[`${condition.operatorToken.getText()} ${direction}`];
+  const [start, limit] = [counter.initializer, condition.right];
+  return shift && { counter, name, direction, shift, start, limit };
+}
+
+/** Whether a `break` below this node would end the loop around it. */
+function hasBreak(node: ts.Node): boolean {
+  if (isLoop(node) || ts.isSwitchStatement(node)) return false;
+  return ts.isBreakStatement(node) || node.forEachChild(hasBreak) === true;
+}
+
+/** Whether a loop goes through a range, and no turn passes anything to the next but the counter. */
+export function hasOwnTurns(node: ts.ForStatement): boolean {
+  const head = readHead(node);
+  if (head === undefined || hasBreak(node.statement)) return false;
+  return listUpdates(node).every(({ name }) => name === head.name);
+}
+
 /** `for (let i = low; i < high; i++)`, or `for (let i = last; i >= low; i--)`. */
 export function counting(node: ts.ForStatement, outer: Scope): void {
-  const { initializer, condition, incrementor } = node;
   const advice = "this loop: count by one, or give it an @invariant";
-  const list = initializer && ts.isVariableDeclarationList(initializer) ? initializer : undefined;
-  const [counter, other] = list?.declarations ?? [];
-  if (!counter?.initializer || other || !condition || !ts.isBinaryExpression(condition))
-    unsupported(advice);
-  const name = nameOf(counter.name);
-  // The header without its start and its bound: `i < n; i++` gives "i < i++".
-  const step = incrementor
-    ?.getText()
-    .replace(/^(\+\+|--)(\w+)$/, "$2$1")
-    .replace(/ ([+-])= 1$/, "$1$1");
-  const form = `${condition.left.getText()} ${condition.operatorToken.getText()} ${step}`;
-  const direction = form === `${name} >= ${name}--` ? "down" : "up";
-  const isInclusive = form === `${name} <= ${name}++`;
-  const isKnown = direction === "down" || isInclusive || form === `${name} < ${name}++`;
-  // With `const`, the real loop would throw at its first `++` or `--`.
-  if (!isKnown || !((list?.flags ?? 0) & ts.NodeFlags.Let)) unsupported(advice);
+  const { counter, name, direction, shift, start, limit } = readHead(node) ?? unsupported(advice);
 
   const scope = outer.inner();
   reserve([counter], scope);
-  const first = termOf("Int", scope.evaluate(counter.initializer));
+  const first = termOf("Int", scope.evaluate(start));
   // The bound is read in each turn, so it must change nothing, and no turn may change it.
   const any = variable("Int");
-  const { loop, result } = allTurns(any, TRUE, () => scope.evaluate(condition.right));
+  const { loop, result } = allTurns(any, TRUE, () => scope.evaluate(limit));
   const bound = termOf("Int", result);
   // A bound with a free variable has an unknown that may be another one in each turn.
   if (loop.effects.length > 0 || bound.free.length > 0) unsupported(advice);
@@ -147,8 +172,8 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   // A range leaves out `high`, and has `low` as its smaller end in both directions.
   const range: Range =
     direction === "down"
-      ? { i, low: bound, high: plus(first, ONE) }
-      : { i, low: first, high: isInclusive ? plus(bound, ONE) : bound };
+      ? { i, low: plus(bound, shift), high: plus(first, ONE) }
+      : { i, low: first, high: plus(bound, shift) };
   noteRange(i, range.low, range.high);
   // As a constant, the counter cannot be changed by the body.
   scope.declareConstant(name, i);

@@ -31,6 +31,7 @@ function newRun(hooks: Hooks): Run {
     obligations: [],
     notEnabled: FALSE,
     ended: FALSE,
+    inTurns: FALSE,
     exits: 0,
     loop: null,
     unknowns: 0,

@@ -96,6 +96,8 @@ export interface Run {
    * execution, or must be proved unreachable.
    */
   ended: Term;
+  /** Those among them that end a turn of an induction. The real loop goes on from there. */
+  inTurns: Term;
   /**
    * How many calls of `exit` have taken paths away that `rejoin` has not put back. While it stays
    * the same, `branch` and `rejoin` know that no path has left.

@@ -117,7 +117,7 @@ function nameOf({ i, low, high }: Range, holds: Term): string {
  * j is any number, so is j - c: a wrong or missing shift can lose a proof, but proves nothing
  * false.
  */
-function forEachShift(i: Term, holds: Term, fact: (shifted: Term) => Term): Term[] {
+export function forEachShift(i: Term, holds: Term, fact: (shifted: Term) => Term): Term[] {
   // Each c, by the text of its i + c. The shift 0 gives the fact as it is.
   const shifts = new Map([[ZERO.text, ZERO]]);
   const collectShifts = (term: Term): void => {

@@ -1,10 +1,11 @@
 /** What a statement does. Syntax that is not listed here is reported as unsupported. */
 import { ts } from "ts-morph";
+import { listCounters, listUpdates } from "./counters.ts";
 import { isSame, isTruthy } from "./equality.ts";
 import { bind, reserve } from "./functions.ts";
-import { type BeginLoop, byInvariant } from "./invariants.ts";
+import { type BeginLoop, beginLocalLoop, byInvariant } from "./invariants.ts";
 import { FALSE, not, or } from "./logic.ts";
-import { counting, forOf } from "./loops.ts";
+import { counting, forOf, hasOwnTurns } from "./loops.ts";
 import {
   attempt,
   branch,
@@ -74,10 +75,20 @@ function perform(node: ts.Statement, scope: Scope): void {
     unsupported(
       `the syntax ${ts.SyntaxKind[node.kind]}: use if, switch, for … of, while, return or throw`,
     );
-  else if (tagsOf(node, "invariant").length > 0) byInvariant(node, scope, loops.begin);
+  else looping(node, scope);
+}
+
+function looping(node: ts.IterationStatement, scope: Scope): void {
+  if (tagsOf(node, "invariant").length > 0) byInvariant(node, scope, loops.begin);
   else if (ts.isForOfStatement(node)) forOf(node, scope);
-  else if (ts.isForStatement(node)) counting(node, scope);
-  else unsupported("this loop: write for … of, or give it an @invariant");
+  else if (ts.isForStatement(node) && hasOwnTurns(node)) counting(node, scope);
+  else if (listCounters(node).length > 0) byInvariant(node, scope, beginLocalLoop);
+  else {
+    const name = listUpdates(node)[0]?.name ?? "index";
+    unsupported(
+      `this loop: count by one, or give it an @invariant. Above it, write what holds before each turn, as in // @invariant 0 <= ${name} && ${name} <= server.log.lastIndex`,
+    );
+  }
 }
 
 /**

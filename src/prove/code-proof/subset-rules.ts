@@ -70,14 +70,14 @@ export const countsOrIsBare: Rule<ts.ForStatement> = (node) => {
     `${name} += 1`,
     `${name} -= 1`,
   ];
-  const compares = ["<", "<=", ">", ">="].some(
-    (operator) =>
-      condition &&
-      ts.isBinaryExpression(condition) &&
-      `${condition.left.getText()} ${condition.operatorToken.getText()}` === `${name} ${operator}`,
-  );
+  const compares = (test: ts.Expression | undefined): boolean => {
+    if (test === undefined || !ts.isBinaryExpression(test)) return false;
+    const operator = test.operatorToken.getText();
+    if (operator === "&&") return compares(test.left);
+    return test.left.getText() === name && ["<", "<=", ">", ">="].includes(operator);
+  };
   return unless(
-    counter && !other && compares && steps.includes(incrementor?.getText() ?? ""),
+    counter && !other && compares(condition) && steps.includes(incrementor?.getText() ?? ""),
     "the head of this loop: write for (let i = …; i < …; i++), or while with an @invariant",
   );
 };

@@ -6,6 +6,7 @@ import type { Server } from "../../core/index.ts";
 import { Random } from "../../support/random.ts";
 import { type Declarations, readDeclarations } from "../../tla/declared/declarations.ts";
 import { INIT } from "../code-proof/actions.ts";
+import { type LoopOrigin, visitSubterms } from "../code-proof/logic.ts";
 import { load } from "../code-proof/program.ts";
 import { type FunctionResult, specOf } from "../code-proof/prove-code.ts";
 import type { Sources } from "../code-proof/source.ts";
@@ -54,6 +55,8 @@ export interface Explanation {
   readonly failure: string | null;
   /** The new fields of a server on which the lost obligations depend. With one, there is no search. */
   readonly newFields?: readonly string[];
+  /** Without a counterexample: the loops on whose variables the lost obligations depend. */
+  readonly loops?: readonly LoopOrigin[];
 }
 
 /** How many states are tried for one function. */
@@ -83,12 +86,23 @@ export function explainerOf(sources: Sources, tree: ProofTree, seed: number, sta
       const checker = checkerOf(subject, node, messageType);
       const variables = result.lost.map(({ name }) => [name, checker.variablesIn(name)]);
       const found = search(name, checker, core, namedTerms(sources), { seed, states, declared });
-      return { variables: Object.fromEntries(variables), ...found, failure: null };
+      const loops = found.counterexample === null && listLoops(result.lost);
+      return { variables: Object.fromEntries(variables), ...found, failure: null, ...loops };
     } catch (error) {
       // A core may keep its state in another form. That must not hide the verdict.
-      return { variables: {}, counterexample: null, tried: 0, failure: `${error}` };
+      const nothing = { variables: {}, counterexample: null, tried: 0 };
+      return { ...nothing, failure: `${error}`, ...listLoops(result.lost) };
     }
   };
+}
+
+function listLoops(lost: FunctionResult["lost"]): Pick<Explanation, "loops"> {
+  const loops = new Map<string, LoopOrigin>();
+  visitSubterms(
+    lost.map(({ goal }) => goal),
+    ({ loop }) => loop && loops.set(loop.place, loop),
+  );
+  return loops.size === 0 ? {} : { loops: [...loops.values()] };
 }
 
 /** A fault may wait for one term, which the source then compares with. */

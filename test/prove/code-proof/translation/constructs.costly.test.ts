@@ -78,6 +78,10 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     "const l = s.servers.filter((q) => q !== p); return [l, l.length, l.some((q) => s.heard.has(q)), l.every((q) => s.heard.has(q)), [...l, ...s.peers].includes(p)];",
   invariants:
     "let n = 0;\n// @invariant n >= 0 && n <= a\nwhile (n < a) { if (n === b) break; n++; } return n;",
+  countsWithoutInvariant:
+    "let n = list.length; while (n > 0 && (list[n - 1] as Entry).term > x) n--; return n;",
+  searchesDownToOne:
+    "for (let i = list.length; i > 0; i--) { if ((list[i - 1] as Entry).term <= x) return i; } return 0;",
   copiesOfServers: "return [s.peers.slice().sort(() => x), Number.isInteger(x)];",
   countsTurns:
     "let n = 0;\n// @invariant n === 2 * i && i >= 0\nfor (let i = 0; i < a; i++) { n += 2; if (i === b) break; } return n;",
