@@ -5,7 +5,7 @@ import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
-import { blameEdits, describeUnprovedSpec } from "../tla/engine/unproved.ts";
+import { blameEdits, describeUnprovedSpec, IS_SPEC_PROVED } from "../tla/engine/unproved.ts";
 import {
   badInput,
   type Command,
@@ -17,6 +17,7 @@ import {
   messageOf,
 } from "./command.ts";
 import { putCommonFirst } from "./common-options.ts";
+import { NEXT } from "./next-command.ts";
 import { optionsIn } from "./option-table.ts";
 import { usesCompiledSpec } from "./spec-users.ts";
 import { respell } from "./spellings.ts";
@@ -128,7 +129,10 @@ async function runCommand(
     if (usesCompiledSpec(command.name))
       for (const line of describeUnprovedSpec()) io.stderr(`${line}\n`);
     warnOfDashAsPath(command, joined, io);
-    return await command.run(joined, io);
+    const exitCode = await command.run(joined, io);
+    if (exitCode === EXIT.holds && !IS_SPEC_PROVED && usesCompiledSpec(command.name))
+      io.stderr(NEXT.accept);
+    return exitCode;
   } catch (error) {
     const blame = blameEdits(error);
     if (blame !== null) return reportError(command.name, args, badInput(blame), io);

@@ -17,8 +17,11 @@ import { ParseError } from "../tla/compiler/sany.ts";
 import { findUnchecked } from "../tla/edits/unchecked.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
 import { locateModelChecker } from "../tla/model-check/check-model.ts";
+import { readSpecEdits } from "../tla/model-check/first/spec-edits.ts";
+import { specFolders } from "../tla/setup/spec-folders.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { jsonText } from "./io.ts";
+import { NEXT } from "./next-command.ts";
 import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
 import { given, integerOption, oneOf, requireNonEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
@@ -208,7 +211,12 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
     proofs,
   };
   io.stdout(flags.json ? jsonText(document) : proofReport(proofs, isComplete, flags, io));
+  if (holds && positionals.every((name) => proofNames().includes(name))) adviseAccept(io);
   return holds ? EXIT.holds : EXIT.violated;
+}
+
+function adviseAccept(io: CommandIo): void {
+  if (readSpecEdits(specFolders()).edited.length > 0) io.stderr(NEXT.accept);
 }
 
 async function proveTheCode(names: readonly string[], flags: Flags, io: CommandIo) {
@@ -245,6 +253,7 @@ async function proveTheCode(names: readonly string[], flags: Flags, io: CommandI
     code: codeDocument(proof),
   };
   io.stdout(flags.json ? jsonText(document) : codeReport(proof, repeated, io));
+  if (proof.holds) adviseAccept(io);
   return exitCodeOfCode(proof);
 }
 

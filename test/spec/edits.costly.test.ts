@@ -269,6 +269,18 @@ test.each([
   ["SafeRaft.tla", "ElectionSafety ==", "$& TRUE \\/", /^ElectionSafety .* claims or assumes/],
   ["SafeRaft.tla", /^={4,}/m, "ASSUME FALSE\n$&", /^ASSUME .* claims or assumes/],
   ["SafeRaftProof.tla", /^THEOREM Clients.*/m, "", /^what SafeRaftProof states/],
+  ["Raft.tla", "  /\\ CanReceive(m)", "  /\\ CanReceive(m) \\/ TRUE", /^HandleRequestVoteRequest /],
+  [
+    "Raft.tla",
+    "\n\n\\* s receives the answer to its",
+    "\n  \\/ Ignore$&",
+    /^HandleRequestVoteRequest /,
+  ],
+  ["Raft.tla", "VoteRequest(s, m) ==", "VoteRequest(m, s) ==", /^HandleRequestVoteRequest /],
+  ["Raft.tla", "  /\\ prevLogIndex + count <= LastIndex(s)\n", "", /^SendAppendEntries /],
+  ["Raft.tla", "  /\\ MayApply(s, index)\n", "$&  \\/ TRUE\n", /^Apply /],
+  ["Raft.tla", " /\\ m.lastLogTerm \\in 0 .. m.term", "", /^MessageTypeOK /],
+  ["Raft.tla", "m.voteGranted \\in BOOLEAN", "$& /\\ m.x \\in Nat => TRUE", /^MessageTypeOK /],
 ])("no proof covers an edit of %s at %s", (file, find, replacement, line) => {
   edit(file, find, replacement);
   expect(reviewEdits(home).uncovered).toEqual([expect.stringMatching(line)]);
@@ -277,6 +289,10 @@ test.each([
 test.each([
   ["Raft.tla", "vote \\in {Nil, m.from}", "TRUE", "RaftCompleteProof"],
   ["SafeRaft.tla", /^ASSUME DialectIsValid.*/m, "", "SafeRaftProof"],
+  ["Raft.tla", "voteGranted |-> granted", "voteGranted |-> FALSE", "RaftCompleteProof"],
+  ["Raft.tla", "m.voteGranted \\in BOOLEAN", "$& /\\ m.hint \\in Nat", "RaftCompleteProof"],
+  ["Raft.tla", "leaderCommit |-> commitIndex[s]", "$&, hint |-> 0", "RaftCompleteProof"],
+  ["Raft.tla", "  /\\ MayApply(s, index)\n", "$&  /\\ index < 9\n", "RaftCompleteProof"],
 ])("a proof decides on an edit of %s at %s", (file, find, replacement, proof) => {
   edit(file, find, replacement);
   expect(reviewEdits(home)).toMatchObject({

@@ -22,9 +22,11 @@ import { locateModelChecker } from "../../tla/model-check/check-model.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { NEXT } from "../next-command.ts";
 import { writeOut } from "../out-folder.ts";
 import { quoted } from "../quoted.ts";
 import { chooseZ3 } from "../z3.ts";
+import { recountModels } from "./recount.ts";
 import { type Review, reviewEdits } from "./review-edits.ts";
 
 /** The quickest comes first. */
@@ -89,8 +91,10 @@ async function proveAndAccept(
     ...edits.removed.map((unit) => `Accepted: the removal of ${nameUnit(unit)}.`),
     ...describeUneditedCopies(home, edits.edited),
     ...(review?.uncovered ?? []).map((line) => `${label}: ${line}`),
+    ...(hasChecker && proofs.includes("RaftProof") ? await recountModels(io) : []),
   ];
   io.stdout(`${lines.join("\n") || "No definition is new or has changed."}\n`);
+  if (hasChecker && lines.length > 0) io.stderr(NEXT.start);
   return EXIT.holds;
 }
 

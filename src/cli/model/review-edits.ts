@@ -1,16 +1,21 @@
 /** Decides which edits of the checker a proof can cover. Any other edit needs `--trust`. */
+import { join } from "node:path";
 import { describeTraceSpecs } from "../../tla/compiler/describe-trace-specs.ts";
+import { type Accepted, readDigests } from "../../tla/edits/accepted.ts";
 import {
+  CERTIFYING_FILE,
   compareParts,
   listCheckerParts,
   type Part,
+  readCheckerModules,
   STATEMENTS,
   showPart,
   tabulateParts,
 } from "../../tla/edits/checker-parts.ts";
-import { digestWords, type Unit } from "../../tla/edits/outline.ts";
+import { demandsReceipt, isNarrowedAction, isNarrowedType } from "../../tla/edits/narrowing.ts";
+import { digestWords, readTokens, type Unit } from "../../tla/edits/outline.ts";
 import { listEvaluated } from "../../tla/edits/unchecked.ts";
-import { Uses } from "../../tla/edits/uses.ts";
+import { type Modules, Uses } from "../../tla/edits/uses.ts";
 import { readModules } from "../../tla/setup/read-modules.ts";
 import { specFolders } from "../../tla/setup/spec-folders.ts";
 
@@ -53,13 +58,19 @@ export function reviewEdits(home: string): Review {
   const proved = new Set(proofs.flatMap((each) => each.steps).map(keyOf));
   const bounding = new Set(proofs.flatMap((each) => each.bounding).map(keyOf));
   const run = new Set(listRun(folders).map(keyOf));
+  const receiving = new Set(proofs.flatMap((each) => each.receiving).map(keyOf));
+  const narrowing = new Narrowing(home);
   const findGap = ({ file, unit }: Part): string | null => {
     const key = unit === undefined ? "" : keyOf(unit);
     if (file === STATEMENTS || stated.has(key)) return "It changes what a proof claims or assumes.";
+    // The checker only tests a type invariant, and the proof has it as a lemma.
+    if (unit !== undefined && !proved.has(key) && narrowing.addsTypes(unit)) return null;
     if (!proved.has(key)) return "No proof of safety has it in a step.";
     if (!run.has(key))
       return "The proof covers this definition, but the checker of traces uses its own version of it.";
-    if (!bounding.has(key)) return null;
+    if (!bounding.has(key) && !receiving.has(key)) return null;
+    if (unit !== undefined && narrowing.addsGuards(unit)) return null;
+    if (unit !== undefined && !bounding.has(key) && narrowing.demandsReceipt(unit)) return null;
     return "The proof covers this action only with the arguments that the next-state relation gives it. A trace may give others, so its guards must reject those.";
   };
   const uncovered = changed.filter((part) => findGap(part) !== null);
@@ -74,6 +85,47 @@ export function reviewEdits(home: string): Review {
     uncovered: uncovered.map((part) => `${showPart(part)}. ${findGap(part)}`),
     uncoveredUnits: uncovered.flatMap(({ unit }) => unit ?? []),
   };
+}
+
+/** Compares the edited definitions of the checker with certifying.json. */
+class Narrowing {
+  readonly #modules: Modules;
+  readonly #uses: Uses;
+  readonly #before: Accepted;
+
+  constructor(home: string) {
+    this.#modules = readCheckerModules(specFolders(home));
+    this.#uses = new Uses(this.#modules);
+    this.#before = readDigests(join(home, CERTIFYING_FILE));
+  }
+
+  addsTypes(unit: Unit): boolean {
+    const isOfRaft = unit.module.startsWith("Raft") && unit.name.includes("TypeOK");
+    return isOfRaft && isNarrowedType(this.#tokensOf(unit), this.#digestOf(unit));
+  }
+
+  /**
+   * Only an action counts: any other definition may stand under a negation, where a further conjunct
+   * allows more. But a new one bounds nothing that was bounded, and each of its users is an edit too.
+   */
+  addsGuards(unit: Unit): boolean {
+    const [own] = this.#uses.find(unit.module, [unit.name]);
+    if (own === undefined) return false;
+    if (!this.#uses.isAction(own)) return this.#digestOf(unit) === "";
+    return isNarrowedAction(this.#tokensOf(unit), this.#digestOf(unit));
+  }
+
+  demandsReceipt(unit: Unit): boolean {
+    return demandsReceipt(this.#tokensOf(unit));
+  }
+
+  #tokensOf(unit: Unit) {
+    return readTokens(this.#modules.get(unit.module)?.text ?? "", unit);
+  }
+
+  #digestOf({ module, name }: Unit): string {
+    return this.#before[`${module}.tla`]?.[name] ?? "";
+  }
 }
 
 /** What the checker takes as it is written. It calls the actions of CompleteNext one by one. */
@@ -94,36 +146,44 @@ function splitProof(root: string, folders: readonly string[], ofChecker: Readonl
   const steps = [...uses.reach(next)];
 
   const lists = steps.filter(({ name }) => RELATIONS.includes(name));
-  const bounding = lists.flatMap((relation) => listBounding(relation, uses));
+  const bounds = lists.flatMap((relation) => listBounds(relation, uses));
 
   const own = [...stated, ...steps].filter(({ module }) => !ofChecker.has(`${module}.tla`));
   const digest = digestWords(own.map((unit) => unit.digest).sort());
   return {
     stated,
     steps,
-    bounding,
+    bounding: bounds.flatMap(({ bounding = [] }) => bounding),
+    receiving: bounds.flatMap(({ receiving = [] }) => receiving),
     statement: { file: STATEMENTS, name: `what ${root} states`, digest },
   };
+}
+
+interface Bounds {
+  readonly bounding?: Unit[];
+  /** Their only bound is that the message was sent. */
+  readonly receiving?: Unit[];
 }
 
 /**
  * The definitions that may keep a trace within the bounds of a relation's quantifiers. Under
  * `\E i \in 0 .. LastIndex(s)`, a proof does not miss the guard `i <= LastIndex(s)`. The checker does.
  */
-function listBounding({ module, words }: Unit, uses: Uses): Unit[] {
+function listBounds({ module, words }: Unit, uses: Uses): Bounds[] {
   const receipt = uses.find(module, ["CanReceive"]);
   const receives = (unit: Unit) => receipt.some((each) => uses.reach([unit]).has(each));
 
-  return words.flatMap((word, at) => {
+  return words.flatMap((word, at): Bounds | [] => {
     const [action] = uses.find(module, [word]);
     if (action === undefined || words[at + 1] !== "(") return [];
     const parts = [...uses.reach([action])];
     const given = words.slice(at + 2, words.indexOf(")", at)).join("");
 
     // A definition that is no action is a part of a bound.
-    if (!uses.isAction(action)) return parts;
+    if (!uses.isAction(action)) return { bounding: parts };
     if (given === "s") return [];
     // Only the definitions on the way to CanReceive demand that the message was sent.
-    return given === "s,m" && receives(action) ? parts.filter(receives) : parts;
+    const isHandler = given === "s,m" && receives(action);
+    return isHandler ? { receiving: parts.filter(receives) } : { bounding: parts };
   });
 }

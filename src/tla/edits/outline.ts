@@ -24,7 +24,7 @@ export interface Outline {
   readonly declarations: readonly string[];
 }
 
-interface Token {
+export interface Token {
   readonly text: string;
   readonly line: number;
   readonly column: number;
@@ -87,9 +87,14 @@ export function listNames(text: string): string[] {
   });
 }
 
+/** The tokens of a unit, with its head. */
+export function readTokens(text: string, unit: Unit): Token[] {
+  return splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+}
+
 /** The digest that a definition would have without the disjuncts that use one of the names. */
 export function digestWithout(text: string, unit: Unit, names: ReadonlySet<string>): string {
-  const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+  const tokens = readTokens(text, unit);
   const disjuncts: Token[][] = [[]];
   for (const token of tokens) {
     const [bullet] = disjuncts.at(-1) ?? [];
@@ -102,7 +107,7 @@ export function digestWithout(text: string, unit: Unit, names: ReadonlySet<strin
 
 /** The digest that a definition would have without these names as items of its tuples. */
 export function digestWithoutItems(text: string, unit: Unit, names: ReadonlySet<string>): string {
-  const tokens = splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+  const tokens = readTokens(text, unit);
   const kept: Token[] = [];
   for (const token of tokens) {
     const last = kept.at(-1)?.text ?? "";
@@ -174,7 +179,8 @@ function dropFields(words: readonly string[]): string[] {
   return words.filter((_, at) => words[at - 1] !== "." && words[at + 1] !== "|->");
 }
 
-function digestTokens(tokens: readonly Token[]): string {
+/** The digest of a unit with these tokens. */
+export function digestTokens(tokens: readonly Token[]): string {
   const bullets: number[] = [];
   const words = tokens.map(({ text, line, column }, at) => {
     // The start of a line continues an item of a list, begins the next item, or ends the list.

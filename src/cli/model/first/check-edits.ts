@@ -11,6 +11,7 @@ import type { ModelVerdict } from "../../../tla/model-check/verdict.ts";
 import { specFolders } from "../../../tla/setup/spec-folders.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../../command.ts";
 import { jsonText, mark } from "../../io.ts";
+import { NEXT } from "../../next-command.ts";
 import { duration } from "../../progress.ts";
 import type { ModelArguments } from "../arguments.ts";
 import { listAllowed, NO_HARM_FOUND } from "../early-signs.ts";
@@ -75,6 +76,7 @@ export async function checkEdits(
     io.stdout(`${lines.join("\n")}\n`);
   }
   if (answer === "holds" && options.looksOnlyForHarm) io.stderr(NO_HARM_FOUND);
+  if (answer === "holds" && edits.edited.length > 0) io.stderr(NEXT.fuzz);
   return answer === "holds" ? EXIT.holds : EXIT.violated;
 }
 

@@ -1,0 +1,96 @@
+/**
+ * Recognizes edits that cannot let the checker take more steps. Only the digest of the earlier text
+ * is known, so this takes parts out of the new text until it has that digest. Each function may miss
+ * such an edit, which then needs `--trust`.
+ */
+import { digestTokens, type Token } from "./outline.ts";
+
+const AND = "/\\";
+
+/** An edit may add so many parts to one definition. */
+const MAX_ADDED = 3;
+
+type Span = readonly Token[];
+
+function spell(tokens: Span): string {
+  return tokens.map(({ text }) => text).join(" ");
+}
+
+/** The items of a definition whose whole body is one bulleted list of `/\`. Empty for any other. */
+function listConjuncts(tokens: Span): Span[] {
+  const body = tokens.slice(tokens.findIndex(({ text }) => text === "==") + 1);
+  const column = body[0]?.column ?? 0;
+  const items: Token[][] = [];
+  for (const token of body) {
+    if (token.column > column) items.at(-1)?.push(token);
+    else if (token.column === column && token.text === AND) items.push([token]);
+    // Any other token here ends the list, and may begin an alternative to it.
+    else return [];
+  }
+  return items;
+}
+
+/** Whether each step of a handler has `CanReceive(m)`, so that its message was sent. */
+export function demandsReceipt(tokens: Span): boolean {
+  if (spell(tokens.slice(1, 7)) !== "( s , m ) ==") return false;
+  return listConjuncts(tokens).some((item) => spell(item) === `${AND} CanReceive ( m )`);
+}
+
+/** The fields after `type` of each record `[type |-> …]`, each with the comma before it or after it. */
+function listMessageFields(tokens: Span): Span[] {
+  return tokens.flatMap((_, start) => {
+    if (spell(tokens.slice(start, start + 3)) !== "[ type |->") return [];
+    const ends: number[] = [];
+    let depth = 0;
+    for (let at = start; at < tokens.length && (depth > 0 || at === start); at++) {
+      const text = tokens[at]?.text ?? "";
+      if (/^[[({]/.test(text)) depth++;
+      if (/^[\])}]/.test(text)) depth--;
+      if (depth === 0 || (depth === 1 && text === "," && tokens[at + 2]?.text === "|->"))
+        ends.push(at);
+    }
+    return ends.slice(1).flatMap((end, k) => {
+      const comma = ends[k] ?? end;
+      const withNext = tokens[end]?.text === "," ? [tokens.slice(comma + 1, end + 1)] : [];
+      return [tokens.slice(comma, end), ...withNext];
+    });
+  });
+}
+
+/** Such as `m.term \in 0 .. m.term`, with a set that has no operator of logic. */
+const FIELD_TYPE = /^m \. \w+ \\(in|subseteq)( (\w+|\.\.?|[{}\\]|\\cup))+$/;
+
+/** The types of a message's fields that share a line with others, each with its `/\`. */
+function listFieldTypes(tokens: Span): Span[] {
+  return tokens.flatMap((first, start) => {
+    const rest = tokens.slice(start).filter(({ line }) => line === first.line);
+    const end = rest.findIndex(({ text }) => text === AND || text === "ELSE");
+    const type = end < 0 ? rest : rest.slice(0, end);
+    if (!FIELD_TYPE.test(spell(type))) return [];
+    const [before, after] = [tokens[start - 1], tokens[start + type.length]];
+    return [
+      ...(before?.text === AND ? [[before, ...type]] : []),
+      ...(after?.text === AND ? [[...type, after]] : []),
+    ];
+  });
+}
+
+function hasDigestWithout(tokens: Span, spans: readonly Span[], digest: string, most: number) {
+  return spans.some((span, at): boolean => {
+    const rest = tokens.filter((token) => !span.includes(token));
+    if (digestTokens(rest) === digest) return true;
+    return most > 1 && hasDigestWithout(rest, spans.slice(at + 1), digest, most - 1);
+  });
+}
+
+/** Whether an action had this digest before it got more guards, or its messages more fields. */
+export function isNarrowedAction(tokens: Span, digest: string): boolean {
+  const spans = [...listConjuncts(tokens), ...listMessageFields(tokens)];
+  return hasDigestWithout(tokens, spans, digest, MAX_ADDED);
+}
+
+/** Whether a type invariant had this digest before it got more types. */
+export function isNarrowedType(tokens: Span, digest: string): boolean {
+  const spans = [...listConjuncts(tokens), ...listFieldTypes(tokens)];
+  return hasDigestWithout(tokens, spans, digest, MAX_ADDED);
+}
