@@ -126,9 +126,14 @@ Reaction(s) ==
 
 \* The requests in flight are then delayed.  The responses are not: a follower that applies an
 \* entry must not lose its acknowledgement.  A reaction that changes nothing does not count.
+\* If an edit lets a server react to the question of a round, the others still get theirs.
 React ==
-  /\ left' = left /\ waiting' = Responses
-  /\ \E s \in Server : Reaction(s)
+  /\ left' = left
+  /\ \E s \in Server :
+       /\ waiting' = IF \E m \in InFlight : m.type = ConfirmLeadershipResponse /\ m.from = s
+                     THEN Responses \cup {m \in InFlight : m.type = ConfirmLeadershipRequest}
+                     ELSE Responses
+       /\ Reaction(s)
   /\ completeVars' # completeVars /\ EndsCalmly
 
 \* Second, messages arrive: a response before the next request.  In the opening, the servers
@@ -185,9 +190,16 @@ Reopen ==
   /\ left' = Opening(1) /\ waiting' = {} /\ DoRestart(s1) /\ EndsCalmly
 
 \* If the last applied entry stays out of a snapshot, the same snapshot needs a command more.
+\* If an edit has let a follower learn of a commit from the question of a round, it compacts.
+\* As a leader, it then needs a replication more: its snapshot comes before its entries.
 Adjusted(budget) ==
-  IF budget.isEager /\ budget.commands > 0 /\ ~CanCompact(s1, lastApplied[s1])
-  THEN [budget EXCEPT !.commands = @ + 1] ELSE budget
+  LET hasLearned == /\ \E s \in Server \ {s1} : lastApplied[s] > 0
+                    /\ \E m \in messages : /\ m.type = ConfirmLeadershipRequest
+                                           /\ DOMAIN m # {"type", "from", "to", "term", "round"}
+  IN  IF budget.isEager /\ budget.commands > 0
+      THEN [budget EXCEPT !.commands = IF CanCompact(s1, lastApplied[s1]) THEN @ ELSE @ + 1,
+                          !.replications = IF hasLearned THEN @ + 1 ELSE @]
+      ELSE budget
 
 ChooseBudget ==
   /\ HalfIsSpent(1) /\ lastApplied[s1] > 1

@@ -33,8 +33,11 @@ export async function* compiledVerdicts(
   { names, workers = availableParallelism(), megabytes }: ModelArguments,
   io: CommandIo,
 ): AsyncGenerator<CompiledVerdict | LeftOut> {
-  const compiler = new ModelCompiler((why) => locateChecker(io, whySany(why)));
+  const sany = (why: Error) => locateChecker(io, whySany(why));
+  const ofSpec = new ModelCompiler(sany);
   for (const model of models) {
+    const { folder } = model;
+    const compiler = folder ? new ModelCompiler(sany, [folder, ...specFolders()]) : ofSpec;
     try {
       const spec = await compiler.compile(model);
       const tree = await compiler.treeOf(model.module);

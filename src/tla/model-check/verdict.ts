@@ -49,6 +49,8 @@ export interface ModelVerdict {
   readonly problems: readonly string[];
   /** Empty unless a property is violated. */
   readonly counterexample: readonly CounterexampleStep[];
+  /** For a model for edits: the last state of the counterexample, in TLA+. */
+  readonly lastState?: string;
 }
 
 export interface Measured {
@@ -86,6 +88,7 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     ...coverageProblems(model, report),
     ...unchecked.problems,
   ];
+  const lastState = report.counterexample.at(-1)?.text;
   return {
     name: model.name,
     size: model.size,
@@ -110,6 +113,7 @@ export function verdictOnModel(model: Model, measured: Measured): ModelVerdict {
     ok: problems.length === 0,
     problems,
     counterexample: explain(report.counterexample),
+    ...(model.isForEdits && lastState && { lastState }),
   };
 }
 

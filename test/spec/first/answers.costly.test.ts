@@ -88,7 +88,7 @@ test("after an early sign, the command finds the harm, and folds the opening", a
   expect(exitCode).toBe(1);
 });
 
-test("after an early sign, the command goes a timeout further", async () => {
+test("without its early signs, the command goes a timeout further", async () => {
   const budget =
     "[Nothing EXCEPT !.timeouts = 1, !.commands = 1, !.replications = 2, !.isEager = TRUE]";
   editSpec({
@@ -96,7 +96,7 @@ test("after an early sign, the command goes a timeout further", async () => {
     MCFirstComplete: [define("Budgets", `Budgets == {${budget}}`)],
   });
 
-  const { stdout } = await runFirst();
+  const { stdout } = await runFirst(" --only-harm");
 
   expect(stdout).toMatch(/^✗ FirstComplete with a timeout more: [\s\S]*^UNSAFE/m);
 });
@@ -239,4 +239,20 @@ test("the counterexample of a random model names the actions of Raft", async () 
 
   expect(stdout).toMatch(/ {2}BecomeLeader\(server = s\d\)\n/);
   expect(stdout).not.toMatch(/RandomNext|die:|no server acts/);
+});
+
+test.each(["compiled", "tlc"])("the search goes on from an early sign: %s", async (engine) => {
+  // This budget ends with the sign. The next election would lose the entry.
+  editSpec({
+    Raft: [swap("IsMajority(HoldersOf(s, index))", "TRUE")],
+    MCFirst: [define("Budgets", "Budgets == {Budget(1, 1, 0, 0)}")],
+  });
+
+  const { stdout } = await lockstep(`model First --engine ${engine} --workers 1`);
+
+  expect(stdout).toMatch(/^✗ First from that sign: LeaderCompleteness[\s\S]*^UNSAFE/m);
+  // The steps are one behavior, from the first state on.
+  const numbers = [...stdout.matchAll(/^ +(\d+) {2}[A-Z]/gm)].map(([, number]) => Number(number));
+  expect(numbers).toEqual(numbers.map((_, at) => at + 1));
+  expect(stdout).toMatch(/AdvanceCommitIndex[\s\S]*Timeout/);
 });

@@ -94,3 +94,20 @@ const ANSWERS: Readonly<Record<string, string>> = {
 test.each(thin(Object.entries(SAFE_VARIANTS), 2))("safe: %s", LONG, async (name, edit) => {
   expect((await answerFirst(edit)).answer).toBe(ANSWERS[name] ?? "holds");
 });
+
+test("a follower may apply when it is asked to confirm the leader", LONG, async () => {
+  const tla = String.raw;
+  const question = "round |-> round[s] + 1";
+  const learns = tla`commitIndex' = [commitIndex EXCEPT ![s] =
+       IF TermIsStale(s, m) THEN @ ELSE Max(@, Min(m.leaderCommit, LastIndex(s)))]
+  /\ UNCHANGED <<log,`;
+
+  const { answer } = await answerFirst({
+    RaftReads: [
+      swap(`${question}]`, `${question}, leaderCommit |-> Min(commitIndex[s], matchIndex[s][p])]`),
+      swap("UNCHANGED <<log, commitIndex,", learns),
+    ],
+  });
+
+  expect(answer).toBe("holds");
+});

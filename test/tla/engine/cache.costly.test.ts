@@ -205,6 +205,24 @@ describe("the cached code agrees with the plain code", () => {
   });
 });
 
+test("an ENABLED fails at an assignment that has no value, although nothing reads it", async () => {
+  const text = String.raw`---- MODULE E ----
+EXTENDS Naturals
+VARIABLES n, s
+Init == n = 0 /\ s = {}
+Next == n < 2000 /\ n' = n + 1 /\ s' = IF n = 1500 THEN 7 ELSE s
+Inv == ENABLED (s' = s \cup {1} /\ n' = n)
+====`;
+  const spec = resolveSpec(await parserInNode(), "E", (name) => (name === "E" ? text : undefined));
+  const configuration = parseConfiguration(
+    "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE",
+  );
+
+  const model = compileModel({ spec, configuration });
+
+  expect(() => exploreEachWay(model)).toThrow(/^A set was expected, but found 7/);
+});
+
 function asWholeAction({ step, more }: CacheCase): string {
   return around(`z' = z /\\ ${step}`, more)
     .replace("z' = z /\\ \\E i \\in 1..2 :", "\\E i \\in 1..2 : z' = z /\\")

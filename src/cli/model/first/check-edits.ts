@@ -118,7 +118,7 @@ function describeRun(run: Run, runs: readonly Run[], isOnly: boolean, io: Comman
   const result = verdict.result === "error" ? "has no value" : "is violated";
   return (
     `${mark(io, false)} ${model.name}: ${broken} ${result}${countsText(verdict)}, ${duration(verdict.seconds)}\n` +
-    "  That is an early sign, and no harm yet. The search begins again without it.\n"
+    "  That is an early sign, and no harm yet. The search goes on from there, and then begins again without it.\n"
   );
 }
 

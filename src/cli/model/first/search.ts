@@ -1,7 +1,8 @@
 /** Runs the planned models in turn. After an early sign, it goes on to look for harm. */
 import { sortUntaken } from "../../../tla/model-check/first/needless-actions.ts";
+import { continueFrom, joinSteps } from "../../../tla/model-check/first/onward.ts";
 import type { Planned } from "../../../tla/model-check/first/plan.ts";
-import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import { HARM, isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
 import { hasSituations, isSituation } from "../../../tla/model-check/first/situations.ts";
 import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model } from "../../../tla/model-check/manifest.ts";
@@ -60,9 +61,27 @@ export async function* searchInTurn(
       };
       if (found.result === "pass") break;
       if (broken === null) return;
+      const harm = await searchOnward(model, found, { scratch, check });
+      if (harm !== null) return yield harm;
       dropped.push(broken);
     }
   }
+}
+
+/** Goes on from the state of an early sign. Null unless that ends in harm. */
+async function searchOnward(
+  signed: Model,
+  { result, lastState, counterexample }: ModelVerdict,
+  { scratch, check }: Pick<SearchOptions, "scratch" | "check">,
+): Promise<Run | null> {
+  if (result !== "fail" || lastState === undefined) return null;
+  const model = continueFrom(signed, lastState, scratch);
+  if (model === null) return null;
+
+  const found = await check(model);
+  if (!HARM.includes(found.violated ?? "")) return null;
+  const verdict = { ...found, counterexample: joinSteps(counterexample, found.counterexample) };
+  return { model, verdict, broken: null, needless: [], unreached: [] };
 }
 
 /** The planned models. If a property has been dropped by then, FirstComplete goes a timeout further. */
