@@ -1,43 +1,15 @@
 /** Makes the edits of docs/change-the-spec.md in a copy of the clone, and runs its commands in order. */
 import { expect, test } from "vitest";
 import { useCopiedClone } from "../tools/copied-clone.ts";
-import { ELLIPSIS, readDocument } from "./documents.ts";
+import { followGuide } from "./change-the-spec.setup.ts";
 
 const { edit, lockstep } = useCopiedClone();
 
-const SECTIONS = ["change-the-spec", "first-model"].flatMap((page) =>
-  readDocument(`docs/${page}.md`).split(/^## /m),
-);
-
-/** Follows the sections with these titles. Gives the result of each command. */
+/** None of these ideas is proved. */
 async function follow(...titles: readonly string[]) {
-  const text = SECTIONS.filter((each) => titles.some((title) => each.startsWith(title))).join("");
-  const results = [];
-  for (const [, kind, block = ""] of text.matchAll(/^```(diff|console)\n(.*?)\n```$/gms)) {
-    if (kind === "diff") applyDiff(block.split("\n"));
-    else results.push(await runBlock(block.split("\n")));
-  }
+  const results = await followGuide({ edit, lockstep }, titles);
+  for (const { stdout } of results) expect(stdout).not.toMatch(/PASSED|PROVED/);
   return results;
-}
-
-function applyDiff([header = "", ...lines]: readonly string[]): void {
-  for (const hunk of lines.join("\n").split("\n@@\n")) {
-    const without = (sign: string) =>
-      hunk
-        .split("\n")
-        .flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1)))
-        .join("\n");
-    edit(header.replace("--- ", ""), without("+"), without("-"));
-  }
-}
-
-/** Runs the command of a block, which must print each piece that the block shows. */
-async function runBlock([command = "", ...shown]: readonly string[]) {
-  const result = await lockstep(command.replace("$ npx lockstep ", ""));
-  for (const piece of shown.flatMap((line) => line.split(ELLIPSIS)))
-    expect(result.stderr + result.stdout, command).toContain(piece);
-  expect(result.stdout, command).not.toMatch(/PASSED|PROVED/);
-  return result;
 }
 
 test.each([

@@ -1,0 +1,40 @@
+/** Makes the edits of a guide in a copy of the clone, and runs its commands in order. */
+import { expect } from "vitest";
+import type { useCopiedClone } from "../tools/copied-clone.ts";
+import { ELLIPSIS, readDocument } from "./documents.ts";
+
+type Clone = Pick<ReturnType<typeof useCopiedClone>, "edit" | "lockstep">;
+
+const SECTIONS = ["change-the-spec", "first-model"].flatMap((page) =>
+  readDocument(`docs/${page}.md`).split(/^## /m),
+);
+
+/** Follows the sections with these titles. Gives the result of each command. */
+export async function followGuide(clone: Clone, titles: readonly string[]) {
+  const text = SECTIONS.filter((each) => titles.some((title) => each.startsWith(title))).join("");
+  const results = [];
+  for (const [, kind, block = ""] of text.matchAll(/^```(diff|console)\n(.*?)\n```$/gms)) {
+    if (kind === "diff") applyDiff(clone, block.split("\n"));
+    else results.push(await runBlock(clone, block.split("\n")));
+  }
+  return results;
+}
+
+function applyDiff({ edit }: Clone, [header = "", ...lines]: readonly string[]): void {
+  for (const hunk of lines.join("\n").split("\n@@\n")) {
+    const without = (sign: string) =>
+      hunk
+        .split("\n")
+        .flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1)))
+        .join("\n");
+    edit(header.replace("--- ", ""), without("+"), without("-"));
+  }
+}
+
+/** Runs the command of a block, which must print each piece that the block shows. */
+async function runBlock({ lockstep }: Clone, [command = "", ...shown]: readonly string[]) {
+  const result = await lockstep(command.replace(/^\$ (npx lockstep|npm) /, ""));
+  for (const piece of shown.flatMap((line) => line.split(ELLIPSIS)))
+    expect(result.stderr + result.stdout, command).toContain(piece);
+  return result;
+}
