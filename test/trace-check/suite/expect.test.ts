@@ -50,7 +50,10 @@ test("the printed entries turn a red run green, in each report", async () => {
     "c.ndjson": new Script("123", { allow: ["VoteIsFree"] }).elect(1, "3", 1).elect(2, "3", 1),
     "d.ndjson": "{",
   });
-  const entries = (await check("--require-certificate", folder)).stdout.match(/.*# TODO.*/g) ?? [];
+  const printed = (await check("--require-certificate", folder)).stdout.match(/.*# TODO.*/g) ?? [];
+  // A question gets no proposal.
+  expect(printed).toHaveLength(3);
+  const entries = [...printed, "d.ndjson invalidInput # why"];
   const run = (lines: readonly string[], format = "text") => {
     const file = join(saveFiles({ e: Buffer.from(`\ufeff${lines.join("\r\n")}`, "utf16le") }), "e");
     return check("--require-certificate", `--expect=${file}`, `--format=${format}`, folder);
