@@ -162,7 +162,9 @@ export class Numbering {
   *tryOthers(stop: Stop, countExplained: (fromZero: FromZero) => Work<number>): Work<void> {
     const [stored, hasParts] = [this.#stored, this.#hasParts];
     const isDeclared = this.#header.firstIndex !== undefined;
-    if (stop.calls === 0 && stored === undefined) return;
+    // A part of a log that counts from 0 can make an initial state invalid, also behind a snapshot.
+    const mayPartsDiffer = hasParts && this.#header.firstIndex === 0;
+    if (stop.calls === 0 && stored === undefined && !mayPartsDiffer) return;
 
     const own = stop.fromZero.filter((it) => hasParts || it !== "from").join();
     const count = (it: FromZero) => (it.join() === own ? finished(stop.calls) : countExplained(it));
