@@ -13,6 +13,8 @@ const CHANGE = /reconfig|\bconf(ig|iguration)? ?change/;
 const TOPIC = /config|\b(conf\b|member|voter|join|leave|promote|demote)/;
 /** These are the words of a command of a store. */
 const DATA = /\b(val|value|amount|delta|key)\b/;
+/** Each sign of a change has one of these, and most commands have none. */
+const ANY_WORD = /conf|member|voter|join|leave|promote|demote|node|server|peer|learner|replica/i;
 const NUMBER = /^\d+$/;
 
 /** A text or a number in a command, and the keys that lead to it. */
@@ -23,6 +25,8 @@ interface Leaf {
 
 /** Whether an entry with this content seems to change the members. */
 export function seemsToChangeMembers(content: unknown, servers: Servers): boolean {
+  if (!ANY_WORD.test(JSON.stringify(content))) return false;
+
   const leaves = listLeaves(content);
   const named = leaves.flatMap((leaf) => listNames(leaf).filter((it) => servers.has(it)));
   if (named.length === 0) return false;

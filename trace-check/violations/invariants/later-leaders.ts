@@ -9,7 +9,8 @@ import type { ObservedLog } from "./observed-log.ts";
 import { lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 /** The line in which the leader of a term has raised its commit index to `index`. */
-interface Commit extends Origin {
+interface Commit {
+  readonly origin: Origin;
   readonly term: number;
   readonly index: number;
 }
@@ -84,7 +85,7 @@ export class LaterLeaders {
 
     const { index, term: own } = lacked;
     const has = own === null ? "has no entry there" : `has an entry of term ${own} there`;
-    const facts = `${commit.server} has committed index ${index} as the leader of term ${commit.term} (${lineText(commit, call)}). ${call.server} leads term ${term}, and ${has}.`;
+    const facts = `${commit.origin.server} has committed index ${index} as the leader of term ${commit.term} (${lineText(commit.origin, call)}). ${call.server} leads term ${term}, and ${has}.`;
     const expected = this.#committed.at(index).term ?? null;
     return new LeaderLacksEntry("OneEntryPerIndex", call, facts, [expected, own]);
   }
@@ -107,5 +108,5 @@ function noteCommit(commits: Commit[], call: Call, term: number, commitIndex: nu
   if (index <= (last?.index ?? 0)) return;
 
   if (last?.term === term) commits.pop();
-  commits.push({ ...originOf(call), term, index });
+  commits.push({ origin: originOf(call), term, index });
 }
