@@ -107,7 +107,7 @@ test("snapshotIsCopy alone lets no command pass a cursor", async () => {
   await Promise.all([snapshot, executed]);
 });
 
-test("each backup gets one cursor, with the state of its call", async () => {
+test("backups get their cursors one after the other, while commands go on", async () => {
   const table = new Table();
   const server = await restart(table);
   await server.execute("a");
@@ -116,10 +116,10 @@ test("each backup gets one cursor, with the state of its call", async () => {
   await server.execute("b");
   const second = server.backup();
   await server.execute("c");
-  expect(table.cursors).toBe(2);
+  expect(table.cursors).toBe(1);
   table.goOn();
   const backups = await Promise.all([first, second]);
-  expect(backups.map(({ texts }) => [...texts].join(""))).toEqual(["a\n", "a\nb\n"]);
+  expect(backups.map(({ texts }) => [...texts].join(""))).toEqual(["a\n", "a\nb\nc\n"]);
 });
 
 test("a stop closes an endless cursor, and waits for that", async () => {

@@ -1,5 +1,6 @@
 import type { Server } from "node:http";
 import { Server as NetServer, type Socket } from "node:net";
+import { setImmediate } from "node:timers/promises";
 import { waitWhile } from "../host/before-stop.ts";
 import { QUIET_MILLISECONDS } from "./drain.ts";
 import type { HttpConnections } from "./http-connections.ts";
@@ -21,6 +22,7 @@ export async function drainHttp({ server, connections, clients }: Drained, end: 
   // The end of listening resets the connections that are being opened, so it waits for a quiet moment.
   const isBusy = () => performance.now() - connections.lastRequestAt < QUIET_MILLISECONDS;
   await waitWhile(isBusy, (performance.now() + end) / 2);
+  await acceptWaiting(server, (performance.now() + end) / 2);
 
   let isOpen = true;
   // The method of `node:http` would also close the idle connections, without a word.
@@ -31,4 +33,20 @@ export async function drainHttp({ server, connections, clients }: Drained, end: 
     for (const socket of clients) connections.dismiss(socket);
     return isOpen;
   }, end);
+}
+
+/** Node may accept only one connection in a turn of its loop. This ends in a turn without one. */
+async function acceptWaiting(server: Server, end: number): Promise<void> {
+  let hasAccepted = true;
+  const note = () => {
+    hasAccepted = true;
+  };
+  server.on("connection", note);
+  // The first turn may begin behind the poll for connections.
+  await setImmediate();
+  while (hasAccepted && performance.now() < end) {
+    hasAccepted = false;
+    await setImmediate();
+  }
+  server.off("connection", note);
 }
