@@ -276,6 +276,12 @@ test.each([
     "\n  \\/ Ignore$&",
     /^HandleRequestVoteRequest /,
   ],
+  [
+    "Raft.tla",
+    "  /\\ m.type = RequestVoteRequest\n",
+    "$&  /\\ ~\\E r \\in messages : r.from = s\n",
+    /forgets old ones/,
+  ],
   ["Raft.tla", "VoteRequest(s, m) ==", "VoteRequest(m, s) ==", /^HandleRequestVoteRequest /],
   ["Raft.tla", "  /\\ prevLogIndex + count <= LastIndex(s)\n", "", /^SendAppendEntries /],
   ["Raft.tla", "  /\\ MayApply(s, index)\n", "$&  \\/ TRUE\n", /^Apply /],

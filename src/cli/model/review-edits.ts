@@ -12,7 +12,12 @@ import {
   showPart,
   tabulateParts,
 } from "../../tla/edits/checker-parts.ts";
-import { demandsReceipt, isNarrowedAction, isNarrowedType } from "../../tla/edits/narrowing.ts";
+import {
+  demandsReceipt,
+  isNarrowedAction,
+  isNarrowedType,
+  readsMessages,
+} from "../../tla/edits/narrowing.ts";
 import { digestWords, readTokens, type Unit } from "../../tla/edits/outline.ts";
 import { listEvaluated } from "../../tla/edits/unchecked.ts";
 import { type Modules, Uses } from "../../tla/edits/uses.ts";
@@ -68,6 +73,8 @@ export function reviewEdits(home: string): Review {
     if (!proved.has(key)) return "No proof of safety has it in a step.";
     if (!run.has(key))
       return "The proof covers this definition, but the checker of traces uses its own version of it.";
+    if (unit !== undefined && narrowing.readsMessages(unit))
+      return "It asks which messages were sent. The proof has all of them, but the checker forgets old ones.";
     if (!bounding.has(key) && !receiving.has(key)) return null;
     if (unit !== undefined && narrowing.addsGuards(unit)) return null;
     if (unit !== undefined && !bounding.has(key) && narrowing.demandsReceipt(unit)) return null;
@@ -111,8 +118,13 @@ class Narrowing {
   addsGuards(unit: Unit): boolean {
     const [own] = this.#uses.find(unit.module, [unit.name]);
     if (own === undefined) return false;
-    if (!this.#uses.isAction(own)) return this.#digestOf(unit) === "";
+    if (!this.#uses.isAction(own))
+      return Object.values(this.#before).every((names) => !(unit.name in names));
     return isNarrowedAction(this.#tokensOf(unit), this.#digestOf(unit));
+  }
+
+  readsMessages(unit: Unit): boolean {
+    return unit.module.startsWith("Raft") && readsMessages(this.#tokensOf(unit));
   }
 
   demandsReceipt(unit: Unit): boolean {

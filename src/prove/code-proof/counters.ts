@@ -159,6 +159,32 @@ export class Counter {
   }
 }
 
+/** In which directions the conjuncts of a condition stop a counter. `n > 0` stops it on its way down. */
+function listStops(condition: ts.Expression, name: string): Direction[] {
+  if (ts.isParenthesizedExpression(condition)) return listStops(condition.expression, name);
+  if (!ts.isBinaryExpression(condition)) return [];
+  const { left, right, operatorToken } = condition;
+  const operator = operatorToken.getText();
+  if (operator === "&&") return [...listStops(left, name), ...listStops(right, name)];
+  if (!/^[<>]=?$/.test(operator)) return [];
+
+  const isCounter = (side: ts.Expression) => side.getText().replace(/ [+-] \d+$/, "") === name;
+  const [lower, upper] = operator.startsWith("<") ? [left, right] : [right, left];
+  if (isCounter(lower)) return ["up"];
+  return isCounter(upper) ? ["down"] : [];
+}
+
+/** Whether the only counter of a loop moves away from each of its bounds, so that it never ends. */
+export function countsAwayFromBound(
+  loop: ts.IterationStatement,
+  condition: ts.Expression,
+): boolean {
+  const [counter, other] = listCounters(loop);
+  if (counter === undefined || other !== undefined) return false;
+  const stops = listStops(condition, counter.name);
+  return stops.length > 0 && !stops.includes(counter.direction);
+}
+
 /** The counters of a loop, with their first values. Call it just before the first turn. */
 export function beginCounters(
   loop: ts.IterationStatement,

@@ -3,18 +3,20 @@
  * state where it holds keeps it. A loop that counts gets its invariant from counters.ts. That the loop ends is not proved.
  */
 import { ts } from "ts-morph";
-import { beginCounters, listUpdates } from "./counters.ts";
+import { beginCounters, countsAwayFromBound, listUpdates } from "./counters.ts";
 import { isTruthy } from "./equality.ts";
 import { asLarge, hasGrownLittle, TOO_LARGE } from "./exact.ts";
 import { bind, reserve } from "./functions.ts";
 import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
 import {
   and,
+  eq,
   FALSE,
   type LoopOrigin,
   le,
   lt,
   named,
+  not,
   ONE,
   or,
   plus,
@@ -32,6 +34,7 @@ import {
   merge,
   run,
   split,
+  termOf,
   unknown,
   unsupported,
 } from "./machine.ts";
@@ -153,6 +156,14 @@ function conditionOf(node: ts.IterationStatement): ts.Expression | undefined {
   return ts.isWhileStatement(node) ? node.expression : undefined;
 }
 
+/** Such a loop changes only these variables. So after a turn that changes none, it never ends. */
+function demandProgress(forgotten: readonly (readonly [cell: Cell, before: Term])[]): void {
+  const changes = forgotten.map(([{ value }, before]) =>
+    not(eq(termOf(before.sort, value), before)),
+  );
+  demand("a turn changes a variable, so that the loop can end", or(...changes));
+}
+
 /** Runs a loop by its invariants, or else by those of its counters. */
 export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: BeginLoop): void {
   if (run.loop !== null) unsupported("a loop in a loop without an @invariant");
@@ -185,6 +196,8 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
   const variables = assignedIn(node, scope);
   const condition = conditionOf(node);
   const isInferred = invariants.length === 0;
+  if (isInferred && condition && countsAwayFromBound(node, condition))
+    unsupported("a loop that counts away from its bound: turn the step or the comparison round");
   const counters = isInferred ? beginCounters(node, condition, scope) : [];
   const origin = { place, isInferred, variable: listUpdates(node)[0]?.name ?? "" };
   const forgotten = variables.map((cell) => [cell, forgetVariable(cell, origin)] as const);
@@ -210,13 +223,14 @@ export function byInvariant(node: ts.IterationStatement, outer: Scope, begin: Be
     check("a turn keeps the invariant", plus(count, ONE));
     for (const [counter, before] of beforeTurn)
       demand(`a turn counts ${counter.name} by one`, counter.isStepFrom(before));
+    if (isInferred && collection === undefined) demandProgress(forgotten);
     run.inTurns = named(or(run.inTurns, end()));
     return UNDEFINED;
   };
   changingOnly(
     [...variables, ...turns.changing()],
     isInferred
-      ? "a loop that changes an object: write for … of, or give it an @invariant"
+      ? "a loop that changes an object: compute in a local variable, and assign it after the loop"
       : "a loop with an @invariant that changes an object: to take steps in it, use old in the invariant",
     () => {
       if (collection === undefined) {

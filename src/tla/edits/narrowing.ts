@@ -36,6 +36,16 @@ export function demandsReceipt(tokens: Span): boolean {
   return listConjuncts(tokens).some((item) => spell(item) === `${AND} CanReceive ( m )`);
 }
 
+/** Whether a definition asks which other messages were sent. The checker forgets old ones. */
+export function readsMessages(tokens: Span): boolean {
+  return tokens.some(({ text }, at) => {
+    const [before, after] = [tokens[at - 1]?.text, tokens[at + 1]?.text];
+    if (text === "CanReceive") return spell(tokens.slice(at + 1, at + 4)) !== "( m )";
+    const isListed = (before === "<<" || before === ",") && (after === ">>" || after === ",");
+    return text === "messages" && before !== "UNCHANGED" && !isListed;
+  });
+}
+
 /** The fields after `type` of each record `[type |-> …]`, each with the comma before it or after it. */
 function listMessageFields(tokens: Span): Span[] {
   return tokens.flatMap((_, start) => {

@@ -105,6 +105,12 @@ test("an action may have a loop", SLOW, async () => {
 
 test.each([
   ["goes too far", DOWN.replace("n >", "n >="), /SameCommitIndex/],
+  ["counts the wrong way", DOWN.replace("n--", "n++"), /counts away from its bound/],
+  [
+    "skips its step",
+    DOWN.replace("n--;", "{ if (n === 2) continue; n--; }"),
+    /a turn changes a variable/,
+  ],
   [
     "leaves the log",
     "let n = server.log.lastIndex;\nwhile (n > -1 && server.log.termAt(n) >= 0) n--;",
