@@ -600,7 +600,8 @@ const FIRST_DIRECTORY = (() => {
 })();
 
 /** The folder and the name of a test's trace. */
-function partsOfTest(/** @type {Test} */ { file, name }) {
+function partsOfTest(/** @type {Test} */ test) {
+  const { file, name } = test;
   return [basename(file).replace(/(\.(test|spec))?\.\w+$/, ""), name];
 }
 

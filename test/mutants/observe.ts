@@ -11,8 +11,8 @@ const run = promisify(execFile);
 const BLINDFOLD: readonly Replacement[] = [
   {
     file: "src/fuzz/targets/core/world.ts",
-    find: "    const violation = this.invariants.check(record);\n",
-    by: "    this.invariants.check(record);\n    const violation = null;\n",
+    find: "    const violation = undeclared ?? this.invariants.check(record);\n",
+    by: "    this.invariants.check(record);\n    const violation = undeclared;\n",
   },
   { file: "src/fuzz/targets/core/world.ts", find: "    if (broken) {\n", by: "    if (false) {\n" },
   {
