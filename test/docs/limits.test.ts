@@ -25,7 +25,7 @@ describe("a figure within a sentence is that of the code", () => {
     ],
     [
       "docs/embedding.md",
-      "answers the accepted commands within a second",
+      "The handover and the commands get one second",
       "src/server/node-server.ts",
       "STOP_TIMEOUT_MS = 1000;",
     ],

@@ -56,10 +56,10 @@ const bundledModules = [];
 
 /** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {
-  const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
+  const main = await bundled("main.tsx", { inject: [WITHOUT_NODE], charset: "utf8" });
   const parts = Object.entries(await lazyParts()).map(
     ([name, text]) =>
-      `<script id="part-${name}" type="text/plain">${encodeBase91(gzipSync(text, { level: 9 }))}</script>`,
+      `<script id="part-${name}" type="text/plain">${encodeBase91(gzipSync(text, { level: 9, memLevel: 7 }))}</script>`,
   );
   // "</script" would end the element, even within a string.
   const script = textOf(main, ".js").replaceAll("</script", "<\\/script");
@@ -176,7 +176,10 @@ export function readSources() {
     if (!name.endsWith(".ndjson")) continue;
     counterexamples[name.replace(".ndjson", "")] = read("spec", "counterexamples", name);
   }
-  const { rules } = JSON.parse(read("spec", "rules.json"));
+  // These fields are for the code that the build writes.
+  const { rules } = JSON.parse(read("spec", "rules.json"), (key, value) =>
+    key === "signature" || key === "without" ? undefined : value,
+  );
   const { version } = JSON.parse(read("package.json"));
   return { spec, core, counterexamples, rules, version };
 }
@@ -203,7 +206,7 @@ export function readManual() {
 function readParser() {
   /** @param {string} name */
   const packed = (name) =>
-    encodeBase91(gzipSync(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`))));
+    encodeBase91(gzipSync(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`)), { level: 9 }));
   return { runtime: packed("runtime"), grammar: packed("grammar") };
 }
 

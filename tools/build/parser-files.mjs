@@ -26,7 +26,11 @@ export function hasParserFiles() {
 export function writeParserFiles() {
   mkdirSync(PARSER_FOLDER, { recursive: true });
   for (const [name, source] of Object.entries(SOURCES)) {
-    const bytes = gzipSync(readFileSync(join(ROOT, source)));
+    // The page compresses these bytes again. With this level, that second pass gains the most.
+    const bytes = gzipSync(
+      readFileSync(join(ROOT, source)),
+      name === "grammar" ? { level: 4, memLevel: 9 } : { level: 9 },
+    );
     writeFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`), bytes);
   }
   const licence = readFileSync(join(ROOT, GRAMMAR_PACKAGE, "LICENSE"));
