@@ -10,7 +10,6 @@ const ANSWERABLE = [
   "unmatchedCommand",
   "unsentChange",
   "skippedEntry",
-  "shortenedLog",
   "lostCharacters",
   "unprovedSpec",
   "unlistedServer",
@@ -28,9 +27,10 @@ export function mayPropose({ name, cause, setting, needsMapping }: RowCause): bo
   if (setting !== undefined || needsMapping) return false;
   switch (name) {
     case "ERROR":
-    // Behind a question, the check does not know which rules hold.
-    case "NO_VERDICT":
       return false;
+    // Behind a question, the check does not know which rules hold. But no line follows this one.
+    case "NO_VERDICT":
+      return cause === "unendedStep";
     case "UNCERTIFIED":
       return cause !== undefined && cause !== UNNAMED && !ANSWERABLE.includes(cause);
     default:
