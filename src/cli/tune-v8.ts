@@ -66,10 +66,22 @@ export async function loadCompiled<Module>(load: () => Promise<Module>): Promise
   return await load().finally(() => setFlagsFromString("--lazy"));
 }
 
-/** After how many bytes of executed bytecode V8 looks at a function. Its own value is 66 KiB. */
-const BUDGET = { first: 132 * 1024, last: 5000 };
+/**
+ * After so many bytes of executed bytecode, a function gets a tick. V8's own value is 66 KiB. It
+ * must not change later: a function keeps its old budget until it has used it up.
+ */
+const BUDGET = 5000;
 
-/** The budget halves with each so many commands. That spreads the compiling about evenly over them. */
+/** V8's own rule: a function is optimised after 3 ticks, and one more for each 150 bytes of it. */
+const TICKS = { least: 3, bytesForOneMore: 150 };
+
+/** V8's own rule: a function of at most so many bytes is optimised at its first tick. */
+const SMALL_FUNCTION_BYTES = 81;
+
+/** A new server waits for so many times these ticks. That is twice as long as V8 would. */
+const FIRST_PATIENCE = 27;
+
+/** The patience halves with each so many commands. That spreads the compiling about evenly over them. */
 const HALVING_COMMANDS = 250;
 
 const LOOK_MILLISECONDS = 50;
@@ -77,26 +89,29 @@ const LOOK_MILLISECONDS = 50;
 /** A replay or a large batch runs most functions only once, so it must not count in full. */
 const MAX_COMMANDS_PER_LOOK = 50;
 
-/** After so many full looks in a row, a server is busy. Slower steps would cost it throughput. */
-const BUSY_LOOKS = 3;
-
 interface Progress {
   readonly role: string;
   readonly lastApplied: number;
 }
 
-/** Returns a function that gives V8's budget for each further look at a server. */
-export function planBudgets(first: Progress): (now: Progress) => number {
-  let [before, commands, fullLooks] = [first, 0, 0];
+/** Returns a function that gives the patience for each further look at a server. The least is 1. */
+export function planPatience(first: Progress): (now: Progress) => number {
+  let [before, commands] = [first, 0];
   return (now) => {
     const applied = Math.min(now.lastApplied - before.lastApplied, MAX_COMMANDS_PER_LOOK);
-    fullLooks = applied === MAX_COMMANDS_PER_LOOK ? fullLooks + 1 : 0;
-    if (fullLooks >= BUSY_LOOKS) commands = Number.POSITIVE_INFINITY;
     // A new role runs other functions.
     commands = now.role === before.role ? commands + applied : 0;
     before = now;
-    return Math.max(BUDGET.last, Math.round(BUDGET.first / 2 ** (commands / HALVING_COMMANDS)));
+    return Math.max(1, Math.round(FIRST_PATIENCE / 2 ** (commands / HALVING_COMMANDS)));
   };
+}
+
+function setPatience(patience: number): void {
+  const bytes = Math.ceil(TICKS.bytesForOneMore / patience);
+  const small = patience === 1 ? SMALL_FUNCTION_BYTES : 0;
+  setFlagsFromString(`--ticks-before-optimization=${TICKS.least * patience}`);
+  setFlagsFromString(`--bytecode-size-allowance-per-tick=${bytes}`);
+  setFlagsFromString(`--max-bytecode-size-for-early-opt=${small}`);
 }
 
 /**
@@ -107,18 +122,20 @@ export function planBudgets(first: Progress): (now: Progress) => number {
  */
 export function optimiseSooner(server: { status(): Progress }): void {
   if (!process.versions.node.startsWith("20.")) return;
+  setFlagsFromString(`--interrupt-budget=${BUDGET}`);
   // A command passes through many small functions. With more of them inlined, one client gets its
   // answers sooner.
   setFlagsFromString("--max-inlined-bytecode-size=1000");
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
   setFlagsFromString("--min-inlining-frequency=0.02");
 
-  const nextBudget = planBudgets(server.status());
-  let budget = BUDGET.first;
+  const nextPatience = planPatience(server.status());
+  let patience = FIRST_PATIENCE;
+  setPatience(patience);
   const timer = setInterval(() => {
-    const next = nextBudget(server.status());
-    if (next !== budget) setFlagsFromString(`--interrupt-budget=${next}`);
-    budget = next;
-    if (budget === BUDGET.last) clearInterval(timer);
+    const next = nextPatience(server.status());
+    if (next !== patience) setPatience(next);
+    patience = next;
+    if (patience === 1) clearInterval(timer);
   }, LOOK_MILLISECONDS).unref();
 }
