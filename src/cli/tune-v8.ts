@@ -118,7 +118,7 @@ function setPatience(patience: number): void {
  * For a server. V8 optimises a function after it has run for a while, and a server with few clients
  * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
  * With a low threshold from the start, a new server or leader would compile all its code at once,
- * just when clients wait for it. So the threshold sinks step by step, and then stays low.
+ * just when clients wait for it. So the threshold sinks step by step, anew in each role.
  */
 export function optimiseSooner(server: { status(): Progress }): void {
   if (!process.versions.node.startsWith("20.")) return;
@@ -132,10 +132,9 @@ export function optimiseSooner(server: { status(): Progress }): void {
   const nextPatience = planPatience(server.status());
   let patience = FIRST_PATIENCE;
   setPatience(patience);
-  const timer = setInterval(() => {
+  setInterval(() => {
     const next = nextPatience(server.status());
     if (next !== patience) setPatience(next);
     patience = next;
-    if (patience === 1) clearInterval(timer);
   }, LOOK_MILLISECONDS).unref();
 }
