@@ -129,6 +129,20 @@ test("the actions of a new message join CompleteNext", async () => {
   await expectAssigned(home, "RaftComplete", "CompleteInit", "CompleteNext");
 });
 
+test.each([
+  [tla`\E p \in {q \in Peers(s) : q # s} : \E n \in {1} : SendCommitNotice(s, p)`, true],
+  [tla`\E p \in Peers(s) : role[s] = Leader /\ SendCommitNotice(s, p)`, false],
+  [tla`\E p \in Peers(s) : SendCommitNotice(s, p) /\ role[s] = Leader`, false],
+  [tla`role[s] = Leader /\ \E p \in Peers(s) : SendCommitNotice(s, p)`, false],
+  [tla`\A p \in Peers(s) : SendCommitNotice(s, p)`, false],
+])("CompleteNext gets an item only if it is a bare call: %s", async (item, isAdded) => {
+  const call = tla`\E p \in Peers(s) : SendCommitNotice(s, p)`;
+
+  const { read } = await derive([...MESSAGE, [RAFT, call, item]]);
+
+  expect(read("RaftComplete").includes("DoSendCommitNotice")).toBe(isAdded);
+});
+
 test("a call without its mark keeps the definition that it calls", async () => {
   const call = tla`    \/ \E p \in Peers(s) : DoSendCommitNotice(s, p)`;
 

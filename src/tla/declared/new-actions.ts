@@ -37,6 +37,8 @@ interface NewAction {
   readonly action: Unit;
   /** Its item in `Next` or in `Receive`. */
   readonly lines: readonly string[];
+  /** `CompleteNext` takes only such items. */
+  readonly isBareCall: boolean;
 }
 
 export function deriveActions(drafts: Drafts): void {
@@ -56,8 +58,22 @@ function listNew(drafts: Drafts, name: string): NewAction[] {
   return listItems(drafts.readTokens("Raft", name), "\\/").flatMap((item) => {
     const [action, other] = uses.find("Raft", spell(item)).filter((each) => uses.isAction(each));
     if (action === undefined || other !== undefined || OURS.includes(action.name)) return [];
-    return { action, lines: drafts.of("Raft").quote(item) };
+    const lines = drafts.of("Raft").quote(item);
+    return { action, lines, isBareCall: onlyCalls(item, action.name) };
   });
+}
+
+/** Whether an item only chooses the arguments of an action, and calls it. */
+function onlyCalls(item: readonly Token[], name: string): boolean {
+  let depth = 0;
+  const outsideBrackets = spell(item.slice(1)).filter((word) => {
+    if (/^[([{]$/.test(word)) depth += 1;
+    const isOutside = depth === 0;
+    if (/^[)\]}]$/.test(word)) depth -= 1;
+    return isOutside;
+  });
+  const clauses = outsideBrackets.join(" ").split(" : ");
+  return clauses.pop() === name && clauses.every((clause) => clause.startsWith("\\E "));
 }
 
 /** Whether a relation neither has an action, nor leaves it out on purpose. */
@@ -78,13 +94,14 @@ function addToList(drafts: Drafts, module: string, list: string, lines: readonly
 }
 
 /** The checker's report on an action that gets no lines here says that `CompleteNext` lacks it. */
-function addToComplete(drafts: Drafts, list: string, { action, lines }: NewAction): void {
+function addToComplete(drafts: Drafts, list: string, added: NewAction): void {
+  const { action, lines, isBareCall } = added;
   const { uses } = drafts;
   const { name } = action;
   const head = writeHead(drafts.readTokens("Raft", name));
   const parts = [...uses.reach([action])];
   const isTraced = TRACED_HEAD.test(head) && parts.some((part) => part.name === "Send");
-  if (!isTraced) return;
+  if (!isTraced || !isBareCall) return;
 
   const isLacking = lacks(drafts, COMPLETE, "CompleteNext", name);
   const calls = lines.map((line) => line.replace(new RegExp(`\\b${name}\\b`), `Do${name}`));
