@@ -2,7 +2,7 @@
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { isIgnoring, requireRule } from "../kernel/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
-import { QuietTrace } from "../read/files/traces.ts";
+import { type FileLocation, QuietTrace } from "../read/files/traces.ts";
 import type { Work } from "../read/files/work.ts";
 import { markLateStart } from "../read/late-start.ts";
 import { quoteWord } from "../report/explain/text.ts";
@@ -96,13 +96,18 @@ function* getsFurther(
     const next = decision.verdict === "NO VERDICT" ? decision.question : names.unconfirmed;
     if (next === null) return true;
 
-    const isLater = next.file !== asked.file || next.line > asked.line;
     const isOfAnswer = next.kind === asked.kind || next.kind === "mapping";
-    return !(next instanceof QuietTrace) && (isLater || (next instanceof Question && !isOfAnswer));
+    if (next instanceof QuietTrace) return false;
+    return isLater(next, asked) || (next instanceof Question && !isOfAnswer);
   } catch (error) {
     if (error instanceof TraceFormatError) return false;
     throw error;
   }
+}
+
+/** Whether a check now stops at a later line. Files have no order, so another file counts too. */
+export function isLater(next: FileLocation, before: FileLocation): boolean {
+  return next.file !== before.file || next.line > before.line;
 }
 
 /** The files of an execution, each once. */

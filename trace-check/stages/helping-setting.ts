@@ -17,7 +17,7 @@ import { parseEntries } from "../survey/names/survey.ts";
 import type { Decision } from "../verdict/decide.ts";
 import type { Accusation, HelpingSetting } from "../verdict/findings.ts";
 import type { UncertifiedCause } from "../verdict/uncertified.ts";
-import type { Decide } from "./advice.ts";
+import { type Decide, isLater } from "./advice.ts";
 import type { Settings } from "./options.ts";
 
 /**
@@ -148,7 +148,7 @@ function* tryCommands({ obstacle, takeCensus, helps }: Search): Work<HelpingSett
 /** Whether the trace passes, or at least gets past the line that has broken a rule. */
 function getsFurther(decision: Decision, { broken }: Obstacle): boolean {
   if (broken === undefined) return decision.verdict === "PASSED";
-  if (decision.verdict === "PASSED" || decision.verdict === "UNCERTIFIED") return true;
-  if (decision.verdict !== "FAILED") return false;
-  return decision.first.file === broken.file && decision.first.line > broken.line;
+  if (decision.verdict === "FAILED") return isLater(decision.first, broken);
+  if (decision.verdict === "NO VERDICT") return isLater(decision.open ?? decision.question, broken);
+  return true;
 }

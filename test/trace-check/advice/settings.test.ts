@@ -6,7 +6,7 @@ import { type CheckTracesOptions, checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { check } from "../reports/run-check.ts";
 import { good, saveFiles, toText, voteTwice } from "../suite/traces.ts";
-import { EMPTY, entry, Script } from "../wire/script.ts";
+import { EMPTY, entry, names, Script } from "../wire/script.ts";
 
 const findSample = (name: string) => join(import.meta.dirname, "samples", name);
 
@@ -80,6 +80,31 @@ test("half of the voters commit: the advice names commitQuorum", async () => {
   const folder = saveFiles({ "a.ndjson": commitBy("2") });
   expect(await checkOne(folder)).toMatchObject({ setting: '"commitQuorum":2' });
   expect((await check(folder)).stdout).not.toContain("TODO");
+});
+
+/** The lines of each server get a file of their own. */
+function splitByServer({ lines: [header, ...lines] }: Script) {
+  const files = names("1234").map((name) => {
+    const own = lines.filter(({ server }) => server === name);
+    return [`${name}.ndjson`, toText({ lines: [{ ...header, execution: "a" }, ...own] })];
+  });
+  return Object.fromEntries(files);
+}
+
+test.for([
+  { next: "a failure", files: { "a.ndjson": voteTwice(commitBy("2")) } },
+  { next: "a failure in another file", files: splitByServer(voteTwice(commitBy("2"))) },
+])("a setting is advised although $next follows", async ({ files }) => {
+  const { verdict, setting, entry } = await checkOne(saveFiles(files));
+  expect([verdict, setting, entry]).toEqual(["FAILED", '"commitQuorum":2', undefined]);
+});
+
+test("a setting is advised although a question follows", async () => {
+  const folder = saveFiles({ "a.ndjson": readFileSync(findSample("skips-then-asks.ndjson")) });
+  const setting = "entry.empty=!write_payload";
+  const row = await checkOne(folder);
+  expect([row.verdict, row.setting, row.entry]).toEqual(["FAILED", setting, undefined]);
+  expect((await checkOne(folder, { read: [setting] })).verdict).toBe("NO VERDICT");
 });
 
 test("the next step names firstIndex, or the missing log", async () => {
