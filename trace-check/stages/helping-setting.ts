@@ -73,7 +73,7 @@ export function* findHelpingSetting(
       const options = { strict, lateStart, allow, read: entries, mapping };
       try {
         const { decision } = yield* decide(extendHeaders(logged, change.header ?? {}), options);
-        return getsFurther(decision, obstacle);
+        return getsFurther(decision, obstacle, execution);
       } catch (error) {
         if (error instanceof TraceFormatError) return false;
         throw error;
@@ -146,9 +146,12 @@ function* tryCommands({ obstacle, takeCensus, helps }: Search): Work<HelpingSett
 }
 
 /** Whether the trace passes, or at least gets past the line that has broken a rule. */
-function getsFurther(decision: Decision, { broken }: Obstacle): boolean {
+function getsFurther(decision: Decision, { broken }: Obstacle, { format }: Execution): boolean {
   if (broken === undefined) return decision.verdict === "PASSED";
-  if (decision.verdict === "FAILED") return isLater(decision.first, broken);
   if (decision.verdict === "NO VERDICT") return isLater(decision.open ?? decision.question, broken);
-  return true;
+  if (decision.verdict !== "FAILED") return true;
+
+  // A wire trace is checked to its end, and its first failure need not be the earliest.
+  const isOtherLine = decision.first.line !== broken.line;
+  return isLater(decision.first, broken) || (format === "wire" && isOtherLine);
 }

@@ -91,7 +91,16 @@ function splitByServer({ lines: [header, ...lines] }: Script) {
   return Object.fromEntries(files);
 }
 
+/** n3 applies an entry that it cannot know to be committed. That is before the commit by half. */
+const applyEarly = () =>
+  new Script("1234")
+    .elect(1, "234", 1)
+    .apply(3, 1, "set 1")
+    .copy(1, "2", 1, EMPTY, [entry(1)])
+    .commit(1, 1, [1, 1]);
+
 test.for([
+  { next: "a failure of an earlier line", files: { "a.ndjson": applyEarly() } },
   { next: "a failure", files: { "a.ndjson": voteTwice(commitBy("2")) } },
   { next: "a failure in another file", files: splitByServer(voteTwice(commitBy("2"))) },
 ])("a setting is advised although $next follows", async ({ files }) => {
