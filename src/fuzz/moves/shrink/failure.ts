@@ -13,6 +13,8 @@ export interface Trial {
   readonly failsAlike: boolean;
   /** Whether progress is checked after the moves. */
   readonly waitsForProgress: boolean;
+  /** Whether the run has gone on after the move that fails. */
+  readonly hasLaterMoves?: boolean;
   /** False if it failed only because progress had less time than usual. */
   readonly isCertain: boolean;
   /** About the CPU time, in tenths of a millisecond. It is counted, so a seed gives one result. */

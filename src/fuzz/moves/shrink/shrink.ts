@@ -191,7 +191,9 @@ class Shrinker {
 
   async #tryFewer(fewer: readonly AnchoredMove[], withoutSender: WithoutSender): Promise<boolean> {
     if (fewer.length === this.#moves.length) return false;
-    if (!this.#best.waitsForProgress && isOnlyCutShort(fewer, this.#moves)) return false;
+    const { waitsForProgress, hasLaterMoves } = this.#best;
+    const needsLastMove = !waitsForProgress && !hasLaterMoves;
+    if (needsLastMove && isOnlyCutShort(fewer, this.#moves)) return false;
 
     const key = `${withoutSender} ${fewer.map(({ id }) => id)}`;
     if (this.#tried.has(key)) return false;

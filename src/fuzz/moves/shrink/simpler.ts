@@ -33,7 +33,7 @@ export function causesOfLast(moves: readonly AnchoredMove[]): AnchoredMove[] {
   return causes.reverse();
 }
 
-/** A run ends at its first failure. So its beginning alone needs no trial. */
+/** Most runs end at their first failure. The beginning of such a run needs no trial. */
 export function isOnlyCutShort(
   fewer: readonly AnchoredMove[],
   all: readonly AnchoredMove[],

@@ -14,6 +14,7 @@ import type {
 } from "./counterexample-types.ts";
 import { findNarrowName } from "./failure-cause.ts";
 import { listOtherRules } from "./harm-rules.ts";
+import { hasLine } from "./move-record.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { excerpt, LONG_EXCERPT } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
@@ -78,10 +79,6 @@ class NumberedMoves {
       return { where: `move ${number}`, text: headlineOf(move), result, output };
     });
   }
-}
-
-function hasLine({ lines = [] }: MoveRecord, line: number | undefined): boolean {
-  return lines.some((each) => each.line === line);
 }
 
 /**

@@ -5,6 +5,7 @@ import { BrokenRuns } from "./broken-runs.ts";
 import { nameException } from "./exceptions.ts";
 import { keepsCause } from "./failure-cause.ts";
 import { listOtherRules, needsNoMoreRules } from "./harm-rules.ts";
+import { hasLine } from "./move-record.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
@@ -50,6 +51,7 @@ export function failureOf(
       failsAlike:
         kindOf(world) === kindOf(first) && symptomsOf(world).every((each) => symptoms.has(each)),
       waitsForProgress,
+      hasLaterMoves: hasMovesAfterHarm(world),
       isCertain: !waitsForProgress || patience === "full",
       cost: costOf(world, secondsOfAHang),
     };
@@ -94,6 +96,11 @@ export function failureOf(
       return await unlessBroken(run.then(({ world }) => compare(world, patience)));
     },
   };
+}
+
+/** Some harm is reported only at the end of a run, such as a leader that lacks a committed entry. */
+function hasMovesAfterHarm({ records, trace: { harm } }: AdapterWorld): boolean {
+  return harm !== null && records.slice(0, -1).some((record) => hasLine(record, harm.line));
 }
 
 /** Two failures of one kind are taken for the same bug. */

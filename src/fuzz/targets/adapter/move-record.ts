@@ -67,3 +67,8 @@ export function newRecord(
     coverage: undefined,
   };
 }
+
+/** Whether a move has written this line of the trace. */
+export function hasLine({ lines = [] }: MoveRecord, line: number | undefined): boolean {
+  return lines.some((each) => each.line === line);
+}
