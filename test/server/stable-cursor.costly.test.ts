@@ -22,6 +22,8 @@ class Table {
   cursors = 0;
   goOn: () => void = () => {};
   held: Promise<void> = Promise.resolve();
+  /** The cursor throws this when it goes on. */
+  failure: Error | null = null;
 
   hold(): void {
     this.held = new Promise((resolve) => {
@@ -40,6 +42,7 @@ class Table {
       for (const row of [...this.rows]) {
         yield `${row}\n`;
         await this.held;
+        if (this.failure !== null) throw this.failure;
       }
     } finally {
       this.cursors--;
@@ -147,7 +150,7 @@ test("a cursor that fails after further commands stops the server, and loses not
   const server = await restart(first);
   await server.execute("a");
   first.hold();
-  first.held = first.held.then(() => Promise.reject(new Error("a bad page")));
+  first.failure = new Error("a bad page");
   server.takeSnapshot().catch(() => {});
   await server.execute("b");
   first.goOn();
