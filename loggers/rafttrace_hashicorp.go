@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -37,6 +38,9 @@ func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogSt
 	}
 	roster.start(name, address, members, own, snapshots)
 	started, err := raft.NewRaft(config, own.node.wrapFSM(fsm, own), logs, stable, snapshots, own.node.wrapTransport(inner, own))
+	if err == nil {
+		started.RegisterObserver(raft.NewObserver(nil, false, own.noteShutdown))
+	}
 	roster.mutex.Lock()
 	defer roster.mutex.Unlock()
 	own.raft, own.isStarting = started, false
@@ -533,6 +537,7 @@ type incarnation struct {
 	isStarting bool
 	isReplaced bool // it still ran when its server started again
 	firstStep  sync.Once
+	shutdowns  int32 // atomic, because the library reports them while it holds its own locks
 }
 
 // roster has the servers of one network. Servers that call each other are a cluster.
@@ -613,7 +618,16 @@ func (s *server) isRunning() bool {
 }
 
 func (i *incarnation) isAlive() bool {
-	return i.isStarting || i.raft != nil && i.raft.State() != raft.Shutdown
+	return i.isStarting || i.raft != nil && i.raft.State() != raft.Shutdown && atomic.LoadInt32(&i.shutdowns) == 0
+}
+
+// noteShutdown is an observer's filter. State() alone is not enough: a request or a timeout that the library
+// handles during Shutdown can set it to Follower or Candidate for ever.
+func (i *incarnation) noteShutdown(seen *raft.Observation) bool {
+	if state, isState := seen.Data.(raft.RaftState); isState && state == raft.Shutdown {
+		atomic.AddInt32(&i.shutdowns, 1)
+	}
+	return false
 }
 
 func filter(servers []*server, keep func(*server) bool) (kept []*server) {

@@ -24,7 +24,13 @@ test("each cluster gets its own trace, and no test fails", { timeout: 900_000 },
       ? "PASSED"
       : verdict,
   ]);
-  const twice = ["TestJoinInTwoShards", "TestTwoShards", "TestOverlappingNames", "TestInTurn"];
+  const twice = [
+    "TestJoinInTwoShards",
+    "TestTwoShards",
+    "TestOverlappingNames",
+    "TestInTurn",
+    "TestStopDuringRequest",
+  ];
   const subtests = ["", "_beside", "_after"].map((name) => `TestOwnClusterInSubtest${name}`);
   const once = ["TestAllReopen", "TestRestartInSubtest", "TestSetUp", ...subtests];
   const passing = [...once, ...twice.flatMap((name) => [name, `${name}#2`])];

@@ -4,6 +4,7 @@ package rafttrace
 import (
 	"fmt"
 	"io"
+	"sync"
 	"testing"
 	"time"
 
@@ -152,6 +153,28 @@ func TestInTurn(t *testing.T) {
 		write(t, all...)
 		stop(t, all...)
 	}
+}
+
+// The library's State() is Follower again if Shutdown meets a request of a later term.
+func TestStopDuringRequest(t *testing.T) {
+	all := start(t, three(t, "")...)
+	leader := write(t, all...)
+	stopping := make(chan raft.Future, len(all))
+	for _, each := range all {
+		var once sync.Once
+		each.RegisterObserver(raft.NewObserver(nil, false, func(seen *raft.Observation) bool {
+			if request, isVote := seen.Data.(raft.RequestVoteRequest); isVote && request.Term > seen.Raft.CurrentTerm() {
+				once.Do(func() { stopping <- seen.Raft.Shutdown() })
+			}
+			return false
+		}))
+	}
+	// The next term begins with a handover, or with a timeout if that fails.
+	leader.LeadershipTransfer().Error()
+	leader.Shutdown().Error()
+	succeed(t, (<-stopping).Error())
+	stop(t, all...)
+	write(t, start(t, three(t, "")...)...)
 }
 
 func TestAllReopen(t *testing.T) {
