@@ -20,7 +20,9 @@ export type Excuse =
   | "unseenEmptyEntry"
   | "forwardedTwice"
   /** Only the search can tell that another copy of a reply would fit too. */
-  | "freshReply";
+  | "freshReply"
+  /** Only the survey of names can tell what an unread field looks like. */
+  | "unreadDigest";
 
 /** A line of the trace. */
 export interface Origin {

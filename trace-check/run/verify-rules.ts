@@ -29,10 +29,13 @@ export async function applyRules(
   };
 
   try {
-    const { decision, checked } = await runAsync(decideExecution(sections, options));
+    const { decision, checked, names } = await runAsync(decideExecution(sections, options));
     if (decision.verdict === "NO VERDICT") throw decision.question;
     if (decision.verdict !== "FAILED")
-      return addFreshReply(certified, checked.part.counts.assumptions);
+      return addFromCheck(certified, [
+        ...(checked.part.counts.assumptions ?? []),
+        ...names.assumptions,
+      ]);
     const { file, line, rule, text } = decision.first;
     return { isCertified: false, file, line, rule, reason: `${rule}: ${text}` };
   } catch (error) {
@@ -41,10 +44,15 @@ export async function applyRules(
   }
 }
 
-/** The kernel takes each receipt for the last equal send. The search knows whether that is a guess. */
-function addFreshReply(certified: Certified, ofCheck: readonly Assumption[] = []): Certified {
-  const found = ofCheck.find(({ name }) => name === "freshReply");
-  if (found === undefined) return certified;
-  const added = { name: "freshReply", file: found.file, line: found.line } as const;
-  return { ...certified, assumptions: [...(certified.assumptions ?? []), added] };
+/**
+ * The kernel takes each receipt for the last equal send, and does not look at an unread field. Only
+ * the check knows whether that assumes something.
+ */
+function addFromCheck(certified: Certified, ofCheck: readonly Assumption[]): Certified {
+  const added = (["freshReply", "unreadDigest"] as const).flatMap((name) => {
+    const found = ofCheck.find((it) => it.name === name);
+    return found === undefined ? [] : { name, file: found.file, line: found.line };
+  });
+  if (added.length === 0) return certified;
+  return { ...certified, assumptions: [...(certified.assumptions ?? []), ...added] };
 }

@@ -3,7 +3,7 @@
  * The survey takes only what the check has left open. `verdict/decide.ts` has the table.
  */
 
-import { type CertifiedPart, uncertified } from "../checks/certifying.ts";
+import { addAssumptions, type CertifiedPart, uncertified } from "../checks/certifying.ts";
 import type { Checked, ChecksOptions, Found } from "../checks/checked.ts";
 import { checkRules, tryNumberings } from "../checks/checks.ts";
 import { locateStop } from "../checks/longest-prefix.ts";
@@ -47,7 +47,9 @@ export function* checkExecution(logged: readonly Section[], options: StageOption
   // 5. Report.
   progress.begin("finding the lines for the report");
   const isUncertified = decision.verdict === "UNCERTIFIED";
-  const part = isUncertified ? yield* explainUncertified(logged, settings, decided) : checked.part;
+  const part = isUncertified
+    ? yield* explainUncertified(logged, settings, decided)
+    : addAssumptions(checked.part, names.assumptions);
   const notes = [...names.notes, ...checked.notes];
   const outcome = yield* report(decision, { ...checked, part, notes });
   return yield* addAdvice(outcome, { logged, execution, settings }, decideExecution);

@@ -115,6 +115,13 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     bug: "the reply to an earlier request confirms a read",
     remedy: "Give each message an id",
   },
+  unreadDigest: {
+    seen: "an unknown field looks like a hash, and has a second value for one applied index",
+    safe: "that field is no digest of the state machine, as a checksum of the log is not",
+    bug: "a command is not deterministic, or a snapshot loses a part of the state",
+    remedy:
+      "If it is a digest of the state machine, log it as stateDigest. Otherwise ignore it in a mapping",
+  },
   unreadTrace: {
     seen: "this file may have a trace, and is not read",
     safe: "the file has no trace of this run",

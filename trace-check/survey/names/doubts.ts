@@ -1,4 +1,5 @@
 /** What the survey of names gives to the later stages. */
+import type { Assumption } from "../../verdict/assumptions.ts";
 import type { InvalidInput, Unknown } from "../../verdict/findings.ts";
 import type { Question } from "../../verdict/question.ts";
 import type { Trial } from "./trial.ts";
@@ -10,6 +11,8 @@ export interface Doubts {
   readonly findings: readonly InvalidInput[];
   /** A name that could excuse a fault. No certificate is sought until the user has answered. */
   readonly unconfirmed: Question | null;
+  /** What a pass assumes about the names that are not read. */
+  readonly assumptions: readonly Assumption[];
   readonly notes: readonly string[];
 }
 
@@ -26,6 +29,7 @@ export function combine(parts: readonly Partial<Doubts>[]): Doubts {
     unknowns: parts.flatMap(({ unknowns = [] }) => unknowns),
     findings: parts.flatMap(({ findings = [] }) => findings),
     unconfirmed: parts.find(({ unconfirmed }) => unconfirmed)?.unconfirmed ?? null,
+    assumptions: parts.flatMap(({ assumptions = [] }) => assumptions),
     notes: parts.flatMap(({ notes = [] }) => notes),
   };
 }

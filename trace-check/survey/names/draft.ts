@@ -35,6 +35,9 @@ const MIN_TRIED = 3;
 /** In a sum of lines, a trace that passes counts as this many. */
 const ALL_LINES = 1e9;
 
+const MAY_BE_DIGEST =
+  "it has two values for one applied index, which is a fault if it is a digest of the state machine";
+
 /** Executions of one format whose headers have the same entries. */
 interface Family {
   readonly forms: Forms;
@@ -138,7 +141,7 @@ function* draftFamily(
     stated: [],
     guesses: [...listKindsByKeys(census), ...proposal.guesses, ...kept.guesses],
     ignores: kept.ignores,
-    blanks: [...blanks, ...asked],
+    blanks: [...blanks, ...asked, ...askAbout(kept.digests, MAY_BE_DIGEST)],
     known: listSpellings(census),
     needsFirstIndex,
   };

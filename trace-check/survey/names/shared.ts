@@ -101,6 +101,7 @@ export class SharedGuesses {
       unknowns: [{ doubts: ALL_VALUES, askAbout: () => question }],
       findings: [{ kind: "invalid", question }],
       unconfirmed: question,
+      assumptions: [],
       notes: [],
     };
   }

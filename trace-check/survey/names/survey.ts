@@ -23,6 +23,7 @@ import {
   tryWithoutLibraries,
 } from "./trial.ts";
 import { listUnread } from "./unread.ts";
+import { assumeNoDigest } from "./unread-digest.ts";
 import { doubtNumbers } from "./wrong-entries.ts";
 
 export interface MappingOptions {
@@ -84,6 +85,7 @@ export function* surveyNames<Result>(
     ofEntries,
     reading ?? {},
     { unknowns: listUnread(census) },
+    { assumptions: assumeNoDigest(census, trial === plain ? [] : (proposal?.guesses ?? [])) },
     yield* doubtIgnores(sample, trials, ofFile),
     yield* doubtNumbers(census, trials, options.hasTriedEntries),
   ]);

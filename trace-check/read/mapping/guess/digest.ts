@@ -1,5 +1,6 @@
 /** Finds a digest of the state machine among unknown fields: by its name, or by how its values behave. */
 import { nameOf } from "../../../kernel/json.ts";
+import type { FileLocation } from "../../files/traces.ts";
 import type { Group, Sighting } from "../census.ts";
 import { groupBy, isMissing, listLeaves } from "../values.ts";
 import { STATE_DIGEST, splitName } from "../words.ts";
@@ -13,7 +14,7 @@ const TIME = /\b(t|ts|time\w*|at|now|clock|ticks?|ms|deadline)\b/;
 const ENOUGH_INDEXES = 3;
 
 /** An unknown value that a server has logged beside an applied index. */
-interface Shown {
+interface Shown extends FileLocation {
   readonly server: unknown;
   readonly index: string;
   readonly path: string;
@@ -21,30 +22,66 @@ interface Shown {
   readonly hash: string;
 }
 
-/** At most one guess. One by name comes first. */
-export function guessDigest({ place, prefix, sightings }: Group): readonly Guess[] {
-  if (place !== "state" && place !== "applied") return [];
-  if (sightings.some(({ read }) => !isMissing(read.stateDigest))) return [];
+/** A line that fails if its field is a digest. */
+export interface DifferentDigest extends FileLocation {
+  readonly guess: Guess;
+}
 
-  const byPath = groupBy(sightings.flatMap(listShown), ({ path }) => path);
-  const guesses = [...byPath].flatMap(([path, all]) => {
+/** At most one guess. One by name comes first. */
+export function guessDigest(group: Group): readonly Guess[] {
+  const guesses = [...collectShown(group)].flatMap(([path, all]) => {
     const evidence = weighDigest(splitName(path), all);
     return evidence === "none"
       ? []
-      : makeGuess(`${prefix}stateDigest=${path}`, all.at(-1)?.value, evidence);
+      : makeGuess(`${group.prefix}stateDigest=${path}`, all.at(-1)?.value, evidence);
   });
 
   const best = guesses.find(({ evidence }) => evidence === "name") ?? guesses[0];
   return best === undefined ? [] : [best];
 }
 
-function listShown({ server, read, unknown }: Sighting): readonly Shown[] {
+/**
+ * The first line with a second value for one index, in an unknown field that may be a digest. A hash
+ * counts however its values behave: a faulty state machine makes it look like something else.
+ */
+export function findDifferentDigest(group: Group): DifferentDigest | undefined {
+  for (const [path, all] of collectShown(group)) {
+    const words = splitName(path);
+    if (!HASH.test(words) && weighDigest(words, all) === "none") continue;
+
+    const byIndex = groupBy(all, ({ index }) => index);
+    const second = all.find(({ index, hash }) => hash !== byIndex.get(index)?.[0]?.hash);
+    if (second === undefined) continue;
+
+    const guess = makeGuess(`${group.prefix}stateDigest=${path}`, second.value, "values");
+    return { file: second.file, line: second.line, guess };
+  }
+  return undefined;
+}
+
+/** The values of each unknown field. Empty if these objects have a digest that is read. */
+function collectShown({ place, sightings }: Group): ReadonlyMap<string, readonly Shown[]> {
+  if (place !== "state" && place !== "applied") return new Map();
+  if (sightings.some(({ read }) => !isMissing(read.stateDigest))) return new Map();
+
+  return groupBy(sightings.flatMap(listShown), ({ path }) => path);
+}
+
+function listShown({ file, line, server, read, unknown }: Sighting): readonly Shown[] {
   const index = read.index ?? read.lastApplied;
   if (isMissing(index)) return [];
 
   return [...listLeaves(unknown)]
     .filter(([, value]) => !isMissing(value))
-    .map(([path, value]) => ({ server, index: `${index}`, path, value, hash: nameOf(value) }));
+    .map(([path, value]) => ({
+      file,
+      line,
+      server,
+      index: `${index}`,
+      path,
+      value,
+      hash: nameOf(value),
+    }));
 }
 
 function weighDigest(words: string, all: readonly Shown[]): Evidence {
