@@ -550,6 +550,11 @@ export class Recorder {
     this.#closePart();
   }
 
+  /** Whether lines wait until etcd confirms the voters. `end` would drop them. */
+  get hasDoubt() {
+    return this.#part !== undefined && this.#part.membership.doubts.length > 0;
+  }
+
   /** Whether the port of a member was seen closed, so that its return is a restart. @param {string} member */
   isStopped(member) {
     return this.#stopped.has(member);

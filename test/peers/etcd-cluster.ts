@@ -71,6 +71,15 @@ export class EtcdCluster {
     for (const server of this.#servers) server.close();
   }
 
+  /** Ends the recording at a moment when that loses no line. */
+  async endRecording(): Promise<void> {
+    await waitFor(async () => {
+      if (this.recorder.hasDoubt) return false;
+      this.recorder.end();
+      return true;
+    });
+  }
+
   start(member: Member, state = "existing"): void {
     const flags = {
       name: member.name,

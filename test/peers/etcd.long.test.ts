@@ -52,7 +52,7 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
     await Promise.all(clients);
 
     await faults();
-    cluster.recorder.end();
+    await cluster.endRecording();
     expect(cluster.reports.filter((text) => !text.startsWith("waiting"))).toEqual([]);
     return { text: readFileSync(file, "utf8"), report: await checkTraces(file) };
   }
@@ -111,7 +111,7 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
     );
     for (const member of cluster.members) cluster.start(member);
     for (const member of cluster.members) await waitFor(() => cluster.put(member));
-    cluster.recorder.end();
+    await cluster.endRecording();
 
     const report = await checkTraces(file);
     expect(describeVerdict(report)).toBe("PASSED");
@@ -131,7 +131,7 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
         return recorder.paths.length > 2;
       });
       await cluster.write(1);
-      recorder.end();
+      await cluster.endRecording();
       written.push(...recorder.paths);
     }
     expect(cluster.reports.splice(0)).toContain(`recording to ${join(parts, "etcd.0002.ndjson")}`);
