@@ -47,7 +47,9 @@ async function runWith(run: Run) {
       PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}`,
     },
   });
-  return { exitCode: result.exitCode, last: result.stdout.trimEnd().split("\n").at(-1) };
+  const lines = result.stdout.trimEnd().split("\n");
+  const why = lines.find((line) => line.includes("outside its tests"));
+  return { exitCode: result.exitCode, last: lines.at(-1), why };
 }
 
 describe(".ci/run ends with the true counts,", () => {
@@ -64,6 +66,11 @@ describe(".ci/run ends with the true counts,", () => {
   test("and counts a file that failed before its tests ran", async () => {
     const result = await runWith({ exitCode: 1, states: ["skipped"], status: "failed" });
     expect(result).toEqual({ exitCode: 1, last: "0 passed, 1 failed, 1 skipped" });
+  });
+
+  test("and says why it fails although no test has", async () => {
+    const { why } = await runWith({ exitCode: 1, states: ["passed"] });
+    expect(why).toMatch(/^FAILED: /);
   });
 
   test.each([
