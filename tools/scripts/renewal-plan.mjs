@@ -103,6 +103,11 @@ const STEPS = [
     run: `${VITEST} teach/exercises/check.test -u`,
   },
   {
+    does: "write the stored reports of fuzz",
+    after: /^src\/(cli\/fuzz|fuzz|core)\/.*\.ts$|^trace-check\/report\//,
+    run: `${VITEST} cli/fuzz-reports/ -u`,
+  },
+  {
     does: "write the book's outputs",
     after: /^(docs\/book|src\/(tla|prove|cli\/(model|explore)))\/(?!summary)/,
     run: `${VITEST} docs/book/commands`,
