@@ -33,7 +33,7 @@ test.for([
     /askSystem/,
     [
       "src/cli/lab/user.ts",
-      "src/fuzz/targets/adapter/blocking-pipe.ts",
+      "src/fuzz/targets/adapter/protocol/blocking-pipe.ts",
       "src/server/storage/lock-owner.ts",
       "src/server/transport/descriptors.ts",
     ],

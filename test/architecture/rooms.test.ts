@@ -1,12 +1,17 @@
-/** The pictures in ARCHITECTURE.md say which folder may import which. */
+/** The pictures in ARCHITECTURE.md and in a README say which folder may import which. */
 import { describe, expect, test } from "vitest";
 import { readDocument } from "../docs/documents.ts";
 import { filesUnder, importedFiles, reachedFrom } from "./import-graph.ts";
 import { arrowsIn } from "./picture.ts";
 
-const [PROJECT = "", CHECKER = ""] = [
-  ...readDocument("ARCHITECTURE.md").matchAll(/^```imports\n([\s\S]*?)^```$/gm),
-].map(([, picture]) => picture);
+function readPictures(page: string): string[] {
+  const found = readDocument(page).matchAll(/^```imports\n([\s\S]*?)^```$/gm);
+  return [...found].map(([, picture = ""]) => picture);
+}
+
+const ADAPTER_FOLDER = "src/fuzz/targets/adapter/";
+const [PROJECT = "", CHECKER = ""] = readPictures("ARCHITECTURE.md");
+const [ADAPTER = ""] = readPictures(`${ADAPTER_FOLDER}README.md`);
 
 /** `lockstep bench` and `lockstep compile` load their tool. Nothing else of the product needs one. */
 const TO_TOOLS = [
@@ -32,6 +37,7 @@ function forbiddenImports(picture: string, parent: string): string[] {
 describe.each([
   { name: "the project", picture: PROJECT, parent: "", roots: ["src/", "trace-check/"] },
   { name: "the checker", picture: CHECKER, parent: "trace-check/", roots: ["trace-check/"] },
+  { name: "the adapter", picture: ADAPTER, parent: ADAPTER_FOLDER, roots: [ADAPTER_FOLDER] },
 ])("the picture of $name", ({ picture, parent, roots }) => {
   const arrows = arrowsIn(picture);
 

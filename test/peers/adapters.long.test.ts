@@ -4,19 +4,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { parseSchedule } from "../../src/fuzz/moves/schedule-file.ts";
+import { counterexampleOf } from "../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
+import { counterexampleText } from "../../src/fuzz/targets/adapter/counterexample/counterexample-text.ts";
+import { HARM_MOVES } from "../../src/fuzz/targets/adapter/explain/harm.ts";
+import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/faults/run.ts";
+import { ChildAdapter } from "../../src/fuzz/targets/adapter/protocol/child.ts";
 import {
   ADAPTER_SIZES,
   connectAdapter,
   replayReport,
   runAdapterCampaign,
-} from "../../src/fuzz/targets/adapter/campaign.ts";
-import { OpenQuestion } from "../../src/fuzz/targets/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../src/fuzz/targets/adapter/child.ts";
-import { counterexampleOf } from "../../src/fuzz/targets/adapter/counterexample.ts";
-import { counterexampleText } from "../../src/fuzz/targets/adapter/counterexample-text.ts";
-import { HARM_MOVES } from "../../src/fuzz/targets/adapter/harm.ts";
-import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/run.ts";
-import type { Subject } from "../../src/fuzz/targets/adapter/world.ts";
+} from "../../src/fuzz/targets/adapter/search/campaign.ts";
+import { OpenQuestion } from "../../src/fuzz/targets/adapter/world/checked-trace.ts";
+import type { Subject } from "../../src/fuzz/targets/adapter/world/world.ts";
 import { chooseCount, isSoak, SEED_OFFSET } from "../sample.ts";
 import { StoredSeeds } from "../stored-seeds.ts";
 import {

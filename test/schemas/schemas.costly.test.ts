@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../src/check.ts";
-import * as answers from "../../src/fuzz/targets/adapter/answer.ts";
-import { OFFERS, readOffers } from "../../src/fuzz/targets/adapter/offers.ts";
-import { AdapterError } from "../../src/fuzz/targets/adapter/protocol.ts";
-import { withoutShownMembers } from "../../src/fuzz/targets/adapter/shown-members.ts";
+import * as answers from "../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { OFFERS, readOffers } from "../../src/fuzz/targets/adapter/protocol/offers.ts";
+import { AdapterError } from "../../src/fuzz/targets/adapter/protocol/protocol.ts";
+import { withoutShownMembers } from "../../src/fuzz/targets/adapter/world/shown-members.ts";
 import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/read/lenient/messages.ts";
 import { alone } from "../fuzz/adapter/alone.mjs";
 import { type Request, smallRaft } from "../fuzz/adapter/small-raft.ts";
@@ -17,7 +17,7 @@ const ADAPTER = "adapter.schema.json";
 
 const WORDS = wordsOf(
   ...["kernel/decode", "read/handlers/call"].map((name) => `trace-check/${name}.ts`),
-  ...["answer", "offers", "protocol"].map((name) => `src/fuzz/targets/adapter/${name}.ts`),
+  ...["answer", "offers", "protocol"].map((name) => `src/fuzz/targets/adapter/protocol/${name}.ts`),
 );
 
 const definitionsOf = (name: string) =>

@@ -1,9 +1,9 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { ADAPTER_SIZES, connectAdapter } from "../../src/fuzz/targets/adapter/campaign.ts";
-import type { CheckMode } from "../../src/fuzz/targets/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../src/fuzz/targets/adapter/child.ts";
-import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/run.ts";
+import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/faults/run.ts";
+import { ChildAdapter } from "../../src/fuzz/targets/adapter/protocol/child.ts";
+import { ADAPTER_SIZES, connectAdapter } from "../../src/fuzz/targets/adapter/search/campaign.ts";
+import type { CheckMode } from "../../src/fuzz/targets/adapter/world/checked-trace.ts";
 import { packageFolder } from "../../src/support/environment.ts";
 import { EnvironmentError } from "../../src/support/environment-error.ts";
 import { LANGUAGES } from "../../src/teach/lab/languages.ts";

@@ -7,7 +7,7 @@ import {
   formatTable,
   listRowLines,
 } from "../../fuzz/engine/table.ts";
-import { framePage } from "../../fuzz/targets/adapter/counterexample-page.ts";
+import { framePage } from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import { escapeXml } from "../../support/xml.ts";
 import type { CommandIo } from "../command.ts";
 import { verdictWord } from "../io.ts";

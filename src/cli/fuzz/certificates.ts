@@ -8,8 +8,11 @@ import {
   type ReportedFailure,
   uncertifiedReport,
 } from "../../../trace-check/index.ts";
-import { type RunCertificates, whyUncertified } from "../../fuzz/targets/adapter/certified-runs.ts";
-import type { EarlyEnd } from "../../fuzz/targets/adapter/early-ends.ts";
+import {
+  type RunCertificates,
+  whyUncertified,
+} from "../../fuzz/targets/adapter/search/certified-runs.ts";
+import type { EarlyEnd } from "../../fuzz/targets/adapter/search/early-ends.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";

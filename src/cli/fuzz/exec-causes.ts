@@ -1,9 +1,9 @@
 /** `lockstep fuzz --exec --keep-going`: the search, its rows and their files. */
-import type { AdapterTarget } from "../../fuzz/targets/adapter/campaign.ts";
-import { describeQuestion } from "../../fuzz/targets/adapter/cause-rows.ts";
-import { groupFailures, SkippingTarget } from "../../fuzz/targets/adapter/keep-going.ts";
-import type { RunSummary } from "../../fuzz/targets/adapter/runner.ts";
-import type { Subject } from "../../fuzz/targets/adapter/world.ts";
+import type { AdapterTarget } from "../../fuzz/targets/adapter/search/campaign.ts";
+import { describeQuestion } from "../../fuzz/targets/adapter/search/cause-rows.ts";
+import { groupFailures, SkippingTarget } from "../../fuzz/targets/adapter/search/keep-going.ts";
+import type { RunSummary } from "../../fuzz/targets/adapter/search/runner.ts";
+import type { Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import type { CommandIo } from "../command.ts";
 import { type Setup, searchWith } from "./campaign.ts";
 import { beginExplaining } from "./exec-time.ts";

@@ -11,15 +11,15 @@ import {
   proofWarning,
   type ReportedFailure,
 } from "../../../trace-check/index.ts";
-import type { FuzzReport } from "../../fuzz/targets/adapter/campaign.ts";
-import { NONE_TRIED } from "../../fuzz/targets/adapter/certified-runs.ts";
-import type { Counterexample } from "../../fuzz/targets/adapter/counterexample.ts";
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import {
   counterexamplePage,
   renderPlayer,
-} from "../../fuzz/targets/adapter/counterexample-page.ts";
-import { gapLines, reachLines } from "../../fuzz/targets/adapter/reach.ts";
-import { formatRequests } from "../../fuzz/targets/adapter/request-counts.ts";
+} from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
+import type { FuzzReport } from "../../fuzz/targets/adapter/search/campaign.ts";
+import { NONE_TRIED } from "../../fuzz/targets/adapter/search/certified-runs.ts";
+import { gapLines, reachLines } from "../../fuzz/targets/adapter/search/reach.ts";
+import { formatRequests } from "../../fuzz/targets/adapter/world/request-counts.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";

@@ -2,13 +2,13 @@
 
 import { parseSchedule } from "../../fuzz/moves/schedule-file.ts";
 import { explain } from "../../fuzz/moves/shrink/explain.ts";
-import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/campaign.ts";
-import type { Counterexample } from "../../fuzz/targets/adapter/counterexample.ts";
-import { findOf } from "../../fuzz/targets/adapter/find.ts";
-import { HARM_MOVES } from "../../fuzz/targets/adapter/harm.ts";
-import { limitTime } from "../../fuzz/targets/adapter/limited.ts";
-import { adapterParameters, emptySchedule } from "../../fuzz/targets/adapter/run.ts";
-import type { Subject } from "../../fuzz/targets/adapter/subject.ts";
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
+import { findOf } from "../../fuzz/targets/adapter/explain/find.ts";
+import { HARM_MOVES } from "../../fuzz/targets/adapter/explain/harm.ts";
+import { limitTime } from "../../fuzz/targets/adapter/explain/limited.ts";
+import { adapterParameters, emptySchedule } from "../../fuzz/targets/adapter/faults/run.ts";
+import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/search/campaign.ts";
+import type { Subject } from "../../fuzz/targets/adapter/world/subject.ts";
 import type { CommandIo } from "../command.ts";
 import type { FuzzOptions } from "./options.ts";
 

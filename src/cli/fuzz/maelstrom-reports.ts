@@ -5,7 +5,7 @@ import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import type { NodeFailure } from "../../fuzz/maelstrom/causes.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
-import type { RunCertificates } from "../../fuzz/targets/adapter/certified-runs.ts";
+import type { RunCertificates } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { jsonText, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";

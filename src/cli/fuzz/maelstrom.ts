@@ -11,7 +11,7 @@ import {
   certifyRun,
   joinCertificates,
   NONE_TRIED,
-} from "../../fuzz/targets/adapter/certified-runs.ts";
+} from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
 import { outFolder } from "../out-folder.ts";

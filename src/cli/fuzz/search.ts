@@ -6,7 +6,7 @@ import { Deadline } from "../../fuzz/engine/deadline.ts";
 import { search } from "../../fuzz/engine/search.ts";
 import type { Target } from "../../fuzz/engine/target.ts";
 import { WorkerProcess } from "../../fuzz/engine/worker-process.ts";
-import { AdapterError } from "../../fuzz/targets/adapter/protocol.ts";
+import { AdapterError } from "../../fuzz/targets/adapter/protocol/protocol.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
 import type { CommandIo } from "../command.ts";

@@ -1,7 +1,7 @@
 /** Starts a student's code. It is compiled once, although restarts need many processes. */
 import { chownSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ChildAdapter } from "../../fuzz/targets/adapter/child.ts";
+import { ChildAdapter } from "../../fuzz/targets/adapter/protocol/child.ts";
 import { ANSWER_MILLISECONDS, runChildSync } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";

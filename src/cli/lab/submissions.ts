@@ -1,7 +1,7 @@
 /** Finds the students in a folder, and the solution of each. */
 import type { Dirent } from "node:fs";
 import { basename, extname, join, posix, resolve } from "node:path";
-import { excerpt } from "../../fuzz/targets/adapter/protocol.ts";
+import { excerpt } from "../../fuzz/targets/adapter/protocol/protocol.ts";
 import { statsOf } from "../../support/folders.ts";
 import { reasonOf } from "../../support/system-error.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";

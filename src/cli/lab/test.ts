@@ -1,6 +1,6 @@
 /** `lockstep lab test`: runs the tests up to the first failure, and reports them. */
 import { join } from "node:path";
-import type { Counterexample } from "../../fuzz/targets/adapter/counterexample.ts";
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
 import { EDITION } from "../../teach/lab/stages.ts";
 import {

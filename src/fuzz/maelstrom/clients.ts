@@ -2,7 +2,7 @@
 
 import type { Random } from "../../support/random.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
-import { excerpt } from "../targets/adapter/protocol.ts";
+import { excerpt } from "../targets/adapter/protocol/protocol.ts";
 import { answerOf, extraFields, malformation, type OperationType } from "./answers.ts";
 import type { Envelope } from "./nodes.ts";
 import type { Body } from "./reading/body.ts";

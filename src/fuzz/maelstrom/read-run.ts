@@ -1,7 +1,7 @@
 /** Writes and checks the wire trace of a run. A name that is not known is guessed, but accuses nobody. */
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { certifyRun } from "../targets/adapter/certified-runs.ts";
+import { certifyRun } from "../targets/adapter/search/certified-runs.ts";
 import { checkMessages, type WireVerdict } from "./checkers.ts";
 import type { WayCounts } from "./paper-rules.ts";
 import { Dialect } from "./reading/dialect.ts";

@@ -19,7 +19,7 @@ export interface Schedule {
     readonly heals: boolean;
     /** Whether the servers that the moves leave down stay down then. Otherwise `downForGood` counts. */
     readonly staysDown?: boolean;
-    /** What is demanded then. `targets/adapter/demands.ts` translates these flags. */
+    /** What is demanded then. `targets/adapter/world/demands.ts` translates these flags. */
     readonly demandsFollowing?: boolean;
     readonly demandsLastEntry?: boolean;
     /** If the phase is the closing one of its run: which kind. */

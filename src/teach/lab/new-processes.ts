@@ -2,7 +2,7 @@
  * Makes a restart real: the server continues in a process in which it has never run. So it loses
  * its global variables too, in any language. That is too slow for random runs.
  */
-import type { Adapter } from "../../fuzz/targets/adapter/protocol.ts";
+import type { Adapter } from "../../fuzz/targets/adapter/protocol/protocol.ts";
 
 /** An adapter whose process can be ended. */
 export interface Process extends Adapter {

@@ -8,10 +8,10 @@
 
 import { serverIndexOf } from "../../fuzz/moves/cluster.ts";
 import { faultFreeParameters } from "../../fuzz/moves/parameters.ts";
-import type { Summary } from "../../fuzz/targets/adapter/answer.ts";
-import type { AdapterHost } from "../../fuzz/targets/adapter/host.ts";
-import type { ClientRequest } from "../../fuzz/targets/adapter/requests.ts";
-import { AdapterWorld, type Packet, type Subject } from "../../fuzz/targets/adapter/world.ts";
+import type { Summary } from "../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdapterHost } from "../../fuzz/targets/adapter/world/host.ts";
+import type { ClientRequest } from "../../fuzz/targets/adapter/world/requests.ts";
+import { AdapterWorld, type Packet, type Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { type ClientName, clientNumber, type Sending } from "./clients.ts";
 
 /** One named situation. In its texts, a handler's name stands in braces, as TypeScript spells it. */

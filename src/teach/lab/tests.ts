@@ -2,18 +2,18 @@
 
 import type { Schedule } from "../../fuzz/moves/schedule.ts";
 import {
+  type Counterexample,
+  counterexampleOf,
+} from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
+import { explainFailure } from "../../fuzz/targets/adapter/explain/find.ts";
+import { adapterParameters } from "../../fuzz/targets/adapter/faults/run.ts";
+import {
   ADAPTER_SIZES,
   replayReport,
   runAdapterCampaign,
-} from "../../fuzz/targets/adapter/campaign.ts";
-import {
-  type Counterexample,
-  counterexampleOf,
-} from "../../fuzz/targets/adapter/counterexample.ts";
-import type { Demands } from "../../fuzz/targets/adapter/demands.ts";
-import { explainFailure } from "../../fuzz/targets/adapter/find.ts";
-import { adapterParameters } from "../../fuzz/targets/adapter/run.ts";
-import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world.ts";
+} from "../../fuzz/targets/adapter/search/campaign.ts";
+import type { Demands } from "../../fuzz/targets/adapter/world/demands.ts";
+import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";

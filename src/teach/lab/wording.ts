@@ -1,5 +1,5 @@
 /** Fits the words of a failure to one student. */
-import type { Counterexample } from "../../fuzz/targets/adapter/counterexample.ts";
+import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import type { Language } from "./languages.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { PROGRESS_PROPERTIES } from "../../../src/fuzz/targets/adapter/progress.ts";
+import { PROGRESS_PROPERTIES } from "../../../src/fuzz/targets/adapter/progress/progress.ts";
 import { ROOT, readDocument } from "../documents.ts";
 import { assumptionsPage } from "./assumptions-page.ts";
 import { contractPage } from "./contract-page.ts";

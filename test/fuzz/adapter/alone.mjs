@@ -5,7 +5,7 @@ export function alone() {
   let role = "";
   let commitIndex = 0;
   return (
-    /** @type {import("../../../src/fuzz/targets/adapter/protocol.ts").AdapterRequest<unknown, typeof disk>} */ request,
+    /** @type {import("../../../src/fuzz/targets/adapter/protocol/protocol.ts").AdapterRequest<unknown, typeof disk>} */ request,
   ) => {
     if (request.do === "start") {
       disk = request.disk ?? { currentTerm: 0, votedFor: null, log: [] };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { readAnswer } from "../../../src/fuzz/targets/adapter/answer.ts";
-import { AnswerReader } from "../../../src/fuzz/targets/adapter/answer-reader.ts";
+import { readAnswer } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { AnswerReader } from "../../../src/fuzz/targets/adapter/protocol/answer-reader.ts";
 import { Random } from "../../../src/support/random.ts";
 
 const LINES = [

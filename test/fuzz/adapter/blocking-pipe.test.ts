@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
-import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
+import { BlockingPipe } from "../../../src/fuzz/targets/adapter/protocol/blocking-pipe.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
 
 async function openPipe(): Promise<BlockingPipe> {
   return (await BlockingPipe.open()) ?? expect.fail("this system has no named pipes");

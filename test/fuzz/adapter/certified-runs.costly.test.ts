@@ -9,7 +9,7 @@ import {
   CertificateBudget,
   certifyRun,
   NONE_TRIED,
-} from "../../../src/fuzz/targets/adapter/certified-runs.ts";
+} from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-certified-runs-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
 
 // It writes a file when it has answered. A request "twice" gets two lines.
 const ECHO = `const { writeFileSync, writeSync } = require("node:fs");

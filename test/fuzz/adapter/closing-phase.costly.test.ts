@@ -1,9 +1,12 @@
 /** Bugs that only the closing phase of a run shows, and changes that a Raft never makes. */
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../../src/check.ts";
-import { connectAdapter, runAdapterCampaign } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { listNeverDone } from "../../../src/fuzz/targets/adapter/request-counts.ts";
-import { adapterParameters } from "../../../src/fuzz/targets/adapter/run.ts";
+import { adapterParameters } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import {
+  connectAdapter,
+  runAdapterCampaign,
+} from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/request-counts.ts";
 import type { Raft } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 

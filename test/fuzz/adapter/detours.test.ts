@@ -1,11 +1,11 @@
 /** `--keep-going` changes a run only to get past a frequent failure. */
 import { expect, test } from "vitest";
 import { MovePlanner } from "../../../src/fuzz/moves/planner.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import type { Counterexample } from "../../../src/fuzz/targets/adapter/counterexample.ts";
-import { Detours } from "../../../src/fuzz/targets/adapter/detours.ts";
-import { adapterParameters, emptySchedule } from "../../../src/fuzz/targets/adapter/run.ts";
-import { adapterRunner } from "../../../src/fuzz/targets/adapter/runner.ts";
+import type { Counterexample } from "../../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
+import { adapterParameters, emptySchedule } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { Detours } from "../../../src/fuzz/targets/adapter/search/detours.ts";
+import { adapterRunner } from "../../../src/fuzz/targets/adapter/search/runner.ts";
 import { alone } from "./alone.mjs";
 
 test("after a rare failure, a run has all moves of a plain search", async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { nameException, namePlace } from "../../../src/fuzz/targets/adapter/exceptions.ts";
-import { Skips } from "../../../src/fuzz/targets/adapter/skips.ts";
+import { nameException, namePlace } from "../../../src/fuzz/targets/adapter/protocol/exceptions.ts";
+import { Skips } from "../../../src/fuzz/targets/adapter/world/skips.ts";
 
 test.each([
   "assertion failed at line LINE: VALUE",

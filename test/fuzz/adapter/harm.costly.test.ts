@@ -1,8 +1,8 @@
 /** From a broken rule to its harm, and to a short counterexample. */
 import { expect, test } from "vitest";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { explainFailure } from "../../../src/fuzz/targets/adapter/find.ts";
-import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/run.ts";
+import { explainFailure } from "../../../src/fuzz/targets/adapter/explain/find.ts";
+import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { isLong } from "../../sample.ts";
 import { alone } from "./alone.mjs";
 import { ELECTION, expectHarm, failureOf, harmFrom } from "./searches.ts";

@@ -2,24 +2,24 @@
 import { describe, expect, test } from "vitest";
 import { Deadline } from "../../../src/fuzz/engine/deadline.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
-import {
-  connectAdapter,
-  replayReport,
-  runAdapterCampaign,
-} from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { explainGroups, makeExample } from "../../../src/fuzz/targets/adapter/cause-rows.ts";
-import { counterexampleOf } from "../../../src/fuzz/targets/adapter/counterexample.ts";
-import { counterexampleText } from "../../../src/fuzz/targets/adapter/counterexample-text.ts";
-import { identifyCause } from "../../../src/fuzz/targets/adapter/failure-cause.ts";
-import { PROGRESS_LIMITS } from "../../../src/fuzz/targets/adapter/progress.ts";
-import { reachLines } from "../../../src/fuzz/targets/adapter/reach.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
+import { counterexampleOf } from "../../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
+import { counterexampleText } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-text.ts";
+import { identifyCause } from "../../../src/fuzz/targets/adapter/counterexample/failure-cause.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
 import {
   adapterParameters,
   emptySchedule,
   runPlan,
   runSeed,
-} from "../../../src/fuzz/targets/adapter/run.ts";
+} from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { PROGRESS_LIMITS } from "../../../src/fuzz/targets/adapter/progress/progress.ts";
+import {
+  connectAdapter,
+  replayReport,
+  runAdapterCampaign,
+} from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { explainGroups, makeExample } from "../../../src/fuzz/targets/adapter/search/cause-rows.ts";
+import { reachLines } from "../../../src/fuzz/targets/adapter/search/reach.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
 import { type Habit, queuedRaft } from "./queued-raft.ts";
 import { failureOf, type Raft } from "./replays.ts";

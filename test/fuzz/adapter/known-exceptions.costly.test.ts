@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
 import { explain } from "../../../src/fuzz/moves/shrink/explain.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { findOf } from "../../../src/fuzz/targets/adapter/find.ts";
-import { limitTime } from "../../../src/fuzz/targets/adapter/limited.ts";
+import { findOf } from "../../../src/fuzz/targets/adapter/explain/find.ts";
+import { limitTime } from "../../../src/fuzz/targets/adapter/explain/limited.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import type { Raft } from "./replays.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 

@@ -1,8 +1,8 @@
 /** Advice, harm and stalls that real libraries have met, each on a few given moves. */
 import { expect, test, vi } from "vitest";
 import { checkTraces, fuzzRaft } from "../../../src/check.ts";
-import type { Packet } from "../../../src/fuzz/targets/adapter/move-record.ts";
-import { RejectionLoops } from "../../../src/fuzz/targets/adapter/rejection-loops.ts";
+import type { Packet } from "../../../src/fuzz/targets/adapter/world/move-record.ts";
+import { RejectionLoops } from "../../../src/fuzz/targets/adapter/world/rejection-loops.ts";
 import { readAdvice, runJob } from "./follow-advice.ts";
 import { type JointSwitch, jointRaft } from "./joint-raft.ts";
 import { smallRaft } from "./small-raft.ts";

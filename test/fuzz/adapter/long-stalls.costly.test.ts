@@ -1,9 +1,9 @@
 /** A failure under batches of calls is confirmed without them. Of a long stall, the beginning is enough. */
 import { expect, test } from "vitest";
 import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { emptySchedule } from "../../../src/fuzz/targets/adapter/run.ts";
-import { adapterRunner } from "../../../src/fuzz/targets/adapter/runner.ts";
+import { emptySchedule } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { adapterRunner } from "../../../src/fuzz/targets/adapter/search/runner.ts";
 import { smallRaft } from "./small-raft.ts";
 
 /** One run without faults, in which clients get no answer from a call in a batch. */

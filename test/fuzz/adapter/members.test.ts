@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { NEW_SERVER } from "../../../src/fuzz/targets/adapter/answer.ts";
-import { AdapterHost } from "../../../src/fuzz/targets/adapter/host.ts";
-import { Members } from "../../../src/fuzz/targets/adapter/members.ts";
+import { NEW_SERVER } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { AdapterHost } from "../../../src/fuzz/targets/adapter/world/host.ts";
+import { Members } from "../../../src/fuzz/targets/adapter/world/members.ts";
 
 const FIRST = ["s1", "s2"];
 const REMOVAL = { term: 1, configuration: { voters: ["s2"], newVoters: [], learners: [] } };

@@ -1,7 +1,7 @@
 /** A Raft gets `from`, its report has its own indexes, and harm is blamed on the right rule. */
 import { expect, test } from "vitest";
-import { withSender } from "../../../src/fuzz/targets/adapter/answer.ts";
-import { renumber } from "../../../src/fuzz/targets/adapter/counterexample-indexes.ts";
+import { renumber } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-indexes.ts";
+import { withSender } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
 import { failureOf, play, type Raft } from "./replays.ts";
 import { ELECTION } from "./searches.ts";
 import { smallRaft } from "./small-raft.ts";

@@ -1,7 +1,7 @@
 /** Replays of given moves, for the tests of this folder. */
 import { expect } from "vitest";
 import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
-import type { Counterexample } from "../../../src/fuzz/targets/adapter/counterexample.ts";
+import type { Counterexample } from "../../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
 import type { Request } from "./small-raft.ts";
 
 export type Raft = (request: Request) => AdapterAnswer;

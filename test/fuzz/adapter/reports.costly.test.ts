@@ -1,7 +1,7 @@
 /** A report hides no move silently, says nothing false, and explains a wrong answer. */
 import { expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
-import { counterexamplePage } from "../../../src/fuzz/targets/adapter/counterexample-page.ts";
+import { counterexamplePage } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import { failureOf, play, type Raft } from "./replays.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 

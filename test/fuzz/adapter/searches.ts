@@ -7,11 +7,11 @@ import {
   fuzzRaft,
 } from "../../../src/check.ts";
 import { parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { replayToHarm, searchForHarm } from "../../../src/fuzz/targets/adapter/harm.ts";
-import type { AdapterAnswer } from "../../../src/fuzz/targets/adapter/protocol.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
-import { emptySchedule } from "../../../src/fuzz/targets/adapter/run.ts";
+import { replayToHarm, searchForHarm } from "../../../src/fuzz/targets/adapter/explain/harm.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
+import { emptySchedule } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import type { AdapterAnswer } from "../../../src/fuzz/targets/adapter/protocol/protocol.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
 type Raft = (request: Request) => AdapterAnswer;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { NEW_SERVER, type Summary } from "../../../src/fuzz/targets/adapter/answer.ts";
-import { AdapterHost } from "../../../src/fuzz/targets/adapter/host.ts";
-import { Members } from "../../../src/fuzz/targets/adapter/members.ts";
-import { ShownMembers } from "../../../src/fuzz/targets/adapter/shown-members.ts";
+import { NEW_SERVER, type Summary } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { AdapterHost } from "../../../src/fuzz/targets/adapter/world/host.ts";
+import { Members } from "../../../src/fuzz/targets/adapter/world/members.ts";
+import { ShownMembers } from "../../../src/fuzz/targets/adapter/world/shown-members.ts";
 import { play, type Raft } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 

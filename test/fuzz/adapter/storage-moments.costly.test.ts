@@ -1,8 +1,8 @@
 /** The search tries the moments at which memory and disk may differ. */
 import { expect, test } from "vitest";
 import { formatMove } from "../../../src/fuzz/moves/move.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/run.ts";
+import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { type Flaw, smallRaft } from "./small-raft.ts";
 
 const SEEDS = 8;

@@ -1,7 +1,7 @@
 /** Rafts that break no rule: they wait for the next command, reject a request, or never answer. */
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../../src/check.ts";
-import { listNeverDone } from "../../../src/fuzz/targets/adapter/request-counts.ts";
+import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/request-counts.ts";
 import { alone } from "./alone.mjs";
 import type { Raft } from "./replays.ts";
 import { ELECTION, failureOf } from "./searches.ts";

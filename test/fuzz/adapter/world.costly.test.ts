@@ -1,16 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { counterexampleOf } from "../../../src/fuzz/targets/adapter/counterexample.ts";
-import { repeatsIn } from "../../../src/fuzz/targets/adapter/counterexample-loops.ts";
-import { counterexampleText } from "../../../src/fuzz/targets/adapter/counterexample-text.ts";
-import { defaultRunsFor } from "../../../src/fuzz/targets/adapter/offers.ts";
-import { checkProgress, checkProgressAsLeft } from "../../../src/fuzz/targets/adapter/progress.ts";
-import { ReachCounter, reachLines } from "../../../src/fuzz/targets/adapter/reach.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
-import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/run.ts";
-import type { AdapterWorld, Subject } from "../../../src/fuzz/targets/adapter/world.ts";
+import { counterexampleOf } from "../../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
+import { repeatsIn } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-loops.ts";
+import { counterexampleText } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-text.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
+import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import {
+  checkProgress,
+  checkProgressAsLeft,
+} from "../../../src/fuzz/targets/adapter/progress/progress.ts";
+import { defaultRunsFor } from "../../../src/fuzz/targets/adapter/protocol/offers.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { ReachCounter, reachLines } from "../../../src/fuzz/targets/adapter/search/reach.ts";
+import type { AdapterWorld, Subject } from "../../../src/fuzz/targets/adapter/world/world.ts";
 import { sampled } from "../../sample.ts";
 import { withNoise } from "./noise.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";

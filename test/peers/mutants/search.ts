@@ -1,21 +1,21 @@
 /** The search of `fuzz --exec`, within a budget of calls. So the machine's load changes no result. */
 
 import { search } from "../../../src/fuzz/engine/search.ts";
-import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
-import {
-  ADAPTER_SIZES,
-  adapterTarget,
-  connectAdapter,
-} from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { OpenQuestion } from "../../../src/fuzz/targets/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
+import { adapterParameters } from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { TriedSenders } from "../../../src/fuzz/targets/adapter/faults/senders.ts";
+import { BlockingPipe } from "../../../src/fuzz/targets/adapter/protocol/blocking-pipe.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
 import {
   type Adapter,
   AdapterError,
   Interrupted,
-} from "../../../src/fuzz/targets/adapter/protocol.ts";
-import { adapterParameters } from "../../../src/fuzz/targets/adapter/run.ts";
-import { TriedSenders } from "../../../src/fuzz/targets/adapter/senders.ts";
+} from "../../../src/fuzz/targets/adapter/protocol/protocol.ts";
+import {
+  ADAPTER_SIZES,
+  adapterTarget,
+  connectAdapter,
+} from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checked-trace.ts";
 
 export interface Budget {
   readonly calls: number;

@@ -5,16 +5,19 @@
 import { search } from "../../../src/fuzz/engine/search.ts";
 import { MovePlanner, type Plan } from "../../../src/fuzz/moves/planner.ts";
 import type { Schedule } from "../../../src/fuzz/moves/schedule.ts";
-import { BlockingPipe } from "../../../src/fuzz/targets/adapter/blocking-pipe.ts";
-import { ADAPTER_SIZES, connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { OpenQuestion } from "../../../src/fuzz/targets/adapter/checked-trace.ts";
-import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
-import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/replay.ts";
+import { replay, scheduleOf } from "../../../src/fuzz/targets/adapter/faults/replay.ts";
 import {
   adapterParameters,
   emptySchedule,
   runPlan,
-} from "../../../src/fuzz/targets/adapter/run.ts";
+} from "../../../src/fuzz/targets/adapter/faults/run.ts";
+import { BlockingPipe } from "../../../src/fuzz/targets/adapter/protocol/blocking-pipe.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
+import {
+  ADAPTER_SIZES,
+  connectAdapter,
+} from "../../../src/fuzz/targets/adapter/search/campaign.ts";
+import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checked-trace.ts";
 import { PLANTED } from "../go-driver.ts";
 import type { Variant } from "./libraries.ts";
 

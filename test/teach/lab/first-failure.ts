@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connectAdapter } from "../../../src/fuzz/targets/adapter/campaign.ts";
-import { ChildAdapter } from "../../../src/fuzz/targets/adapter/child.ts";
-import { AdapterError } from "../../../src/fuzz/targets/adapter/protocol.ts";
+import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
+import { AdapterError } from "../../../src/fuzz/targets/adapter/protocol/protocol.ts";
+import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { STAGES } from "../../../src/teach/lab/stages.ts";
 import { randomRunsOf, scenariosOf } from "../../../src/teach/lab/tests.ts";

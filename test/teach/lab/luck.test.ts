@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { NEW_SERVER } from "../../../src/fuzz/targets/adapter/answer.ts";
-import { AdapterHost } from "../../../src/fuzz/targets/adapter/host.ts";
-import { newRecord, type Packet } from "../../../src/fuzz/targets/adapter/move-record.ts";
+import { NEW_SERVER } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { AdapterHost } from "../../../src/fuzz/targets/adapter/world/host.ts";
+import { newRecord, type Packet } from "../../../src/fuzz/targets/adapter/world/move-record.ts";
 import { checkLuck } from "../../../src/teach/lab/checks/luck.ts";
 import { NOTES } from "../../../trace-check/search/safe-raft/notes.ts";
 

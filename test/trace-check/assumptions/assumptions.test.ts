@@ -8,7 +8,10 @@ import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { certificateLines } from "../../../src/cli/fuzz/certificates.ts";
-import { certifyRun, joinCertificates } from "../../../src/fuzz/targets/adapter/certified-runs.ts";
+import {
+  certifyRun,
+  joinCertificates,
+} from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
 import { verifyFiles } from "../../../trace-check/run/verify-files.ts";
 import { ASSUMPTIONS } from "../../../trace-check/verdict/assumptions.ts";
 import { KNOWN_FAULTS } from "../../../trace-check/verdict/known-faults.ts";

@@ -3,9 +3,9 @@ import {
   isObject,
   type Summary,
   withNormalizedNames,
-} from "../../../fuzz/targets/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
+} from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /**
  * Fails a call that raises lastApplied over more commands than it gives to the state machine.

@@ -1,7 +1,10 @@
 /** An exception names no rule of Raft. This finds the rule for the move in which the code threw. */
-import { type Summary, withNormalizedNames } from "../../../fuzz/targets/adapter/answer.ts";
-import type { LikelyCause } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
+import {
+  type Summary,
+  withNormalizedNames,
+} from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { LikelyCause } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 const SENDING =
   "A leader sends each follower the entries from its next index on. That index stays between 1 and one past the leader's log (§5.3).";

@@ -1,10 +1,10 @@
 /** What the lab checks besides the specification, from what the skeleton has observed. */
-import type { Fields, Summary } from "../../../fuzz/targets/adapter/answer.ts";
+import type { Fields, Summary } from "../../../fuzz/targets/adapter/protocol/answer.ts";
 import type {
   AdvisedViolation,
   ExtraChecker,
-} from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
+} from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { checkApplied } from "./applied.ts";
 import { causeOfException } from "./exception-causes.ts";

@@ -2,9 +2,12 @@
  * The conformance check sees one run, and allows a step that earlier messages happen to justify.
  * The lab checks code. That takes the same step in a run without that luck, and loses data there.
  */
-import { type Summary, withNormalizedNames } from "../../../fuzz/targets/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
+import {
+  type Summary,
+  withNormalizedNames,
+} from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 const HARM = "That did no harm in this run, but it can lose committed entries in another.";
 

@@ -1,7 +1,7 @@
 /** Finds a leader whose messages grow with its log, because it sends what a follower already has. */
-import { withNormalizedNames } from "../../../fuzz/targets/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/move-record.ts";
+import { withNormalizedNames } from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** A request may repeat this many entries that the follower has acknowledged. */
 export const MOST_REPEATED = 8;

@@ -2,9 +2,9 @@
  * A call and its write are one move of the simulator, so no crash comes between them. This finds the
  * message that such a crash would turn into a broken promise.
  */
-import { withNormalizedNames } from "../../../fuzz/targets/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/move-record.ts";
+import { withNormalizedNames } from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** @param sentBeforeSave the positions in `sent` of the messages that left before the save */
 export function checkSaving(

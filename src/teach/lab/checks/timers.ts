@@ -2,9 +2,12 @@
  * Checks the election timer against Figure 2. A wrong timer never makes Raft unsafe, so the
  * specification does not see it. But it can delay an election for ever.
  */
-import { type Summary, withNormalizedNames } from "../../../fuzz/targets/adapter/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/extra-checker.ts";
-import type { MoveRecord } from "../../../fuzz/targets/adapter/move-record.ts";
+import {
+  type Summary,
+  withNormalizedNames,
+} from "../../../fuzz/targets/adapter/protocol/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** Where the paper leaves it open, as after a response or a change of role, both ways pass. */
 export function checkTimer(

@@ -1,0 +1,38 @@
+/**
+ * A cluster that commits nothing also serves no read, and completes no change. `CommandsCommit` is
+ * then the root of those stalls. The user allows only the root, and the other demands still hold in
+ * each cluster that does commit.
+ */
+import type { Schedule } from "../../../moves/schedule.ts";
+import { replay, scheduleOf } from "../faults/replay.ts";
+import { SEPARATE_DEMANDS } from "../progress/phase.ts";
+import { PROGRESS_LIMITS } from "../progress/progress.ts";
+import { BASIC_DEMANDS, listRules } from "../world/skips.ts";
+import type { AdapterWorld, Subject } from "../world/world.ts";
+
+const UP_TO_THE_ROOTS = { ...PROGRESS_LIMITS, lastProperty: "FollowersCatchUp" };
+
+/** Repeats a stall without its own demand. @returns the root that is missed then, if one is */
+export async function findRoot(
+  subject: Subject,
+  property: string,
+  schedule: Schedule,
+): Promise<string | undefined> {
+  if (!SEPARATE_DEMANDS.includes(property) || schedule.adapter === undefined) return undefined;
+
+  // A closing phase lacks the basic demands, so an ordinary one takes its place.
+  const { closingPhase: _, ...adapter } = schedule.adapter;
+  const allow = [...listRules(subject.allow), ...SEPARATE_DEMANDS];
+  const probing = { ...subject, allow, skips: adapter.skips };
+  const { violation } = await replay(probing, { ...schedule, adapter }, undefined, UP_TO_THE_ROOTS);
+  return BASIC_DEMANDS.find((root) => root === violation?.property);
+}
+
+/** A finished run has not failed if the root of its stall is allowed. It has ended early. */
+export async function excuseByRoot(subject: Subject, world: AdapterWorld): Promise<void> {
+  const { violation, skips } = world;
+  if (violation === null || !BASIC_DEMANDS.some((root) => skips.isAllowed(root))) return;
+
+  const root = await findRoot(subject, violation.property, scheduleOf(world));
+  if (root !== undefined) world.finish(root);
+}

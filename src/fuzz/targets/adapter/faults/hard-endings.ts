@@ -1,0 +1,24 @@
+/** The states from which a cluster has most trouble to elect a leader. Faults soon destroy them again. */
+import type { Minority } from "../../../moves/scheduler/cluster.ts";
+import { minoritiesOf } from "../progress/progress.ts";
+import type { AdapterHost } from "../world/host.ts";
+import type { AdapterWorld } from "../world/world.ts";
+
+/** The minorities without which nobody leads, and each server of the latest term lacks entries. */
+export function listHardMinorities(world: AdapterWorld): readonly Minority[] {
+  const { hosts, members } = world;
+  if (hosts.every(({ state }) => state.term === hosts[0]?.state.term)) return [];
+
+  const voters = members.committed.voterSets.flat();
+  return minoritiesOf(world).filter((down) => {
+    const others = hosts.filter(({ id }) => voters.includes(id) && !down.includes(id));
+    const term = Math.max(...others.map(({ state }) => state.term));
+    const isBehind = (host: AdapterHost) => others.some((other) => hasLaterLog(other, host));
+    return others.every((host) => !host.leads && (host.state.term < term || isBehind(host)));
+  });
+}
+
+function hasLaterLog(one: AdapterHost, other: AdapterHost): boolean {
+  const terms = (one.lastEntry?.term ?? 0) - (other.lastEntry?.term ?? 0);
+  return (terms || one.state.lastIndex - other.state.lastIndex) > 0;
+}

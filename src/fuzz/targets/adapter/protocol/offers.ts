@@ -1,0 +1,121 @@
+/** What an adapter can offer, and what is not tried without each offer. */
+
+import { counted } from "../../../../support/counted.ts";
+import { suggestion } from "../../../../support/suggest.ts";
+import { isObject } from "../../../../support/unknown.ts";
+import { findKind, MOVE_KINDS, type MoveType } from "../../../moves/kinds.ts";
+import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
+
+/** An offer that makes the simulator try something more. */
+export type Offer = Exclude<keyof AdapterOffers, "electionTicks" | "commitQuorum">;
+
+const BOOLEANS = [true, false];
+
+/** Each offer, with its values and with what it adds to the runs. */
+export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: string }>> = {
+  snapshots: { values: BOOLEANS, adds: "snapshots" },
+  members: { values: ["append", "apply"], adds: "changes of members" },
+  handover: { values: BOOLEANS, adds: "transfers of leadership" },
+  answers: { values: BOOLEANS, adds: "answers to clients' commands" },
+  reads: { values: ["quorum", "lease"], adds: "reads" },
+  writesLater: { values: BOOLEANS, adds: "crashes between two writes" },
+  appliesLater: { values: BOOLEANS, adds: "entries that are applied later" },
+  ticks: { values: BOOLEANS, adds: "your own timers" },
+  seed: { values: BOOLEANS, adds: "other settings of your Raft in each run" },
+  storageFails: { values: BOOLEANS, adds: "writes and loads that fail" },
+  handoverAnywhere: { values: BOOLEANS, adds: "transfers that a follower is asked for" },
+  everyRead: { values: BOOLEANS, adds: "single reads that no client repeats" },
+  slowClock: { values: BOOLEANS, adds: "elections with one slow clock" },
+  stop: { values: BOOLEANS, adds: "orderly stops" },
+};
+
+/** The offers that only extend another one. */
+export const EXTENDED_OFFER: Readonly<Partial<Record<Offer, Offer>>> = {
+  handoverAnywhere: "handover",
+  everyRead: "reads",
+  slowClock: "ticks",
+};
+
+/** Whether an adapter with these offers has a kind of move. */
+export function offersMove(offers: AdapterOffers, type: MoveType): boolean {
+  const kind = MOVE_KINDS[type];
+  return "offer" in kind ? Boolean(offers[kind.offer]) : findKind(type).only !== "core";
+}
+
+const RUNS_WITHOUT_OFFERS = 400;
+const RUNS_PER_OFFER = 200;
+/** No search makes more runs unless it is asked to. */
+export const MAX_DEFAULT_RUNS = 2000;
+
+/** How many runs a search makes by default. Each offer adds situations, and each run has only some. */
+export function defaultRunsFor(offers: AdapterOffers): number {
+  const count = (Object.keys(OFFERS) as Offer[]).filter((offer) => offers[offer]).length;
+  return Math.min(MAX_DEFAULT_RUNS, RUNS_WITHOUT_OFFERS + RUNS_PER_OFFER * count);
+}
+
+const DEFAULT_ELECTION_TICKS = 10;
+const MAX_ELECTION_TICKS = 1000;
+
+/** The shortest election timeout of an adapter that counts ticks. */
+export function electionTicksOf(offers: AdapterOffers): number {
+  return offers.electionTicks ?? DEFAULT_ELECTION_TICKS;
+}
+
+/** Reads and validates the offers in an answer to `start`. */
+export function readOffers(value: unknown): AdapterOffers {
+  const offers = value ?? {};
+  if (!isObject(offers)) {
+    throw new AdapterError(
+      `"offers" is ${excerpt(JSON.stringify(value))}. Give an object, such as {"snapshots":true}.`,
+    );
+  }
+  for (const [name, setting] of Object.entries(offers)) checkOffer(name, setting);
+  if (offers.reads === "lease" && offers.ticks !== true) {
+    throw new AdapterError(
+      'The offer "reads":"lease" needs "ticks":true, because a lease rests on a clock.',
+    );
+  }
+  if (offers.commitQuorum !== undefined && offers.members !== undefined) {
+    throw new AdapterError(
+      'The offer "commitQuorum" needs fixed voters. Leave out the offer "members".',
+    );
+  }
+  for (const [name, needed] of Object.entries(EXTENDED_OFFER)) {
+    if (offers[name] && !offers[needed])
+      throw new AdapterError(`The offer "${name}" needs the offer "${needed}". Add that one too.`);
+  }
+  return offers;
+}
+
+/** The number may depend on the size of the cluster, so each run reads it from its own first answer. */
+export function readCommitQuorum(offers: unknown, voters: number): number {
+  const { commitQuorum } = readOffers(offers);
+  if (commitQuorum !== undefined && commitQuorum <= voters) return commitQuorum;
+  throw new AdapterError(
+    `The offer "commitQuorum" is ${commitQuorum ?? "missing"} for ${counted(voters, "server")}. Give it in each answer to "start", for the "servers" of that call.`,
+  );
+}
+
+function checkOffer(name: string, setting: unknown): void {
+  const wrong = `The offer "${name}" is ${excerpt(JSON.stringify(setting))}.`;
+  if (name === "electionTicks") {
+    const ticks = Number.isInteger(setting) ? Number(setting) : 0;
+    if (ticks >= 2 && ticks <= MAX_ELECTION_TICKS) return;
+    throw new AdapterError(`${wrong} Give a whole number from 2 to ${MAX_ELECTION_TICKS}.`);
+  }
+  if (name === "commitQuorum") {
+    if (Number.isSafeInteger(setting) && Number(setting) >= 1) return;
+    throw new AdapterError(`${wrong} Give the number of voters that commit an entry, such as 2.`);
+  }
+  if (!Object.hasOwn(OFFERS, name)) {
+    const names = [...Object.keys(OFFERS), "electionTicks", "commitQuorum"];
+    throw new AdapterError(
+      `There is no offer "${excerpt(name)}"${suggestion(name, names)}. The offers are ${names.join(", ")}.`,
+    );
+  }
+  const { values } = OFFERS[name as Offer];
+  if (values.includes(setting)) return;
+  throw new AdapterError(
+    `${wrong} Give ${values.map((each) => JSON.stringify(each)).join(" or ")}.`,
+  );
+}

@@ -1,0 +1,165 @@
+/** Certifies some of the runs of a search, in the same way as `lockstep check`. */
+
+import {
+  type AllowedRule,
+  type Assumption,
+  checkPaths,
+  createCompiledEngine,
+  isCertified,
+  isCoveredByProof,
+  type Source,
+  type UncertifiedTrace,
+} from "../../../../../trace-check/index.ts";
+import { byNumber, counted } from "../../../../support/counted.ts";
+import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../../tla/engine/unproved.ts";
+import type { Deadline } from "../../../engine/deadline.ts";
+import { describeMostEnded, type EarlyEnd, hasThrown } from "./early-ends.ts";
+
+/** How many of the passing runs were given to the kernel, and what it has answered. */
+export interface RunCertificates {
+  readonly tried: number;
+  readonly certified: number;
+  /** The first ten runs that were tried and not certified. */
+  readonly uncertified: readonly UncertifiedTrace[];
+  /** What the certified runs assume, each with its first run. Left out if they need nothing. */
+  readonly assumptions?: readonly Assumption[];
+}
+
+export const NONE_TRIED: RunCertificates = { tried: 0, certified: 0, uncertified: [] };
+
+const MAX_LISTED = 10;
+
+/** The share of a search's time that certificates may take. */
+const SHARE = 0.1;
+
+/** Whether a tenth of the time limits the certificates. Without that, a seed gives the same report. */
+export type Sampling = "byTime" | "byCount";
+
+/** The first of so many runs may get a certificate. */
+const RUNS_PER_SAMPLE: Readonly<Record<Sampling, number>> = { byTime: 10, byCount: 25 };
+
+/** A long search certifies whenever traces of so many characters wait, which bounds its memory. */
+const MAX_WAITING_LENGTH = 16_000_000;
+
+/** Whether a run may get a certificate. @param number counts the runs, from 0 */
+export function isSampled(sampling: Sampling | undefined, number: number): boolean {
+  return sampling !== undefined && number % RUNS_PER_SAMPLE[sampling] === 0;
+}
+
+/** The counts of two sets of runs together. */
+export function joinCertificates(one: RunCertificates, other: RunCertificates): RunCertificates {
+  const assumptions = [...(one.assumptions ?? []), ...(other.assumptions ?? [])].filter(
+    (each, position, all) => all.findIndex(({ name }) => name === each.name) === position,
+  );
+  return {
+    tried: one.tried + other.tried,
+    certified: one.certified + other.certified,
+    uncertified: [...one.uncertified, ...other.uncertified].slice(0, MAX_LISTED),
+    ...(assumptions.length > 0 && { assumptions }),
+  };
+}
+
+/** Why the verdict is UNCERTIFIED. Null if it is PASSED. */
+export function whyUncertified({
+  certificates,
+  allowed,
+  ...counts
+}: {
+  readonly runs: number;
+  readonly endedEarly?: readonly EarlyEnd[] | undefined;
+  readonly certificates: RunCertificates;
+  readonly allowed: readonly AllowedRule[];
+}): string | null {
+  const { tried, certified } = certificates;
+  if (!IS_SPEC_PROVED) return SPEC_IS_UNPROVED;
+  const mostEnded = describeMostEnded(counts);
+  if (mostEnded !== null) return mostEnded;
+  if (!isCoveredByProof(allowed)) return "an allowed rule was false";
+  if (hasThrown(counts)) return "an allowed exception was thrown";
+  if (tried === 0) return "no run was certified";
+  const left = tried - certified;
+  return left === 0
+    ? null
+    : `${counted(left, "run")} ${byNumber(left, "has", "have")} no certificate`;
+}
+
+/** Checks the trace of one run, which may be in memory. */
+export async function certifyRun(
+  trace: Source,
+  allow: readonly string[] = [],
+): Promise<RunCertificates> {
+  const result = await checkPaths([trace], { engine: createCompiledEngine(), allow });
+  const { assumptions } = result;
+  if (isCertified(result))
+    return { tried: 1, certified: 1, uncertified: [], ...(assumptions && { assumptions }) };
+  // The run has passed, so any other verdict is a fault of Lockstep. It must not accuse the Raft.
+  const { file } = trace;
+  const { line = 0 } = result.divergences[0] ?? result.malformed[0] ?? {};
+  const reason = "lockstep check does not pass this run";
+  const why = {
+    reason,
+    cause: "unexplainedLine",
+    next: "Please report it with the trace",
+  } as const;
+  const [first = { trace: file, file, line, ...why }] = result.uncertified;
+  return { tried: 1, certified: 0, uncertified: [first] };
+}
+
+/** Keeps the time for certificates within a tenth of the whole. The first run always gets one. */
+export class CertificateBudget {
+  readonly #now: () => number;
+  readonly #started: number;
+  #spent = 0;
+
+  /** Create it when the runs begin. @param now a clock */
+  constructor(now = () => performance.now()) {
+    this.#now = now;
+    this.#started = now();
+  }
+
+  /** Calls `certify` if there is time for it. */
+  async spend(certify: () => Promise<RunCertificates>): Promise<RunCertificates> {
+    const before = this.#now();
+    if (this.#spent > SHARE * (before - this.#started)) return NONE_TRIED;
+    const result = await certify();
+    this.#spent += this.#now() - before;
+    return result;
+  }
+}
+
+/** Traces wait for the end of the search, because a search that fails needs no certificate. */
+export class WaitingTraces {
+  certificates = NONE_TRIED;
+  readonly #budget: CertificateBudget | null;
+  readonly #allow: readonly string[] | undefined;
+  readonly #traces: Source[] = [];
+  #length = 0;
+
+  constructor(sampling: Sampling | undefined, allow: readonly string[] | undefined) {
+    this.#budget = sampling === "byTime" ? new CertificateBudget() : null;
+    this.#allow = allow;
+  }
+
+  get isFull(): boolean {
+    return this.#length > MAX_WAITING_LENGTH;
+  }
+
+  /** The trace gets the name under which `--out` writes it. */
+  add(seed: number, trace: string): void {
+    this.#traces.push({ file: `seed-${seed}.ndjson`, content: Buffer.from(trace) });
+    this.#length += trace.length;
+  }
+
+  /** Certifies those that wait. The first run of a search is tried even after the deadline. */
+  async certify(deadline?: Deadline): Promise<void> {
+    this.#length = 0;
+    for (const trace of this.#traces.splice(0)) {
+      if (this.certificates.tried > 0 && deadline?.millisecondsLeft === 0) return;
+      const certify = () => certifyRun(trace, this.#allow);
+      this.certificates = joinCertificates(
+        this.certificates,
+        await (this.#budget?.spend(certify) ?? certify()),
+      );
+    }
+  }
+}

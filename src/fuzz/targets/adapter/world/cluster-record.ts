@@ -1,0 +1,387 @@
+import type { Call } from "../../../../../trace-check/index.ts";
+import { serverNames } from "../../../moves/cluster.ts";
+import { SentMessages } from "../../../moves/network.ts";
+import type { SimulationParameters } from "../../../moves/parameters.ts";
+import {
+  type Fields,
+  readAnswered,
+  readCoverage,
+  readMessages,
+  readNote,
+  readPending,
+  readSettings,
+  readStopped,
+  readSummary,
+  type Summary,
+  showsNothing,
+  withId,
+} from "../protocol/answer.ts";
+import { readCommitQuorum } from "../protocol/offers.ts";
+import {
+  type AdapterOffers,
+  type ClientAnswer,
+  excerpt,
+  LONG_EXCERPT,
+} from "../protocol/protocol.ts";
+import { RunTrace } from "./checked-trace.ts";
+import type { Demands } from "./demands.ts";
+import type { AdvisedViolation, ExtraChecker } from "./extra-checker.ts";
+import { AdapterHost } from "./host.ts";
+import { StateMachines } from "./machines.ts";
+import { Members } from "./members.ts";
+import type { MoveRecord, Packet } from "./move-record.ts";
+import { PendingWork } from "./pending-work.ts";
+import { ReadService } from "./read-service.ts";
+import { RequestTally } from "./request-tally.ts";
+import { type ClientRequest, ClientRequests } from "./requests.ts";
+import { ShownMembers, withoutShownMembers } from "./shown-members.ts";
+import { type Situation, SituationObserver } from "./situations.ts";
+import { listRules, Skips } from "./skips.ts";
+import type { Senders, Subject } from "./subject.ts";
+
+const NO_PACKETS: readonly Packet[] = [];
+
+/** Everything that an adapter's answers have shown in one run, and the verdict on them. */
+export class ClusterRecord {
+  readonly parameters: SimulationParameters;
+  readonly seed: number;
+  readonly offers: AdapterOffers;
+  readonly demands: Demands;
+  readonly hosts: readonly AdapterHost[];
+  readonly members: Members;
+  readonly requests = new ClientRequests();
+  readonly tally = new RequestTally();
+  readonly readService: ReadService;
+  readonly pendingWork = new PendingWork();
+  readonly messages: SentMessages<Packet>;
+  /** By server: whether a call has reset its election timer. The reader clears the flag. */
+  readonly timerReset: boolean[];
+  trace: RunTrace;
+  /** How many voters commit an entry; null for a majority. */
+  commitQuorum: number | null = null;
+  readonly skips: Skips;
+  readonly records: MoveRecord[] = [];
+  readonly extraChecker: ExtraChecker | undefined;
+  violation: AdvisedViolation | null = null;
+  /** After `finish`: the allowed name that has ended the run early. The run has not failed then. */
+  endedBy: string | undefined;
+  /** What was not checked, or went wrong and was not counted as a failure. */
+  readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
+  /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
+  hasDisk = false;
+  /** What the seed has chosen, as the adapter's first answer with `settings` has it. */
+  settings: unknown = null;
+  readonly firstVoters: readonly string[];
+  protected readonly servers: readonly string[];
+  readonly #sent: Packet[] = [];
+  readonly #machines = new StateMachines();
+  readonly #shownMembers: ShownMembers | null;
+  readonly #observer: SituationObserver;
+  readonly #senders: Senders | undefined;
+  readonly #openTrace: (header: object) => RunTrace;
+  #reportsTimers = false;
+  #packetCount = 0;
+
+  constructor(subject: Subject, parameters: SimulationParameters, seed: number) {
+    const { offers, checkMode, checksLate, seeksHarm, allow = [], skips } = subject;
+    const servers = serverNames(parameters.servers);
+    const voters = servers.slice(0, parameters.firstVoters || parameters.servers);
+    this.parameters = parameters;
+    this.seed = seed;
+    this.offers = offers;
+    this.demands = subject.demands;
+    this.extraChecker = subject.extraChecker?.();
+    this.#senders = subject.senders;
+    this.servers = servers;
+    this.firstVoters = voters;
+    this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));
+    this.members = new Members(voters, offers.members ?? "append");
+    this.readService = new ReadService(this.members);
+    this.#observer = new SituationObserver(this.hosts, this.members);
+    this.messages = new SentMessages(parameters.servers);
+    this.timerReset = servers.map(() => false);
+    // Wrong members are no harm yet, so a search for harm goes past them.
+    const comparesMembers = this.demands.shownMembers && parameters.firstVoters > 0 && !seeksHarm;
+    this.#shownMembers = comparesMembers
+      ? new ShownMembers(this.members, servers, (kind, text) => this.noteProgress(kind, text))
+      : null;
+    this.skips = new Skips(skips, allow);
+    const waived = [...new Set([...listRules(allow), ...listRules(skips)])];
+    const header = {
+      servers,
+      ...(parameters.firstVoters > 0 && { voters, goesByApplied: offers.members === "apply" }),
+      ...(offers.reads === "lease" && { reads: "lease" }),
+      ...(waived.length > 0 && { allow: waived }),
+    };
+    this.#openTrace = (more) =>
+      new RunTrace({ ...header, ...more }, checkMode, { checksLate, seeksHarm });
+    this.trace = this.#openTrace({});
+  }
+
+  /** The hard situations that this run has reached. */
+  get situations(): ReadonlySet<Situation> {
+    return this.#observer.reached;
+  }
+
+  /** The messages that were sent since the last call of this method. */
+  takeSent(): readonly Packet[] {
+    return this.#sent.splice(0);
+  }
+
+  /** Keeps the first note of each kind. */
+  noteProgress(kind: string, text: string): void {
+    if (!this.progressNotes.some((each) => each.kind === kind))
+      this.progressNotes.push({ kind, text });
+  }
+
+  /** Ends the run. The first violation counts. */
+  fail(violation: AdvisedViolation): void {
+    this.violation ??= violation;
+  }
+
+  /**
+   * Gives the last verdicts. A wrong move counts before all that followed it, which is dropped.
+   *
+   * @param root another name by which the stall of this run may be allowed
+   */
+  finish(root?: string): void {
+    const { trace, records } = this;
+    const wrongMove = trace.catchUp();
+    if (wrongMove !== null) {
+      const line = trace.lines.length;
+      const position = records.findIndex(({ lines }) => lines?.some((each) => each.line === line));
+      if (position >= 0) records.length = position + 1;
+    }
+    this.violation = wrongMove ?? this.violation;
+
+    // The lines before an allowed stall or exception still get their last verdicts.
+    if (this.violation?.property === "NeverThrows")
+      this.#endIfAllowed(this.skips.findAllowedPlace(this.violation.explanation));
+    if (this.violation?.cause) this.#endIfAllowed(root ?? this.violation.property);
+    this.violation ??= trace.finish();
+    if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
+  }
+
+  #endIfAllowed(name: string | undefined): void {
+    if (name === undefined || !this.skips.isAllowed(name)) return;
+    this.endedBy = name;
+    this.violation = null;
+  }
+
+  /** Records a move, before the adapter is asked. */
+  protected beginMove(record: MoveRecord): void {
+    this.records.push(record);
+    // A message's age is known only once the moves before it are made.
+    if (record.received !== undefined) record.move = this.messages.deliveryOf(record.received);
+    if (record.move?.type === "crash") record.pendingWrites = record.host.pendingWrites;
+    if (record.move?.type === "failStorage") record.host.storageFaults++;
+    if (record.move?.type === "restart") record.host.storageFaults = 0;
+    this.tally.beforeMove(record, this);
+    this.pendingWork.beforeMove(record);
+    this.#observer.beforeMove(record);
+  }
+
+  /**
+   * Records and checks an answer. A move may have several, such as the ticks of a timeout.
+   *
+   * @returns whether the server acted: it sent or answered something, changed its term or role, or
+   * began a write. A timeout by ticks gets more ticks if it has not
+   */
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
+  protected takeAnswer(record: MoveRecord, answer: Fields): boolean {
+    const { host } = record;
+    if (answer.coverage !== undefined && answer.coverage !== null)
+      record.coverage = concatenated(record.coverage, readCoverage(answer.coverage));
+    const note = readNote(answer.note);
+    if (note !== null) record.note = note;
+    // Only the first settings count, but those of every answer must be well-formed.
+    const settings = readSettings(answer.settings);
+    this.settings ??= settings;
+    if (answer.error) {
+      const text = typeof answer.error === "string" ? answer.error : JSON.stringify(answer.error);
+      this.#takeException(record, `${host.id} threw: ${excerpt(text.trim(), LONG_EXCERPT)}`);
+      return true;
+    }
+    const before = host.state;
+    if (this.records.length === 1 && this.offers.commitQuorum !== undefined) {
+      this.commitQuorum = readCommitQuorum(answer.offers, this.servers.length);
+      this.trace = this.#openTrace({ commitQuorum: this.commitQuorum });
+    }
+    const isToldToStop = record.call?.do === "stop";
+    if (readStopped(answer.stopped, host.mayStop || isToldToStop) || isToldToStop)
+      record.hasStopped = true;
+    // These are the counts before this answer. `#takeStorage` replaces them.
+    const { pendingWrites, pendingApplies } = host;
+    const mayBeEmpty =
+      record.call?.do === "tick" || record.call?.do === "failStorage" || record.hasStopped;
+    // Such an answer adds no line to the trace. A count that it leaves out has not changed.
+    if (mayBeEmpty && showsNothing(answer)) {
+      record.state = before;
+      this.pendingWork.noteCounts(record, answer, { hasState: false });
+      this.#takeStorage(record, {
+        pendingWrites: answer.pendingWrites ?? pendingWrites,
+        pendingApplies: answer.pendingApplies ?? pendingApplies,
+      });
+      return host.pendingWrites > pendingWrites;
+    }
+    const state = readSummary(answer.state, record.call?.do === "start" ? null : before);
+    record.state = host.state = state;
+    const sent = this.#takeMessages(record, answer.sent);
+    const answered = answer.answered ? readAnswered(answer.answered) : [];
+    this.requests.noteAnswers(answered);
+    if (answered.length > 0) record.answered = concatenated(record.answered, answered);
+    const shown = answer.state as Fields;
+    const logged = this.offers.members ? withoutShownMembers(shown) : shown;
+    this.#check(record, { state: logged, applied: answer.applied }, sent, answered);
+    const { call } = this.trace;
+    // There is no call if checking is off. A first start is held back until all servers have
+    // started.
+    if (call?.server === host.id) {
+      record.lines = concatenated(record.lines, [call]);
+      record.log = call.state.log;
+      host.noteLog(call.state);
+      if (this.parameters.firstVoters > 0) this.#trackMembers(host, call.state);
+    }
+    this.violation ??=
+      this.extraChecker?.check(record, before, answer, this.trace.differences) ?? null;
+    if (answer.machine !== undefined)
+      this.violation ??= this.#machines.compare(host, answer.machine);
+    this.pendingWork.noteCounts(record, answer, { hasState: true });
+    this.#takeStorage(record, answer);
+    if (call?.server === host.id && !record.hasStopped) this.#compareMembers(host, shown);
+    this.#trackTimer(record, before, answer.timerReset);
+    this.requests.noteCommits(host, before, record.asked);
+    this.tally.afterAnswer(record, before);
+    this.readService.afterAnswer(record);
+    this.#observer.afterMove(record, before, { pendingWrites, pendingApplies });
+    return (
+      sent.length + answered.length > 0 ||
+      state.term !== before.term ||
+      state.role !== before.role ||
+      host.pendingWrites > pendingWrites
+    );
+  }
+
+  /** An exception fails the run. One that is skipped counts as a crash just before its call. */
+  #takeException(record: MoveRecord, explanation: string): void {
+    const canRestart = this.hasDisk && record.call?.do !== "start";
+    if (!canRestart || !this.skips.skipException(explanation)) {
+      this.fail({ property: "NeverThrows", explanation });
+      return;
+    }
+    record.state = record.host.state;
+    record.remarks = ["throws"];
+    record.hasStopped = true;
+  }
+
+  /** Numbers the messages of an answer, and adds them to the network. */
+  #takeMessages(record: MoveRecord, messages: unknown): readonly Packet[] {
+    if (messages === undefined || messages === null) {
+      record.sent ??= NO_PACKETS;
+      return NO_PACKETS;
+    }
+    const { id, state, isUp } = record.host;
+    const sent = readMessages(messages, this.servers).map(({ type, to, content }) => ({
+      type,
+      from: id,
+      to,
+      content: this.#senders?.label(content, id) ?? content,
+      leaderTerm: state.role === "Leader" ? state.term : null,
+      sentIn: this.records.length - 1,
+      logged: withId(content, id, ++this.#packetCount),
+    }));
+    record.sent = concatenated(record.sent, sent);
+    for (const packet of sent) this.messages.add(packet);
+    // A server that crashes in this call has written its disk, but its messages never leave.
+    if (isUp) this.#sent.push(...sent);
+    return sent;
+  }
+
+  /** Notes the disk, and the counts of pending writes and applies. */
+  #takeStorage(record: MoveRecord, { disk, pendingWrites, pendingApplies }: Fields): void {
+    const { host } = record;
+    const { writesLater, appliesLater } = this.offers;
+    this.hasDisk ||= disk !== undefined;
+    host.disk = disk ?? host.disk;
+    host.pendingWrites = readPending(
+      pendingWrites,
+      "pendingWrites",
+      writesLater ? null : "writesLater",
+    );
+    host.pendingApplies = readPending(
+      pendingApplies,
+      "pendingApplies",
+      appliesLater ? null : "appliesLater",
+    );
+    record.pendingWrites = host.pendingWrites;
+  }
+
+  #compareMembers(host: AdapterHost, state: Fields): void {
+    const { positions, progress } = this.trace.shifts;
+    const violation = this.#shownMembers?.compare(host, state, Math.max(positions, progress));
+    if (violation && !this.skips.skipCheck(violation.property)) this.fail(violation);
+  }
+
+  #trackMembers(host: AdapterHost, state: Call["state"]): void {
+    this.members.note(host, state);
+    host.voters = this.members.lastInLog(host).voterSets.at(-1) ?? [];
+  }
+
+  /**
+   * If the adapter does not report `timerReset`, a vote or a message from the leader counts as a
+   * reset.
+   */
+  #trackTimer({ host, received }: MoveRecord, before: Summary, isReset: unknown): void {
+    const { state } = host;
+    // Once any answer has had the field, an answer without it means that there was no reset.
+    this.#reportsTimers ||= typeof isReset === "boolean";
+    const hasVoted =
+      typeof state.vote === "string" && (state.vote !== before.vote || state.term !== before.term);
+    this.timerReset[host.serverIndex] ||= this.#reportsTimers
+      ? isReset === true
+      : hasVoted || received?.leaderTerm === state.term;
+  }
+
+  /**
+   * Adds one call to the trace. A move may have several calls; `sent` and `answered` belong to this
+   * one.
+   */
+  #check(
+    { move, host, received, asked }: MoveRecord,
+    { state, applied }: Fields,
+    sent: readonly Packet[],
+    answered: readonly ClientAnswer[],
+  ): void {
+    // A Raft may begin in a term above 0. The checker must get that as its initial state.
+    if (move === null && host.state.role === "Follower" && host.state.term > 0) {
+      this.violation ??= this.trace.add({ server: host.id, initial: true, state });
+    }
+    // Every line has every field, because V8 reads objects of one shape faster.
+    const line = {
+      server: host.id,
+      restarted: move?.type === "restart" || undefined,
+      received: received?.logged,
+      asked: asked && this.#askedOf(asked),
+      sent: sent.length > 0 ? sent.map((packet) => packet.logged) : undefined,
+      // Null is an empty list, as Go writes it. Undefined stays, and means that it is not logged.
+      applied: applied === null ? [] : applied,
+      answered: answered.length > 0 ? answered : undefined,
+      state,
+    };
+    if (move === null) this.violation ??= this.trace.addStart(line, host === this.hosts.at(-1));
+    else this.violation ??= this.trace.add(line);
+  }
+
+  /** A request for the trace. A command is left out if the adapter does not offer to answer it. */
+  #askedOf({ id, command }: ClientRequest): readonly object[] | undefined {
+    if (command === null) return [{ id, read: true }];
+    return this.offers.answers ? [{ id, command }] : undefined;
+  }
+}
+
+function concatenated<Item>(
+  earlier: readonly Item[] | undefined,
+  more: readonly Item[],
+): readonly Item[] {
+  return earlier === undefined ? more : [...earlier, ...more];
+}

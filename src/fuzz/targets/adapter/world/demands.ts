@@ -1,0 +1,62 @@
+/** What a Raft must do besides safety and basic progress. A search, the lab and a replay differ here. */
+import type { Schedule } from "../../../moves/schedule.ts";
+
+/** Each field switches one demand on. */
+export interface Demands {
+  /** `LeaderIsFollowed`. */
+  readonly following: boolean;
+  /** `LastEntryCommits`. */
+  readonly lastEntry: boolean;
+  /** `LeadersStay` needs a leader all the time. Otherwise it is enough that no election begins. */
+  readonly presentLeader: boolean;
+  /** A run may end with `QuorumKeepsLeader` and `ReadsNeedNoWrite`. A schedule names that phase. */
+  readonly closingPhase: boolean;
+  /** `MembersMatchLog`, if a state shows its members. */
+  readonly shownMembers: boolean;
+  /** A run must make progress without each minority in turn, and not only without a few. */
+  readonly eachMinority: boolean;
+  /** A run may have the moments of `faults/storage-moments.ts`. */
+  readonly storageMoments: boolean;
+  /** Each offer must work at least once in a search. */
+  readonly workingOffers: boolean;
+  /** The paper's rules, to the letter. A report names no other safe design, and seeks no harm. */
+  readonly paperDesign: boolean;
+}
+
+/** The demands of `fuzz --exec`. */
+export const SEARCH_DEMANDS: Demands = {
+  following: true,
+  lastEntry: true,
+  presentLeader: true,
+  closingPhase: true,
+  shownMembers: true,
+  eachMinority: false,
+  storageMoments: true,
+  workingOffers: true,
+  paperDesign: false,
+};
+
+type Stored = NonNullable<Schedule["adapter"]>;
+
+/**
+ * The demands of a replay. A schedule gets no demand that is newer than itself: it must reach its
+ * own failure, or pass once that is corrected.
+ */
+export function limitToSchedule(demands: Demands, stored: Partial<Stored> = {}): Demands {
+  return {
+    ...demands,
+    following: demands.following && stored.demandsFollowing === true,
+    // Release 0.9.0 added these two, and stores one flag for both.
+    lastEntry: demands.lastEntry && stored.demandsLastEntry === true,
+    presentLeader: demands.presentLeader && stored.demandsLastEntry === true,
+  };
+}
+
+/** The flags that give the replay of a stall the same demands, and so the same moves. */
+export function storeDemands(demands: Demands, failed: string | undefined): Partial<Stored> {
+  return {
+    // This demand only watches, so no other failure needs it.
+    ...(failed === "LeaderIsFollowed" && { demandsFollowing: true }),
+    ...(demands.lastEntry && { demandsLastEntry: true }),
+  };
+}

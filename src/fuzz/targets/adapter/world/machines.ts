@@ -1,0 +1,26 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Violation } from "../../../moves/violation.ts";
+import { excerpt, writeExactly } from "../protocol/protocol.ts";
+import type { AdapterHost } from "./host.ts";
+
+/**
+ * Compares the servers' state machines. This finds wrong contents of a snapshot, which the checker
+ * cannot see.
+ */
+export class StateMachines {
+  /** By applied index: the first server that showed its state machine there. */
+  readonly #first = new Map<number, { readonly id: string; readonly machine: unknown }>();
+
+  compare({ id, applied }: AdapterHost, machine: unknown): Violation | null {
+    const first = this.#first.get(applied);
+    if (first === undefined) {
+      this.#first.set(applied, { id, machine });
+      return null;
+    }
+    if (isDeepStrictEqual(first.machine, machine)) return null;
+    const actual = excerpt(writeExactly(machine));
+    const expected = excerpt(writeExactly(first.machine));
+    const explanation = `after entry ${applied} the state machine of ${id} is ${actual}, but that of ${first.id} was ${expected}`;
+    return { property: "StateMachinesAgree", explanation };
+  }
+}

@@ -1,0 +1,86 @@
+/** A symptom is a delivery that brings no progress, such as a rejected vote. It counts if it repeats. */
+import { withNormalizedNames } from "../protocol/answer.ts";
+import type { MoveRecord } from "./move-record.ts";
+
+const MIN_TIMES = 3;
+const MAX_DESCRIBED = 4;
+
+type Outcome =
+  | { kind: "rejectsVote" }
+  | { kind: "getsSnapshot"; index: string }
+  | { kind: "rejectsEntries"; previous: string }
+  | { kind: "ignoresEntries" }
+  | { kind: "keepsCommitIndex"; leaderCommit: string; commitIndex: number };
+
+/** What `server` does with a message of the type `message`. */
+export type Symptom = Outcome & { server: string; from: string; message: string };
+
+/** Describes the symptoms that repeat in a loop; null if there are none. */
+export function diagnosisOf(records: readonly MoveRecord[]): string | null {
+  const sentences = new Set(listRepeated(records).map(describeSymptom));
+  return sentences.size === 0 ? null : [...sentences].slice(0, MAX_DESCRIBED).join(" ");
+}
+
+/** One symptom that repeats when a leader's messages arrive; null if there is none. */
+export function findReplicationSymptom(records: readonly MoveRecord[]): Symptom | null {
+  const fromLeader = records.filter(({ received, state }) => received?.leaderTerm === state?.term);
+  return listRepeated(fromLeader)[0] ?? null;
+}
+
+function listRepeated(records: readonly MoveRecord[]): readonly Symptom[] {
+  const seen = new Map<string, { symptom: Symptom; times: number }>();
+  for (const record of records) {
+    const { host, received } = record;
+    const outcome = findOutcome(record);
+    if (received === undefined || outcome === null) continue;
+
+    const symptom = { ...outcome, server: host.id, from: received.from, message: received.type };
+    const key = JSON.stringify(symptom);
+    seen.set(key, { symptom, times: (seen.get(key)?.times ?? 0) + 1 });
+  }
+  return [...seen.values()].flatMap(({ symptom, times }) => (times >= MIN_TIMES ? symptom : []));
+}
+
+function findOutcome({
+  received,
+  sent = [],
+  state,
+  pendingWrites = 0,
+}: MoveRecord): Outcome | null {
+  if (received === undefined) return null;
+  const replies = sent
+    .filter(({ to }) => to === received.from)
+    .map(({ logged }) => withNormalizedNames(logged));
+  const fields = withNormalizedNames(received.logged);
+  const { prevlogindex: previous, lastincludedindex: snapshot, leadercommit: commit } = fields;
+  if (replies.some(({ votegranted }) => votegranted === false)) return { kind: "rejectsVote" };
+  if (snapshot !== undefined) return { kind: "getsSnapshot", index: `${snapshot}` };
+
+  // The remaining symptoms are those of an AppendEntries request.
+  if (previous === undefined) return null;
+  if (replies.some(({ success }) => success === false))
+    return { kind: "rejectsEntries", previous: `${previous}` };
+  // The reply may wait for the write.
+  if (replies.length === 0) return pendingWrites > 0 ? null : { kind: "ignoresEntries" };
+
+  // It must commit up to the smaller of the two. A missing leaderCommit gives NaN, and no symptom.
+  if (state !== undefined && state.commitIndex < Math.min(Number(commit), Number(previous)))
+    return { kind: "keepsCommitIndex", leaderCommit: `${commit}`, commitIndex: state.commitIndex };
+  return null;
+}
+
+function describeSymptom(symptom: Symptom): string {
+  const { server, from, message } = symptom;
+  switch (symptom.kind) {
+    case "rejectsVote":
+      return `${server} rejects the ${message} of ${from} again and again.`;
+    case "getsSnapshot":
+      return `${from} sends ${server} the snapshot of index ${symptom.index} again and again.`;
+    case "rejectsEntries":
+      return `${server} rejects the same ${message} of ${from} again and again: its prevLogIndex stays ${symptom.previous}.`;
+    case "ignoresEntries":
+      return `${server} ignores the ${message} of ${from} again and again.`;
+    case "keepsCommitIndex":
+      return `${server} accepts leaderCommit ${symptom.leaderCommit} again and again, but its commit index stays ${symptom.commitIndex}.`;
+  }
+}
