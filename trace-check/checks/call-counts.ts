@@ -1,7 +1,8 @@
 /** Counts what calls show, for a report on lines that the search has not taken. */
+
+import { obtain } from "../../src/support/collections.ts";
 import { type Basis, emptyBasis } from "../read/basis.ts";
 import type { Call } from "../read/handlers/call.ts";
-import { obtain } from "../violations/wire/collections.ts";
 
 export class CallCounts {
   calls = 0;

@@ -1,4 +1,6 @@
 /** Looks for harm in a handler trace without the search, and so also behind the line that stops it. */
+
+import { obtain } from "../../src/support/collections.ts";
 import { FormatError } from "../../src/trace/error.ts";
 import type { Execution } from "../read/execution.ts";
 import { CausalOrder, mergeStreams, type Wait } from "../read/files/causal-order.ts";
@@ -19,7 +21,6 @@ import {
   withoutContents,
 } from "../violations/invariants/known-values.ts";
 import type { Violation } from "../violations/invariants/violation.ts";
-import { obtain } from "../violations/wire/collections.ts";
 import { CallCounts } from "./call-counts.ts";
 
 /** A call, and how many lines before it in its file could not be read. */

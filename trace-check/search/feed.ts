@@ -1,3 +1,4 @@
+import { firstPosition } from "../../src/support/collections.ts";
 import type { Certificate, MessageName, Move, Reading } from "../kernel/certificate.ts";
 import type { NotCertified, Verdict } from "../kernel/verdict.ts";
 import { Kernel } from "../kernel/verify.ts";
@@ -6,7 +7,6 @@ import { gatherNotices } from "../read/files/notices.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { type Batches, receive } from "../read/files/work.ts";
 import type { UncertifiedCause } from "../verdict/uncertified.ts";
-import { firstPosition } from "../violations/wire/collections.ts";
 
 /** The kernel's verdict on one execution. */
 export interface Certification {

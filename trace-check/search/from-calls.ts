@@ -1,4 +1,6 @@
 /** Writes the steps that the calls of a handler trace were mapped to as a certificate. */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
 import { ACTIONS } from "../kernel/actions.ts";
 import type { Certificate, Matches, Move, ReadAnswer, Runs, Start } from "../kernel/certificate.ts";
@@ -7,7 +9,6 @@ import { fieldsOf } from "../read/files/fields.ts";
 import { parseJson } from "../read/files/json.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import type { FileLocation } from "../read/files/traces.ts";
-import { obtain } from "../violations/wire/collections.ts";
 import type { CallChecker } from "./calls/checker.ts";
 import type { CallMark, RecordedCall, RecordedStep } from "./safe-raft/spec.ts";
 import type { Message } from "./safe-raft/state.ts";

@@ -5,11 +5,12 @@
  * - Each command of a batch is logged in the form of an entry, as in `{"index":2,"command":"b"}`.
  * - A server lists the commands of an entry that it has not shown, as after a late start.
  */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { Call, HandlerHeader } from "../read/handlers/call.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { Guessed, Question } from "../verdict/question.ts";
-import { obtain } from "../violations/wire/collections.ts";
 import type { ShownEntries } from "./shown-entries.ts";
 
 const OF_LISTS = ["appliedOrder", "appliedIndex", "appliedCommand"] as const;

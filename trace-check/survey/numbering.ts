@@ -3,6 +3,8 @@
  * beside three entries is a fault, or the first entry has index 0. And in any trace, one field may
  * count from 0 while the others count from 1.
  */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall, DecodedMessage } from "../kernel/decode.ts";
 import { isObject, toList } from "../kernel/json.ts";
 import type { Mapping } from "../kernel/mapping.ts";
@@ -16,7 +18,6 @@ import { readApplied } from "../read/handlers/read-entry.ts";
 import { ALL_VALUES, type Doubted } from "../verdict/doubt.ts";
 import { type Accusation, exceptAmongKnown, type Unknown } from "../verdict/findings.ts";
 import { Guessed, Question } from "../verdict/question.ts";
-import { obtain } from "../violations/wire/collections.ts";
 import type { ShownEntries } from "./shown-entries.ts";
 import { keyOf } from "./unlogged-restarts.ts";
 

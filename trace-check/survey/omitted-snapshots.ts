@@ -2,13 +2,14 @@
  * A whole `log` begins after the snapshotIndex of its own line. A logger that writes only the changed
  * fields leaves that index out, and its log then seems to begin at the first entry.
  */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall } from "../kernel/decode.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Call } from "../read/handlers/call.ts";
 import { ALL_VALUES, type Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-import { obtain } from "../violations/wire/collections.ts";
 
 export class OmittedSnapshots implements Unknown {
   readonly doubts: Doubted = ALL_VALUES;

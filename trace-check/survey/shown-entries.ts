@@ -1,10 +1,11 @@
 /** The entries that the lines of a trace have shown so far, in logs and in requests. */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { DecodedWireLine } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { Call, LoggedEntry } from "../read/handlers/call.ts";
 import { batchOf, entryJson } from "../read/handlers/entries.ts";
 import { readEntry } from "../read/handlers/read-entry.ts";
-import { obtain } from "../violations/wire/collections.ts";
 
 /** The first entries settle the numbering. Of later ones only the commands are kept. */
 const MAX_KEPT_INDEX = 400;

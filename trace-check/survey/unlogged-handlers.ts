@@ -1,11 +1,12 @@
 /** Whether a kind of message is logged at only one of its two ends. */
+
+import { obtain } from "../../src/support/collections.ts";
 import { type DecodedCall, type DecodedWireLine, isOutsideRaft } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted, Value } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Guessed, Question } from "../verdict/question.ts";
-import { obtain } from "../violations/wire/collections.ts";
 import { keyOf } from "./unlogged-restarts.ts";
 
 /** A short run may end before fewer messages have arrived. */

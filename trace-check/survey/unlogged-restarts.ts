@@ -1,11 +1,12 @@
 /** Whether servers seem to restart, in a trace that never logs `restarted`. */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { DecodedCall, DecodedWireLine } from "../kernel/decode.ts";
 import { toList } from "../kernel/json.ts";
 import type { FileLocation } from "../read/files/traces.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Accusation, Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-import { obtain } from "../violations/wire/collections.ts";
 
 /** A restarted server needs one of these before it knows an entry as committed. */
 const REJOINING = ["AppendEntriesRequest", "RequestVoteResponse"];

@@ -1,9 +1,10 @@
 /** Looks for harm in a step trace, also behind the event at which it leaves the specification. */
+
+import { obtain } from "../../src/support/collections.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { SeenHarm } from "../verdict/findings.ts";
 import { valueText } from "./invariants/violation.ts";
-import { obtain } from "./wire/collections.ts";
 
 /** What the events so far have logged of one server. */
 interface Logged {

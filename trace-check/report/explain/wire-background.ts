@@ -2,10 +2,11 @@
  * The evidence of a finding proves it. The background says how it came about: where the accused server
  * got the entries and its term, and when it restarted. One pass over the trace finds all of it.
  */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { Work } from "../../read/files/work.ts";
 import type { At, MessageEvent, WireEvent } from "../../read/wire/format.ts";
 import type { WireReader } from "../../read/wire/read.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import { isMessage, keyOf } from "./wire-evidence.ts";
 import { Elections, findEnd, LateRequest } from "./wire-suspects.ts";

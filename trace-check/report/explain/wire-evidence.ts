@@ -1,5 +1,6 @@
 /** Shows the events of a finding, in the form that reports and pictures take. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import { truncate } from "../../../src/support/text.ts";
 import {
   TRACE_FORMAT,
@@ -13,7 +14,6 @@ import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
 import { WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";

@@ -2,8 +2,9 @@
  * Two common bugs show only long after their cause: a follower that cuts its log at a late request,
  * and a term with two elections. These classes find such a cause. They accuse nobody.
  */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { MessageEvent, WireEvent } from "../../read/wire/format.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 
 /** The index of the last entry that a request has, or builds on. */
 export function findEnd({ message: { prevLogIndex = 0, entries = [] } }: MessageEvent): number {

@@ -1,7 +1,8 @@
 /** The assumptions of a pass: their lines in a report, and what `--no-assumptions` makes of them. */
+
+import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { ASSUMPTIONS, type Assumption, type AssumptionName } from "../../verdict/assumptions.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import { locationText, type UncertifiedTrace } from "./certification.ts";
 import { type CheckResult, printable } from "./result.ts";
 import { createRow, type TraceRow } from "./rows.ts";

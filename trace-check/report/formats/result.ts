@@ -1,5 +1,6 @@
 /** The result of a check, and its verdict. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../../read/basis.ts";
@@ -8,7 +9,6 @@ import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../../search/steps/coverage.ts";
 import { withCause } from "../../verdict/questions.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { joinAllowed } from "./allowed.ts";
 import { type CertificateCounts, CertificateTally } from "./certification.ts";

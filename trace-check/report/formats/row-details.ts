@@ -1,6 +1,7 @@
 /** Joins each row with its explanation and its questions, and groups the rows by cause. */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import type { Explanation, RowCause } from "../explain/explain.ts";
 import type { UncertifiedTrace } from "./certification.ts";
 import type { CheckResult } from "./result.ts";

@@ -1,7 +1,8 @@
 /** The state before the election of the first term. It summarizes all earlier terms. */
+
+import { byKey } from "../../../src/support/collections.ts";
 import { FOUNDING_TERM } from "../../kernel/reachable.ts";
 import { countElectors } from "../../kernel/spec.ts";
-import { byKey } from "../../violations/wire/collections.ts";
 import { isLater } from "../../violations/wire/logs.ts";
 import { isQuorum } from "../wire/quorums.ts";
 import type { Demands } from "./demands.ts";

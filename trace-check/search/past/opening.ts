@@ -1,9 +1,10 @@
 /** The first lines of each server, and the messages in them whose other end lies before the trace. */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { Header } from "../../kernel/header.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
 import { toKey } from "../../kernel/same-message.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import { hashCopies } from "../wire/copies.ts";
 import { isEvidence } from "../wire/trace.ts";
 import { findLastIndex, isOfLeader } from "./made-up.ts";

@@ -1,5 +1,5 @@
 /** Plays the terms from a first state up to the first logged line, and writes that as lines. */
-import { byKey } from "../../violations/wire/collections.ts";
+import { byKey } from "../../../src/support/collections.ts";
 import { Campaign } from "./campaign.ts";
 import type { Demands } from "./demands.ts";
 import type { FirstState } from "./first-state.ts";

@@ -1,4 +1,6 @@
 /** Reads a handler trace as the kernel will, to learn what it needs of its past. */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { Numbering } from "../../kernel/certificate.ts";
 import type { DecodedCall } from "../../kernel/decode.ts";
 import type { OmittedRuns } from "../../kernel/omitted.ts";
@@ -10,7 +12,6 @@ import { atLine } from "../../read/files/traces.ts";
 import { receive, type Work } from "../../read/files/work.ts";
 import { Indexing } from "../../read/handlers/indexing.ts";
 import { CallReader } from "../../read/handlers/read-call.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import { createKernel } from "../feed.ts";
 import { OldEntries } from "./old-entries.ts";
 import { NamedIndexes } from "./omitted.ts";

@@ -2,11 +2,12 @@
  * All logs of a run as one tree. One leader writes the entries of a term, behind one base. A late
  * trace does not show the bases of old terms, so they are chosen to fit all that it does show.
  */
+
+import { byKey, obtain } from "../../../src/support/collections.ts";
 import type { Runs } from "../../kernel/certificate.ts";
 import type { Entry, Voters } from "../../kernel/read-entry.ts";
 import type { Line, State } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
-import { byKey, obtain } from "../../violations/wire/collections.ts";
 import type { LogPoint } from "../../violations/wire/logs.ts";
 import { areSame, type Configuration } from "../wire/log-tree.ts";
 

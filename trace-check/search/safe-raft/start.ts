@@ -1,5 +1,6 @@
 /** Builds the constant Start of SafeRaft from the initial states of the servers. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import { withCommas } from "../../../src/support/counted.ts";
 import { EMPTY_SET, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
@@ -10,7 +11,6 @@ import type { Start as ProposedStart, Runs } from "../../kernel/certificate.ts";
 import { atLine } from "../../read/files/traces.ts";
 import type { Call, HandlerHeader, LoggedEntry } from "../../read/handlers/call.ts";
 import { entryJson } from "../../read/handlers/entries.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 import { type Commands, IN_SNAPSHOT } from "./commands.ts";
 import { requireSettledVoters } from "./start-voters.ts";
 import { termOf } from "./state.ts";

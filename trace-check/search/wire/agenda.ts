@@ -1,6 +1,6 @@
 /** What one server must do, and what it has received by each of its lines. */
 
-import { firstPosition } from "../../violations/wire/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import { type Copies, endOf, type Send } from "./copies.ts";
 import { compareDecisions, type Decision, DecisionReader } from "./decisions.ts";
 import type { History } from "./history.ts";

@@ -3,8 +3,9 @@
  * not. That does no harm, because it may drop again what it has not acknowledged. Only a truncation
  * is a real choice.
  */
+
+import { firstPosition } from "../../../src/support/collections.ts";
 import { NONE } from "../../kernel/json.ts";
-import { firstPosition } from "../../violations/wire/collections.ts";
 import type { News, Request } from "./agenda.ts";
 import type { Decision } from "./decisions.ts";
 import type { Entry } from "./log-tree.ts";

@@ -1,10 +1,10 @@
 /** What the messages of a trace say about each term. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import { NONE } from "../../kernel/json.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
-import { obtain } from "../../violations/wire/collections.ts";
 
 export type Point = readonly [index: number, term: number];
 

@@ -1,5 +1,5 @@
 /** A server goes through its terms. It stays in each as long as its lines allow. */
-import { firstPosition } from "../../violations/wire/collections.ts";
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { Inbox } from "./agenda.ts";
 import { type Decision, turnOf } from "./decisions.ts";
 import { askForVote, grantVote } from "./election.ts";

@@ -1,10 +1,10 @@
 /** Keeps what the search needs of the lines that the kernel has read. */
 
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { Move } from "../../kernel/certificate.ts";
 import { NONE } from "../../kernel/json.ts";
 import type { PackedLines } from "../../kernel/packed-lines.ts";
 import { claimsNothing, type Message } from "../../kernel/read-message.ts";
-import { firstPosition } from "../../violations/wire/collections.ts";
 import { type Copies, type CopiesTable, hashCopies, type Send } from "./copies.ts";
 import { Mentions } from "./mentions.ts";
 

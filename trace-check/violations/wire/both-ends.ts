@@ -3,10 +3,11 @@
  * spec/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the
  * other.
  */
+
+import { firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import type { At, MessageEvent } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { firstPosition, obtain } from "./collections.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Claim, type Credit, eventsOf, type Facts, type WireServer } from "./facts.ts";
 import { findReach } from "./hidden-commits.ts";

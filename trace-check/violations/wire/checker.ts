@@ -15,6 +15,7 @@
  * A server's *tenure* is what it did in one term, in any role.
  */
 
+import { obtain } from "../../../src/support/collections.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import type { Basis } from "../../read/basis.ts";
 import type { LoggedMessage, OtherMessage } from "../../read/handlers/call.ts";
@@ -33,7 +34,6 @@ import { checkReceipts, noteSentReply } from "./both-ends.ts";
 import { checkClaims, meansIndexes } from "./claims.ts";
 import { collectOwnVote, collectPositiveReply, isPositiveReply } from "./collect-replies.ts";
 import { collectRequest } from "./collect-requests.ts";
-import { obtain } from "./collections.ts";
 import { Commits } from "./committed.ts";
 import { type Applied, Facts, type WireServer } from "./facts.ts";
 import { checkAcknowledgements, checkPromises } from "./followers.ts";

@@ -1,8 +1,8 @@
 /** The rules for the log that a candidate claims. */
 
+import { firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { firstPosition, obtain } from "./collections.ts";
 import { eventsOf, type WireServer } from "./facts.ts";
 import type { Holdings } from "./holdings.ts";
 import type { Ended } from "./leaders.ts";

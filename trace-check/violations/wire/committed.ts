@@ -1,11 +1,11 @@
 /** Goes through the terms in their order: what may be committed, and what must then stay. */
 
+import { firstPosition } from "../../../src/support/collections.ts";
 import { truncate } from "../../../src/support/text.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, entryJson } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
-import { firstPosition } from "./collections.ts";
 import type { Applied, Claim, WireServer } from "./facts.ts";
 import { type Ended, highestClaim, Leadership } from "./leaders.ts";
 import { type CarriedEntry, type LogPoint, nameOf } from "./logs.ts";

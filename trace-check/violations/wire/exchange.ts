@@ -1,7 +1,8 @@
 /** What is kept of the messages between two servers, to compare their two ends. */
+
+import { obtain } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { type At, NO_INDEX, type OtherEvent, type WireEvent } from "../../read/wire/format.ts";
-import { obtain } from "./collections.ts";
 import type { WireRequest } from "./requests.ts";
 
 /** An index that a message names, and where. */

@@ -1,10 +1,10 @@
 /** What the lines of a wire trace have logged. The rules read this when the trace has ended. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import type { AppliedValue } from "../../read/handlers/call.ts";
 import type { AppliedEvent, At, MessageEvent, WireHeader } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { ApplyOrder, type Jump } from "./applying.ts";
-import { obtain } from "./collections.ts";
 import { type Claim, Exchange, LineOrder, UnknownMessages } from "./exchange.ts";
 import { Findings } from "./findings.ts";
 import { type LogPoint, Logs } from "./logs.ts";

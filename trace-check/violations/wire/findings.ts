@@ -1,8 +1,8 @@
 /** The rules that a wire trace breaks. */
 
+import { obtain } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
-import { obtain } from "./collections.ts";
 import { WIRE_RULES, type WireRuleName } from "./rules.ts";
 
 /** A few events that no correct Raft logs together. */

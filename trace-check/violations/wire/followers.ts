@@ -1,7 +1,7 @@
 /** The rules for what a server acknowledges, and for what it must remember afterwards. */
 
+import { byKey } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
-import { byKey } from "./collections.ts";
 import { type Acceptance, type Ballot, type Claim, eventsOf, type WireServer } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 import { isLater, type LogPoint, nameOf } from "./logs.ts";

@@ -1,6 +1,7 @@
 /** How much leaders may have committed in lines that are missing. */
+
+import { byKey, firstPosition } from "../../../src/support/collections.ts";
 import { type At, NO_INDEX } from "../../read/wire/format.ts";
-import { byKey, firstPosition } from "./collections.ts";
 import type { Facts, WireServer } from "./facts.ts";
 import type { Members } from "./members.ts";
 

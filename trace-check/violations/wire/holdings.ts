@@ -3,8 +3,8 @@
  * spec/Wire.tla.
  */
 
+import { byKey, firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
-import { byKey, firstPosition, obtain } from "./collections.ts";
 import type { Claim, Facts, Receipt, WireServer } from "./facts.ts";
 import { isLater, type LogPoint } from "./logs.ts";
 import type { Members } from "./members.ts";

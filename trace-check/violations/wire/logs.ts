@@ -5,10 +5,10 @@
  * the terms form a tree, and a log is a path in it. No log is kept entry by entry.
  */
 
+import { byKey, firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { agrees, hasMore } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
-import { byKey, firstPosition, obtain } from "./collections.ts";
 import { contrastEntries } from "./contrast.ts";
 import type { Findings } from "./findings.ts";
 

@@ -2,8 +2,9 @@
  * `LosesCommitted` of spec/Wire.tla: a pre-vote or a rejection shows that a server has lost a
  * committed entry which it has acknowledged. No leader can have told it to remove such an entry.
  */
+
+import { firstPosition } from "../../../src/support/collections.ts";
 import { type MessageEvent, NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
-import { firstPosition } from "./collections.ts";
 import { type Claim, eventsOf, type ShownEnd, type WireServer } from "./facts.ts";
 import { type Ended, highestClaim } from "./leaders.ts";
 

@@ -1,9 +1,9 @@
 /** Compares the state machines and the snapshots of different servers. */
 
+import { firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { entryJson, isEmptyCommand, maySkip } from "../../read/handlers/entries.ts";
 import type { AppliedEvent } from "../../read/wire/format.ts";
-import { firstPosition, obtain } from "./collections.ts";
 import { AppliedForms } from "./command-forms.ts";
 import { type Commits, commandText } from "./committed.ts";
 import type { Facts } from "./facts.ts";

@@ -1,6 +1,6 @@
 /** The voters at each place in a log, and their quorums: "Voters" in spec/Wire.tla. */
 
-import { byKey, firstPosition } from "./collections.ts";
+import { byKey, firstPosition } from "../../../src/support/collections.ts";
 import type { Facts } from "./facts.ts";
 import type { CarriedEntry, LogPoint, Logs, Stretch } from "./logs.ts";
 import { isQuorum, isSameSet, listSets, type VoterSets } from "./quorums.ts";

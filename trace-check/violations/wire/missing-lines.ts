@@ -5,9 +5,10 @@
  * Each hole has a bound: the terms in which its server may have been, and the highest index that
  * its messages may have had. The lines around it give that bound, and all answers follow from it.
  */
+
+import { firstPosition, obtain } from "../../../src/support/collections.ts";
 import type { LoggedMessage } from "../../read/handlers/call.ts";
 import { type At, type MessageEvent, NO_INDEX } from "../../read/wire/format.ts";
-import { firstPosition, obtain } from "./collections.ts";
 import type { LogPoint } from "./logs.ts";
 import { Rounds } from "./rounds.ts";
 

@@ -2,8 +2,9 @@
  * How far the requests in missing lines can reach. A leader may have sent many entries ahead, and may
  * then send them again in small parts. So one request after a hole says little about those in it.
  */
+
+import { firstPosition } from "../../../src/support/collections.ts";
 import { type At, NO_INDEX } from "../../read/wire/format.ts";
-import { firstPosition } from "./collections.ts";
 
 /**
  * Missing lines hide no entry beyond those that a follower is sent within this many rounds. In a

@@ -3,9 +3,9 @@
  * field shows what it means, so only the sender's own lines limit that.
  */
 
+import { firstPosition, obtain } from "../../../src/support/collections.ts";
 import { NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
 import { isWholeAt } from "./both-ends.ts";
-import { firstPosition, obtain } from "./collections.ts";
 import type { Claim, WireServer } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 

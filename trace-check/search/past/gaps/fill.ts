@@ -2,12 +2,13 @@
  * Makes up the lines that a wire trace has lost at its gaps in `seq`. If one end of a message is
  * logged, the gap gets the other. Each gap first gets all that it could have, and is then pruned.
  */
+
+import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
 import type { Header } from "../../../kernel/header.ts";
 import type { Lines } from "../../../kernel/lines.ts";
 import type { Line } from "../../../kernel/read-line.ts";
 import type { Message } from "../../../kernel/read-message.ts";
-import { obtain } from "../../../violations/wire/collections.ts";
 import { isLater } from "../../../violations/wire/logs.ts";
 import { hashCopies } from "../../wire/copies.ts";
 import { isEvidence, matters } from "../../wire/trace.ts";

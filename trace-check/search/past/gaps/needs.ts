@@ -2,12 +2,13 @@
  * Follows what one server can know. Where a line shows more than that, it picks the lost receipt that
  * explains the line. This is only an estimate: the search and the kernel take the real steps.
  */
+
+import { obtain } from "../../../../src/support/collections.ts";
 import type { Start } from "../../../kernel/certificate.ts";
 import type { Header } from "../../../kernel/header.ts";
 import type { Line } from "../../../kernel/read-line.ts";
 import type { Message } from "../../../kernel/read-message.ts";
 import { entriesIn } from "../../../kernel/start.ts";
-import { obtain } from "../../../violations/wire/collections.ts";
 import { type Counting, mayCommit, mayElect } from "../../wire/quorums.ts";
 import { findKnownCommit } from "../demands.ts";
 import { findLastIndex, findNamed, findToldCommit, isOfLeader, showsLeader } from "../made-up.ts";

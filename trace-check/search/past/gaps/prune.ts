@@ -1,8 +1,9 @@
 /** A gap holds only as much as it has lost. So it keeps what later lines need, and little else. */
+
+import { obtain } from "../../../../src/support/collections.ts";
 import type { LineShape } from "../../../kernel/gaps.ts";
 import type { Line } from "../../../kernel/read-line.ts";
 import type { Message } from "../../../kernel/read-message.ts";
-import { obtain } from "../../../violations/wire/collections.ts";
 import { Needs, type Offer, type Setting } from "./needs.ts";
 import type { Gap, GapLine } from "./track.ts";
 
