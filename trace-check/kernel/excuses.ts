@@ -8,6 +8,8 @@ export type Excuse =
   | "uncheckedHeartbeat"
   | "fallenTerm"
   | "staleRequestAccepted"
+  | "rejectedAfterAck"
+  | "voteForRival"
   | "zeroPrevLogTerm"
   | "zeroLogEnd"
   | "unlistedServer"

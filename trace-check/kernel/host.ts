@@ -3,8 +3,12 @@
 import type { Context } from "./entries.ts";
 import { StateMachine } from "./machine.ts";
 import { Offers } from "./offers.ts";
+import { Recent } from "./recent.ts";
 import type { Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";
+
+/** A thread may send a message of an election so many elections later. */
+const KEPT_TERMS = 64;
 
 /** A reply without an id may answer any request that waits for one. */
 interface Waiting {
@@ -46,6 +50,8 @@ export class Host {
   shownTerm = 0;
   /** By peer: what all those requests have in common. */
   readonly waiting: Waiting[] = [];
+  /** By term: whether it has asked for votes, or has voted for another server. */
+  readonly ballots = new Recent<number, "Ask" | "Vote">(KEPT_TERMS);
   readonly offers: Offers;
   readonly machine: StateMachine;
   /** The first line with a snapshot that is ahead of that state machine. */

@@ -115,6 +115,7 @@ export class Network {
     // The tracer of etcd's raft lists no servers, and logs a reply before it is true.
     if (this.#header.format === "etcd") return;
     const message = step === 0 ? undefined : this.sentBy(step);
+    if (message !== undefined) this.#replies.takeBallot(message, host);
     if (isReply(logged)) {
       const requests = this.#requests.findAnswered(logged, host, received);
       if (requests !== undefined) this.#replies.takeAnswer(logged, requests, host);

@@ -80,7 +80,7 @@ export class PackedLines {
       this.#putNumber(~(this.#entries.get(index) as number));
     }
     this.#put(it.isDone).#put(it.configuration).#put(it.commit).#put(it.rest).#put(it.values);
-    this.#put(it.logEnd);
+    this.#put(it.logEnd).#put(it.isAboutVote);
   }
 
   readonly #getMessage = (): Message => ({
@@ -101,6 +101,7 @@ export class PackedLines {
     rest: this.#get(),
     values: this.#get(),
     logEnd: this.#get(),
+    isAboutVote: this.#get(),
   });
 
   readonly #getEntry = (): Entry => this.#get();

@@ -33,6 +33,8 @@ export interface Message {
   readonly id?: unknown;
   /** A reply's voteGranted or success. Undefined if it has no such field. */
   readonly isPositive?: boolean | undefined;
+  /** Whether a reply answers a RequestVote. */
+  readonly isAboutVote?: boolean | undefined;
   /** Its lastLogIndex, prevLogIndex, matchIndex or lastIncludedIndex, and the term there. */
   readonly index?: number | undefined;
   readonly indexTerm?: number | undefined;
@@ -134,6 +136,7 @@ export function readMessage(own: DecodedMessage, place: MessagePlace, reader: Re
     term: fields.has("term") ? own.term : readTermAsClue(own, isWire),
     id: own.id,
     isPositive: flagField && own[flagField],
+    isAboutVote: own.type === "RequestVoteResponse",
     // A missing matchIndex is never 0: the request then determines what the reply acknowledges.
     index: index && reader.position(own[index] ?? (kind === "Ack" ? undefined : missing)),
     indexTerm: indexTerm && (own[indexTerm] ?? missing),

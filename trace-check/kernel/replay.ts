@@ -17,6 +17,7 @@ import type { Line } from "./read-line.ts";
 import { claimsNothing, type Message } from "./read-message.ts";
 import { Reads } from "./reads.ts";
 import type { IsNeeded } from "./recent.ts";
+import { Rejections } from "./rejections.ts";
 import { ShownCommits } from "./shown-commits.ts";
 import { type Observer, Spec, setOf, type Value } from "./spec.ts";
 import { compareInitial, entriesIn, finishStart, readFirstVoters, startOf } from "./start.ts";
@@ -38,6 +39,7 @@ export class Replay {
   readonly #assumptions: Assumptions;
   readonly #etcd: EtcdLines | undefined;
   readonly #losses: Losses | undefined;
+  readonly #rejections: Rejections | undefined;
   readonly #shownCommits: ShownCommits | undefined;
   /** Whether the trace need not have an empty log, which shows how it counts. */
   #mayHideNumbering: boolean;
@@ -74,6 +76,7 @@ export class Replay {
     this.#mayHideNumbering = header.lateStart;
     if (this.#assumptions.hasPast) this.#shownCommits = new ShownCommits(lines, spec);
     entries.committedAtStart = entriesIn(first.committed);
+    if (header.format !== "etcd") this.#rejections = new Rejections(header, this.#context);
     // Only a wire trace has all its lines by now.
     if (header.format === "handlers" || reader.logEnds.hasAny)
       this.#losses = new Losses(lines, header.lateStart ? 0 : entries.committedAtStart);
@@ -140,6 +143,7 @@ export class Replay {
     this.#clients.finish();
     this.#etcd?.finish();
     this.#losses?.finish();
+    this.#rejections?.finish();
     this.#shownCommits?.finish();
     const assumptions = reader.excuses.list();
     return {
@@ -345,6 +349,7 @@ export class Replay {
       if (step !== 0) this.#losses?.tie(logged, this.#network.sentBy(step));
     }
     if (line === this.#lastLogged) this.#losses?.takeLine(line, host);
+    if (line === this.#lastLogged) this.#rejections?.takeLine(line, host);
     if (this.#header.format === "wire") {
       host.isRecovering = false;
       compareApplied(line, applied, host, this.#context);

@@ -6,6 +6,7 @@ import type { Excuses, Origin } from "./excuses.ts";
 import type { Host } from "./host.ts";
 import type { Message } from "./read-message.ts";
 import type { Request } from "./requests.ts";
+import type { SpecMessage } from "./spec-message.ts";
 
 export class Replies {
   readonly #excuses: Excuses;
@@ -46,6 +47,13 @@ export class Replies {
     if (waiting.areStale && index !== 0) this.#excuses.add("staleRequestAccepted");
     else if (!host.offers.acceptAny(term) && index === undefined)
       this.#excuses.add("uncheckedHeartbeat");
+  }
+
+  /** A line sends this message. The spec lets a candidate vote for another server, and not lead. */
+  takeBallot({ type, term, to }: SpecMessage, { server, ballots }: Host): void {
+    if (type !== "Ask" && (type !== "Vote" || to === server)) return;
+    if ((ballots.get(term) ?? type) !== type) this.#excuses.add("voteForRival");
+    ballots.set(term, type);
   }
 
   finish(): void {

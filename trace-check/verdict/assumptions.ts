@@ -47,6 +47,16 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     safe: "a server installs the snapshot of an old leader, or answers each heartbeat with success",
     bug: "a follower does not reject a stale term",
   },
+  rejectedAfterAck: {
+    seen: "a server rejects a request behind an entry that it has acknowledged",
+    safe: "a follower rejects requests while it is busy, or after an error of its disk",
+    bug: "a follower loses acknowledged entries in a restart, or a late request truncates its log",
+  },
+  voteForRival: {
+    seen: "a server asks for votes, and votes for another server in the same term",
+    safe: "a candidate gives up before it votes for another server, and then counts no vote of that term",
+    bug: "a candidate does not record its own vote, or forgets it when it steps down or restarts",
+  },
   zeroPrevLogTerm: {
     seen: "a request has the prevLogTerm 0 for an entry that has a term",
     safe: "a leader sends 0 for a compacted entry, and sends a snapshot after the rejection",

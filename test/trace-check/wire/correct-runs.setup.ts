@@ -23,6 +23,9 @@ export async function expectToPass(
     const report = await checkTraces({ name, lines });
     const why = report.divergences[0]?.did ?? report.malformed[0]?.message;
     expect.soft(verdictOf(report), `${name}: ${why}`).toBe("passes");
+    const assumed = report.assumptions?.map((it) => it.name) ?? [];
+    for (const bug of ["rejectedAfterAck", "voteForRival"])
+      expect.soft(assumed, name).not.toContain(bug);
     if (report.basis.servers.length >= 5) count("ofFive");
     for (const [action, times] of Object.entries(report.coverage)) if (times > 0) count(action);
   }

@@ -12,6 +12,7 @@ import {
 import { listUnfilled } from "./guess/fields.ts";
 import { type Guess, makeGuess } from "./guess/guess.ts";
 import { findTopic } from "./guess/kind.ts";
+import { listLogEnds } from "./guess/log-end.ts";
 import type { Proposal } from "./guess/propose.ts";
 import { writeType } from "./spellings.ts";
 import { groupBy, isNumber, listFieldsIn, listValuesIn } from "./values.ts";
@@ -80,7 +81,8 @@ export function listLeftovers({ census, possible }: Proposal): Leftovers {
   const blanks = [
     ...askAboutParts(census),
     ...census.groups
-      .flatMap((group) => listUnfilled(group, census))
+      .flatMap((group) => [...listUnfilled(group, census), listLogEnds(group, census)])
+      .filter((guesses) => guesses.length > 0)
       .map((guesses) => makeBlank(guesses, describeLack(guesses[0]?.field))),
   ];
 

@@ -1,0 +1,236 @@
+/**
+ * A server acknowledges entry 2, and then rejects a request behind entry 2. A busy server may reject
+ * anything, but one that has lost the entry does the same. This finds such a rejection, if no late
+ * thread, later term, snapshot or removal from the cluster explains it.
+ */
+import type { Context } from "./entries.ts";
+import type { Excuses, Origin } from "./excuses.ts";
+import type { Header } from "./header.ts";
+import type { Host } from "./host.ts";
+import { KeptEntries } from "./kept-entries.ts";
+import type { Line } from "./read-line.ts";
+import type { Message } from "./read-message.ts";
+import { Removals } from "./removals.ts";
+import { toKey } from "./same-message.ts";
+
+/** A server may ignore requests. Only so many wait for their replies. */
+const MAX_WAITING = 64;
+
+/** A rejection behind a kept entry. A campaign that a thread logs late may still explain it. */
+interface Suspect {
+  readonly origin: Origin;
+  readonly term: number;
+}
+
+/** A request of a leader that a server has received, and may not have answered. */
+interface Waiting {
+  readonly from: number;
+  readonly id: string | number | undefined;
+  readonly term: number;
+  /** Its previous entry, and its last one. */
+  readonly index: number;
+  readonly end: number;
+  readonly hasEntries: boolean;
+  /** Whether the server had acknowledged the previous entry before the request arrived. */
+  readonly isBehindKept: boolean;
+  /** `replacements` of the server's entries at that time. */
+  readonly replacements: number;
+  /** The server's suspect at that time, if it is of the request's term. */
+  readonly suspect: Suspect | undefined;
+  /** How many replies may have answered it. */
+  replies: number;
+}
+
+class Server {
+  readonly kept: KeptEntries;
+  waiting: Waiting[] = [];
+  /** The peers for which the replies cannot be counted. Only an id then names a request. */
+  readonly uncounted = new Set<number>();
+  /** The highest term in a message that it has sent or received. */
+  term = 0;
+  /** Missing lines may have brought anything up to this term. Infinite until a reply says which. */
+  hiddenTerm = 0;
+  /** Whether a state has had its log since its restart. That says more than a rejection does. */
+  showsLog = false;
+  /** The first one since its last campaign. */
+  suspect: Suspect | undefined;
+
+  constructor(start: number) {
+    this.kept = new KeptEntries(start);
+  }
+
+  /** The server may have accepted these requests. */
+  settle(requests: readonly Waiting[]): void {
+    for (const { term, end } of requests) this.kept.store(term, end);
+  }
+
+  loseTrack(): void {
+    this.hiddenTerm = Number.POSITIVE_INFINITY;
+    this.waiting.length = 0;
+  }
+
+  restart(): void {
+    this.settle(this.waiting);
+    this.waiting = [];
+    this.uncounted.clear();
+    this.showsLog = false;
+  }
+
+  receiveRequest(request: Message): void {
+    const { kind, from, id, term = this.term, index = 0, indexTerm = 0, count } = request;
+    this.kept.receive(request, term);
+    const isKnown = kind === "Entries" && request.index !== undefined;
+    this.waiting.push({
+      from,
+      id: id === undefined ? undefined : toKey(id),
+      term,
+      index,
+      end: kind === "Commit" ? index : index + (count ?? Number.POSITIVE_INFINITY),
+      hasEntries: isKnown && Boolean(count),
+      isBehindKept: isKnown && indexTerm > this.hiddenTerm && this.kept.has(index, indexTerm, term),
+      replacements: this.kept.replacements,
+      suspect: this.suspect?.term === term ? this.suspect : undefined,
+      replies: 0,
+    });
+    if (this.waiting.length <= MAX_WAITING) return;
+    const oldest = this.waiting.splice(0, 1);
+    this.settle(oldest);
+    for (const it of oldest) this.uncounted.add(it.from);
+  }
+
+  /**
+   * The requests that a reply may answer. They wait until there are as many replies as requests.
+   *
+   * @param ids of its request. Without them, it may answer each request of its receiver.
+   */
+  takeAnswered(to: number, ids: readonly unknown[] | undefined): readonly Waiting[] {
+    const keys = ids?.map(toKey);
+    const answered = this.waiting.filter(
+      ({ from, id }) => from === to && (keys === undefined || keys.some((it) => it === id)),
+    );
+    for (const request of answered) request.replies += keys?.length ?? 1;
+    if (answered[0] === undefined) this.uncounted.add(to);
+    else if (answered[0].replies >= answered.length)
+      this.waiting = this.waiting.filter((it) => !answered.includes(it));
+    if (keys !== undefined || !this.uncounted.has(to)) return answered;
+    this.settle(answered);
+    return [];
+  }
+}
+
+export class Rejections {
+  readonly #servers: Server[] = [];
+  readonly #removals: Removals;
+  readonly #excuses: Excuses;
+  readonly #context: Context;
+  readonly #isWire: boolean;
+
+  constructor(header: Header, context: Context) {
+    this.#removals = new Removals(header.voters);
+    this.#excuses = context.reader.excuses;
+    this.#context = context;
+    this.#isWire = header.format === "wire";
+  }
+
+  /** Call it for each logged line. */
+  takeLine(line: Line, { followsHole }: Pick<Host, "followsHole">): void {
+    const { isRestart, received, sent, state, applied } = line;
+    const server = this.#getServer(line.server);
+    if (isRestart) server.restart();
+    // A process can be killed after it has handled a request, and before it has logged the call.
+    if (isRestart && !this.#isWire) server.kept.missRequest();
+    server.showsLog ||= (state.log ?? state.lastLogIndex) !== undefined;
+    if (followsHole || server.showsLog) server.loseTrack();
+    if (server.showsLog) return;
+
+    server.kept.learnCommit(state.commitIndex ?? state.lastApplied ?? applied?.at(-1)?.index);
+    for (const message of received) this.#takeReceipt(server, message);
+    for (const message of sent) this.#takeSend(server, message, line);
+  }
+
+  finish(): void {
+    for (const server of this.#servers)
+      this.#excuses.addAt("rejectedAfterAck", server?.suspect?.origin);
+  }
+
+  #getServer(number: number): Server {
+    this.#servers[number] ??= new Server(this.#context.entries.committedAtStart);
+    return this.#servers[number];
+  }
+
+  #takeReceipt(server: Server, message: Message): void {
+    const { kind, term = 0, commit } = message;
+    if (kind === "Entries" || kind === "Commit") server.receiveRequest(message);
+    if (kind === "Vote" && term >= server.term) server.kept.lead(term);
+    server.kept.learnCommit(commit?.[0]);
+    // The reply to a pre-vote may bring a term too.
+    server.term = Math.max(server.term, term);
+  }
+
+  #takeSend(server: Server, message: Message, line: Line): void {
+    const { kind, term = 0, index = 0, count = 0 } = message;
+    if (kind === "Ack") this.#takeAck(server, message, line);
+    else if (kind === "NegativeReply" && !message.isAboutVote)
+      this.#takeRejection(server, message, line);
+    else if (kind === "Entries" || kind === "Commit") {
+      this.#removals.take(message);
+      server.kept.lead(term);
+      server.kept.learnCommit(index + count);
+    } else if (kind === "Ask" && term > (server.suspect?.term ?? term)) {
+      // It may have left that term before the rejection, which then only repeats the request's term.
+      server.suspect = undefined;
+    }
+    if (kind !== "PreVote") server.term = Math.max(server.term, term);
+  }
+
+  #findAnswered(server: Server, { to, id }: Message, { received }: Line): readonly Waiting[] {
+    if (this.#isWire) return server.takeAnswered(to, id === undefined ? id : [id].flat());
+    // In a handler trace, an id need not name a request. A call answers the one that it has received.
+    const last = received.at(-1);
+    const isOfCall = last?.from === to && (last.kind === "Entries" || last.kind === "Commit");
+    const isWaiting = isOfCall && received.length === 1 && server.waiting.at(-1)?.from === to;
+    return isWaiting ? server.waiting.splice(-1) : server.takeAnswered(to, undefined);
+  }
+
+  #takeAck(server: Server, reply: Message, line: Line): void {
+    const requests = this.#findAnswered(server, reply, line);
+    server.settle(requests);
+    const [first] = requests;
+    const isOfOneTerm = requests.every(({ term }) => term === first?.term);
+    // It accepts a request that came after the rejection, so it had not left the term.
+    if (first !== undefined && requests.every(({ suspect }) => suspect === first.suspect))
+      this.#excuses.addAt("rejectedAfterAck", first.suspect?.origin);
+
+    // Some programs accept a heartbeat without a look at their log.
+    const isImplied = isOfOneTerm && requests.every(({ hasEntries }) => hasEntries);
+    const ends = isImplied ? requests.map(({ end }) => end) : [];
+    const index = reply.index ?? (ends.length > 0 ? Math.min(...ends) : 0);
+    const term = isOfOneTerm ? (first?.term ?? reply.term) : reply.term;
+    if (term === undefined || !reply.isPositive || term < (reply.term ?? term)) return;
+    if (server.hiddenTerm === Number.POSITIVE_INFINITY) server.hiddenTerm = server.term;
+    server.kept.store(term, index);
+    server.kept.acknowledge(term, index);
+  }
+
+  #takeRejection(server: Server, reply: Message, line: Line): void {
+    const requests = this.#findAnswered(server, reply, line);
+    // It may have accepted the others.
+    if (requests.length > 1) server.settle(requests);
+    const showsLoss = (request: Waiting) => this.#showsLoss(server, reply, request);
+    if (requests.length > 0 && requests.every(showsLoss))
+      server.suspect ??= { origin: this.#excuses.mark(), term: server.term };
+  }
+
+  #showsLoss(server: Server, reply: Message, request: Waiting): boolean {
+    const { kept, waiting } = server;
+    const { term, index } = request;
+    const isStale = term < Math.max(server.term, reply.term ?? 0);
+    if (!request.isBehindKept || isStale) return false;
+    // A thread may have handled an earlier leader's request between the receipt and the reply.
+    if (request.replacements !== kept.replacements) return false;
+
+    const mayFollow = waiting.some((it) => it.index <= index && index < it.end);
+    if (kept.mayBeCompacted(index, { mayFollow })) return false;
+    return !this.#removals.mayHaveErased(reply.from, index);
+  }
+}
