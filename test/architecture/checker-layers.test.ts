@@ -14,6 +14,7 @@ const LAYERS = [
   "read/scanner/",
   "read/wire/",
   "read/mapping/",
+  "read/folders/",
   "read/",
   "verdict/",
   "violations/invariants/",

@@ -275,7 +275,7 @@ function checkerWithoutFiles() {
   return {
     name: "checker-without-files",
     setup(build) {
-      const filter = /\/(files\/list|threads|support\/environment)\.ts$/;
+      const filter = /\/(folders\/list|threads|support\/environment)\.ts$/;
       build.onResolve({ filter }, () => ({ path: WITHOUT_FILES }));
     },
   };

@@ -3,9 +3,9 @@
  * and is added to the result.
  */
 
-import { listTraces } from "../read/files/list.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
+import { listTraces } from "../read/folders/list.ts";
 import type { CheckResult } from "../report/formats/result.ts";
 import { createPathRows } from "../report/formats/rows.ts";
 import { SharedGuesses } from "../survey/names/shared.ts";
@@ -25,7 +25,7 @@ export async function checkPaths(
   options: CheckOptions,
 ): Promise<CheckResult> {
   const started = process.uptime();
-  const { sources, unreadTraces, ...unread } = await listTraces(paths);
+  const { sources, unreadTraces, ...unread } = await listTraces(paths, options);
   const folder = paths.map((path) => (typeof path === "string" ? path : path.file));
   const isFolder = sources.length > 1;
   const check = new Check(isFolder ? { folder, shared: new SharedGuesses(), ...options } : options);

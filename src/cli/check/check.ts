@@ -217,7 +217,7 @@ async function checkFiles(
     ...(options.from === null ? {} : { from: options.from }),
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),
   };
-  const { files } = await filesOf(options.paths);
+  const { files } = await filesOf(options.paths, options);
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });
@@ -303,7 +303,7 @@ async function show(report: string, explorer: string | null, io: CommandIo): Pro
 /** Checks only the format, and reports as text or JSON. Warnings do not fail the check. */
 async function lint(options: CheckArguments, io: CommandIo): Promise<ExitCode> {
   const reports: LintReport[] = [];
-  const { files, malformed: faults, notes } = await filesOf(options.paths);
+  const { files, malformed: faults, notes } = await filesOf(options.paths, options);
   for (const note of notes) io.stderr(`${note}\n`);
   for (const file of files) reports.push(await lintFile(file));
   if (options.format === "json") {

@@ -12,7 +12,10 @@ import type { CheckArguments } from "./arguments.ts";
  * @throws CommandError if one would, before anything is written
  */
 export async function requireNoOverwriting(
-  options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto" | "certificateFile">,
+  options: Pick<
+    CheckArguments,
+    "paths" | "mapping" | "read" | "fileReports" | "minimiseInto" | "certificateFile"
+  >,
 ): Promise<void> {
   const { paths, fileReports, minimiseInto, certificateFile } = options;
   // Identities are compared, since a link gives one file several paths. A path that does not exist
@@ -21,7 +24,7 @@ export async function requireNoOverwriting(
   const folder = minimiseInto === null ? null : identityOf(minimiseInto);
   const certificate = certificateFile === null ? null : identityOf(certificateFile);
   if (reports.length === 0 && folder === null && certificate === null) return;
-  for (const { file } of (await listTraces(paths)).sources) {
+  for (const { file } of (await listTraces(paths, options)).sources) {
     if (certificate !== null && certificate === identityOf(file)) {
       throw badInput(
         `--certificate ${file} would overwrite a trace that is checked: name another file.`,

@@ -50,7 +50,7 @@ export async function checkResumably(
   options: ResumableOptions,
 ): Promise<ResumedResult> {
   const known = openJournal(options.journal, options.checkedBy);
-  const { files, ...unread } = await filesOf(paths);
+  const { files, ...unread } = await filesOf(paths, options.check);
   const digests = new Map<string, string>();
   // An unreadable file gets a fixed digest, so it is checked again once it can be read.
   for (const file of files) digests.set(file, (await digestFile(file)) ?? "unreadable");
@@ -96,8 +96,11 @@ export function specDigest(): string {
 }
 
 /** The traces that the paths name, and what is wrong with the others. */
-export async function filesOf(paths: readonly string[]) {
-  const { sources, unreadTraces, ...unread } = await listTraces(paths);
+export async function filesOf(
+  paths: readonly string[],
+  options: Pick<CheckOptions, "mapping" | "read">,
+) {
+  const { sources, unreadTraces, ...unread } = await listTraces(paths, options);
   return {
     files: sources.map(({ file }) => file),
     ...unread,

@@ -5,7 +5,7 @@ import type { Source } from "./source.ts";
 import { NeedsUnpacking } from "./traces.ts";
 
 /** The format's name in a header, also inside a quoted string. */
-const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
+export const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
 
 /** It keeps the header and the lines of a trace, in any format. */
 export const TRACE_FILTER = `grep -hiE 'lockstep-raft-|"(sent|received|applied|restarted|state|action|asked|answered)" *:'`;

@@ -1,6 +1,6 @@
 /**
  * What the trace checker needs from files and threads, for a browser. The build puts this module in
- * the place of `read/files/list.ts`, `threads.ts` and `src/support/environment.ts`.
+ * the place of `read/folders/list.ts`, `threads.ts` and `src/support/environment.ts`.
  */
 
 import files from "lockstep:words";

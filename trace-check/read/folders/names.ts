@@ -17,7 +17,7 @@ const LAST_COUNT = /(?<=\.(ndjson|jsonl|log))[._-](\d[\d_.:TZ-]*|old)$/i;
 /** A date, a time stamp or a padded count. Any other number may be the port of a server. */
 const INNER_COUNT = /[-_.]?(?<!\d)(20\d\d|0\d{3}|\d{6})([\d_.:TZ-]*\d)?Z?/g;
 
-/** Whether the whole file is searched for lines of a trace. */
+/** Whether lines of a trace count anywhere in the file, also inside other records. */
 export function isLogName(file: string): boolean {
   return LOG_NAME.test(file);
 }
@@ -37,7 +37,7 @@ export function isEditorsFile(file: string): boolean {
   return BACKUP_NAME.test(basename(file));
 }
 
-/** Whether a file with this name can be a trace that has text before its lines. */
+/** Whether a file with this name can be a trace that has text before its header. */
 export function mayHavePrefix(file: string): boolean {
   return LOG_NAME.test(file) || TEXT_NAME.test(basename(file));
 }

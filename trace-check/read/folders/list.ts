@@ -4,12 +4,13 @@ import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { statsOf } from "../../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../../src/support/system-error.ts";
+import { hasTraceExtension, isTrace, isTraceInFolder } from "../files/recognize.ts";
+import type { Source } from "../files/source.ts";
+import type { MalformedTrace } from "../files/traces.ts";
+import { WHOLE_FILE } from "../files/traces.ts";
+import type { MappingOptions } from "./known-traces.ts";
 import { describeLeftOut, isNamedLikeLog } from "./left-out.ts";
 import { beginsWithHeader, PartFinder } from "./parts.ts";
-import { hasTraceExtension, isTrace, isTraceInFolder } from "./recognize.ts";
-import type { Source } from "./source.ts";
-import type { MalformedTrace } from "./traces.ts";
-import { WHOLE_FILE } from "./traces.ts";
 
 /**
  * Whether a file is a trace. In a folder its name counts too, and a compressed copy beside the
@@ -23,10 +24,15 @@ export async function isTraceFile(file: string, isNamed = false): Promise<boolea
 /**
  * Lists each trace file once: the named files, and the traces below the named folders, sorted by
  * name. A path that cannot be read is reported, and the others are still listed.
+ *
+ * @param options a file without a header is read with this mapping, to see whether it is a part
  */
-export async function listTraces(paths: readonly (string | Source)[]) {
+export async function listTraces(
+  paths: readonly (string | Source)[],
+  options: MappingOptions = {},
+) {
   const sources = new Map<unknown, Source>();
-  const lister = new FileLister();
+  const lister = new FileLister(options);
   for (const path of paths) {
     if (typeof path !== "string") {
       sources.set(path, path);
@@ -45,6 +51,11 @@ class FileLister {
   readonly malformed: MalformedTrace[] = [];
   readonly notes: string[] = [];
   readonly unreadTraces = new Set<string>();
+  readonly #options: MappingOptions;
+
+  constructor(options: MappingOptions) {
+    this.#options = options;
+  }
 
   /** The file itself, or the traces below a folder. A folder without any is an error. */
   async filesAt(path: string): Promise<readonly string[]> {
@@ -52,10 +63,10 @@ class FileLister {
     const stats = this.#tryReading(path, () => statSync(path));
     if (stats === undefined) return [];
     if (!stats.isDirectory()) return [path];
-    const { traces, skipped, copies } = await sortOut([...this.#walk(path)]);
+    const { traces, skipped, copies, parts } = await sortOut([...this.#walk(path)], this.#options);
     if (traces.length === 0 && this.malformed.length === faults)
       this.#report(path, "no trace (*.ndjson) is below this folder. Name one that has some.");
-    const leftOut = await describeLeftOut(path, skipped, copies);
+    const leftOut = await describeLeftOut(path, skipped, copies, parts);
     for (const note of leftOut.notes) this.notes.push(note);
     for (const file of leftOut.unreadTraces) this.unreadTraces.add(file);
     return traces;
@@ -92,7 +103,7 @@ class FileLister {
 }
 
 /** The files to check, their packed copies, and all others. */
-async function sortOut(files: readonly string[]) {
+async function sortOut(files: readonly string[], options: MappingOptions) {
   const certain = new Set<string>();
   // A later part may be known only by a part that has an unusual name itself.
   const headed: string[] = [];
@@ -101,7 +112,7 @@ async function sortOut(files: readonly string[]) {
     if (certain.has(file) || (await hasUnusualHeader(file))) headed.push(file);
   }
 
-  const parts = new PartFinder(headed);
+  const parts = new PartFinder(headed, options);
   const traces: string[] = [];
   const skipped: string[] = [];
   const copies: string[] = [];
@@ -111,7 +122,7 @@ async function sortOut(files: readonly string[]) {
     else if (await parts.hasPart(file)) traces.push(file);
     else skipped.push(file);
   }
-  return { traces, skipped, copies };
+  return { traces, skipped, copies, parts };
 }
 
 /** Whether a file begins with a header, although its name does not make it a trace. */

@@ -3,15 +3,15 @@ import { encodingOf } from "../../../src/support/typed-text.ts";
 import { isObject } from "../../../src/support/unknown.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";
-import { bytesOf } from "./bytes.ts";
-import { parseRecord } from "./logs.ts";
-import { requireUnpacked } from "./source.ts";
+import { bytesOf } from "../files/bytes.ts";
+import { parseRecord } from "../files/logs.ts";
+import { requireUnpacked } from "../files/source.ts";
 
 /** A JSON object that ends a line, or a field of a line. */
 export interface LoggedRecord {
   readonly fields: Readonly<Record<string, unknown>>;
-  /** Whether text comes before it, such as a logger's time or the words of a test. */
-  readonly hasPrefix: boolean;
+  /** The text before it, such as a logger's time or the words of a test. */
+  readonly prefix: string;
 }
 
 /** Loggers put a message at most this deep into their own record. */
@@ -37,10 +37,18 @@ export async function isBinary(file: string): Promise<boolean> {
  *
  * @throws TraceFormatError if the file cannot be opened or unpacked
  */
-export async function* readAnyLines(file: string): AsyncGenerator<readonly (string | null)[]> {
+export function readAnyLines(file: string): AsyncGenerator<readonly (string | null)[]> {
+  return splitAnyLines(bytesOf({ file }), file);
+}
+
+/** The same for any bytes. @param file for the error if they are packed */
+export async function* splitAnyLines(
+  chunks: AsyncIterable<Uint8Array>,
+  file = "",
+): AsyncGenerator<readonly (string | null)[]> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest: string | null = "";
-  for await (const bytes of bytesOf({ file })) {
+  for await (const bytes of chunks) {
     if (decoder === undefined) requireUnpacked(file, bytes);
     decoder ??= new TextDecoder(encodingOf(bytes));
     const text = decoder.decode(bytes, { stream: true }).replaceAll("\0", "");
@@ -74,19 +82,25 @@ export function isHeader({ format }: LoggedRecord["fields"]): boolean {
   return typeof format === "string" && format.startsWith("lockstep-raft-");
 }
 
-/** The record of a line, and those in its fields, as Docker, journald and logfmt write them. */
-export function listRecords(text: string): readonly LoggedRecord[] {
+/**
+ * The record of a line.
+ *
+ * @param isUnwrapped also lists those in its fields, as Docker, journald and logfmt write them
+ */
+export function listRecords(text: string, { isUnwrapped = false } = {}): readonly LoggedRecord[] {
   if (!text.includes("{")) return [];
   const records: LoggedRecord[] = [];
   const add = (value: unknown, depth: number): void => {
     const fields = typeof value === "string" ? parseRecord(value) : value;
     if (!isObject(fields)) return;
-    records.push({ fields, hasPrefix: typeof value === "string" && !value.startsWith("{") });
-    if (depth < MAX_WRAPPING) for (const inner of Object.values(fields)) add(inner, depth + 1);
+    const prefix = typeof value === "string" ? value.slice(0, value.search(/\{\s*"/)) : "";
+    records.push({ fields, prefix: prefix.trim() });
+    if (isUnwrapped && depth < MAX_WRAPPING)
+      for (const inner of Object.values(fields)) add(inner, depth + 1);
   };
 
   add(text, 0);
-  if (records.length === 0) add(unquote(text), 1);
+  if (isUnwrapped && records.length === 0) add(unquote(text), 1);
   return records;
 }
 

@@ -4,13 +4,19 @@ import { relative } from "node:path";
 import { counted } from "../../../src/support/counted.ts";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
-import { fieldsOf } from "./fields.ts";
+import { fieldsOf } from "../files/fields.ts";
+import { HEADER_TEXT } from "../files/logs.ts";
+import { firstValueOf } from "../files/sections.ts";
+import { isArchiveName, mayHoldTrace } from "./archives.ts";
 import { isEditorsFile, isLogName, isPutAside, nameUnpacked } from "./names.ts";
-import { isBinary, readAnyLines, readFirstLines } from "./records.ts";
-import { firstValueOf } from "./sections.ts";
+import type { PartFinder } from "./parts.ts";
+import { isBinary, listRecords, readAnyLines, readFirstLines } from "./records.ts";
 
 /** The note on the files without a header names at most so many. */
 const MAX_NAMES = 3;
+
+/** For a note alone, at most so many lines of a file are read with the mapping. */
+const MAX_PARSED_LINES = 1000;
 
 const TRACE_FORMAT = /^lockstep-raft-(wire|handlers|trace)$/;
 
@@ -32,14 +38,16 @@ export async function describeLeftOut(
   folder: string,
   files: readonly string[],
   copies: readonly string[],
+  parts: PartFinder,
 ) {
   const whole: string[] = [];
   const others: string[] = [];
   const packed: string[] = [];
   for (const file of files.filter((it) => statsOf(it)?.isFile())) {
     if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format))) whole.push(file);
-    else if (await cannotUnpack(file)) packed.push(file);
-    else if (isNamedLikeLog(file) || (await hasTextOfTrace(file))) others.push(file);
+    else if (await mayHideTrace(file, parts)) packed.push(file);
+    else if (isNamedLikeLog(file) || isArchiveName(file) || (await hasTextOfTrace(file, parts)))
+      others.push(file);
   }
 
   const notes = whole.map(
@@ -52,15 +60,32 @@ export async function describeLeftOut(
   return { notes, unreadTraces };
 }
 
-async function cannotUnpack(file: string): Promise<boolean> {
-  if (/\.(tgz|tar(\.\w+)?|7z|br)$/i.test(file)) return true;
+/** Whether the file is packed, and may have a trace or a part of one. */
+async function mayHideTrace(file: string, parts: PartFinder): Promise<boolean> {
+  if (isArchiveName(file)) return await mayHoldTrace(file, await openSuspicion(parts));
   return nameUnpacked(file) !== file && (await search(file, () => true)) === "unreadable";
 }
 
-async function hasTextOfTrace(file: string): Promise<boolean> {
+async function hasTextOfTrace(file: string, parts: PartFinder): Promise<boolean> {
   const [first] = await readFirstLines(file, 1);
   if (first === undefined || (await isBinary(file))) return false;
-  return (await search(file, (text) => TRACE_TEXT.test(text))) === "found";
+  const traces = await parts.readKnown();
+  let records = 0;
+  const isLine = (text: string) =>
+    text.includes("{") &&
+    ++records <= MAX_PARSED_LINES &&
+    listRecords(text).some(({ fields }) => traces.isLine(fields));
+  return (await search(file, (text) => TRACE_TEXT.test(text) || isLine(text))) === "found";
+}
+
+/** Gives a test for a line of an archive. A tar archive puts its own header before a file's first. */
+async function openSuspicion(parts: PartFinder): Promise<(text: string) => boolean> {
+  const traces = await parts.readKnown();
+  return (text) =>
+    text.includes("{") &&
+    (HEADER_TEXT.test(text) ||
+      TRACE_TEXT.test(text) ||
+      listRecords(text, { isUnwrapped: true }).some(({ fields }) => traces.isLine(fields)));
 }
 
 async function search(file: string, fits: (text: string) => boolean) {
