@@ -102,8 +102,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
       initSeconds: 60,
     };
     const runs = await runCampaign({
-      ...(maelstromOptions({ labrpc: "lab" } as Parameters<typeof maelstromOptions>[0], shared) ??
-        expect.fail("no options")),
+      ...maelstromOptions({ labrpc: "lab" } as Parameters<typeof maelstromOptions>[0], shared),
       command: `${INIT_OK}; ${send({ type: "request_vote", term: 1 })}`,
       duration: 0,
       env: process.env,

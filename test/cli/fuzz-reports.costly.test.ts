@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { CommandIo } from "../../src/cli/command.ts";
-import { type OwnRuns, ownReport } from "../../src/cli/fuzz/own-reports.ts";
+import { renderReport } from "../../src/cli/fuzz/formats.ts";
+import { makeOwnResult, type OwnParts } from "../../src/cli/fuzz/own-reports.ts";
 import { withScratchFolder } from "../../src/support/scratch.ts";
 import { lockstep } from "./program.ts";
 
@@ -29,14 +30,15 @@ test("a failure and its replay point to the wrong step, and no report replaces t
   }));
 
 test("an undecided run is no pass in JUnit", () => {
-  const runs: OwnRuns = {
+  const runs: OwnParts = {
     verdict: "undecided",
     runs: 1,
     violation: null,
     document: {},
     textOf: () => "",
   };
-  expect(ownReport("junit", runs, { color: false } as CommandIo)).toContain('failures="1"');
+  const io = { color: false } as CommandIo;
+  expect(renderReport("junit", makeOwnResult(runs, io), io)).toContain('failures="1"');
 });
 
 test.each([

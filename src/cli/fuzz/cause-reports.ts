@@ -1,5 +1,5 @@
-/** The table of `--keep-going` in each format. All are made from the same rows. */
-import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
+/** The table of `--keep-going`, as the findings of a result. */
+import type { ReportedFailure } from "../../../trace-check/index.ts";
 import {
   type CauseRow,
   describeCause,
@@ -7,11 +7,10 @@ import {
   formatTable,
   listRowLines,
 } from "../../fuzz/engine/table.ts";
-import { framePage } from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import { escapeXml } from "../../support/xml.ts";
-import type { CommandIo } from "../command.ts";
 import { verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
+import type { Findings } from "./result.ts";
 
 export interface CauseTable {
   readonly rows: readonly CauseRow[];
@@ -20,6 +19,8 @@ export interface CauseTable {
   readonly runs: number;
   /** What was run. */
   readonly notes: readonly string[];
+  /** By row: HTML that plays its example. Without it, the page has the example's text. */
+  readonly renderPlayers?: () => readonly string[];
 }
 
 const STYLE = `
@@ -29,33 +30,37 @@ summary { cursor: pointer } main > h2 { font-size: 1.15rem; margin-top: 2.5rem }
 .kind { padding: .1rem .5rem; border-radius: 4px; background: #e6e6e6 }
 .harm { background: #b00020; color: #fff } .crash, .stall { background: #ffdfa8 }`;
 
-/** The table comes last, so that it stays on the screen. */
-export function renderTableText({ rows, runs, notes }: CauseTable, io: CommandIo): string {
-  const verdict = `${verdictWord(io, "violated")}  ${describeTotal(rows, runs)}`;
-  return [...notes, "", formatTable(rows), verdict, ""].join("\n");
+/** Its text, its failures and its page are made from the same rows. */
+export function describeTable(table: CauseTable): Findings {
+  const { rows, runs, notes } = table;
+  const total = describeTotal(rows, runs);
+  const headline = `FAILED: ${total}`;
+  return {
+    headline,
+    failures: listFailures(table),
+    passed: null,
+    notes,
+    // The table comes last, so that it stays on the screen.
+    textOf: (io) =>
+      [...notes, "", formatTable(rows), `${verdictWord(io, "violated")}  ${total}`, ""].join("\n"),
+    page: { heading: headline, style: STYLE, renderBody: () => renderBody(table) },
+  };
 }
 
-/** One failure for each row, for JUnit, GitHub and Markdown. */
-export function outlineTable({
-  rows,
-  runs,
-  details,
-}: CauseTable): Pick<Outline, "verdict" | "failures"> {
-  const failures = rows.map((row, index) => {
+/** One failure for each row. */
+function listFailures({ rows, details }: CauseTable): readonly ReportedFailure[] {
+  return rows.map((row, index) => {
     const { file = "", line = 0, text = "" } = details[index] ?? {};
     const title = `${row.kind}: ${describeCause(row)}, in ${counted(row.count, "run")}`;
     // Some formats show only one failure of a kind, and two rows may have the same property.
     const kind = `${index + 1}. ${row.property}`;
     return { file, line, kind, title, text: [...listRowLines(row), "", text].join("\n") };
   });
-  return { verdict: `FAILED: ${describeTotal(rows, runs)}`, failures };
 }
 
-/** The table, and below it each example. @param players by row: HTML in place of the text */
-export function renderTablePage(
-  { rows, runs, details, notes }: CauseTable,
-  players: readonly string[] = [],
-): string {
+/** The table, and below it each example. */
+function renderBody({ rows, details, notes, renderPlayers }: CauseTable): string {
+  const players = renderPlayers?.() ?? [];
   const head = ["#", "kind", "runs", "cause"].map((name) => `<th>${name}</th>`).join("");
   const examples = rows.map((row, index) => {
     const heading = `<h2 id="cause-${index + 1}">${index + 1}. ${escapeXml(describeCause(row))}</h2>`;
@@ -68,7 +73,7 @@ export function renderTablePage(
     ...examples,
     `<h2>What was run</h2><pre>${escapeXml(notes.join("\n"))}</pre>`,
   ];
-  return framePage(`FAILED: ${describeTotal(rows, runs)}`, body.join("\n"), STYLE);
+  return body.join("\n");
 }
 
 function renderRow(row: CauseRow, index: number): string {

@@ -3,7 +3,6 @@ import {
   type AllowedRule,
   describeAssumptions,
   listUncertified,
-  type Outline,
   printable,
   type ReportedFailure,
   uncertifiedReport,
@@ -16,6 +15,7 @@ import type { EarlyEnd } from "../../fuzz/targets/adapter/search/early-ends.ts";
 import type { CommandIo } from "../command.ts";
 import { styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
+import type { Findings } from "./result.ts";
 
 /** Runs in which nothing went wrong. */
 export interface PassedRuns {
@@ -61,14 +61,14 @@ export function passLine(passed: PassedRuns, conclusion: string, io: CommandIo):
   return `${styled(io, "yellow", "UNCERTIFIED")}  ${conclusion}, ${reservation(passed)}`;
 }
 
-/** The part of an outline that the certificates decide. @param conclusion follows the verdict */
-export function passOutline(
+/** The part of the findings that the certificates decide. @param conclusion follows the verdict */
+export function describePass(
   passed: PassedRuns,
   conclusion: string,
-): Pick<Outline, "verdict" | "failures" | "uncertified"> {
+): Pick<Findings, "headline" | "failures" | "uncertified"> {
   const why = whyUncertified(passed);
-  if (why === null) return { verdict: `PASSED: ${conclusion}`, failures: [] };
-  const verdict = `UNCERTIFIED: ${conclusion}, ${reservation(passed)}`;
+  if (why === null) return { headline: `PASSED: ${conclusion}`, failures: [] };
+  const headline = `UNCERTIFIED: ${conclusion}, ${reservation(passed)}`;
   const listed = passed.certificates.uncertified.map(uncertifiedReport);
   // An allowed rule may have been false only in runs that were not tried.
   const general = {
@@ -76,10 +76,10 @@ export function passOutline(
     line: 0,
     kind: "uncertified",
     title: "no certificate",
-    text: verdict,
+    text: headline,
   };
   const reports: readonly ReportedFailure[] = listed.length > 0 ? listed : [general];
   return passed.requiresCertificate
-    ? { verdict, failures: reports }
-    : { verdict, failures: [], uncertified: reports };
+    ? { headline, failures: reports }
+    : { headline, failures: [], uncertified: reports };
 }

@@ -5,7 +5,7 @@ import { allowText } from "../check/allow.ts";
 import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
 import { describeReplay, type Replay } from "./maelstrom-replay.ts";
 
-/** The parts of a `MaelstromResult` that these texts need. */
+/** The parts of a `NodeRuns` that these texts need. */
 interface FailedRuns {
   readonly runs: readonly CheckedRun[];
   readonly lab: object | null;

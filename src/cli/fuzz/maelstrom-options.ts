@@ -11,7 +11,7 @@ import { CAN_PAUSE } from "../../fuzz/maelstrom/node-process.ts";
 import { readMappingFile } from "../check/mapping.ts";
 import { badInput } from "../command.ts";
 import type { OptionValues } from "../option-table.ts";
-import { given, integerOption, oneOf } from "../options.ts";
+import { integerOption, oneOf } from "../options.ts";
 
 const DEFAULT_SECONDS = 60;
 export const MAELSTROM_FOLDER = "maelstrom-runs";
@@ -50,22 +50,6 @@ export const MAELSTROM_OPTIONS = {
   "mapping FILE": "a file with one value of --read on each line",
 };
 
-const NOT_WITH_MAELSTROM = [
-  "exec",
-  "forget",
-  "check-every",
-  "list-rules",
-  "whole-servers",
-  "seed",
-  "replay",
-  "corpus",
-  "engine",
-  "strict",
-  "harm-moves",
-  "explain-for",
-  "open",
-];
-
 /** How the user gives a scenario what it needs. */
 const NEEDS: Readonly<Record<string, string>> = {
   "four servers": "4 or more --servers",
@@ -77,7 +61,7 @@ type Values = OptionValues<typeof MAELSTROM_OPTIONS & typeof LABRPC_OPTIONS> &
   Readonly<Record<string, unknown>>;
 
 /** What the options that all kinds of fuzzing share have given; null if one is absent. */
-interface Shared {
+export interface SharedOptions {
   readonly runs: number | null;
   readonly duration: number | null;
   readonly workers: number | null;
@@ -86,60 +70,18 @@ interface Shared {
   readonly initSeconds: number;
 }
 
-export type MaelstromOptions = NonNullable<ReturnType<typeof maelstromOptions>>;
+export type MaelstromOptions = ReturnType<typeof maelstromOptions>;
 
-/** @throws CommandError if the options do not go together */
-export function checkMaelstrom(values: Values): void {
-  const [mode, otherMode] = given(values, ["maelstrom", "labrpc"]);
-  if (values["real-time"] && values.labrpc === undefined)
-    throw badInput("--real-time needs --labrpc.");
-  if (mode === undefined) {
-    const [option] = given(values, [
-      "election-timeout",
-      "restarts",
-      "faults",
-      "scenarios",
-      "snapshot-every",
-      "read",
-      "mapping",
-    ]);
-    if (option !== undefined) throw badInput(`--${option} needs --maelstrom or --labrpc.`);
-    return;
-  }
-  if (otherMode !== undefined) throw badInput("Give --maelstrom or --labrpc, not both.");
-  if (values.labrpc === "") throw badInput("--labrpc is empty: give the folder of your Raft.");
-  if (values.maelstrom?.trim() === "")
-    throw badInput("--maelstrom is empty: give the command that starts your node.");
-  const [option] = given(values, NOT_WITH_MAELSTROM);
-  if (option === undefined) return;
-  const why = ["seed", "replay", "corpus"].includes(option)
-    ? " Its runs do not repeat. To check one again, give its files to lockstep check."
-    : "";
-  throw badInput(`--${mode} does not take --${option}: leave it out.${why}`);
-}
-
-/** @returns null without `--maelstrom` and `--labrpc` @throws CommandError */
-// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
-export function maelstromOptions(values: Values, shared: Shared) {
+/** The settings of a command with `--maelstrom` or `--labrpc`. @throws CommandError */
+export function maelstromOptions(values: Values, shared: SharedOptions) {
   const { maelstrom: command = "", labrpc = null } = values;
-  if (command === "" && labrpc === null) return null;
   const isLab = labrpc !== null;
-  // The host shows the command of each entry under this name.
-  const mapping = [
-    ...(isLab ? ["entry.command=Command"] : []),
-    ...(values.mapping === undefined ? [] : readMappingFile(values.mapping)),
-    ...(values.read ?? []),
-  ];
-  for (const entry of mapping) requireEntryForRun(entry);
+  const mapping = readMapping(values);
   if (shared.sizes?.some((size) => size < 3))
     throw badInput(
       `--servers: with --${isLab ? "labrpc" : "maelstrom"}, give 3 or more. Fewer cannot replace a leader.`,
     );
-  const all: readonly Fault[] = isLab ? [...FAULTS, "restart"] : FAULTS;
-  const named = values.faults?.split(",").map((fault) => oneOf("--faults", fault, all));
-  const faults = new Set<Fault>(named ?? all);
-  if (!CAN_PAUSE) faults.delete("pause");
-  if (values.restarts) faults.add("restart");
+  const faults = chooseFaults(values);
   const isDefaultLab = isLab && shared.runs === null && shared.duration === null;
   return {
     command,
@@ -166,6 +108,27 @@ export function maelstromOptions(values: Values, shared: Shared) {
     out: shared.out ?? (isLab ? LABRPC_FOLDER : MAELSTROM_FOLDER),
     initSeconds: shared.initSeconds,
   };
+}
+
+/** The entries of `--mapping` and `--read`. */
+function readMapping(values: Values): readonly string[] {
+  const mapping = [
+    // The host shows the command of each entry under this name.
+    ...(values.labrpc === undefined ? [] : ["entry.command=Command"]),
+    ...(values.mapping === undefined ? [] : readMappingFile(values.mapping)),
+    ...(values.read ?? []),
+  ];
+  for (const entry of mapping) requireEntryForRun(entry);
+  return mapping;
+}
+
+function chooseFaults(values: Values): ReadonlySet<Fault> {
+  const all: readonly Fault[] = values.labrpc === undefined ? FAULTS : [...FAULTS, "restart"];
+  const named = values.faults?.split(",").map((fault) => oneOf("--faults", fault, all));
+  const faults = new Set<Fault>(named ?? all);
+  if (!CAN_PAUSE) faults.delete("pause");
+  if (values.restarts) faults.add("restart");
+  return faults;
 }
 
 /** A run writes the lines itself, and never changes the members. @throws CommandError */

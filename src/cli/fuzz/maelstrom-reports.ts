@@ -1,5 +1,5 @@
-/** The reports of `lockstep fuzz --maelstrom`. All are made from the same runs, so they agree. */
-import { allowedLines, type Outline } from "../../../trace-check/index.ts";
+/** The result of `lockstep fuzz --maelstrom` and `--labrpc`. */
+import { allowedLines } from "../../../trace-check/index.ts";
 import { type CauseRow, KEEP_GOING_ADVICE } from "../../fuzz/engine/table.ts";
 import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
@@ -7,32 +7,28 @@ import type { NodeFailure } from "../../fuzz/maelstrom/causes.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
 import type { RunCertificates } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
-import { jsonText, verdictWord } from "../io.ts";
+import { verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import { quoted } from "../quoted.ts";
-import {
-  type CauseTable,
-  outlineTable,
-  renderTablePage,
-  renderTableText,
-} from "./cause-reports.ts";
+import { type CauseTable, describeTable } from "./cause-reports.ts";
 import {
   certificateLines,
   certificatesJson,
+  describePass,
+  lacksRequiredCertificate,
   type PassedRuns,
   passLine,
-  passOutline,
 } from "./certificates.ts";
-import { fuzzOutline, OUTLINE_REPORTS, textPage } from "./exec-reports.ts";
 import type { BuiltSolution } from "./labrpc.ts";
 import type { ReplayedCause } from "./maelstrom-causes.ts";
 import { CHECKERS, checkCommands, failuresOf } from "./maelstrom-failures.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import { describeTrial, type Replay } from "./maelstrom-replay.ts";
-import type { ExecFormat } from "./options.ts";
+import type { Findings, FuzzResult } from "./result.ts";
 import { describeReachedCases, describeTestedRules } from "./tested-rules.ts";
 
-export interface MaelstromResult {
+/** The checked runs of one command, and what was found out about them afterwards. */
+export interface NodeRuns {
   readonly runs: readonly CheckedRun[];
   /** Null unless the nodes are a solution of MIT's lab. */
   readonly lab: Pick<BuiltSolution, "findsRaces" | "whyRealTime"> | null;
@@ -60,27 +56,28 @@ const NO_RACE_DETECTOR = "Data races were not looked for: go build -race does no
 const PASS_NOTE =
   "Messages show less than handlers: a pass covers only these runs, and no state that stayed inside a node.";
 
-/** The report in one format. @param io decides whether it has colours */
-export function maelstromReport(
-  format: ExecFormat,
-  result: MaelstromResult,
-  io: CommandIo,
-): string {
-  if (format === "json") return jsonText(documentOf(result));
-  if (result.causes?.length) {
-    const table = makeTable(result, result.causes);
-    // A run does not repeat, so the text has the whole report of each example.
-    if (format === "text")
-      return [...table.details.map(({ text }) => text), renderTableText(table, io)].join("\n\n");
-    if (format === "html") return renderTablePage(table);
-    return OUTLINE_REPORTS[format](
-      fuzzOutline(outlineTable(table), null, table.notes, allowedIn(result.runs)),
-    );
-  }
-  if (format === "text") return textOf(result, io);
-  const outline = outlineOf(result);
-  if (format === "html") return textPage(outline.verdict, textOf(result, { ...io, color: false }));
-  return OUTLINE_REPORTS[format](outline);
+/** What the runs of nodes have shown. */
+export function makeNodeResult(ended: NodeRuns): FuzzResult {
+  const { runs, causes, isInterrupted } = ended;
+  const verdict = verdictOf(ended);
+  const isUnread = runs.some(({ messages }) => messages.isUnread);
+  return {
+    verdict,
+    findings: causes?.length ? describeCauses(ended, causes) : describeRuns(ended),
+    document: documentOf(ended),
+    allowed: allowedIn(runs),
+    lacksCertificate: verdict === "holds" && lacksRequiredCertificate(passedRuns(ended)),
+    // The user can correct unread messages with --read.
+    needsOtherInput: verdict === "undecided" && isUnread && !isInterrupted,
+  };
+}
+
+/** A run does not repeat, so the text has the whole report of each example. */
+function describeCauses(ended: NodeRuns, causes: readonly ReplayedCause[]): Findings {
+  const table = makeTable(ended, causes);
+  const findings = describeTable(table);
+  const examples = table.details.map(({ text }) => text);
+  return { ...findings, textOf: (io) => [...examples, findings.textOf(io)].join("\n\n") };
 }
 
 export function verdictOfRun(run: CheckedRun): RunVerdict {
@@ -93,7 +90,7 @@ export function verdictOfRun(run: CheckedRun): RunVerdict {
  * A run may show too little for one checker, as when no read was answered. The other runs then decide,
  * if they are the majority. Its messages must still be read and certified.
  */
-export function verdictOf({ runs, isInterrupted }: MaelstromResult): RunVerdict {
+export function verdictOf({ runs, isInterrupted }: NodeRuns): RunVerdict {
   const verdicts = runs.map(verdictOfRun);
   if (verdicts.includes("violated")) return "violated";
   if (isInterrupted || runs.some(({ messages }) => messages.isUnread)) return "undecided";
@@ -102,8 +99,8 @@ export function verdictOf({ runs, isInterrupted }: MaelstromResult): RunVerdict 
 }
 
 /** What decides between PASSED and UNCERTIFIED, if every run has passed. */
-export function passedRuns(result: MaelstromResult): PassedRuns {
-  return { ...result, runs: result.runs.length, allowed: allowedIn(result.runs) };
+function passedRuns(ended: NodeRuns): PassedRuns {
+  return { ...ended, runs: ended.runs.length, allowed: allowedIn(ended.runs) };
 }
 
 function worst(verdicts: readonly RunVerdict[]): RunVerdict {
@@ -131,17 +128,17 @@ function totals(counts: readonly Readonly<Record<string, number>>[]): Record<str
   return sums;
 }
 
-function documentOf(result: MaelstromResult): object {
-  const { runs, allow } = result;
+function documentOf(ended: NodeRuns): object {
+  const { runs, allow } = ended;
   return {
-    verdict: verdictOf(result),
-    ...(verdictOf(result) === "holds" && { certificates: certificatesJson(passedRuns(result)) }),
+    verdict: verdictOf(ended),
+    ...(verdictOf(ended) === "holds" && { certificates: certificatesJson(passedRuns(ended)) }),
     judges: Object.fromEntries(CHECKERS.map((checker) => [checker, countsOf(runs, checker)])),
     faults: totals(runs.map(({ faults }) => faults)),
     hardCases: totals(runs.map(({ hardCases }) => hardCases)),
     tested: totals(runs.map(({ tested }) => tested)),
-    replays: result.replays,
-    ...(result.causes && { causes: result.causes.map(makeRow) }),
+    replays: ended.replays,
+    ...(ended.causes && { causes: ended.causes.map(makeRow) }),
     runs: runs.map((run) => ({
       verdict: verdictOfRun(run),
       ...run,
@@ -154,11 +151,11 @@ function makeRow({ row, replay }: ReplayedCause): CauseRow {
   return { ...row, schedule: replay.scenarios, replay: replay.command };
 }
 
-function makeTable(result: MaelstromResult, causes: readonly ReplayedCause[]): CauseTable {
+function makeTable(ended: NodeRuns, causes: readonly ReplayedCause[]): CauseTable {
   const report = ({ run, property }: NodeFailure) =>
     failuresOf({
-      ...result,
-      allow: [...new Set([...result.allow, ...run.messages.allowed.map(({ rule }) => rule)])],
+      ...ended,
+      allow: [...new Set([...ended.allow, ...run.messages.allowed.map(({ rule }) => rule)])],
       runs: [run],
       replays: [],
     }).filter(({ kind }) => kind === property);
@@ -168,21 +165,21 @@ function makeTable(result: MaelstromResult, causes: readonly ReplayedCause[]): C
     return { file, line, text: reports.map(({ text }) => text).join("\n\n") };
   });
 
-  const undecided = failuresOf(result).filter(({ kind }) => kind.startsWith("undecided"));
+  const undecided = failuresOf(ended).filter(({ kind }) => kind.startsWith("undecided"));
   const notes = [
     ...undecided.map(({ text }) => `${text}\n`),
-    ...coverageLines(result),
-    ...checkLines(result.runs),
+    ...coverageLines(ended),
+    ...checkLines(ended.runs),
     ...causes.map(
       ({ example, replay }, index) =>
         `${`row ${index + 1}`.padEnd(10)}Its example is kept in ${example.run.folder}. ${describeTrial(replay)}`,
     ),
   ];
-  return { rows: causes.map(makeRow), runs: result.runs.length, details, notes };
+  return { rows: causes.map(makeRow), runs: ended.runs.length, details, notes };
 }
 
-function coverageLines(result: MaelstromResult): readonly string[] {
-  const { runs } = result;
+function coverageLines(ended: NodeRuns): readonly string[] {
+  const { runs } = ended;
   const sum = (count: (run: CheckedRun) => number) =>
     runs.reduce((all, run) => all + count(run), 0);
   const timeout = runs.find(({ electionTimeout }) => electionTimeout !== null)?.electionTimeout;
@@ -202,7 +199,7 @@ function coverageLines(result: MaelstromResult): readonly string[] {
   const guesses = [...new Set(runs.flatMap((run) => run.guesses))];
   const played = sum(({ schedule }) => schedule.length);
   const isShort =
-    verdictOf(result) === "holds" && !result.hasOwnSchedule && played < SCENARIO_NAMES.length;
+    verdictOf(ended) === "holds" && !ended.hasOwnSchedule && played < SCENARIO_NAMES.length;
   const notes = [
     ...(isShort
       ? [
@@ -211,25 +208,25 @@ function coverageLines(result: MaelstromResult): readonly string[] {
       : []),
     ...clientNotes(runs),
     ...(sum(({ faults }) => faults.restart) > 0 ||
-    result.hasOwnSchedule ||
-    verdictOf(result) === "violated"
+    ended.hasOwnSchedule ||
+    verdictOf(ended) === "violated"
       ? []
-      : [result.lab === null ? NO_RESTARTS.maelstrom : NO_RESTARTS.labrpc]),
-    ...(result.lab?.findsRaces === false ? [NO_RACE_DETECTOR] : []),
-    ...(result.lab?.whyRealTime
-      ? [`The servers ran in real time, because ${result.lab.whyRealTime}.`]
+      : [ended.lab === null ? NO_RESTARTS.maelstrom : NO_RESTARTS.labrpc]),
+    ...(ended.lab?.findsRaces === false ? [NO_RACE_DETECTOR] : []),
+    ...(ended.lab?.whyRealTime
+      ? [`The servers ran in real time, because ${ended.lab.whyRealTime}.`]
       : []),
     ...(runs.some(({ sharesFolder }) => sharesFolder)
       ? ["The command starts only in this folder, so all nodes ran in it."]
       : []),
-    ...(verdictOf(result) === "holds" ? [PASS_NOTE] : []),
-    ...(verdictOf(result) === "violated" && result.causes === null ? [KEEP_GOING_ADVICE] : []),
+    ...(verdictOf(ended) === "holds" ? [PASS_NOTE] : []),
+    ...(verdictOf(ended) === "violated" && ended.causes === null ? [KEEP_GOING_ADVICE] : []),
   ];
   return [
     counts.join(", "),
     `faults   ${faults.map(([fault, count]) => `${fault} ${withCommas(count)}`).join(", ")}`,
     ...describeReachedCases(totals(runs.map(({ hardCases }) => hardCases))),
-    ...(verdictOf(result) === "holds"
+    ...(verdictOf(ended) === "holds"
       ? describeTestedRules(totals(runs.map(({ tested }) => tested)))
       : []),
     ...readingLines(runs.map(({ reading }) => reading)),
@@ -270,14 +267,14 @@ function checkLines(runs: readonly CheckedRun[]): readonly string[] {
   });
 }
 
-function conclusion(result: MaelstromResult): string {
-  const { runs } = result;
-  const verdict = verdictOf(result);
+function conclusion(ended: NodeRuns): string {
+  const { runs } = ended;
+  const verdict = verdictOf(ended);
   const all = counted(runs.length, "run");
   if (verdict === "holds") return `nothing went wrong in ${all}`;
   const count = runs.filter((run) => verdictOfRun(run) === verdict).length;
   if (verdict === "violated") return `${count} of ${all} went wrong`;
-  if (result.isInterrupted) return "nothing wrong was found, but the runs were interrupted";
+  if (ended.isInterrupted) return "nothing wrong was found, but the runs were interrupted";
   if (runs.some(({ messages, reading }) => messages.isUnread && reading.proposals.length > 0))
     return "the verdict depends on guessed names, which you must confirm";
   return runs.some(({ messages }) => messages.isUnread)
@@ -285,39 +282,44 @@ function conclusion(result: MaelstromResult): string {
     : `nothing wrong was found, but ${count} of ${all} had no full verdict`;
 }
 
-function textOf(result: MaelstromResult, io: CommandIo): string {
-  const { runs, allow } = result;
+function textOf(ended: NodeRuns, io: CommandIo): string {
+  const { runs, allow } = ended;
   const shown = runs.find((run) => verdictOfRun(run) === "violated") ?? runs[0];
-  const passed = passedRuns(result);
+  const passed = passedRuns(ended);
   const check = shown && checkCommands(shown, allow);
   // A trace with misread fields would get a verdict that means nothing.
   const again = check ? [...(shown.messages.isUnread ? [] : [check.messages]), check.answers] : [];
   return [
-    ...failuresOf(result).map(({ text }) => `${text}\n`),
-    ...coverageLines(result),
+    ...failuresOf(ended).map(({ text }) => `${text}\n`),
+    ...coverageLines(ended),
     "",
     ...(check ? [`kept      ${shown.folder}`] : []),
     ...again.map((command, index) => `${index === 0 ? "again" : "     "}     ${command}`),
     ...checkLines(runs),
-    ...(verdictOf(result) === "holds"
-      ? [...certificateLines(passed), passLine(passed, conclusion(result), io)]
-      : [`${verdictWord(io, verdictOf(result))}  ${conclusion(result)}`]),
+    ...(verdictOf(ended) === "holds"
+      ? [...certificateLines(passed), passLine(passed, conclusion(ended), io)]
+      : [`${verdictWord(io, verdictOf(ended))}  ${conclusion(ended)}`]),
     "",
   ].join("\n");
 }
 
-function outlineOf(result: MaelstromResult): Outline {
-  const { runs } = result;
-  const holds = verdictOf(result) === "holds";
-  const passed = passedRuns(result);
-  const word = WORDS[verdictOf(result)].toUpperCase();
+function describeRuns(ended: NodeRuns): Findings {
+  const { runs } = ended;
+  const holds = verdictOf(ended) === "holds";
+  const passed = passedRuns(ended);
+  const word = WORDS[verdictOf(ended)].toUpperCase();
   const outcome = holds
-    ? passOutline(passed, conclusion(result))
-    : { verdict: `${word}: ${conclusion(result)}`, failures: failuresOf(result) };
+    ? describePass(passed, conclusion(ended))
+    : { headline: `${word}: ${conclusion(ended)}`, failures: failuresOf(ended) };
   const notes = [
-    ...coverageLines(result),
+    ...coverageLines(ended),
     ...checkLines(runs),
     ...(holds ? certificateLines(passed) : []),
   ];
-  return fuzzOutline(outcome, holds ? counted(runs.length, "run") : null, notes, allowedIn(runs));
+  return {
+    ...outcome,
+    passed: holds ? counted(runs.length, "run") : null,
+    notes,
+    textOf: (io) => textOf(ended, io),
+  };
 }

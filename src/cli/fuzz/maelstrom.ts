@@ -13,25 +13,23 @@ import {
   NONE_TRIED,
 } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
-import { badInput, type CommandIo, EXIT, type ExitCode, exitCodeOfVerdict } from "../command.ts";
+import { badInput, type CommandIo } from "../command.ts";
 import { outFolder } from "../out-folder.ts";
 import { interruption } from "../signals.ts";
-import { lacksRequiredCertificate } from "./certificates.ts";
-import { withReports } from "./exec-reports.ts";
 import { type BuiltSolution, buildSolution } from "./labrpc.ts";
 import { listNodeCauses, type ReplayedCause } from "./maelstrom-causes.ts";
 import { nodeFaultText } from "./maelstrom-failures.ts";
 import type { MaelstromOptions } from "./maelstrom-options.ts";
 import { findReplay, type Replay } from "./maelstrom-replay.ts";
 import {
-  type MaelstromResult,
-  maelstromReport,
-  passedRuns,
+  makeNodeResult,
+  type NodeRuns,
   runLine,
   verdictOf,
   verdictOfRun,
 } from "./maelstrom-reports.ts";
 import type { FuzzOptions } from "./options.ts";
+import type { FuzzResult } from "./result.ts";
 
 /** The search goes on after these failures, which would otherwise hide worse ones. */
 const LESSER_FAILURES = ["NeverRaces", "SnapshotMatchesLog"];
@@ -40,31 +38,20 @@ const MAX_REPLAYS = 3;
 /** With --keep-going and a failure, the search leaves the rest of --for to the short schedules. */
 const SHARE_FOR_SEARCH = 0.6;
 
+/** Runs a node for Maelstrom, or a solution of MIT's lab. */
 export async function fuzzMaelstrom(
   settings: MaelstromOptions,
   options: FuzzOptions,
   io: CommandIo,
-): Promise<ExitCode> {
-  const { result, writeError } = await withReports(
-    options,
-    io,
-    () => buildAndRun(settings, options, io),
-    maelstromReport,
-  );
-  const verdict = verdictOf(result);
-  const isUnread = result.runs.some(({ messages }) => messages.isUnread);
-  // The user can correct unread messages with --read, so they count as bad input.
-  if (verdict === "undecided" && isUnread && !result.isInterrupted) return EXIT.badInput;
-  if (verdict !== "holds") return exitCodeOfVerdict(verdict);
-  if (lacksRequiredCertificate(passedRuns(result))) return EXIT.violated;
-  return writeError?.exitCode ?? EXIT.holds;
+): Promise<FuzzResult> {
+  return makeNodeResult(await buildAndRun(settings, options, io));
 }
 
 function buildAndRun(
   settings: MaelstromOptions,
   options: FuzzOptions,
   io: CommandIo,
-): Promise<MaelstromResult> {
+): Promise<NodeRuns> {
   const { labrpc } = settings;
   if (labrpc === null) return runAll(settings, null, options, io);
   return withScratchFolder("lockstep-labrpc-", async (scratch) =>
@@ -77,7 +64,7 @@ async function runAll(
   lab: BuiltSolution | null,
   { allow, args, requiresCertificate, keepsGoing, duration }: FuzzOptions,
   io: CommandIo,
-): Promise<MaelstromResult> {
+): Promise<NodeRuns> {
   outFolder(settings.out);
   const { signal, end } = interruption(() => io.stderr("Stopping the nodes, to check the run.\n"));
   const deadline = new Deadline(1000 * (duration ?? Infinity), signal);

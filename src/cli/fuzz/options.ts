@@ -1,4 +1,4 @@
-/** The options of `lockstep fuzz`. */
+/** The options of `lockstep fuzz`. `targets.ts` says which target takes each. */
 
 import { availableParallelism } from "node:os";
 import { allowableNames } from "../../../trace-check/index.ts";
@@ -12,39 +12,44 @@ import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/search/campaign.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";
-import { JSON_OPTION, parseFlags } from "../option-table.ts";
-import { ENGINES, given, integerOption, oneOf, requireNonEmpty } from "../options.ts";
+import { JSON_OPTION, type OptionValues, parseFlags } from "../option-table.ts";
+import {
+  ENGINES,
+  type EngineName,
+  given,
+  integerOption,
+  oneOf,
+  requireNonEmpty,
+} from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
 import { parseMilliseconds } from "../spellings.ts";
 import {
-  checkMaelstrom,
   LABRPC_OPTIONS,
   MAELSTROM_OPTIONS,
+  type MaelstromOptions,
   maelstromOptions,
+  type SharedOptions,
 } from "./maelstrom-options.ts";
+import { chooseTarget, type TargetName } from "./targets.ts";
 
 export type FuzzOptions = Readonly<ReturnType<typeof parseOptions>>;
 
-export const EXEC_FORMATS = ["text", "json", "junit", "github", "markdown", "html"] as const;
-export type ExecFormat = (typeof EXEC_FORMATS)[number];
+export const REPORT_FORMATS = ["text", "json", "junit", "github", "markdown", "html"] as const;
+export type ReportFormat = (typeof REPORT_FORMATS)[number];
 
 export const FAILURE_FOLDER = "fuzz-failures";
 const DEFAULT_RUNS = 200;
 const EXPLAIN_SECONDS = 60;
 /** More runs with a forgotten rule, because the failure may be rare. */
 const DEFAULT_RUNS_WITH_FORGET = 500;
-/**
- * All sizes, the usual ones more often. whole-servers.ts knows by the identity of this array that
- * --servers was not given.
- */
+/** All sizes, the usual ones more often. */
 export const DEFAULT_SIZES: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 
 /** With more runs than this, TLC checks a sample of so many traces and not every one. */
 const MAX_CHECKED_BY_TLC = 1000;
 const MAX_SEED = 2 ** 31 - 1;
 const MAX_RUNS = 100_000_000;
-const SEARCH_OPTIONS = ["for", "workers", "corpus"];
 
 export const COMMON_OPTIONS = {
   "runs N": `number of runs (200; 500 with --forget; with --exec up to 2000, more for an adapter
@@ -97,43 +102,23 @@ export const FUZZ_OPTIONS = {
   ...LABRPC_OPTIONS,
 };
 
+type Values = OptionValues<typeof FUZZ_OPTIONS>;
+
 /** What a shell offers for the options. */
 export function fuzzChoices(): Choices {
   const rules = { forget: RULE_NAMES, allow: [...allowableNames(), ...ALLOWABLE_DEMANDS] };
   const scenarios = [...SCENARIO_NAMES, "none"];
-  return { options: { ...reportChoices(EXEC_FORMATS), ...rules, faults: FAULTS, scenarios } };
+  return { options: { ...reportChoices(REPORT_FORMATS), ...rules, faults: FAULTS, scenarios } };
 }
 
 /** @throws CommandError, or an error of `parseArgs`, for bad usage */
-// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
 export function parseOptions(args: readonly string[]) {
   const values = parseFlags(args, FUZZ_OPTIONS);
   requireNonEmpty("--out", values.out);
   requireNonEmpty("--corpus", values.corpus);
-  checkMaelstrom(values);
-  const [conflicting] = given(values, [
-    ...SEARCH_OPTIONS,
-    "runs",
-    "seed",
-    "servers",
-    "forget",
-    "check-every",
-    "keep-going",
-  ]);
-  if (values.replay !== undefined && conflicting !== undefined) {
-    throw badInput(`--replay takes everything from its schedule: leave --${conflicting} out.`);
-  }
-  const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
-  // --maelstrom takes some options, such as --timeout, for which `checkExec` would require --exec.
-  if (values.maelstrom === undefined && values.labrpc === undefined) checkExec(values, engine);
-  // The first option that only the simulator of the core takes, such as an --engine with TLC.
-  const [coreOption] =
-    engine === "compiled"
-      ? given(values, ["corpus", "forget", "replay", "check-every", "list-rules"])
-      : ["engine"];
-  if (values["whole-servers"] && coreOption !== undefined) {
-    throw badInput(`--whole-servers does not take --${coreOption}: leave one of them out.`);
-  }
+  const name = chooseTarget(values);
+  const engine = chooseEngine(name, values);
+  checkListing(values);
   const forgotten = parseRule(values.forget);
   const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_WITH_FORGET;
   const duration = parseDuration("--for", values.for);
@@ -162,13 +147,12 @@ export function parseOptions(args: readonly string[]) {
     // Each run takes the next seed, and the last one must not exceed MAX_SEED.
     seed: integerOption("--seed", values.seed, 0, MAX_SEED - runs) ?? 1,
     /** Sizes of clusters to draw from. */
-    sizes: sizes ?? (values.exec === undefined ? DEFAULT_SIZES : ADAPTER_SIZES),
-    /** The command of another Raft's adapter; null for our own. */
-    exec: values.exec ?? null,
+    sizes: sizes ?? (name === "exec" ? ADAPTER_SIZES : DEFAULT_SIZES),
+    /** Whether --servers is given. */
+    hasOwnSizes: sizes !== null,
     /** As they were given, for a command that repeats them. */
     args,
-    /** How to run a node for Maelstrom, or a solution of MIT's lab; null for none. */
-    maelstrom: maelstromOptions(values, {
+    target: parseTarget(name, values, {
       // --maelstrom has other defaults, so it gets null for each option that was not given.
       runs: values.runs === undefined ? null : runs,
       duration,
@@ -179,21 +163,13 @@ export function parseOptions(args: readonly string[]) {
     }),
     /** How long an adapter may take for an answer. */
     seconds,
-    /** After a broken rule, how many moves are searched for a second failure; 0 for no search. */
-    harmMoves:
-      integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
-      (values.replay === undefined || explainSeconds !== null ? HARM_MOVES : 0),
-    /** For shrinking one failure, and for its harm. Who names a number of moves gets all of them. */
-    explainSeconds:
-      explainSeconds ?? (values["harm-moves"] === undefined ? EXPLAIN_SECONDS : Infinity),
-    /** Whether a replay is shrunk too. */
-    hasExplainTime: explainSeconds !== null,
+    ...parseExplaining(values, explainSeconds),
     keepsGoing: values["keep-going"],
     isStrict: values.strict,
-    allow: allowOption(values.allow, values.exec === undefined ? undefined : findFaultInNames),
+    allow: allowOption(values.allow, name === "exec" ? findFaultInNames : undefined),
     requiresCertificate: values["require-certificate"],
     opens: values.open,
-    ...reportOptions(values, EXEC_FORMATS),
+    ...reportOptions(values, REPORT_FORMATS),
     /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */
     out,
     /** The rule that the servers forget; null for none. */
@@ -204,8 +180,42 @@ export function parseOptions(args: readonly string[]) {
     checkEvery:
       integerOption("--check-every", values["check-every"], 1, MAX_SEED) ?? defaultCheckEvery,
     listsRules: values["list-rules"],
-    runsWholeServers: values["whole-servers"],
     isJson: values.json,
+  };
+}
+
+/** What a command runs, with the settings that only this target has. */
+export type Target =
+  | { readonly kind: "core" }
+  | { readonly kind: "whole-servers" }
+  | { readonly kind: "exec"; readonly command: string }
+  | { readonly kind: "nodes"; readonly settings: MaelstromOptions };
+
+function parseTarget(name: TargetName, values: Values, shared: SharedOptions): Target {
+  switch (name) {
+    case "core":
+    case "whole-servers":
+      return { kind: name };
+    case "exec":
+      return { kind: "exec", command: values.exec ?? "" };
+    case "maelstrom":
+    case "labrpc":
+      return { kind: "nodes", settings: maelstromOptions(values, shared) };
+  }
+}
+
+/** The limits of the work that follows a failure of an adapter. */
+function parseExplaining(values: Values, explainSeconds: number | null) {
+  return {
+    /** After a broken rule, how many moves are searched for a second failure; 0 for no search. */
+    harmMoves:
+      integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
+      (values.replay === undefined || explainSeconds !== null ? HARM_MOVES : 0),
+    /** For shrinking one failure, and for its harm. Who names a number of moves gets all of them. */
+    explainSeconds:
+      explainSeconds ?? (values["harm-moves"] === undefined ? EXPLAIN_SECONDS : Infinity),
+    /** Whether a replay is shrunk too. */
+    hasExplainTime: explainSeconds !== null,
   };
 }
 
@@ -221,37 +231,28 @@ function parseDuration(option: string, text: string | undefined): number | null 
   throw badInput(`${option} ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
 
-/** Throws if an option needs --exec and lacks it, or does not go with --exec. */
-function checkExec(values: Readonly<Record<string, unknown>>, engine: string): void {
-  if (values.exec === undefined) {
-    if (values["keep-going"] && engine !== "compiled")
-      throw badInput(
-        "--keep-going uses the compiled engine: leave --engine out, and give it to the replay of a row.",
-      );
-    const [option] = given(values, [
-      "timeout",
-      "strict",
-      "allow",
-      "require-certificate",
-      "harm-moves",
-      "explain-for",
-      "open",
-    ]);
-    if (option !== undefined) throw badInput(`--${option} needs --exec.`);
-    const [report] = given(values, values.format === "json" ? ["report"] : ["format", "report"]);
-    if (values["list-rules"] && report !== undefined)
-      throw badInput(`--list-rules makes no report: leave --${report} out.`);
-    return;
-  }
-  if (values.exec === "")
-    throw badInput("--exec is empty: give the command that starts your adapter.");
-  const [option] = given(values, ["forget", "check-every", "list-rules", "whole-servers"]);
-  if (option !== undefined)
-    throw badInput(`--${option} is for Lockstep's own Raft: leave it out with --exec.`);
-  if (engine === "compiled") return;
-  throw badInput(
-    "--exec uses the compiled engine. For TLC, write the traces with --out and run lockstep check.",
-  );
+/** Only a search of our core that ends at its first failure, or a replay of it, can use TLC. */
+function chooseEngine(target: TargetName, values: Values): EngineName {
+  const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
+  if (engine === "compiled") return engine;
+  if (target === "exec")
+    throw badInput(
+      "--exec uses the compiled engine. For TLC, write the traces with --out and run lockstep check.",
+    );
+  if (values["keep-going"])
+    throw badInput(
+      "--keep-going uses the compiled engine: leave --engine out, and give it to the replay of a row.",
+    );
+  if (target !== "core")
+    throw badInput(`--${target} does not take --engine: leave one of them out.`);
+  return engine;
+}
+
+/** `--list-rules` prints only text or JSON. */
+function checkListing(values: Values): void {
+  const [report] = given(values, values.format === "json" ? ["report"] : ["format", "report"]);
+  if (values["list-rules"] && report !== undefined)
+    throw badInput(`--list-rules makes no report: leave --${report} out.`);
 }
 
 function parseSizes(text: string | undefined): readonly number[] | null {

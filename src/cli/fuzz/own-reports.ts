@@ -1,22 +1,16 @@
-/** The reports on our own Raft: of a campaign, of a replay, and of whole servers. */
-
-import type { Outline, ReportedFailure } from "../../../trace-check/index.ts";
+/** The result for our own Raft: of a campaign, of a replay, and of whole servers. */
+import type { ReportedFailure } from "../../../trace-check/index.ts";
 import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
-import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
-import { jsonText, RESERVATION, verdictWord } from "../io.ts";
+import type { CommandIo } from "../command.ts";
+import { RESERVATION, verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
-import {
-  type CauseTable,
-  outlineTable,
-  renderTablePage,
-  renderTableText,
-} from "./cause-reports.ts";
-import { fuzzOutline, OUTLINE_REPORTS, textPage, withReports } from "./exec-reports.ts";
-import type { ExecFormat, FuzzOptions } from "./options.ts";
+import { type CauseTable, describeTable } from "./cause-reports.ts";
+import type { Findings, FuzzResult } from "./result.ts";
 
-/** What all formats are made from. */
-export interface OwnRuns {
-  readonly verdict: RunVerdict;
+/** What these three say in their own words. */
+export interface OwnParts
+  extends Pick<FuzzResult, "verdict" | "document">,
+    Pick<Findings, "textOf"> {
   /** Whether a rule was forgotten, and no run showed it. No report calls that PASSED. */
   readonly isMissed?: boolean;
   readonly runs: number;
@@ -24,62 +18,39 @@ export interface OwnRuns {
   readonly violation: Pick<ReportedFailure, "kind" | "file" | "line"> | null;
   /** Only with `--keep-going`. */
   readonly table?: CauseTable;
-  readonly document: object;
-  readonly textOf: (io: CommandIo) => string;
-  /** The exit code of a pass. It is not 0 if a trace could not be written. */
-  readonly passExitCode?: ExitCode;
 }
 
-/** Runs, and writes the reports of `--format` and `--report`. */
-export async function reportOwnRuns(
-  options: FuzzOptions,
-  io: CommandIo,
-  run: () => Promise<OwnRuns>,
-): Promise<ExitCode> {
-  const { result, writeError } = await withReports(options, io, run, ownReport);
-  const exitCode = exitCodeOfVerdict(result.verdict);
-  if (result.verdict !== "holds") return exitCode;
-  return writeError?.exitCode ?? result.passExitCode ?? exitCode;
+/** Our own Raft needs no certificate, and no rule may be allowed for it. */
+export function makeOwnResult(parts: OwnParts, io: CommandIo): FuzzResult {
+  const { verdict, table, document } = parts;
+  const hasRows = table !== undefined && verdict === "violated";
+  return {
+    verdict,
+    findings: hasRows ? describeTable(table) : describeRuns(parts, { ...io, color: false }),
+    document: { ...document, causes: table?.rows, ...UNPROVED_FIELDS },
+    allowed: [],
+  };
 }
 
-/** The report in one format. */
-export function ownReport(format: ExecFormat, result: OwnRuns, io: CommandIo): string {
-  const { table, verdict } = result;
-  if (format === "json")
-    return jsonText({ ...result.document, causes: table?.rows, ...UNPROVED_FIELDS });
-  if (table !== undefined && verdict === "violated") return tableReport(format, table, io);
-  if (format === "text") return result.textOf(io);
-  const plain = { ...io, color: false };
-  const text = result.textOf(plain);
-  const word = result.isMissed ? "NOT CAUGHT" : verdictWord(plain, result.verdict);
-  const outline = outlineOf(result, word, text);
-  return format === "html" ? textPage(outline.verdict, text) : OUTLINE_REPORTS[format](outline);
-}
-
-function tableReport(
-  format: Exclude<ExecFormat, "json">,
-  table: CauseTable,
-  io: CommandIo,
-): string {
-  if (format === "text") return renderTableText(table, io);
-  if (format === "html") return renderTablePage(table);
-  return OUTLINE_REPORTS[format](fuzzOutline(outlineTable(table), null, table.notes, []));
-}
-
-function outlineOf({ verdict, runs, violation }: OwnRuns, word: string, text: string): Outline {
+function describeRuns(parts: OwnParts, plain: CommandIo): Findings {
+  const { verdict, isMissed, runs, violation, textOf } = parts;
+  const word = isMissed ? "NOT CAUGHT" : verdictWord(plain, verdict);
+  const text = textOf(plain);
   const made = counted(runs, "run");
   if (verdict === "holds") {
     const notes = text.trimEnd().split("\n");
-    return fuzzOutline(
-      { verdict: `${word}: ${made}${RESERVATION}`, failures: [] },
-      made,
+    return {
+      headline: `${word}: ${made}${RESERVATION}`,
+      failures: [],
+      passed: made,
       notes,
-      [],
-    );
+      textOf,
+    };
   }
+
   // An undecided run is a failure here, so that no CI server shows it as a pass.
   const place = violation ?? { kind: "undecided", file: "", line: 0 };
   const title = violation?.kind ?? "a history is too large to check";
   const failures = [{ ...place, title, text }];
-  return fuzzOutline({ verdict: `${word}: ${title}, in ${made}`, failures }, null, [], []);
+  return { headline: `${word}: ${title}, in ${made}`, failures, passed: null, notes: [], textOf };
 }

@@ -1,4 +1,4 @@
-/** The frame of every report of `lockstep fuzz`, and the reports on our own core. */
+/** The texts and the JSON of `lockstep fuzz` on our own core. */
 import { explanationText, labelled, PLAIN, summarizeCheck } from "../../../trace-check/index.ts";
 import { FAULT_KINDS } from "../../fuzz/moves/faults.ts";
 import { failureText, moveLine } from "../../fuzz/moves/report.ts";
@@ -6,7 +6,7 @@ import type { CampaignResult, UndecidedHistory } from "../../fuzz/targets/core/c
 import { findMeaning } from "../../fuzz/targets/core/oracles/meanings.ts";
 import { MESSAGE_IS_DECLARED } from "../../fuzz/targets/core/oracles/message-fields.ts";
 import type { CommandIo } from "../command.ts";
-import { RESERVATION, styled, verdictWord } from "../io.ts";
+import { styled } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
 import { filesText } from "./failure-files.ts";
@@ -17,21 +17,6 @@ type Totals = Omit<CampaignResult, "failure">;
 
 /** The text names at most this many undecided histories. */
 const MAX_NAMED = 5;
-
-/**
- * A failure stands above the notes on what was run, and a pass below what it rests on.
- *
- * @param ending the last line if there is no failure
- */
-export function reportText(
-  io: CommandIo,
-  notes: readonly string[],
-  failure: string | null,
-  ending = `${verdictWord(io, "holds")}  nothing went wrong${RESERVATION}`,
-): string {
-  if (failure === null) return [...notes, ending, ""].join("\n");
-  return [`${verdictWord(io, "violated")}  ${failure}`, ...notes, ""].join("\n");
-}
 
 /** What was run, in a few lines. The faults and actions show what a pass is worth, so a failure lacks them. */
 export function campaignLines(

@@ -17,8 +17,9 @@ import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, table } from "../progress.ts";
-import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
-import type { OwnRuns } from "./own-reports.ts";
+import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
+import { makeOwnResult, type OwnParts } from "./own-reports.ts";
+import type { FuzzResult } from "./result.ts";
 import { keepGoing, runSearch } from "./search.ts";
 
 interface Failure extends Violation {
@@ -33,13 +34,14 @@ interface Failure extends Violation {
 const MAX_TIMELINE_LINES = 60;
 
 /** Searches up to the first failure, or for all causes. */
-export async function fuzzWholeServers(options: FuzzOptions, io: CommandIo): Promise<OwnRuns> {
+export async function fuzzWholeServers(options: FuzzOptions, io: CommandIo): Promise<FuzzResult> {
   if (options.out !== null) outFolder(options.out);
   const scratch = await mkdtemp(join(tmpdir(), "lockstep-whole-"));
   const settings = { sizes: options.sizes, scratch, keepsLogs: options.out !== null };
   const target = new WholeServers(settings);
   try {
-    return describeRuns(target.total, await listFailures(target, settings, options, io), options);
+    const failed = await listFailures(target, settings, options, io);
+    return describeRuns(target.total, failed, options, io);
   } finally {
     await target.close();
     await rm(scratch, { recursive: true, force: true });
@@ -99,8 +101,7 @@ function describeFailure(
   const { seed, violation, timeline, tasks } = example;
   const { property } = violation;
   const { log, traces } = nameFiles(seed, options);
-  // Without --servers, `parseOptions` gives this very array.
-  const servers = options.sizes === DEFAULT_SIZES ? "" : ` --servers ${options.sizes.join(",")}`;
+  const servers = options.hasOwnSizes ? ` --servers ${options.sizes.join(",")}` : "";
   const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
   // The scratch folder will be removed, so the message must name the saved traces.
   const what = violation.what.replaceAll(example.traces, traces);
@@ -122,7 +123,12 @@ function describeFailure(
   };
 }
 
-function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOptions): OwnRuns {
+function describeRuns(
+  total: Totals,
+  failed: readonly Counted[],
+  options: FuzzOptions,
+  io: CommandIo,
+): FuzzResult {
   const { runs, answered, undecided } = total;
   const listed = failed
     .map((each) => describeFailure(each, options))
@@ -137,7 +143,7 @@ function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOp
     runs,
     notes: [`${counted(runs, "run")} of whole servers, ${counted(answered, "answer")} to clients`],
   };
-  return {
+  const parts: OwnParts = {
     verdict,
     runs,
     violation: failure && { kind: failure.property, file: failure.log, line: 1 },
@@ -146,6 +152,7 @@ function describeRuns(total: Totals, failed: readonly Counted[], options: FuzzOp
     textOf: (io) =>
       `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total)}\n`,
   };
+  return makeOwnResult(parts, io);
 }
 
 function failureText({ property, what, seed, story, log, replay }: Failure): string {

@@ -8,7 +8,7 @@ import { afterAll, expect, test } from "vitest";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { COMMANDS } from "../../../src/cli/commands.ts";
 import { dispatch } from "../../../src/cli/dispatch.ts";
-import { EXEC_FORMATS } from "../../../src/cli/fuzz/options.ts";
+import { REPORT_FORMATS } from "../../../src/cli/fuzz/options.ts";
 import { append, committed, HEADER, leading, vote } from "../../trace-check/handlers/lines.ts";
 import { ROOT } from "../program.ts";
 import { commandsIn } from "./runner.ts";
@@ -207,5 +207,5 @@ test.each<[string, number, string, string, ...string[]]>([
   ["an adapter that does not start", 2, "printf '::error::a\\n##[group]b' >&2", "3"],
 ])("fuzz --exec: %s", async (_, code, command, servers, ...more) => {
   const args = ["--exec", command, "--runs=1", "--servers", servers, "--out", join(folder, "out")];
-  await expectAgreement(["fuzz", ...args, ...more], EXEC_FORMATS, code);
+  await expectAgreement(["fuzz", ...args, ...more], REPORT_FORMATS, code);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { passLine, passOutline } from "../../../src/cli/fuzz/certificates.ts";
+import { describePass, passLine } from "../../../src/cli/fuzz/certificates.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import {
   CertificateBudget,
@@ -85,6 +85,6 @@ test.each([
 ])("the verdict is UNCERTIFIED if %s", (why, certificates, allowed) => {
   const passed = { runs: 9, certificates, allowed, requiresCertificate: false };
   expect(passLine(passed, "fine", QUIET)).toBe(`UNCERTIFIED  fine, but ${why}`);
-  expect(passOutline(passed, "fine").failures).toEqual([]);
-  expect(passOutline({ ...passed, requiresCertificate: true }, "fine").failures).toHaveLength(1);
+  expect(describePass(passed, "fine").failures).toEqual([]);
+  expect(describePass({ ...passed, requiresCertificate: true }, "fine").failures).toHaveLength(1);
 });

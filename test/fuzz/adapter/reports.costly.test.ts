@@ -1,7 +1,7 @@
 /** A report hides no move silently, says nothing false, and explains a wrong answer. */
 import { expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
-import { counterexamplePage } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-page.ts";
+import { renderPlayer } from "../../../src/fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import { failureOf, play, type Raft } from "./replays.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
@@ -20,7 +20,7 @@ test("a long counterexample has its first move, and its page says where it begin
     "flush s1",
   ]);
   expect(text.match(/^ *\d+ {2}tick s1/gm)).toHaveLength(210);
-  expect(counterexamplePage(counterexample)).toContain("This page begins at move 12.");
+  expect(renderPlayer(counterexample)).toContain("This page begins at move 12.");
 });
 
 const ROUND = [

@@ -40,12 +40,7 @@ addEventListener("keydown", ({ key }) => (active ?? players[0]) === player && ({
 show(0);
 });`;
 
-/** The page as one HTML file that needs no network. */
-export function counterexamplePage(counterexample: Counterexample): string {
-  return framePage(`FAILED: ${counterexample.property}`, renderPlayer(counterexample));
-}
-
-/** A whole page around some HTML, which may have several players. */
+/** A whole page around some HTML, which may have several players. It needs no network. */
 export function framePage(heading: string, body: string, style = ""): string {
   const title = escapeXml(heading);
   return `<!doctype html>
