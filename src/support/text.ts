@@ -11,3 +11,12 @@ export function joined(parts: readonly unknown[], word = "and"): string {
 export function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
+
+/** In characters: for an explanation or a stack, which need more than one line. */
+export const LONG_EXCERPT = 2000;
+
+/** The start of a text from the user's program, without terminal control characters. */
+export function excerpt(text: string, length = 300): string {
+  const start = text.length > length ? `${text.slice(0, length)}…` : text;
+  return start.replace(/[^\P{Cc}\n\t]/gu, "");
+}

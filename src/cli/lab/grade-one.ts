@@ -1,10 +1,7 @@
 /** Runs all tests on one student's code. What that code does can fail its tests, and nothing else. */
 import { extname } from "node:path";
-import {
-  type Adapter,
-  AdapterError,
-  excerpt,
-} from "../../fuzz/targets/adapter/protocol/protocol.ts";
+import { type Adapter, AdapterError } from "../../fuzz/targets/adapter/protocol/protocol.ts";
+import { excerpt } from "../../support/text.ts";
 import type { LabResult } from "../../teach/lab/junit.ts";
 import { LANGUAGES, type Language } from "../../teach/lab/languages.ts";
 import type { LabTest, Program } from "../../teach/lab/tests.ts";

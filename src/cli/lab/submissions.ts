@@ -1,9 +1,9 @@
 /** Finds the students in a folder, and the solution of each. */
 import type { Dirent } from "node:fs";
 import { basename, extname, join, posix, resolve } from "node:path";
-import { excerpt } from "../../fuzz/targets/adapter/protocol/protocol.ts";
 import { statsOf } from "../../support/folders.ts";
 import { reasonOf } from "../../support/system-error.ts";
+import { excerpt } from "../../support/text.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
 import { badInput } from "../command.ts";
 import {

@@ -1,8 +1,8 @@
 /** The clients of Maelstrom's workload `lin-kv`, and the history of what they saw. */
 
 import type { Random } from "../../support/random.ts";
+import { excerpt } from "../../support/text.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
-import { excerpt } from "../targets/adapter/protocol/protocol.ts";
 import { answerOf, extraFields, malformation, type OperationType } from "./answers.ts";
 import type { Envelope } from "./nodes.ts";
 import type { Body } from "./reading/body.ts";

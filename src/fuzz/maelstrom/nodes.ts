@@ -1,7 +1,7 @@
 /** The nodes of a run: it starts, pauses and restarts them, and checks what they write. */
 
+import { excerpt } from "../../support/text.ts";
 import { isObject } from "../../support/unknown.ts";
-import { excerpt } from "../targets/adapter/protocol/protocol.ts";
 import type { Body } from "./reading/body.ts";
 import type { Timers } from "./timers.ts";
 

@@ -1,5 +1,5 @@
 /** The third checker: a cluster without faults must serve a write. */
-import { excerpt } from "../targets/adapter/protocol/protocol.ts";
+import { excerpt } from "../../support/text.ts";
 import type { Clients } from "./clients.ts";
 import type { Stage } from "./scenarios/nemesis.ts";
 

@@ -1,8 +1,9 @@
 /** Checks a key-value service against a model that executes each committed request once. */
 import { isObject } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import { AdapterError, excerpt } from "../../../fuzz/targets/adapter/protocol/protocol.ts";
+import { AdapterError } from "../../../fuzz/targets/adapter/protocol/protocol.ts";
 import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
+import { excerpt } from "../../../support/text.ts";
 import { parseRequest, type Reply, type ServiceClients } from "../clients.ts";
 
 type Data = Readonly<Record<string, unknown>>;

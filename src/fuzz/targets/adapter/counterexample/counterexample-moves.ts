@@ -1,9 +1,10 @@
 /** One move of another Raft, in words. */
 
 import { counted } from "../../../../support/counted.ts";
+import { excerpt } from "../../../../support/text.ts";
 import { formatMove } from "../../../moves/move.ts";
 import type { Summary } from "../protocol/answer.ts";
-import { type ClientAnswer, excerpt } from "../protocol/protocol.ts";
+import type { ClientAnswer } from "../protocol/protocol.ts";
 import type { MoveRecord, Packet } from "../world/move-record.ts";
 
 const MAX_NOTE_LENGTH = 200;

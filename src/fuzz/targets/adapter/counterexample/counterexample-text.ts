@@ -1,8 +1,9 @@
 /** A counterexample of another Raft, as text. */
 import { describeDesign } from "../../../../../trace-check/index.ts";
 import { counted } from "../../../../support/counted.ts";
+import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { failureText, moveLine } from "../../../moves/report.ts";
-import { excerpt, LONG_EXCERPT, writeExactly } from "../protocol/protocol.ts";
+import { writeExactly } from "../protocol/protocol.ts";
 import { repeatsIn } from "./counterexample-loops.ts";
 import type { Counterexample, CounterexampleMove, Harm } from "./counterexample-types.ts";
 

@@ -1,9 +1,9 @@
 /** The counterexample of another Raft: its failing run, described move by move. */
 import type { Explanation } from "../../../../../trace-check/index.ts";
+import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { formatSchedule } from "../../../moves/schedule-file.ts";
 import { scheduleOf } from "../faults/replay.ts";
 import { LEADER_IS_FOLLOWED } from "../progress/needless-elections.ts";
-import { excerpt, LONG_EXCERPT } from "../protocol/protocol.ts";
 import { hasLine } from "../world/move-record.ts";
 import { diagnosisOf } from "../world/symptoms.ts";
 import type { AdapterWorld, MoveRecord } from "../world/world.ts";

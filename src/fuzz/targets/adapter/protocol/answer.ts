@@ -1,9 +1,10 @@
 /** Reads the parts of an adapter's answer that the simulator needs. The checker reads the rest. */
 import { parseJson } from "../../../../../trace-check/index.ts";
 import { suggestion } from "../../../../support/suggest.ts";
+import { excerpt } from "../../../../support/text.ts";
 import { isObject } from "../../../../support/unknown.ts";
 import { FormatError } from "../../../../trace/error.ts";
-import { AdapterError, type ClientAnswer, excerpt } from "./protocol.ts";
+import { AdapterError, type ClientAnswer } from "./protocol.ts";
 
 const MAX_REMEMBERED_NAMES = 1000;
 

@@ -4,9 +4,10 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { killChild, startChild } from "../../../../support/processes/children.ts";
+import { excerpt } from "../../../../support/text.ts";
 import { readAnswer } from "./answer.ts";
 import type { BlockingPipe } from "./blocking-pipe.ts";
-import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
+import { type Adapter, AdapterError } from "./protocol.ts";
 
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_OUTPUT_LENGTH = 8000;

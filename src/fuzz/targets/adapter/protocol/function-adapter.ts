@@ -1,7 +1,8 @@
 /** An adapter that is a function in this process. */
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
+import { excerpt } from "../../../../support/text.ts";
 import type { FuzzSignal } from "../../../engine/signal.ts";
-import { type Adapter, AdapterError, excerpt, Interrupted } from "./protocol.ts";
+import { type Adapter, AdapterError, Interrupted } from "./protocol.ts";
 
 /** Promises alone would starve the timers of the test runner, and that of the time limit. */
 const MILLISECONDS_BETWEEN_YIELDS = 20;

@@ -2,9 +2,10 @@
 
 import { counted } from "../../../../support/counted.ts";
 import { suggestion } from "../../../../support/suggest.ts";
+import { excerpt } from "../../../../support/text.ts";
 import { isObject } from "../../../../support/unknown.ts";
 import { findKind, MOVE_KINDS, type MoveType } from "../../../moves/kinds.ts";
-import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
+import { AdapterError, type AdapterOffers } from "./protocol.ts";
 
 /** An offer that makes the simulator try something more. */
 export type Offer = Exclude<keyof AdapterOffers, "electionTicks" | "commitQuorum">;

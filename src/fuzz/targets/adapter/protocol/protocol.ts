@@ -1,4 +1,5 @@
 /** The protocol between the simulator and an adapter. docs/adapters.md describes it. */
+import { excerpt } from "../../../../support/text.ts";
 
 /** What the simulator asks of one server. If your adapter offers `stop`, give `"stop"` as `Further`. */
 export type AdapterRequest<Message = unknown, Disk = unknown, Further extends "stop" = never> = {
@@ -139,15 +140,6 @@ export class Interrupted extends Error {}
 export function writeExactly(value: unknown): string {
   const text = JSON.stringify(value);
   return text.includes("\\u0000") ? text.replace(/"\\u0000#(-?\d{16,})"/g, "$1") : text;
-}
-
-/** In characters: for an explanation or a stack, which need more than one line. */
-export const LONG_EXCERPT = 2000;
-
-/** The start of a text from the adapter, without terminal control characters. */
-export function excerpt(text: string, length = 300): string {
-  const start = text.length > length ? `${text.slice(0, length)}…` : text;
-  return start.replace(/[^\P{Cc}\n\t]/gu, "");
 }
 
 /** The error with the call that caused it, and with the adapter's last output. */

@@ -1,4 +1,5 @@
 import type { Call } from "../../../../../trace-check/index.ts";
+import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { serverNames } from "../../../moves/cluster.ts";
 import { SentMessages } from "../../../moves/network.ts";
 import type { SimulationParameters } from "../../../moves/parameters.ts";
@@ -17,12 +18,7 @@ import {
   withId,
 } from "../protocol/answer.ts";
 import { readCommitQuorum } from "../protocol/offers.ts";
-import {
-  type AdapterOffers,
-  type ClientAnswer,
-  excerpt,
-  LONG_EXCERPT,
-} from "../protocol/protocol.ts";
+import type { AdapterOffers, ClientAnswer } from "../protocol/protocol.ts";
 import { RunTrace } from "./checked-trace.ts";
 import type { Demands } from "./demands.ts";
 import type { AdvisedViolation, ExtraChecker } from "./extra-checker.ts";

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { excerpt } from "../../../../support/text.ts";
 import type { Violation } from "../../../moves/violation.ts";
-import { excerpt, writeExactly } from "../protocol/protocol.ts";
+import { writeExactly } from "../protocol/protocol.ts";
 import type { AdapterHost } from "./host.ts";
 
 /**

@@ -1,6 +1,8 @@
 /** The commands and reads of the clients of an adapter, and their answers. */
+
+import { excerpt } from "../../../../support/text.ts";
 import type { Summary } from "../protocol/answer.ts";
-import { AdapterError, type ClientAnswer, excerpt } from "../protocol/protocol.ts";
+import { AdapterError, type ClientAnswer } from "../protocol/protocol.ts";
 import type { AdapterHost } from "./host.ts";
 
 /** One command or read. A read that is repeated stays one request. */

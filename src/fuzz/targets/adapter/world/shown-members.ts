@@ -2,8 +2,10 @@
  * Compares the members that a state shows with those of the log. Wrong members break a rule only
  * when they decide an election or a commit, and few runs get that far.
  */
+
+import { excerpt } from "../../../../support/text.ts";
 import { type Fields, isObject, normalizeName, withNormalizedNames } from "../protocol/answer.ts";
-import { excerpt, writeExactly } from "../protocol/protocol.ts";
+import { writeExactly } from "../protocol/protocol.ts";
 import type { AdvisedViolation } from "./extra-checker.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Configuration, Members } from "./members.ts";
