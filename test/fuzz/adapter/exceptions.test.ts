@@ -39,3 +39,20 @@ test("a saved schedule skips an exception although its line has moved", () => {
   const saved = new Skips(skips.listUsed([], { heals: false, failure: "s1 threw: empty" }));
   expect(saved.skipException("s1 threw: full at line 9")).toBe(true);
 });
+
+/** The function of `fuzzRaft` throws by itself, so Lockstep's own file is the caller. */
+const throwAt = (line: number, caller = "protocol/function-adapter.js:31") =>
+  `s1 threw: Error: full\n  at answer (/a/raft.js:${line}:1)\n  at /b/adapter/${caller}:40`;
+
+test.each([
+  ["fits although Lockstep's own line has moved", throwAt(5), true],
+  ["does not fit another line of the Raft", throwAt(6), false],
+  ["does not fit another caller", throwAt(5, "main.js:28"), false],
+])("a name that release 0.12.0 has written %s", (_, explanation, fits) => {
+  const skips = new Skips(
+    ["NeverThrows: Error: full at raft.js:5 at function-adapter.js:28"],
+    ["NeverThrows@raft.js:5@function-adapter.js:28"],
+  );
+  expect(skips.findAllowedPlace(explanation) !== undefined).toBe(fits);
+  expect(skips.skipException(explanation)).toBe(fits);
+});

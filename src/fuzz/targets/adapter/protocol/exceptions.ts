@@ -24,6 +24,17 @@ const HELPER =
 /** The first frame may be a helper with any other name, so its caller counts too. */
 const FRAMES = 2;
 
+/** The line of our own file that calls the function of `fuzzRaft`, as the last place of a name. */
+const OWN_LINE = /(?<=:\d+(?:@| at )function-adapter\.[jt]s):\d+$/;
+
+/**
+ * The form in which two names are compared. If the function of `fuzzRaft` throws by itself, its caller
+ * is our own code. That line moves between releases, and a stored name must still fit.
+ */
+export function dropOwnLine(name: string): string {
+  return name.replace(OWN_LINE, "");
+}
+
 /** The message first, and then the frames from the innermost on. */
 function readLines(explanation: string): readonly string[] {
   const lines = explanation.replace(/^\S+ threw: /, "").split("\n");
@@ -69,7 +80,8 @@ export function isPlaceName(name: string): boolean {
 
 /** Whether a name is that of this exception. Without its callers, it fits each of them. */
 export function fitsPlace(name: string, explanation: string): boolean {
-  return isPlaceName(name) && `${namePlace(explanation)}@`.startsWith(`${name}@`);
+  const place = dropOwnLine(namePlace(explanation) ?? "");
+  return isPlaceName(name) && `${place}@`.startsWith(`${dropOwnLine(name)}@`);
 }
 
 /** Its message without values, and its place. */
