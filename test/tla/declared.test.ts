@@ -1,11 +1,13 @@
 /** RaftTyping.tla follows what Raft.tla declares. */
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { withScratchFolder } from "../../src/support/scratch.ts";
 import { parseConfiguration } from "../../src/tla/compiler/configuration.ts";
 import { readDeclarations } from "../../src/tla/declared/declarations.ts";
+import { renewModules } from "../../src/tla/declared/derive.ts";
 import { deriveTyping } from "../../src/tla/declared/typing.ts";
+import { WrittenMistakeError } from "../../src/tla/declared/validate.ts";
 import { readTree } from "../../src/tla/parser/in-node.ts";
 import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";
 
@@ -41,6 +43,66 @@ test("a field, a type of message and a variable get their lines, and lose them a
     expect(deriveTyping(derived, unedited)).toBe(TYPING);
     writeFileSync(join(folder, "RaftTyping.tla"), derived);
     await expect(readTree("RaftTyping", folders)).resolves.toBeDefined();
+  });
+});
+
+/** Does some work in a folder with the edited Raft.tla and this RaftTyping.tla. */
+const withTyping = (typing: string, work: (home: string) => Promise<void>) =>
+  withScratchFolder("lockstep-typing-", async (home) => {
+    const isNeeded = (path: string) => !/^MC|^(examples|released|tlaps)$/.test(basename(path));
+    cpSync(dirname(specFile("Raft.tla")), home, { recursive: true, filter: isNeeded });
+    writeFileSync(join(home, "Raft.tla"), EDITED);
+    writeFileSync(join(home, "RaftTyping.tla"), typing);
+    await work(home);
+  });
+const readTyping = (home: string) => readFileSync(join(home, "RaftTyping.tla"), "utf8");
+const withMessage = (text: string) => TYPING.replace("Message == VoteRequest", () => text);
+
+test("a written type gets no second line, in any layout", async () => {
+  await withTyping(TYPING, async (home) => {
+    const declared = readDeclarations(await readTree("Raft", [home]));
+    for (const set of [
+      "[type: {Ping}, from: Server, to: Server, term: Nat, count: Nat]",
+      '[count:Nat,term:Nat,to:Server,from:Server,type:{"Ping"}]',
+      "[ from : Server, (* ] *) to : Server,\n  type : { Ping }, \\* term\n  term : Nat, count : Nat ]",
+    ]) {
+      const derive = (text: string) =>
+        deriveTyping(withMessage(`P == ${text}\nMessage ==\n  P \\cup VoteRequest`), declared);
+      expect(derive(set)).not.toMatch(/(Ping|count|term).*derived/);
+
+      const completed = derive(set.replace(/count ?: ?Nat/, "extra : Nat"));
+      expect(completed).toMatch(/^ +, count : Nat \(\* derived from Raft.tla \*\)\]/m);
+      writeFileSync(join(home, "RaftTyping.tla"), completed);
+      await expect(readTree("RaftTyping", [home])).resolves.toBeDefined();
+    }
+  });
+});
+
+test("a line goes to the end of its definition, and into the column of its list", async () => {
+  const typing = withMessage("Message ==\n  VoteRequest").replaceAll("\n  /\\", "\n      /\\");
+  await withTyping(typing, async (home) => {
+    await renewModules(home);
+    expect(readTyping(home)).toMatch(/AppendFailure\n {2}\\cup \[type : \{Ping\}/);
+    expect(readTyping(home)).toContain("\n      /\\ seen");
+  });
+});
+
+test("if a line does not fit, no file changes, and the error names the line", async () => {
+  const typing = TYPING.replace(/^Message == (.*)/m, tla`Message == ($1) \ {}`);
+  await withTyping(typing, async (home) => {
+    await expect(renewModules(home)).rejects.toThrow(
+      /No file was changed.*\\cup \[type : \{Ping\}, [^\n]*count : Nat\]\n +in Message/s,
+    );
+    expect(readTyping(home)).toBe(typing);
+    expect(readFileSync(join(home, "RaftSnapshots.tla"), "utf8")).not.toContain("derived from");
+  });
+});
+
+test("a module's own mistake is reported as that", async () => {
+  const typing = withMessage("Message == VoteReqest");
+  await withTyping(typing, async (home) => {
+    await expect(renewModules(home)).rejects.toThrow(WrittenMistakeError);
+    expect(readTyping(home)).toBe(typing);
   });
 });
 

@@ -41,13 +41,16 @@ setFlagsFromString("--max-inlined-bytecode-size-cumulative=0");
 if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
 setFlagsFromString("--semi-space-growth-factor=16");
 
-const renewed = await compiler.renewModules(specFolder);
-if (renewed.length > 0) say(compiler.describeRenewal(renewed));
-
-const generated = await compileSpecs({ specFolder, parse: readModule }).catch((error) => {
+/** @param {unknown} error @returns {never} */
+function stop(error) {
   if (isFaultOfSpec(error)) fail(BAD_INPUT, error.message);
   throw error;
-});
+}
+
+const renewed = await compiler.renewModules(specFolder).catch(stop);
+if (renewed.length > 0) say(compiler.describeRenewal(renewed));
+
+const generated = await compileSpecs({ specFolder, parse: readModule }).catch(stop);
 
 for (const { file, text } of generated) {
   const path = join(ROOT, file);

@@ -19,17 +19,15 @@ import { deriveActions } from "./new-actions.ts";
 import { deriveFields } from "./new-fields.ts";
 import { deriveVariables } from "./new-variables.ts";
 import { deriveTyping } from "./typing.ts";
+import { type DerivedModule, requireValid } from "./validate.ts";
 
 const TYPING = "RaftTyping";
-
-export interface DerivedModule {
-  readonly file: string;
-  readonly text: string;
-}
 
 /**
  * The modules of a folder like `spec/` whose derived lines are out of date, each with its new text.
  * If the spec cannot be read, there are none: the command reports that itself.
+ *
+ * @throws RefusedError if a new text is not correct TLA+
  */
 export async function deriveModules(home: string): Promise<DerivedModule[]> {
   const tree = await readModule("Raft", home).catch(() => null);
@@ -42,7 +40,7 @@ export async function deriveModules(home: string): Promise<DerivedModule[]> {
   deriveActions(drafts);
   deriveVariables(drafts);
 
-  return listDerivedModules(home)
+  const modules = listDerivedModules(home)
     .filter((name) => drafts.has(name))
     .flatMap((name) => {
       const draft = drafts.of(name);
@@ -51,11 +49,15 @@ export async function deriveModules(home: string): Promise<DerivedModule[]> {
       const hasLines = [text, stored].some((each) => each.includes(DERIVED_MARK));
       return hasLines && text !== stored ? { file: draft.file, text } : [];
     });
+  await requireValid(home, modules);
+  return modules;
 }
 
 /**
- * Writes those modules.
+ * Writes all those modules, or none.
+ *
  * @returns their files
+ * @throws RefusedError if a new text is not correct TLA+
  */
 export async function renewModules(home: string): Promise<string[]> {
   const modules = await deriveModules(home);
