@@ -28,6 +28,42 @@ test("each other difference that old input can meet has a stored use", () => {
   expect(open, advice).toEqual([]);
 });
 
+test("an edit of a parameter, a model or a command is a difference", () => {
+  const edits = [
+    ["spec/MCFirst.tla", "Budget(t, c, r, s) ==", "Budget(t, c, r, s, more) =="],
+    ["spec/Raft.tla", "\nInit ==", "\nInit(s) =="],
+    // The name of a parameter is no part of the surface.
+    ["spec/Raft.tla", "\nPeers(s) ", "\nPeers(server) "],
+    ["spec/models/manifest.json", '"name": "Reads"', '"name": "ReadIndex"'],
+    ["spec/models/manifest.json", '"distinctStates": ', '"distinctStates": 1'],
+    ["package.json", '"lockstep": "dist', '"raft": "dist'],
+    ["package.json", '"renew":', '"refresh":'],
+    ["docs/commands.md", "lockstep lab grade FOLDER", "lockstep lab mark FOLDER"],
+    ["docs/commands.md", "\ndemote ID", "\nlower ID"],
+  ] as const;
+  const edited = readSurface(".", (path, text) =>
+    edits.reduce((it, [file, old, changed]) => {
+      if (file !== path.replaceAll("\\", "/")) return it;
+      expect(it).toContain(old);
+      return it.replace(old, changed);
+    }, text),
+  );
+  expect(
+    compareSurfaces(now, edited)
+      .map(({ subject }) => subject)
+      .sort(),
+  ).toEqual([
+    "model First",
+    "model Reads",
+    "operator MCFirst Budget",
+    "operator Raft Init",
+    "package bin",
+    "package scripts",
+    "subcommands lockstep client",
+    "subcommands lockstep lab",
+  ]);
+});
+
 test.each([
   ["type lockstep-raft NodeServerOptions", "readonly extra: number;", 1],
   ["type lockstep-raft NodeServerOptions", "readonly extra?: number;", 0],
@@ -38,6 +74,10 @@ test.each([
   ["options lockstep check", "--extra", 0],
   ["module Raft", "Extra", 1],
   ["module Extra", "Extra", 0],
+  ["operator Raft Extra", "takes (_)", 0],
+  ["model Extra", "expected pass", 0],
+  ["package scripts", "extra", 0],
+  ["subcommands lockstep lab", "extra", 0],
 ])("in %s, adding %j gives %i differences, and removing it gives one", (subject, fact, count) => {
   const grown = { ...now, [subject]: [...(now[subject] ?? []), fact] };
   expect(compareSurfaces(now, grown)).toHaveLength(count);

@@ -1,8 +1,9 @@
 /** What a user's code, traces, commands and models can rely on. Reading it needs no build. */
 import { readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { parse } from "yaml";
-import { listNames, outlineModule } from "../../src/tla/edits/outline.ts";
+import { listNames, listUnitTokens, outlineModule } from "../../src/tla/edits/outline.ts";
+import type { Model } from "../../src/tla/model-check/manifest.ts";
 
 /** The facts about each subject, such as the lines of `type lockstep-raft startServer`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
@@ -11,17 +12,28 @@ type Facts = Iterable<readonly [subject: string, fact: string]>;
 
 const ANNOTATIONS = ["description", "title", "examples", "$comment"];
 
-/** The surface of the clone in this folder. */
-export function readSurface(root: string): Surface {
-  const read = (path: string) => readFileSync(join(root, path), "utf8");
+/** A name and its parameters, without spaces. */
+const CONSTANT = /(\w+)(\([^)]*\))?/g;
+const DEFINITION = /^(\w+)(\(.*\))?/g;
+
+/**
+ * The surface of the clone in this folder.
+ *
+ * @param edit gives the text that a file would have after a change
+ */
+export function readSurface(root: string, edit = (_path: string, text: string) => text): Surface {
+  const read = (path: string) => edit(path, readFileSync(join(root, path), "utf8"));
   const schemas = readdirSync(join(root, "spec")).filter((it) => it.endsWith(".schema.json"));
   const parts = [
     listTypes(read("docs/api-reference.md")),
     listOptions(read("docs/commands.md"), read("action.yml")),
+    listSubcommands(read("docs/commands.md")),
+    listPackage(JSON.parse(read("package.json"))),
+    listModels(JSON.parse(read("spec/models/manifest.json")).models),
     ...schemas.map((it) =>
       listKeywords(JSON.parse(read(`spec/${it}`)), `schema ${basename(it, ".schema.json")} #`),
     ),
-    ...[...findModules(root)].map(([name, file]) => listScope(name, readFileSync(file, "utf8"))),
+    ...[...findModules(root)].map(([name, file]) => listScope(name, read(relative(root, file)))),
   ];
   const surface: Record<string, string[]> = {};
   for (const part of parts)
@@ -68,6 +80,38 @@ function* listOptions(commands: string, action: string): Facts {
     for (const name in parse(action)[kind]) yield ["options action.yml", `${kind}.${name}`];
 }
 
+/** The words after a command, such as `lab new` and `client backup`. Its help has them in blocks. */
+function* listSubcommands(commands: string): Facts {
+  for (const { title, text } of splitSections(commands, "##")) {
+    const [beforeExamples = ""] = text.split(/^Examples?:/m);
+    const lines = [...beforeExamples.matchAll(/^```text\n(.*?)^```$/gms)].flatMap(([, block]) =>
+      `${block}`.split("\n"),
+    );
+    const words = lines.flatMap((line) => {
+      if (!line.startsWith("lockstep ")) return /^[a-z][\w-]*(?= {2}| [A-Z[])/.exec(line) ?? [];
+      const [choices = ""] = /^( \[?[a-z][\w|-]*)*/.exec(line.slice(title.length)) ?? [];
+      return choices.match(/[\w-]+/g) ?? [];
+    });
+    // A line such as `Languages: python, go` has the values of an operand.
+    const lists = beforeExamples.match(/(?<=^[A-Z]\w+: )[\w-]+(, [\w-]+)+$/gm) ?? [];
+    for (const word of new Set([...words, ...lists.flatMap((it) => it.split(", "))]))
+      yield [`subcommands ${title}`, word];
+  }
+}
+
+function* listPackage(manifest: Record<"bin" | "scripts" | "exports", object>): Facts {
+  for (const [name, file] of Object.entries(manifest.bin)) yield ["package bin", `${name} ${file}`];
+  for (const kind of ["scripts", "exports"] as const)
+    for (const name in manifest[kind]) yield [`package ${kind}`, name];
+}
+
+/** A user's script names a model. A user's model on the same module has its count in `--expect`. */
+function* listModels(models: readonly Model[]): Facts {
+  for (const model of models)
+    for (const key of ["module", "config", "expected", "distinctStates", "depth"] as const)
+      if (model[key] !== undefined) yield [`model ${model.name}`, `${key} ${model[key]}`];
+}
+
 /** Each definition and each field is a subject. The order of a list does not count. */
 function* listKeywords(node: unknown, subject: string, path = ""): Facts {
   if (typeof node !== "object" || node === null) {
@@ -90,4 +134,18 @@ function* listScope(module: string, text: string): Facts {
   for (const name of listNames(text)) yield [`module ${module}`, name];
   for (const name of outlineModule(module, text).extended)
     yield [`module ${module}`, `EXTENDS ${name}`];
+
+  const names = new Set(listNames(text));
+  for (const tokens of listUnitTokens(text)) {
+    const words = tokens.map((token) => token.text);
+    const isConstants = /^CONSTANTS?$/.test(`${words[0]}`);
+    const head = (isConstants ? words.slice(1) : words.slice(0, words.indexOf("=="))).join("");
+    for (const [, name = "", parameters = ""] of head.matchAll(isConstants ? CONSTANT : DEFINITION))
+      if (names.has(name)) yield [`operator ${module} ${name}`, describeParameters(parameters)];
+  }
+}
+
+/** `(s, Op(x))` gives `takes (_,_(_))`. Their names do not count. */
+function describeParameters(parameters: string): string {
+  return `takes ${parameters.replace(/\w+/g, "_") || "nothing"}`;
 }

@@ -105,7 +105,7 @@ function digestUnit(tokens: readonly Token[], marks: readonly number[]) {
 
 /** The names that a module adds to one that extends it, without those of its own imports. */
 export function listNames(text: string): string[] {
-  const units = splitUnits(splitTokens(text)).map((unit) => unit.map((token) => token.text));
+  const units = listUnitTokens(text).map((unit) => unit.map((token) => token.text));
   return units.flatMap(([first = "", ...rest], at) => {
     if (/^(CONSTANT|VARIABLE)S?$/.test(first)) return rest.filter((it) => /^\w*[a-z]/i.test(it));
     if (THEOREM.test(first) || ASSUMPTION.test(first))
@@ -115,9 +115,14 @@ export function listNames(text: string): string[] {
   });
 }
 
+/** The tokens of each definition, declaration and theorem, with their heads. */
+export function listUnitTokens(text: string): Token[][] {
+  return splitUnits(splitTokens(text));
+}
+
 /** The tokens of a unit, with its head. */
 export function readTokens(text: string, unit: Unit): Token[] {
-  return splitUnits(splitTokens(text)).find(([first]) => first?.line === unit.line) ?? [];
+  return listUnitTokens(text).find(([first]) => first?.line === unit.line) ?? [];
 }
 
 /** The digest that a definition would have without the disjuncts that use one of the names. */

@@ -16,6 +16,7 @@ export const RELEASES = Object.entries({
   "0.9.0": "452cb2d",
   "0.10.0": "c1faeb9",
   "0.11.0": "21febd0",
+  "0.12.0": "1e45b31",
 });
 
 /** A shallow clone lacks the releases. */

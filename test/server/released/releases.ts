@@ -20,6 +20,7 @@ export const RELEASES = [
   "452cb2d",
   "c1faeb9",
   "21febd0",
+  "1e45b31",
 ];
 
 export type Release = Pick<typeof current, "startServer" | "StoreClient" | "KeyValueMachine">;
