@@ -1,7 +1,16 @@
 /** Checks whether the history of a cluster's clients is linearizable. */
 import type { Operation, StoreAnswer } from "../../server/state-machine/index.ts";
 
-/** An operation on the store as its client saw it. */
+/**
+ * An operation on the store as its client saw it.
+ *
+ * A history is the list of these operations for all clients, as in Jepsen. It has requests and
+ * answers, and nothing of the servers. For example, client 1 puts x = 1 at time 1, and gets its
+ * answer at time 2. Client 2 reads x at time 3, and finds no value. That history is not
+ * linearizable. If client 2 had asked before time 2, it would be.
+ *
+ * In `src/server/history`, the word has another meaning: the identity of a cluster's data.
+ */
 export interface HistoryOperation {
   readonly client: number;
   readonly operation: Operation;

@@ -1,13 +1,19 @@
-/**
- * A "history" is the identity of a cluster's data. Two clusters with one name have different
- * entries under the same index and term, and Raft would treat them as equal. `src/server/README.md`
- * has the argument.
- */
+/** The identity of a cluster's data. `src/server/README.md` says why the servers agree on it. */
 import type { ServerId, Term } from "../../core/index.ts";
 import { isObject } from "../settings/settings.ts";
 import type { LogEnd } from "../transport/transport.ts";
 
-/** What a server stores about the history that its log belongs to. */
+/**
+ * What a server stores about the history that its log belongs to. A history is the identity of a
+ * cluster's data. Raft takes two entries with the same index and term for equal, which holds only
+ * within one history.
+ *
+ * For example, an operator founds a new cluster with the names of an old one, and an old s3 starts
+ * again. Both logs have an entry 5 of term 2, with different commands. But the two histories have
+ * different ids, so the servers exchange no entries and no votes.
+ *
+ * In `src/fuzz/history`, the word has another meaning: the operations that clients saw.
+ */
 export interface History {
   /** A random name that a leader has proposed; null before that. */
   readonly id: string | null;

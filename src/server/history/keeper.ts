@@ -29,7 +29,10 @@ interface KeeperOptions extends StoredHistory {
 /** A rejected server dials again within a second. After this silence it is gone. */
 const GONE_MILLISECONDS = 3000;
 
-/** Keeps a server's history: agrees on it with the peers, and rejects peers with another one. */
+/**
+ * Keeps the identity of a server's data, its `History`. It agrees on that with the peers, and
+ * rejects peers with a different one.
+ */
 export class HistoryKeeper implements Admission {
   onChange: () => void = () => {};
   readonly #options: KeeperOptions;

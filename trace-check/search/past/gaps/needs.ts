@@ -16,7 +16,13 @@ import { Requests } from "../opening.ts";
 import { EMPTY, type Log, type LogTree } from "../tree.ts";
 import { type GapLine, NEAR } from "./track.ts";
 
-/** A message that a server may have received in a gap. */
+/**
+ * A message that a server may have received in a gap.
+ *
+ * For example, two votes are under way to a candidate that has a gap. Each is an offer. If the
+ * candidate then acts as the leader, and its logged votes are one too few, one offer is taken. An
+ * adapter's offers are another thing.
+ */
 export interface Offer {
   readonly line: GapLine;
   readonly message: Message;

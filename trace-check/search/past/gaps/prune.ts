@@ -1,4 +1,12 @@
-/** A gap holds only as much as it has lost. So it keeps what later lines need, and little else. */
+/**
+ * Chooses the messages that stay in each gap. A gap is offered all messages that are under way, but
+ * it has room for only as many lines as it has lost. So it keeps what later lines need, and little
+ * else.
+ *
+ * For example, a leader of five servers loses one line, and then commits entry 9. It has logged one
+ * acknowledgement of that entry. Three more replies were under way, and only one of them
+ * acknowledges entry 9. The gap keeps that one.
+ */
 
 import { obtain } from "../../../../src/support/collections.ts";
 import type { LineShape } from "../../../kernel/gaps.ts";

@@ -1,3 +1,4 @@
+/** The gaps of each server, and what is known of that server while its lines are taken. */
 import { countLostLines } from "../../../kernel/decode.ts";
 import type { LineShape } from "../../../kernel/gaps.ts";
 import type { Line } from "../../../kernel/read-line.ts";
@@ -8,6 +9,15 @@ import { EMPTY } from "../tree.ts";
 /** So many lines on each side of a gap show what has happened in it. */
 export const NEAR = 200;
 
+/**
+ * Lines of one server that a wire trace has lost. The server numbers its lines with `seq`, so the
+ * trace shows how many are lost, but not what they had. For example, s1 logs `seq` 7 and then `seq`
+ * 10. That is a gap of size 2, and the search may make up two lines for it. If s2 logs a vote from
+ * s1 that no line sends, one of the two may send that vote.
+ *
+ * The size is a limit that the kernel checks. Without it, one lost line could excuse any number of
+ * missing messages.
+ */
 export interface Gap {
   /** How many logged lines of its server come before it, and how many lines it has lost. */
   readonly at: number;

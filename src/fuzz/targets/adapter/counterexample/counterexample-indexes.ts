@@ -30,7 +30,10 @@ export function renumber(text: string, { positions, progress }: Shifts): string 
   });
 }
 
-/** The numbering of one run. */
+/**
+ * The numbering of one run. For example, a Raft gives its first entry the index 0. The checker adds
+ * 1, and writes "entry 3". The counterexample says "entry 2", as the user's own output does.
+ */
 export class OwnIndexes {
   readonly shifts: Shifts;
   /** A summary takes the length of a list for its last index. These are the true ones. */

@@ -1,7 +1,11 @@
 /** Finds what repeats in a list of moves, so that a counterexample can show it once. */
 import type { MoveRecord } from "../world/move-record.ts";
 
-/** Moves that come several times in a row, with the same results. */
+/**
+ * Moves that come several times in a row, with the same results.
+ *
+ * For example, the keys a, b, a, b, a, b, a are a repeat with the length 2, three times.
+ */
 export interface Repeat {
   /** The index of the first move. */
   readonly start: number;
@@ -36,7 +40,13 @@ export function repeatsIn(keys: readonly string[]): readonly Repeat[] {
   return repeats;
 }
 
-/** A phase without progress: the moves that lead into its loop, and one round of the loop. */
+/**
+ * A phase without progress: the moves that lead into its loop, and one round of the loop.
+ *
+ * For example, a leader is elected, and then a follower rejects each of its heartbeats. The
+ * election is the lead-in. One heartbeat, its delivery and its rejection are in the round, however
+ * often they recur.
+ */
 export interface Loop {
   readonly leadIn: readonly MoveRecord[];
   readonly round: readonly MoveRecord[];

@@ -8,7 +8,12 @@ import type { MoveRecord } from "../world/move-record.ts";
 type RecordedCall = Recording["calls"][number];
 type Log = RecordedCall["added"][number][];
 
-/** The drawing of a failure, without the words that explain it. */
+/**
+ * The drawing of a failure, without the words that explain it.
+ *
+ * It is data for the explorer. For example, a move that appends an entry to a log of two has `kept:
+ * 2`, and that entry in `added`.
+ */
 export type Drawing = Pick<Recording, "servers" | "initial" | "calls">;
 
 /** @param textOf the words for a move; null for the first start of a server */

@@ -1,4 +1,8 @@
-/** What a counterexample of another Raft has. */
+/**
+ * What a counterexample of another Raft has. It is a failed run, described for its reader. For
+ * example, s2 votes for s1, restarts, and has no vote. The counterexample has these moves with
+ * their results, the broken rule, and the texts of a schedule and a trace that repeat it.
+ */
 import type { Explanation } from "../../../../../trace-check/index.ts";
 import type { MoveText } from "./counterexample-moves.ts";
 import type { Drawing } from "./counterexample-recording.ts";

@@ -31,7 +31,11 @@ const MAX_COMMAND_LENGTH = 20;
  */
 const NEEDS_FIXED_VOTERS = "allVotersHold";
 
-/** The moves of a failed run, numbered from 1. The first starts of the servers have no number. */
+/**
+ * The moves of a failed run, numbered from 1. The first starts of the servers have no number.
+ *
+ * For example, with three servers, the fourth record of a run is move 1.
+ */
 class NumberedMoves {
   readonly records: readonly MoveRecord[];
   readonly indexes: OwnIndexes;

@@ -1,6 +1,8 @@
 /**
  * Decides which failures have the same cause. The name of the property is not enough: two bugs may
- * break one rule, and one bug may stall a cluster in several ways.
+ * break one rule, and one bug may stall a cluster in several ways. So the cause of a broken rule
+ * also names the handler, as in `VoteIsFree@RequestVoteRequest`. That of an exception names its
+ * place, and that of a stall what repeats at its end.
  */
 import { isAllowable, nameCase } from "../../../../../trace-check/index.ts";
 import { isHarm } from "../../../engine/table.ts";

@@ -1,4 +1,8 @@
-/** Harm belongs to a broken rule only if no other rule is broken before the harm shows. */
+/**
+ * Harm belongs to a broken rule only if no other rule is broken before the harm shows. For example,
+ * a run breaks `VoteIsFree`, then `LogIsUpToDate`, and then loses a committed entry. Either bug may
+ * be the cause, so the report names both.
+ */
 import { HandlerChecker, listWaivedRules } from "../../../../../trace-check/index.ts";
 import { TraceFormatError } from "../../../../trace/error.ts";
 import { isHarm } from "../../../engine/table.ts";

@@ -9,7 +9,13 @@ import { OpenQuestion } from "../world/checked-trace.ts";
 /** After so many in a row, the adapter is broken and not the runs. */
 const MAX_IN_A_ROW = 50;
 
-/** Counts the runs without a verdict of one piece of work. */
+/**
+ * Counts the runs without a verdict of one piece of work.
+ *
+ * A run is broken if it ends with an `AdapterError`. For example, a Raft that has already broken a
+ * rule sends a message to a server that does not exist. That run is dropped, and the next one is
+ * tried.
+ */
 export class BrokenRuns {
   count = 0;
   readonly #adapter: Adapter;

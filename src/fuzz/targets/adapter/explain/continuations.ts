@@ -30,6 +30,12 @@ export type Action =
 export type Side = "own" | "other" | "all";
 export type Step = `${Action} ${Side}`;
 
+/**
+ * The steps that turn one kind of broken rule into harm. A step is an action and a side, such as
+ * "write own". For example, the culprit has voted for s1 and has forgotten that. With
+ * `SECOND_CANDIDATE`, its own side first gets its held messages, so s1 wins. The other side then
+ * elects a rival with the culprit's second vote, and both leaders write.
+ */
 export interface Continuation {
   /** Whether the culprit belongs to both sides, so that each has a quorum only with it. */
   readonly isShared: boolean;

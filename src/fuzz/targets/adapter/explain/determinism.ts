@@ -1,4 +1,8 @@
-/** Checks that an adapter gives the same answers to the same calls. */
+/**
+ * Checks that an adapter gives the same answers to the same calls. Replays and shrinking rely on
+ * that. For example, a Raft that reads the real clock may campaign at a tick in one run, and stay a
+ * follower at that tick in the repeat. The message then shows both results of that move.
+ */
 
 import { describeMove } from "../counterexample/counterexample-moves.ts";
 import { replay, scheduleOf } from "../faults/replay.ts";

@@ -1,4 +1,8 @@
-/** A failure of another Raft, for the shrinker. */
+/**
+ * A failure of another Raft, for the shrinker. The shrinker removes moves, and asks whether the
+ * shorter run fails alike, which means by the same bug. For example, a stall that ends with
+ * rejected entries must not shrink to one that ends with RequestVote messages.
+ */
 
 import type { Failure, Patience, Trial } from "../../../moves/shrink/failure.ts";
 import { keepsCause } from "../counterexample/failure-cause.ts";

@@ -1,4 +1,9 @@
-/** Turns a failure of another Raft into a short counterexample. */
+/**
+ * Turns a failure of another Raft into a short counterexample. A `Find` is a failure as the search
+ * has found it, with the ways to repeat it and to seek its harm. `explain` of the shrinker takes it
+ * through these steps. For example, a run of 300 moves is replayed, and shrunk to the few that
+ * break the rule. Those are continued until there is harm, and that run is shrunk too.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import { counted } from "../../../../support/counted.ts";

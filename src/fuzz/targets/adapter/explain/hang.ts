@@ -1,4 +1,8 @@
-/** Prepares a hang for the shrinker. With the user's time limit, each attempt would take too long. */
+/**
+ * Prepares a hang for the shrinker. With the user's time limit, each attempt would take too long.
+ * For example, a hang is found after 5 s, and all other answers come within 0.25 s. Each attempt
+ * then waits only 0.25 s, and only the result is tried with 5 s again.
+ */
 
 import type { Schedule } from "../../../moves/schedule.ts";
 import { parseSchedule } from "../../../moves/schedule-file.ts";

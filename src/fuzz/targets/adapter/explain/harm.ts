@@ -47,7 +47,13 @@ export interface Origin {
   readonly candidates?: readonly Schedule[];
 }
 
-/** The result of a search for harm. */
+/**
+ * The result of a search for harm.
+ *
+ * For example, the cause is a vote that a restart has lost. The search goes on from there, until
+ * the server votes again and two servers lead one term. That is the harm. If it finds none, the
+ * rule is still broken, and the run has still failed.
+ */
 export interface HarmSearch {
   /** Null if it has found none. */
   readonly world: AdapterWorld | null;

@@ -13,7 +13,12 @@ const PROGRESS_MILLISECONDS = 5000;
 /** The time limit has ended a run. */
 export class OutOfTime extends Interrupted {}
 
-/** How long the work may take, and where its progress goes. */
+/**
+ * How long the work may take, and where its progress goes.
+ *
+ * For example, with 60 s, shrinking and the search for harm plan to end after 48 s. After about 56
+ * s, each further call throws `OutOfTime`, and the shortest run so far is reported.
+ */
 export interface Limit {
   /** It may be infinite. */
   readonly milliseconds: number;

@@ -1,7 +1,9 @@
 /**
  * A cluster that commits nothing also serves no read, and completes no change. `CommandsCommit` is
  * then the root of those stalls. The user allows only the root, and the other demands still hold in
- * each cluster that does commit.
+ * each cluster that does commit. For example, a run misses `LastEntryCommits`. It is repeated
+ * without that demand, and now misses `CommandsCommit`. If the user allows that root, the run has
+ * not failed.
  */
 import type { Schedule } from "../../../moves/schedule.ts";
 import { replay, scheduleOf } from "../faults/replay.ts";

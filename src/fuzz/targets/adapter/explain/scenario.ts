@@ -46,7 +46,14 @@ const FURTHER_STEPS = [0, 0, 2, 4, 8];
 /** A server that looks electable may not be, so it is tried only a few times in a run. */
 const MAX_USURPERS = 2;
 
-/** Chooses the moves of one run, while it is made. */
+/**
+ * Chooses the moves of one run, while it is made.
+ *
+ * A scenario is one attempt at harm. It plays the moves of the failure, and the steps of one
+ * `Continuation` before, among and after them. The culprit is the server that has broken the rule.
+ * For example, after a lost vote, the step "elect other" lets a second candidate ask the culprit in
+ * the same term. Some steps are left out or added by chance, so each attempt differs.
+ */
 export class Scenario {
   readonly #cause: AdapterWorld;
   readonly #world: AdapterWorld;

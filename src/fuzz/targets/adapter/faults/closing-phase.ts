@@ -1,6 +1,10 @@
 /**
- * The last phase of a run. It demands what the other phases hide: their client writes during the
- * reads, and they watch a leader only while all servers are up.
+ * The closing phase is the last phase of some runs. It demands what the other phases hide: their
+ * client writes during the reads, and they watch a leader only while all servers are up.
+ *
+ * For example, a leader serves a read only with the next command. The closing phase "reads" sends
+ * no command once the leader has an entry of its own term, so it sees that stall. The closing phase
+ * "bareQuorum" stops all servers that the others can do without, and demands that a leader lasts.
  */
 import type { Random } from "../../../../support/random.ts";
 import type { ClosingPhase } from "../../../moves/schedule.ts";

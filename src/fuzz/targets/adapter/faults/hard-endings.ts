@@ -1,4 +1,8 @@
-/** The states from which a cluster has most trouble to elect a leader. Faults soon destroy them again. */
+/**
+ * The states from which a cluster has most trouble to elect a leader. Faults soon destroy them
+ * again, so a run may end its faults just there. For example, s1 has term 5 and a short log, s2 has
+ * term 3 and a longer log, and s3 is down. Only s2 can win, and it must first learn the term of s1.
+ */
 import type { Minority } from "../../../moves/scheduler/cluster.ts";
 import { minoritiesOf } from "../progress/progress.ts";
 import type { AdapterHost } from "../world/host.ts";

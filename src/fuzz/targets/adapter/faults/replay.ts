@@ -14,7 +14,10 @@ import {
 import { limitToSchedule, storeDemands } from "../world/demands.ts";
 import { AdapterWorld, type Subject } from "../world/world.ts";
 
-/** Gives moves one by one. It may read the run that they are made in. */
+/**
+ * Gives moves one by one. A schedule is a fixed list, but a script may read the run that its moves
+ * are made in. For example, it can deliver whichever vote the last move has sent.
+ */
 type Script = (stage: Stage, world: AdapterWorld) => Iterable<Move>;
 
 /**

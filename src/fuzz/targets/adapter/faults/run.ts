@@ -86,13 +86,30 @@ export function emptySchedule(parameters: SimulationParameters, seed: number): S
   return { parameters, forgotten: null, moves: [], adapter: { seed, heals: false } };
 }
 
-/** A finished run. */
+/**
+ * A finished run. A run has one cluster, from the first start of its servers. It has these parts,
+ * and ends at its first failure:
+ *
+ * 1. The moves of its plan's schedule, if it varies an earlier run.
+ * 2. Moves with faults, which the scheduler chooses. Between two rounds, `StorageMoments` may add a
+ *    restart or a failed write at a moment when memory and disk differ.
+ * 3. A `Phase` without faults, which demands progress. Parts 2 and 3 may come several times.
+ * 4. Sometimes a `SlowWrite`, and a closing phase. That is one more phase without faults, which
+ *    demands what the others cannot see.
+ *
+ * For example, a run has 200 moves with faults, and a phase with s2 down. Then come 60 more moves,
+ * a phase with all servers up, and a closing phase with reads.
+ */
 export interface AdapterRun extends SearchedRun {
   readonly world: AdapterWorld;
   readonly faults: FaultCounts;
 }
 
-/** A run for the shrinker. It has at most one phase without faults. */
+/**
+ * A run for the shrinker, which looks for the same failure in fewer moves. It has at most one phase
+ * without faults, like the one that has failed. For example, a stall was found with one server
+ * down. Then `hasDown` is true, and each short run ends with a phase in which a minority is down.
+ */
 export interface ShortRun {
   /** Whether a minority is down in that phase; null for no phase. */
   readonly hasDown: boolean | null;
@@ -108,7 +125,7 @@ export function endsWithSlowWrite(records: readonly MoveRecord[]): boolean {
   return records.slice(-MOVES_AFTER_SLOW_WRITE).some(({ isInSlowWrite }) => isInSlowWrite);
 }
 
-/** Makes one run of a search, and checks its progress. */
+/** Makes one run, with the parts that `AdapterRun` lists. @param short only for the shrinker */
 export function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const run = () => makeRun(subject, plan, short);
   return subject.senders?.settle(run) ?? run();

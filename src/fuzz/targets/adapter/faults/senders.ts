@@ -20,7 +20,13 @@ const ALWAYS_ADDED: Senders = { label: withSender, settle: (run) => run() };
 /** Ends a run, because the trial needs the adapter's servers. */
 class TrialIsDue extends Error {}
 
-/** An adapter whose messages all name their sender gets no trial, and so no further call. */
+/**
+ * An adapter whose messages all name their sender gets no trial, and so no further call.
+ *
+ * For example, an adapter's replies have no `from`, and its leader reads that field. The first such
+ * message ends the run, and the trial runs a cluster without faults, with and without `from`. Only
+ * the one with it commits. So the run begins again, and each message now gets `from`.
+ */
 export class TriedSenders implements Senders {
   readonly #subject: Subject;
   #addsFrom: boolean | null = null;

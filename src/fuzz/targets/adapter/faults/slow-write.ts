@@ -45,7 +45,13 @@ const FOLLOWER_RATE = 700;
 /** A leader may need one heartbeat to notice a follower, and one to find out what that lacks. */
 const HEARTBEATS_FOR_A_SNAPSHOT = 2;
 
-/** Chooses the moves of one slow write, while they are made. All rates are in thousandths. */
+/**
+ * Chooses the moves of one slow write, while they are made. All rates are in thousandths.
+ *
+ * For example, s2 gets an entry and begins to write it. It gets no `flush` while another server is
+ * elected and sends a second entry. Only then do its writes end. A wrong Raft now acknowledges the
+ * first entry in the new term.
+ */
 export class SlowWrite {
   readonly #world: AdapterWorld;
   readonly #random: Random;

@@ -21,7 +21,11 @@ const MAX_CAMPAIGNS = 3;
 /** A leader may wait for a heartbeat before it sends a lost entry again. */
 const MAX_HEARTBEATS = 2;
 
-/** Steers one run. */
+/**
+ * Turns aims into the moves of one run. For example, `elect(s2, [s2, s3])` lets the timer of s2
+ * elapse, and delivers only the messages between s2 and s3. It ends when s2 leads, or after three
+ * campaigns. The messages to s1 are held back, and may arrive later.
+ */
 export class Steering {
   /** The work of one server that does not end for now. */
   stalled: { readonly host: AdapterHost; readonly work: "flush" | "apply" } | null = null;

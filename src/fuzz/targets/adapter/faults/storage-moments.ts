@@ -48,7 +48,13 @@ interface Storage {
   requests: Request[];
 }
 
-/** Watches the moves of one run, and adds its own between two rounds of the scheduler. */
+/**
+ * Watches the moves of one run, and adds its own between two rounds of the scheduler.
+ *
+ * A moment is a point of a run at which a restart is likely to show a lost write. For example, s2
+ * grants a vote, but its `disk` stays the same and no write is pending. If s2 restarts now, it has
+ * forgotten the vote. One write later, the bug would be hidden.
+ */
 export class StorageMoments {
   readonly #world: AdapterWorld;
   readonly #random: Random;

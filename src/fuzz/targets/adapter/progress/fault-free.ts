@@ -22,8 +22,14 @@ const REMOVED_SERVER_PAUSE = 3;
 const LINK_CAPACITY = 4;
 
 /**
- * A phase without faults. Messages that are in flight at its start are dropped. So its result
- * depends only on the moves before it, and those can be shrunk.
+ * The network and the clocks of a phase without faults. Messages that are in flight at its start
+ * are dropped. So its result depends only on the moves before it, and those can be shrunk.
+ *
+ * Each `step` is one unit of time. For example, the timer of s1 elapses in one step. Its
+ * RequestVote messages arrive in the next, and the votes in the step after that.
+ *
+ * A storm is a phase with more deliveries than its limit, as when each reply causes two new
+ * requests. The links then drop most messages, so that time still passes.
  */
 export class FaultFreeRun {
   now = 0;

@@ -32,7 +32,13 @@ interface Leadership {
   readonly ignored: Map<AdapterHost, readonly number[]>;
 }
 
-/** Watches one phase. It makes no move, and draws no random number. */
+/**
+ * Watches one phase. It makes no move, and draws no random number.
+ *
+ * For example, s1 leads, and s2 campaigns although the heartbeats of s1 arrive. That is a needless
+ * election, and the report counts it. The run fails only if s2 has got AppendEntries at two
+ * different times, and has not acted as a follower since.
+ */
 export class ElectionWatch {
   readonly #world: AdapterWorld;
   readonly #times: Times;

@@ -47,7 +47,16 @@ export function isAcknowledged({ answer }: ClientRequest): boolean {
   return answer?.index !== undefined;
 }
 
-/** A phase has one client that writes, and asks again until it is served. */
+/**
+ * A part of a run without faults, in which the cluster must make progress. No Raft can promise
+ * progress while messages are lost, so it is demanded only here. Every message arrives, and no
+ * server crashes. A minority may stay down. One client writes, and asks again until it is served.
+ *
+ * For example, the faults end while s3 is down and nobody leads. The phase calls
+ * `expect("LeaderIsElected", …)`, which lets time pass until s1 or s2 leads. Then it expects a
+ * commit, and so on. If a demand is still missed after 40 election timeouts, and some time for long
+ * logs, the run fails with a stall. Otherwise the faults may begin again.
+ */
 export class Phase {
   readonly world: AdapterWorld;
   readonly run: FaultFreeRun;

@@ -1,4 +1,4 @@
-/** What the closing phase of a run demands. `faults/closing-phase.ts` leads up to it. */
+/** What the closing phase of a run demands. `faults/closing-phase.ts` explains it, and leads up to it. */
 
 import type { AdapterHost } from "../world/host.ts";
 import type { ClientRequest } from "../world/requests.ts";

@@ -1,4 +1,9 @@
-/** What a stable leader must finish by itself. The next command or election would repair a stall. */
+/**
+ * What a stable leader must finish by itself. The next command or election would repair a stall.
+ * For example, a leader sends an entry only when a command arrives, and the last such message is
+ * lost. With a client that keeps writing, nobody notices. Here nobody writes, so the entry is never
+ * committed.
+ */
 
 import type { AdapterHost } from "../world/host.ts";
 import type { Stall } from "../world/stall-causes.ts";

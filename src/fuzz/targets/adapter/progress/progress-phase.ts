@@ -1,4 +1,8 @@
-/** What a cluster must achieve in one phase without faults. */
+/**
+ * What a cluster must achieve in one `Phase` without faults. The demands come one after the other,
+ * and the first that is missed names the failure. For example, a cluster elects a leader and
+ * commits, but s3 never applies. It fails by `FollowersCatchUp`, and `LeadersStay` is not tried.
+ */
 
 import { counted } from "../../../../support/counted.ts";
 import { switchesIn } from "../../../moves/scheduler/switches.ts";

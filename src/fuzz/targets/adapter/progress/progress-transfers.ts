@@ -1,4 +1,8 @@
-/** What a phase without faults demands of transfers of leadership. */
+/**
+ * What a phase without faults demands of transfers of leadership. An attempt misses if a transfer
+ * begins, but does not elect its target. For example, s1 hands over to s2, and s2 campaigns and
+ * loses. One miss may be chance, and six in a row fail the run.
+ */
 
 import type { AdapterHost } from "../world/host.ts";
 import { describeStall, type Stall } from "../world/stall-causes.ts";

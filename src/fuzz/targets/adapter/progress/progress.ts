@@ -42,6 +42,10 @@ export const PROGRESS_PROPERTIES = [
 
 /**
  * Decides what happens between two phases without faults, and which servers are down in the next.
+ *
+ * A stall may show only while certain servers are down. For example, three servers can have four
+ * phases: without s1, without s2, without s3, and with all three. The plan chooses their order, and
+ * may end the run earlier.
  */
 export interface PhasePlan {
   /** May inject faults. */

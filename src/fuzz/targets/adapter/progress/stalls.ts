@@ -1,4 +1,9 @@
-/** Decides which stalls have the same cause. One bug may stall a cluster in several ways. */
+/**
+ * Decides which stalls have the same cause. One bug may stall a cluster in several ways. For
+ * example, a leader never goes back after a rejection. One run then misses `CommandsCommit`, and
+ * another `FollowersCatchUp`. In both, the same rejection repeats at the end, so they get one
+ * cause.
+ */
 import type { Stall } from "../world/stall-causes.ts";
 import { findReplicationSymptom } from "../world/symptoms.ts";
 import type { AdapterWorld } from "../world/world.ts";

@@ -12,7 +12,11 @@ const RECENT_PARTS = 8;
 /** A longer answer is parsed whole, so that the memory is bounded. */
 const MAX_LINE_LENGTH = 16_000;
 
-/** One field, or several in a row. */
+/**
+ * One field of an answer, or several in a row. For example, `{"state":{…},"sent":[]}` has the parts
+ * `"state":{…}` and `"sent":[]`. A heartbeat leaves the state as it was, so the text of that part
+ * is known, and is not parsed again.
+ */
 interface Part {
   readonly text: string;
   readonly fields: Fields;

@@ -12,7 +12,12 @@ export { isObject };
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** The parts of a server's state that the simulator uses. */
+/**
+ * The parts of a server's state that the simulator uses.
+ *
+ * It is enough to choose moves and to see progress. For example, a log with five entries becomes
+ * `lastIndex: 5`, and the role "StateLeader" becomes "Leader". The checker gets the whole state.
+ */
 export interface Summary {
   /** A pre-candidate counts as a candidate. */
   readonly role: string;

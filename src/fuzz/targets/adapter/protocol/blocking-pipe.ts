@@ -29,6 +29,9 @@ const WAKER = `
 /**
  * A blocked thread handles no signal and no timer. So a second thread writes a byte into the pipe
  * at short intervals, and the reader then lets the event loop run.
+ *
+ * For example, an adapter hangs, and `read` waits for its answer. Within 25 ms the byte arrives.
+ * The timer of `--timeout` and a Ctrl-C then get their turn.
  */
 export class BlockingPipe {
   /** The file descriptor for the adapter's standard input. */

@@ -49,7 +49,10 @@ type Answers = (string | AdapterError)[];
 /** Its standard input and output are null if it has a blocking pipe. */
 type Child = ChildProcessByStdio<Writable | null, Readable | null, Readable>;
 
-/** Calls that were written together. */
+/**
+ * Calls that were written together. For example, three deliveries are three lines in one write, and
+ * the adapter answers with three lines. So the simulator waits once, and not three times.
+ */
 interface Batch {
   readonly size: number;
   readonly answers: Answers;

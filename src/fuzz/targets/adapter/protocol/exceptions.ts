@@ -1,4 +1,10 @@
-/** Decides which exceptions are the same bug. */
+/**
+ * Decides which exceptions are the same bug, and names them. A place is a line of source code, such
+ * as `log.go:12`. It has the name of the file, and never its folder. For example, an exception in
+ * line 12 of log.go, called from line 80 of raft.go, is allowed as
+ * `NeverThrows@log.go:12@raft.go:80`. The values in its message do not count, so "no entry 5" and
+ * "no entry 7" from that place are one bug.
+ */
 import { maskValues } from "../../../engine/groups.ts";
 
 /** The name of each exception begins with this. */

@@ -7,7 +7,15 @@ import { isObject } from "../../../../support/unknown.ts";
 import { findKind, MOVE_KINDS, type MoveType } from "../../../moves/kinds.ts";
 import { AdapterError, type AdapterOffers } from "./protocol.ts";
 
-/** An offer that makes the simulator try something more. */
+/**
+ * Something that an adapter can do besides the five basic calls. The adapter declares its offers in
+ * the answer to `start`, and the simulator uses no other. For example, with
+ * `"offers":{"snapshots":true}`, some runs get the call `snapshot`. Without it no run does, and the
+ * report of a search lists snapshots as not tried.
+ *
+ * `electionTicks` and `commitQuorum` are declared in the same place. They are left out here,
+ * because they only give a number, and add nothing to try.
+ */
 export type Offer = Exclude<keyof AdapterOffers, "electionTicks" | "commitQuorum">;
 
 const BOOLEANS = [true, false];

@@ -101,7 +101,14 @@ export interface AdapterAnswer {
   readonly note?: string;
 }
 
-/** A process or a function that holds the servers. */
+/**
+ * A process or a function that holds the servers.
+ *
+ * It is the only way to the Raft under test. Each call is one event at one server, and its answer
+ * says what that server did. For example, `{"do":"timeout","server":"s1"}` is answered with the
+ * state of a candidate, and with its RequestVote messages in `sent`. The adapter delivers no
+ * message itself.
+ */
 export interface Adapter {
   /** Sends one line of JSON, and gives the line of the answer. Rejects with an AdapterError. */
   call(call: string): Promise<string>;
@@ -121,7 +128,12 @@ export interface Adapter {
   takeOutput(): Promise<string>;
 }
 
-/** The adapter has violated the protocol, or has stopped answering. */
+/**
+ * The adapter has violated the protocol, or has stopped answering.
+ *
+ * For example, an answer that is not JSON has no `property`, and gives no verdict on the Raft. A
+ * process that exits after its first answer has `NeverExits`, and its run has failed.
+ */
 export class AdapterError extends Error {
   /** The property that the Raft violates. Null if only the adapter is wrong. */
   readonly property: "NeverExits" | "NeverHangs" | null;

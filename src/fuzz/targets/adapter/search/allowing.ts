@@ -1,4 +1,8 @@
-/** What the report of a search says about `--allow`. */
+/**
+ * What the report of a search says about `--allow`. It advises the narrowest name that accepts a
+ * failure, so that other bugs still fail. For example, it advises `VoteIsFree@RequestVoteRequest`,
+ * and not the whole rule. It advises no name for a rule that has led to harm.
+ */
 import { faultInAllowed } from "../../../../../trace-check/index.ts";
 import { counted } from "../../../../support/counted.ts";
 import { isHarm } from "../../../engine/table.ts";

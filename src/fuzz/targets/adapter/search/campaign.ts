@@ -59,7 +59,10 @@ export const ADAPTER_SIZES: readonly number[] = [3, 3, 3, 3, 3, 4, 4, 5];
 /** A shorter search only tries the protocol. Programs for earlier releases do so with unfinished offers. */
 const RUNS_FOR_A_QUESTION = 10;
 
-/** Which runs to make. */
+/**
+ * Which runs to make. A campaign is all runs of one search. For example, with `seed: 5` and `runs:
+ * 3`, it makes the runs with the seeds 5, 6 and 7, unless one fails earlier.
+ */
 export interface Campaign {
   readonly seed: number;
   readonly runs: number;

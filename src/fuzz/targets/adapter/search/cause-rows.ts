@@ -31,7 +31,13 @@ const SHARE_FOR_HARM = 0.8;
 
 const CRASHES = ["NeverThrows", "NeverExits", "NeverHangs"];
 
-/** A failure that stands for its group. */
+/**
+ * A failure that stands for its group.
+ *
+ * A group is all failures with one cause, and becomes at most one row of the table. For example, 12
+ * runs throw at the same place. One of them is the example: only it is shrunk, and its row counts
+ * 12 runs.
+ */
 export interface Example extends Sighting {
   readonly counterexample: Counterexample;
   /** Its schedule before shrinking. */

@@ -15,7 +15,13 @@ import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../../tla/engine/unprove
 import type { Deadline } from "../../../engine/deadline.ts";
 import { describeMostEnded, type EarlyEnd, hasThrown } from "./early-ends.ts";
 
-/** How many of the passing runs were given to the kernel, and what it has answered. */
+/**
+ * How many of the passing runs were given to the kernel, and what it has answered.
+ *
+ * A certificate lists the steps of the specification that explain a trace, and the checker's small
+ * kernel verifies it. That costs time, so only a sample of the runs is tried. For example, a search
+ * of 400 runs tries at most 40. If one of them gets no certificate, the verdict is UNCERTIFIED.
+ */
 export interface RunCertificates {
   readonly tried: number;
   readonly certified: number;

@@ -47,6 +47,11 @@ function nameSkip(key: string, property: string): string | null {
     : null;
 }
 
+/**
+ * A detour is a way for later runs to get around a frequent failure. For example, a restart loses a
+ * vote in 20 of the first 50 runs. Most later runs then skip that failure, and some have no
+ * restarts. A cause that has ended at most 8 % of the runs gets no detour.
+ */
 export class Detours {
   /** By cause and property, because a run skips properties. */
   readonly #obstacles = new Map<string, Obstacle>();

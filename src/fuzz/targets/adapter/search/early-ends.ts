@@ -1,4 +1,8 @@
-/** A run ends early if it cannot be checked beyond a failure that the user allows. The next run then begins. */
+/**
+ * A run ends early if it cannot be checked beyond a failure that the user allows. The next run then
+ * begins. For example, with `--allow NeverThrows@log.go:12`, each run ends where line 12 of log.go
+ * throws. Such a run has not failed. But if most runs end so, the search has no verdict.
+ */
 import { counted } from "../../../../support/counted.ts";
 import { isPlaceName } from "../protocol/exceptions.ts";
 
@@ -44,7 +48,11 @@ export function hasThrown({ endedEarly = [] }: Runs): boolean {
   return endedEarly.some(({ allowed }) => isPlaceName(allowed));
 }
 
-/** An edit moves the lines, and a later exception may then get the allowed place. */
+/**
+ * A note for each allowed exception that no run has thrown. Such a name has a line of source code,
+ * as in `NeverThrows@log.go:12`. After an edit, line 12 may be other code, and the old name would
+ * then accept an exception from there. So the user should remove it.
+ */
 export function describeUnusedPlaces(allow: readonly string[], { endedEarly = [] }: Runs) {
   return allow
     .filter((name) => isPlaceName(name) && !endedEarly.some(({ allowed }) => allowed === name))

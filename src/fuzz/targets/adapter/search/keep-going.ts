@@ -37,7 +37,12 @@ export function groupFailures(
   };
 }
 
-/** An adapter whose later runs go past its frequent failures. */
+/**
+ * An adapter whose later runs go past its frequent failures.
+ *
+ * For example, a lost vote ends every second run. Later runs waive that rule, so they can go on to
+ * a stall behind it. The table then has a row for each.
+ */
 export class SkippingTarget implements MoveTarget<RunSummary, Example> {
   readonly runner;
   readonly planner;

@@ -1,4 +1,8 @@
-/** Which hard situations the runs of another Raft have reached. A pass covers only those. */
+/**
+ * Which hard situations the runs of another Raft have reached. A pass covers only those. For
+ * example, an adapter without the offer `snapshots` passes. Its reach then says that snapshots were
+ * not tried, and that only 3 runs had two leaders at once.
+ */
 import { counted } from "../../../../support/counted.ts";
 import { SLOTS } from "../../../engine/corpus.ts";
 import type { SearchedRun } from "../../../moves/planner.ts";

@@ -27,7 +27,11 @@ export interface RunCounts {
   readonly endedBy?: string | undefined;
 }
 
-/** One run. It can be sent to another process. */
+/**
+ * One run as plain data, which a worker can send to the search. The `AdapterWorld` stays behind.
+ * For example, a run that passes has its counts, its moves and the situations that it has reached.
+ * One that fails also has its whole counterexample, before shrinking.
+ */
 export interface RunSummary
   extends SearchedRun,
     RunCounts,

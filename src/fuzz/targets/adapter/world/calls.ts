@@ -10,7 +10,13 @@ const MAX_BATCH_SIZE = 32;
 /** What an answer shows: the server did something, did nothing, or must get no further call. */
 export type CallResult = "acted" | "idle" | "ended";
 
-/** Calls an adapter for queued moves. A round trip is costly, so several calls go in one write. */
+/**
+ * Calls an adapter for queued moves. A round trip is costly, so several calls go in one write.
+ *
+ * A move is mostly one call. A crash is none, because the simulator only stops calling that server.
+ * And if an adapter offers `ticks`, with `electionTicks` of 10, a timeout is 10 or 20 calls of
+ * `tick`.
+ */
 export class Calls {
   readonly #subject: Subject;
   readonly #queue: readonly MoveRecord[];

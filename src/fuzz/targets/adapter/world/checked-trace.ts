@@ -28,7 +28,13 @@ interface Manner {
   readonly seeksHarm?: boolean | undefined;
 }
 
-/** A whole run breaks a rule, but perhaps only because its answers do not say enough. */
+/**
+ * A whole run breaks a rule, but perhaps only because its answers do not say enough.
+ *
+ * It neither passes nor accuses the Raft. For example, the answers list applied commands in another
+ * form than the entries have. The checker cannot tell that from a wrong command, so the error asks
+ * for the same form.
+ */
 export class OpenQuestion extends AdapterError {}
 
 const NO_VERDICT = "The run has no verdict";
@@ -39,7 +45,12 @@ export function addReplay(error: unknown, replay: string): never {
   throw isQuestion ? new OpenQuestion(`${error.message}\n${replay}`) : error;
 }
 
-/** The handler trace of one run, and its checker. */
+/**
+ * The handler trace of one run, and its checker.
+ *
+ * Each answer that shows a state adds a line, such as "s2 received this RequestVote, sent this
+ * vote, and now has this state". So `lockstep check` can check a saved run again.
+ */
 export class RunTrace {
   readonly lines: object[];
   readonly #checker: HandlerChecker | null;

@@ -37,7 +37,13 @@ import type { Senders, Subject } from "./subject.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
 
-/** Everything that an adapter's answers have shown in one run, and the verdict on them. */
+/**
+ * Everything that an adapter's answers have shown in one run, and the verdict on them.
+ *
+ * It never calls the adapter: `AdapterWorld` does that, and passes each answer to `takeAnswer`. For
+ * example, an answer with a granted vote updates its `AdapterHost`, adds a `Packet` to the network,
+ * and adds a line to the trace. If the checker rejects that line, the run gets a `violation`.
+ */
 export class ClusterRecord {
   readonly parameters: SimulationParameters;
   readonly seed: number;

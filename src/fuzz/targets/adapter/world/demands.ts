@@ -1,7 +1,12 @@
 /** What a Raft must do besides safety and basic progress. A search, the lab and a replay differ here. */
 import type { Schedule } from "../../../moves/schedule.ts";
 
-/** Each field switches one demand on. */
+/**
+ * A demand is something that a Raft must do, although no rule of the specification says so. Most
+ * are about progress. For example, `LastEntryCommits` demands that a stable leader commits its own
+ * last entry without a further command. Each field here switches one demand on, because a search,
+ * the lab and an old schedule do not have the same ones.
+ */
 export interface Demands {
   /** `LeaderIsFollowed`. */
   readonly following: boolean;

@@ -26,7 +26,12 @@ export interface ExtraClients {
   commandOf(client: number): { readonly client: number; readonly command: string };
 }
 
-/** It belongs to one run, and gets each answer that the specification allows. */
+/**
+ * It belongs to one run, and gets each answer that the specification allows.
+ *
+ * It checks what the specification does not know. For example, the lab's checker reads
+ * `sentBeforeSave`, and fails a vote that left before it was saved.
+ */
 export interface ExtraChecker {
   readonly clients: ExtraClients | undefined;
   /**

@@ -1,7 +1,13 @@
 import type { Call } from "../../../../../trace-check/index.ts";
 import { NEW_SERVER, type Summary } from "../protocol/answer.ts";
 
-/** The simulator's record of one server of an adapter. */
+/**
+ * The simulator's record of one server of an adapter.
+ *
+ * It has what the server's answers have shown, and what outlives a crash. For example, s2 votes and
+ * gives a new `disk`. A crash sets `isUp` to false. The restart then passes that `disk` to the call
+ * `start`.
+ */
 export class AdapterHost {
   readonly id: string;
   readonly serverIndex: number;

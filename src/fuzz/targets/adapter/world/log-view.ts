@@ -3,7 +3,13 @@ import type { AdapterHost } from "./host.ts";
 import { isMajority } from "./members.ts";
 import type { AdapterWorld } from "./world.ts";
 
-/** It only guides a search. If an adapter does not show its log, the guesses are worse. */
+/**
+ * It only guides a search. If an adapter does not show its log, the guesses are worse.
+ *
+ * For example, a wrong commit has left entry 4 on only one of three servers. For each of the
+ * others, `lacksCommitted` and `isElectable` may both be true. The search for harm then tries to
+ * elect it.
+ */
 export class LogView {
   readonly #world: AdapterWorld;
   /** By server: the term of each entry, by index. */

@@ -7,6 +7,9 @@ import type { AdapterHost } from "./host.ts";
 /**
  * Compares the servers' state machines. This finds wrong contents of a snapshot, which the checker
  * cannot see.
+ *
+ * For example, s1 shows `"machine":{"x":1}` after entry 4. If s2 installs a snapshot up to entry 4
+ * and shows `{}`, the run fails by `StateMachinesAgree`.
  */
 export class StateMachines {
   /** By applied index: the first server that showed its state machine there. */

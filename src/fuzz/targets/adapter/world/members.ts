@@ -19,6 +19,11 @@ const SMALLEST_USUAL_CLUSTER = 3;
 /**
  * Tracks the configuration entries. It also knows those in snapshots, since each was in a log
  * first.
+ *
+ * Servers disagree about the members while a change is under way. For example, the leader has
+ * appended an entry that adds s4, and has not committed it. Then `lastInLog` of the leader has s4,
+ * and `committed` does not. `inUse` has s4 only if the Raft goes by an entry as soon as it is
+ * appended.
  */
 export class Members {
   readonly #takesEffect: "append" | "apply";

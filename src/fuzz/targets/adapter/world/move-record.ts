@@ -7,7 +7,12 @@ import type { AnyRequest, ClientAnswer } from "../protocol/protocol.ts";
 import type { AdapterHost } from "./host.ts";
 import type { ClientRequest } from "./requests.ts";
 
-/** A message on the simulated network. */
+/**
+ * A message on the simulated network.
+ *
+ * Its receiver gets `content`, as the adapter wrote it. The trace gets `logged`, a copy with the
+ * sender and an id. So two equal heartbeats are still two messages for the checker.
+ */
 export interface Packet extends Envelope {
   readonly content: Fields;
   readonly logged: Fields;
@@ -17,7 +22,14 @@ export interface Packet extends Envelope {
   readonly sentIn: number;
 }
 
-/** A move and its result. The first start of a server has no move, and a crash has no call. */
+/**
+ * A move and its result. The first start of a server has no move, and a crash has no call.
+ *
+ * A move is one thing that happens to one server. The record is made when the move is queued, and
+ * gets its result from the answer. For example, the delivery of a RequestVote to s2 has the call
+ * `receive`, and that message as `received`. Afterwards it also has the `state` of s2, and the
+ * reply in `sent`.
+ */
 export interface MoveRecord {
   move: Move | null;
   readonly host: AdapterHost;

@@ -12,7 +12,11 @@ const KINDS = {
 
 type Kind = keyof typeof KINDS;
 
-/** A call that ended more work than it was asked to. */
+/**
+ * A call that ended more work than it was asked to. For example, s1 has two pending writes, so two
+ * calls of `flush` are queued. The first one answers `"pendingWrites":0`. The second then finds
+ * nothing to do, and a replay would skip it.
+ */
 export interface Shortfall {
   readonly record: MoveRecord;
   /** What it did and what to do, as the words after the name of its move. */

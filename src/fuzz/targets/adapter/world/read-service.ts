@@ -5,7 +5,11 @@ import type { MoveRecord } from "./move-record.ts";
 
 type Standing = "voter" | "learner";
 
-/** Watches one run. */
+/**
+ * Watches one run for the servers that serve reads without leading. For example, the follower s2
+ * serves a read in the middle of a run. The closing phase then expects s2 to serve one again. A
+ * follower that has never served one may reject them all.
+ */
 export class ReadService {
   readonly #members: Members;
   /** By id: who got each read first, in which term and standing. */

@@ -10,6 +10,11 @@ const MAX_REPEATS = 100;
 /** More copies at once have multiplied, since heartbeats add only a few. That storm must stay visible. */
 const MAX_MERGED = 32;
 
+/**
+ * Keeps an endless exchange from growing. For example, s2 has rejected prevLogIndex 7 a hundred
+ * times in one phase, and sends three more such rejections in one unit of time. Only the newest
+ * arrives. The stall stays, but it costs fewer calls.
+ */
 export class RejectionLoops {
   readonly #records: readonly MoveRecord[];
   /** By rejection: how often it was sent in this phase. */

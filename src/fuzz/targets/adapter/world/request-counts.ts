@@ -1,4 +1,8 @@
-/** What was asked of a Raft, and what it has done. A Raft that rejects all requests breaks no rule. */
+/**
+ * What was asked of a Raft, and what it has done. A Raft that rejects all requests breaks no rule.
+ * For example, an adapter offers `handover`, and a stable leader is asked 30 times, but no transfer
+ * ever elects its target. The search then has no verdict, and asks why.
+ */
 import { counted } from "../../../../support/counted.ts";
 
 /** A kind of request. One call `change` may ask for several kinds. */

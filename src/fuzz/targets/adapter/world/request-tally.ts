@@ -23,6 +23,11 @@ interface Transfer {
 
 type Counts = Partial<Record<RequestKind, Record<keyof RequestCount, number>>>;
 
+/**
+ * Counts what one run has asked for, and what was done. For example, the leader is asked to hand
+ * over to s3. That is one `transfer` asked. It is done only if s3 gets a TimeoutNow, or campaigns
+ * at another message, and then leads a later term. If s3 wins by its own timer, it is not.
+ */
 export class RequestTally {
   readonly #counts: Counts = {};
   /** The commands, and the reads that no client has repeated. */

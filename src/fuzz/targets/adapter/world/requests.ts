@@ -5,7 +5,12 @@ import type { Summary } from "../protocol/answer.ts";
 import { AdapterError, type ClientAnswer } from "../protocol/protocol.ts";
 import type { AdapterHost } from "./host.ts";
 
-/** One command or read. A read that is repeated stays one request. */
+/**
+ * One command or read. A read that is repeated stays one request.
+ *
+ * For example, the third command of a run has the id "c3" and the command "x3". If an answer has
+ * `"answered":[{"id":"c3","index":5}]`, its client knows that it is committed at index 5.
+ */
 export interface ClientRequest {
   readonly id: string;
   /** Null for a read. */

@@ -41,7 +41,13 @@ export function withoutShownMembers(state: Fields): Fields {
   return Object.fromEntries(others.map((name) => [name, state[name]]));
 }
 
-/** Compares the states of one run. */
+/**
+ * Compares the states of one run.
+ *
+ * A state shows its members if it has the field `configuration` or `snapshotConfiguration`. For
+ * example, s2 has applied the entry that adds s4, and restarts from a snapshot. If it then shows
+ * only the voters s1, s2 and s3, the run fails by `MembersMatchLog`.
+ */
 export class ShownMembers {
   readonly #members: Members;
   readonly #servers: readonly string[];

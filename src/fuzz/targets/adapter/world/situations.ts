@@ -62,7 +62,11 @@ export const SITUATIONS = {
   ),
 } as const;
 
-/** A situation that a run may reach. */
+/**
+ * A hard case that a run may reach. It is no failure, and a report counts the runs with each one.
+ * For example, `leaderCrash` needs an adapter that gives a `disk`. If that adapter passes, but no
+ * leader has crashed, the report lists this situation as never reached.
+ */
 export type Situation = keyof typeof SITUATIONS;
 
 type Pending = Pick<AdapterHost, "pendingWrites" | "pendingApplies">;

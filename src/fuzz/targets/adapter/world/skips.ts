@@ -45,7 +45,13 @@ export function listRules(names: readonly string[] = []): readonly string[] {
   return names.filter(isAllowable);
 }
 
-/** What one run may skip, and what it has skipped. */
+/**
+ * What one run may skip, and what it has skipped.
+ *
+ * For example, an exception ends most runs of `--keep-going`, so later runs get its name as a skip.
+ * There the server that throws only stops, and the run may reach a second bug. A skip is the
+ * search's own choice, and follows a failure. An allowed name comes from the user.
+ */
 export class Skips {
   readonly #names: readonly string[];
   /** The user's names. */

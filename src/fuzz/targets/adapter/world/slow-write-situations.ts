@@ -3,7 +3,11 @@ import type { Summary } from "../protocol/answer.ts";
 import type { AdapterHost } from "./host.ts";
 import type { MoveRecord } from "./move-record.ts";
 
-/** `SITUATIONS` has each in words. */
+/**
+ * Several things that happen to a server during one write. For example, s2 gets entries of term 3
+ * and begins to write them. Before that write ends, it gets a message of term 4. That is
+ * `termDuringEntries`. `SITUATIONS` has each in words.
+ */
 export type SlowWriteSituation =
   | "termDuringEntries"
   | "twoLeadersDuringWrite"

@@ -1,10 +1,10 @@
-/**
- * A stall is a missed demand of progress. Its cause says what is missing, as data: for example,
- * `{ kind: "notApplied", server: "s2", applied: 3, committed: 5 }`. Code decides by the kind, and
- * only a report reads the words.
- */
+/** A stall is a missed demand of progress. These are its causes, as data and in words. */
 
-/** What is missing. */
+/**
+ * What is missing when a demand of progress is missed. For example, after 40 election timeouts
+ * without faults, s2 has applied 3 of 5 committed entries. That is `{ kind: "notApplied", server:
+ * "s2", applied: 3, committed: 5 }`. Code decides by the kind, and only a report reads the words.
+ */
 export type Stall =
   | { kind: "noLeader" }
   | { kind: "leaderResigns" }

@@ -13,7 +13,11 @@ export interface Senders {
   settle<Result>(run: () => Promise<Result>): Promise<Result>;
 }
 
-/** A Raft under test. */
+/**
+ * A Raft under test, with all that decides how its runs are made and checked. Each piece of work
+ * takes a copy with its own settings. For example, the search for harm uses `{ ...subject,
+ * seeksHarm: true }`. Its runs have the same adapter, but go on after a broken rule.
+ */
 export interface Subject {
   readonly adapter: Adapter;
   readonly offers: AdapterOffers;

@@ -12,7 +12,13 @@ type Outcome =
   | { kind: "ignoresEntries" }
   | { kind: "keepsCommitIndex"; leaderCommit: string; commitIndex: number };
 
-/** What `server` does with a message of the type `message`. */
+/**
+ * What `server` does with a message of the type `message`.
+ *
+ * For example, s2 rejects an AppendEntries of s1 with prevLogIndex 7. Once, that is normal. Three
+ * times in the loop of a stall, it shows that the leader does not go back, and the counterexample
+ * says so.
+ */
 export type Symptom = Outcome & { server: string; from: string; message: string };
 
 /** Describes the symptoms that repeat in a loop; null if there are none. */

@@ -19,6 +19,10 @@ export type { MoveRecord, Packet, Subject };
 /**
  * A cluster whose servers run behind an adapter. The scheduler is synchronous, so a move is only
  * queued. `flush` then calls the adapter and checks each answer.
+ *
+ * A world lasts for one run. For example, `apply({ type: "timeout", server: 0, held: false })`
+ * queues a call for s1. Only after `flush` does `hosts[0]` have the new state, and `takeSent` the
+ * messages.
  */
 export class AdapterWorld extends ClusterRecord {
   /** How many moves there were when the last phase without faults began; null before the first. */
