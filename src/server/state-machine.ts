@@ -68,7 +68,8 @@ export interface ReplicatedStateMachine {
    * it would copy nothing before the first piece is taken.
    *
    * Several copies may be open at a time. The server reads each to its end, even if it no longer needs
-   * it. Only the pieces of `server.backup()` are left to its caller.
+   * it. Only the pieces of `server.backup()` are left to its caller. So do not set this for a cursor of
+   * a database: see `cursorIsStable`.
    */
   readonly snapshotIsCopy?: boolean;
   /**
@@ -150,8 +151,8 @@ export interface CursorStateMachine extends Omit<AsyncStateMachine, "snapshot"> 
   /**
    * True if later commands do not change what the cursor gives, once it has given its first piece.
    * That holds for an iterator of LevelDB, or in a transaction with snapshot isolation. The server
-   * then waits only for the first piece. It calls `apply`, `query` and `snapshot` while it reads the
-   * rest, so several cursors may be open. `restore` waits until all have ended.
+   * then waits only for the first piece. It calls `apply` and `query` while it reads the rest.
+   * At most one cursor is open: `snapshot` and `restore` wait for its end, also for a backup.
    *
    * A server that stops ends the cursor early, by its method `return`. Inside a wrapper this field
    * counts too, unless an object of your own awaits the wrapper's `snapshot`.

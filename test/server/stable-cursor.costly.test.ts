@@ -20,6 +20,7 @@ class Table {
   cursorIsStable = true;
   rows: string[] = [];
   cursors = 0;
+  mostCursors = 0;
   goOn: () => void = () => {};
   held: Promise<void> = Promise.resolve();
   /** The cursor throws this when it goes on. */
@@ -36,6 +37,7 @@ class Table {
     return this.#read();
   }
   async *#read() {
+    this.mostCursors = Math.max(this.mostCursors, this.cursors + 1);
     await setTimeout(20);
     this.cursors++;
     try {
@@ -123,6 +125,46 @@ test("backups get their cursors one after the other, while commands go on", asyn
   table.goOn();
   const backups = await Promise.all([first, second]);
   expect(backups.map(({ texts }) => [...texts].join(""))).toEqual(["a\n", "a\nb\nc\n"]);
+});
+
+test.each(["snapshot", "backup"])(
+  "a %s is the only open cursor, and the other waits",
+  async (kind) => {
+    const [table, restored] = [new Table(), new Table()];
+    const server = await restart(table);
+    const backups: string[] = [];
+    const takeBackup = async () => backups.push([...(await server.backup()).texts].join(""));
+    const takeSnapshot = () => server.takeSnapshot();
+    const [first, second] =
+      kind === "backup" ? [takeBackup, takeSnapshot] : [takeSnapshot, takeBackup];
+    await server.execute("a");
+    table.hold();
+    const firstDone = first();
+    await untilOpen(table);
+    await server.execute("b");
+    const secondDone = second();
+    await server.execute("c");
+    table.goOn();
+    await Promise.all([firstDone, secondDone]);
+
+    expect(table.mostCursors).toBe(1);
+    expect(backups).toEqual([kind === "backup" ? "a\n" : "a\nb\nc\n"]);
+    await restart(restored);
+    expect(restored.rows).toEqual([..."abc"]);
+  },
+);
+
+test("the look at a snapshot before the first command waits for a backup's cursor", async () => {
+  const table = Object.assign(new Table(), { rows: ["given"] });
+  const server = await restart(table);
+  table.hold();
+  const backup = server.backup();
+  await untilOpen(table);
+  const executed = server.execute("a");
+  await until(() => server.status().commitIndex === 2 || null);
+  table.goOn();
+  await Promise.all([backup, executed]);
+  expect(table.mostCursors).toBe(1);
 });
 
 test("a stop closes an endless cursor, and waits for that", async () => {

@@ -35,8 +35,6 @@ export class Backups {
   readonly #options: BackupsOptions;
   /** A request stays here during its call of the state machine, which may throw or hang. */
   readonly #waiting = new Set<BackupRequest>();
-  /** Each cursor collects a whole state, also for a caller that has given up. So one runs at a time. */
-  #isReading = false;
 
   constructor(options: BackupsOptions) {
     this.#options = options;
@@ -58,12 +56,10 @@ export class Backups {
     const { core, machine, turns, stubs } = this.#options;
     this.#dropAborted();
     for (const request of this.#waiting) {
-      if (turns.isBusy || (this.#isReading && turns.hasCursor)) return;
-      this.#isReading = true;
+      if (!turns.isFree) return;
       const term = core.log.termAt(index);
       const snapshot = () => snapshotOf(machine, index, turns.skipping, () => stubs.noteBackup());
       turns.run("snapshot", index, snapshot, (pieces) => {
-        this.#isReading = false;
         // During an async call, the server may have stopped, or the caller may have given up.
         if (!this.#waiting.delete(request) || request.signal?.aborted) return dropRest(pieces);
         const texts = Array.isArray(pieces)

@@ -148,9 +148,7 @@ export class Compaction {
   begin(executed: number): void {
     if (this.#phase !== "idle" || (this.#bytesSince < this.bound && !this.#isWanted)) return;
     const { core, machine, turns } = this.#options;
-    // The state machine takes one call at a time, and `#notBefore` delays the retry of a failed
-    // save.
-    if (turns.isBusy || !this.#isUseful(executed)) return;
+    if (!turns.isFree || !this.#isUseful(executed)) return;
     if (performance.now() < this.#notBefore) return;
     // The term and the configuration are read now. The log may change before the callback runs.
     const { log } = core;

@@ -122,7 +122,7 @@ export class Execution {
   #restore(): void {
     const { core, machine, snapshots, turns, proposals, compaction } = this.#options;
     const snapshot = this.#installed;
-    if (snapshot === null || turns.isBusy || turns.hasCursor) return;
+    if (snapshot === null || !turns.isFree) return;
     const index = snapshot.lastIncludedIndex;
     const text = snapshots.textOf(baseOf(snapshot)) ?? textOf(snapshot.data);
     const pace = new Pace();
@@ -159,7 +159,7 @@ export class Execution {
     if (turns.isBusy) return;
     const unknown = meaning.verify(command, index);
     if (unknown !== null) {
-      turns.waitFor("snapshot", index, performance.now(), wrappers.search(unknown), () => {});
+      turns.inspect(index, () => wrappers.search(unknown));
       return;
     }
 
@@ -172,7 +172,7 @@ export class Execution {
       this.#learnFrom(sent, index, result);
       this.#answer(index, entry, result, budget);
     } else {
-      turns.waitFor("apply", index, begin, result, (answer) => {
+      turns.waitForApply(index, begin, result, (answer) => {
         this.#hasAwaited = true;
         this.#learnFrom(sent, index, answer);
         this.#answer(index, entry, answer, budget);

@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import type { Server, Term } from "../../core/index.ts";
 import type { OwnWrappers } from "../meaning/own-wrappers.ts";
 import type { Recorder } from "../meaning/recorder.ts";
@@ -69,13 +68,7 @@ export class LogIntake {
     if (unknown !== null) {
       // The end of each async call schedules another turn.
       if (turns.isBusy) return false;
-      turns.waitFor(
-        "snapshot",
-        core.lastApplied,
-        performance.now(),
-        wrappers.search(unknown),
-        () => {},
-      );
+      turns.inspect(core.lastApplied, () => wrappers.search(unknown));
       return false;
     }
 

@@ -89,7 +89,7 @@ export class Loop {
     const isMoreToAnswer =
       !turns.isBusy && reads.answer(executed, this.#options.machine, new TurnBudget());
     if (executed < persistence.executable && turns.putsCommandsFirst) return isMoreToAnswer;
-    // A restore waits for the open cursors. The log no longer has the entry at `executed`.
+    // A restore waits for the open cursor. The log no longer has the entry at `executed`.
     if (this.#parts.execution.isRestoring) return isMoreToAnswer;
     this.#parts.upgrade.check();
     compaction.begin(executed);

@@ -1,9 +1,10 @@
+import assert from "node:assert/strict";
 import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
 import type { Skipping } from "../machine/read-snapshot.ts";
 import { findCursor, type StableCursor } from "../machine/stable-cursor.ts";
 import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
-import type { MaybePromise } from "../thenable.ts";
+import { type MaybePromise, mapResult } from "../thenable.ts";
 
 export interface MachineTurnsOptions {
   /** A call that takes longer is logged. */
@@ -16,9 +17,21 @@ export interface MachineTurnsOptions {
 
 type Method = "apply" | "snapshot" | "restore";
 
+/** A stable cursor that is being read. */
+interface Reading {
+  readonly cursor: StableCursor;
+  /** The last entry of the state that it gives. */
+  readonly index: Index;
+  /** Resolves when it is closed: to true, unless it has failed or was cancelled. */
+  readonly ended: Promise<boolean>;
+}
+
 /**
  * Allows one call of the state machine at a time. An async call delays the next commands, reads and
  * snapshots, but not messages or heartbeats. The call for a stable cursor ends at its first piece.
+ *
+ * Beside that cursor, only `apply` and `query` are called. A connection of SQLite keeps its view
+ * while any of its cursors is open, so a second cursor would give the old state under a new index.
  */
 export class MachineTurns {
   readonly skipping: Skipping = new Set();
@@ -27,11 +40,7 @@ export class MachineTurns {
   #call: { readonly method: Method; readonly index: Index; readonly begin: number } | null = null;
   /** Resolves when the last async call has returned or thrown. */
   #ended: Promise<void> = Promise.resolve();
-  /** The stable cursors that are being read. */
-  readonly #cursors = new Map<
-    StableCursor,
-    { readonly index: Index; readonly ended: Promise<void> }
-  >();
+  #reading: Reading | null = null;
   #isClosed = false;
   #commandsFirstUntil = 0;
 
@@ -66,22 +75,20 @@ export class MachineTurns {
   /** Resolves when no call runs any more. The server must have halted, so that none begins. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const cursor of this.#cursors.keys()) cursor.isCancelled = true;
-    await Promise.all([this.#ended, ...[...this.#cursors.values()].map(({ ended }) => ended)]);
+    if (this.#reading !== null) this.#reading.cursor.isCancelled = true;
+    await Promise.all([this.#ended, this.#reading?.ended]);
   }
 
-  /** Whether a stable cursor is being read. A restore could close its database. */
-  get hasCursor(): boolean {
-    return this.#cursors.size > 0;
+  /** Whether `snapshot` or `restore` may be called: no call runs, and no cursor is open. */
+  get isFree(): boolean {
+    return !this.isBusy && this.#reading === null;
   }
 
   /** Describes a stable cursor that has given no piece for `milliseconds`; null if there is none. */
   silentCursor(milliseconds: number): string | null {
-    for (const [cursor, { index }] of this.#cursors) {
-      if (cursor.silentMilliseconds > milliseconds)
-        return `the cursor of the state machine's snapshot at index ${index} has not given its next piece`;
-    }
-    return null;
+    const reading = this.#reading;
+    if (reading === null || reading.cursor.silentMilliseconds <= milliseconds) return null;
+    return `the cursor of the state machine's snapshot at index ${reading.index} has not given its next piece`;
   }
 
   /**
@@ -95,14 +102,16 @@ export class MachineTurns {
   }
 
   /**
-   * Calls the state machine, and passes the result to `onResult`: at once, unless it is a promise.
+   * Calls the state machine, which must be free. Passes the result to `onResult`: at once, unless it
+   * is a promise.
    */
   run<Value>(
-    method: Method,
+    method: "snapshot" | "restore",
     index: Index,
     call: () => MaybePromise<Value>,
     onResult: (value: Value) => void,
   ): void {
+    assert(this.isFree, `${method} is called beside another call or an open cursor`);
     const begin = performance.now();
     const result = call();
     this.called(method, index, begin);
@@ -111,8 +120,25 @@ export class MachineTurns {
       return;
     }
     const cursor = findCursor(result);
-    if (cursor === undefined) this.waitFor(method, index, begin, result, onResult);
+    if (cursor === undefined) this.#waitFor(method, index, begin, result, onResult);
     else this.#readBeside(cursor, { index, begin }, result, onResult);
+  }
+
+  /**
+   * Lets `read` look at a snapshot, after the end of an open cursor. The state machine is busy from
+   * now on, so a row of backups cannot come first.
+   */
+  inspect<Value>(
+    index: Index,
+    read: () => MaybePromise<Value>,
+    onResult: (value: Value) => void = () => {},
+  ): void {
+    const inspectNow = () => mapResult(read(), onResult);
+    const inspectLater = (isWhole: boolean) =>
+      isWhole && !this.#isClosed ? inspectNow() : undefined;
+    const done = this.#reading === null ? inspectNow() : this.#reading.ended.then(inspectLater);
+    if (done instanceof Promise)
+      this.#waitFor("snapshot", index, performance.now(), done, () => {});
   }
 
   /** The state machine is busy only until the cursor's first piece. */
@@ -124,15 +150,19 @@ export class MachineTurns {
   ): void {
     const ended = result
       .then(onResult)
-      .catch((error: unknown) => {
-        if (!cursor.isCancelled) this.#options.onFailure(error);
-      })
-      .then(() => {
-        this.#cursors.delete(cursor);
+      .then(
+        () => true,
+        (error: unknown) => {
+          if (!cursor.isCancelled) this.#options.onFailure(error);
+          return false;
+        },
+      )
+      .finally(() => {
+        this.#reading = null;
         this.#options.onIdle();
       });
-    this.#cursors.set(cursor, { index, ended });
-    this.waitFor("snapshot", index, begin, Promise.race([cursor.opened, ended]), () => {});
+    this.#reading = { cursor, index, ended };
+    this.#waitFor("snapshot", index, begin, Promise.race([cursor.opened, ended]), () => {});
   }
 
   /** Logs a slow call that began at `begin` and has just returned. */
@@ -143,8 +173,17 @@ export class MachineTurns {
     this.#logSlow(method, index, took, advice);
   }
 
-  /** Passes the result of an async call to `onResult`. Until then the state machine is busy. */
-  waitFor<Value>(
+  /** Passes the answer of an async `apply` to `onAnswer`. Until then the state machine is busy. */
+  waitForApply(
+    index: Index,
+    begin: number,
+    answer: Promise<string>,
+    onAnswer: (answer: string) => void,
+  ): void {
+    this.#waitFor("apply", index, begin, answer, onAnswer);
+  }
+
+  #waitFor<Value>(
     method: Method,
     index: Index,
     begin: number,

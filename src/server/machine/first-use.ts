@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import type { Index } from "../../core/index.ts";
 import type { MachineTurns } from "../host/machine-turns.ts";
 import type { Log } from "../monitoring/log.ts";
@@ -42,9 +41,8 @@ export class FirstUse {
 
     const { machine, turns, log, snapshotBytes, isRunning } = this.#options;
     const mayBeStub = snapshotBytes >= NO_SNAPSHOTS_BYTES;
-    const inspection = beginUse(machine, isRunning, { mayBeStub });
-    if (inspection === null) return;
-    turns.waitFor("snapshot", index, performance.now(), inspection, (finding) => {
+    const inspect = () => beginUse(machine, isRunning, { mayBeStub });
+    turns.inspect(index, inspect, (finding) => {
       if (finding === "no snapshot") warnOfStub(log, OBJECT_IS_USED);
       if (finding === "cleared or stub") this.#phase = "in doubt";
     });
@@ -61,7 +59,8 @@ export class FirstUse {
     this.#phase = "over";
 
     const { machine, turns, log } = this.#options;
-    turns.waitFor("snapshot", index, performance.now(), showsState(machine), (shows) => {
+    const inspect = () => showsState(machine);
+    turns.inspect(index, inspect, (shows) => {
       if (!shows) warnOfStub(log, OBJECT_IS_USED);
     });
   }

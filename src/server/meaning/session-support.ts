@@ -41,7 +41,7 @@ export class SessionSupport {
 
     if (this.own !== null || core.knownLeader === null || turns.isBusy) return;
     if (findPeer(core.knownLeader)?.report?.hasSessions !== true) return;
-    turns.waitFor("snapshot", core.lastApplied, performance.now(), own.search(WRAPPER), () => {});
+    turns.inspect(core.lastApplied, () => own.search(WRAPPER));
   }
 
   /** Why this leader rejects the commands of sessions; null if it takes them. */

@@ -75,11 +75,9 @@ export class UpgradeSnapshot {
   #inspectMachine(): void {
     const { machine, turns, execution, log } = this.#options;
     if (turns.isBusy) return;
-    turns.waitFor(
-      "snapshot",
+    turns.inspect(
       execution.executed,
-      performance.now(),
-      showsState(machine),
+      () => showsState(machine),
       (shows) => {
         this.#hasSnapshots = shows;
         if (shows) return;

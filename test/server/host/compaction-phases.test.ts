@@ -123,7 +123,7 @@ describe("no snapshot begins", () => {
   test("while the state machine is busy", async () => {
     const { turns, save, execute } = compacting();
     turns.run(
-      "apply",
+      "restore",
       4,
       () => slow().work,
       () => {},
