@@ -1,7 +1,6 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
 import { dirname } from "node:path";
-import { saveBackup } from "../../server/backup/backup-file.ts";
 import { ClientError, StoreClient } from "../../server/client/index.ts";
 import { NoProgress } from "../../server/members/carry-out.ts";
 import { MembersError } from "../../server/members/types.ts";
@@ -25,6 +24,7 @@ import {
   type ClientArguments,
   parseClientArguments,
 } from "./arguments.ts";
+import { writeBackup } from "./backup.ts";
 import { membersText } from "./members.ts";
 
 const HELP = `Reads and changes the key-value store of a cluster. It finds the leader, and tries again if a server
@@ -39,7 +39,7 @@ Actions:
   cas KEY EXPECTED VALUE   set it if its value is EXPECTED; KEY --absent VALUE: if it has none
   status                   the role, term and log of each server that you name
   backup FILE              write the whole store into a new file, for lockstep restore. It has every
-                           write that was acknowledged before. Without a leader add --copy-of ID:
+                           write that was acknowledged before. Without a majority add --copy-of ID:
                            a copy of what that server has applied, which may lack such writes
   members                  the members, and how far each is
   add ID=HOST:PORT         add a new server, which runs with lockstep serve --join; it catches up
@@ -115,7 +115,7 @@ export const clientCommand: Command = {
 function adviceAfterFailure({ type }: ClientArguments["action"]): string {
   if (type === "change") return " Run the same command again to continue.";
   if (type === "backup")
-    return " No backup was written. Without a leader, --copy-of ID copies what one server has applied.";
+    return " No backup was written: run the command again. Only if the cluster has lost its majority, use --copy-of ID. Such a copy may lack acknowledged writes.";
   const isRead = ["get", "status", "members"].includes(type);
   return isRead ? " Nothing was read." : " It was not executed.";
 }
@@ -187,16 +187,10 @@ async function act(
     }
     case "backup": {
       outFolder(dirname(action.file), "the folder");
-      const backup = await client.backup(copyOf);
       const { file } = action;
-      const { index } = backup;
-      if (index === 0) {
-        throw new CommandError(
-          EXIT.environment,
-          `${copyOf} has applied nothing since its start, so no copy was written. Its log may have data: see lockstep recover --help.`,
-        );
-      }
-      await saveBackup(file, backup);
+      const index = await writeBackup(client, { file, copyOf }, ({ reason }) =>
+        io.stderr(`The backup was interrupted, and begins again. ${reason}\n`),
+      );
       const warning =
         copyOf === undefined
           ? ""

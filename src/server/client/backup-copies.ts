@@ -1,10 +1,24 @@
 import { readOnce } from "../backup/read-once.ts";
 import { BEGIN_BACKUP } from "../codec/client.ts";
-import { notExecuted } from "./client-error.ts";
+import { ClientError, notExecuted } from "./client-error.ts";
 import type { ClusterBackup } from "./client-options.ts";
 
 /** Sends one request of a backup to a server. Rejects with a ClientError. */
 type AskForPart = (server: string, text: string, deadline?: number) => Promise<string>;
+
+/**
+ * The server that gave a backup has stopped, or does not answer. A new backup may succeed.
+ *
+ * @internal
+ */
+export class BackupInterrupted extends ClientError {
+  constructor(reason: string) {
+    const mayHaveBeenExecuted = false;
+    const again = "begin the backup again";
+    const message = reason.endsWith(again) ? reason : `${reason}: ${again}`;
+    super("timeout", message, mayHaveBeenExecuted, reason);
+  }
+}
 
 /** The backups that one client reads. */
 export class BackupCopies {
@@ -13,7 +27,11 @@ export class BackupCopies {
   readonly #begun = new Map<string, number>();
 
   constructor(ask: AskForPart) {
-    this.#ask = ask;
+    this.#ask = (...request) =>
+      ask(...request).catch((error: unknown) => {
+        const isInterrupted = error instanceof ClientError && error.code === "timeout";
+        throw isInterrupted ? new BackupInterrupted(error.message) : error;
+      });
   }
 
   /** Begins a backup at one server. Its parts are requested as the caller reads them. */

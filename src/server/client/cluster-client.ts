@@ -10,7 +10,7 @@ import { assertTlsBeyondLoopback, parseAddress } from "../transport/address.ts";
 import { secureContextOf } from "../transport/tls.ts";
 import { MAX_COMMAND_CHARACTERS } from "../transport/transport.ts";
 import { unlessAborted } from "./abort.ts";
-import { BackupCopies } from "./backup-copies.ts";
+import { BackupCopies, BackupInterrupted } from "./backup-copies.ts";
 import { ClientError, type ClientErrorCode, maybeExecuted, notExecuted } from "./client-error.ts";
 import {
   CLUSTER_SETTINGS,
@@ -212,7 +212,7 @@ export class ClusterClient {
     const backup = await this.#backups.begin(leader, progress.deadline);
     // A server that has restarted since the confirmation may have applied less again.
     if (backup.index >= index) return backup;
-    throw notExecuted("timeout", `${this.#nameOf(leader)} has restarted: try again`);
+    throw new BackupInterrupted(`${this.#nameOf(leader)} has restarted`);
   }
 
   /** Closes all connections. Pending requests are rejected. */
