@@ -781,8 +781,10 @@ async function main() {
 
   const recorder = new Recorder(console.log);
   for (const signal of ["SIGINT", "SIGTERM"])
-    process.once(signal, () => {
+    process.on(signal, () => {
+      // The listener stays until the trace is written, because npm repeats a signal.
       recorder.end();
+      process.removeAllListeners(signal);
       process.kill(process.pid, signal);
     });
   for (const { port, target } of routes) await recorder.listen(port, target, host);

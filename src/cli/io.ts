@@ -22,7 +22,9 @@ export function processIo(): CommandIo {
 function writerTo(stream: NodeJS.WriteStream): (text: string) => void {
   let hasReader = true;
   stream.on("error", (error: NodeJS.ErrnoException) => {
-    if (error.code !== "EPIPE") fail(error);
+    // A terminal that was closed gives EIO. It also sends SIGHUP, which decides how the command ends.
+    const hasLostReader = error.code === "EPIPE" || (error.code === "EIO" && stream.isTTY);
+    if (!hasLostReader) fail(error);
     hasReader = false;
   });
   return (text) => {

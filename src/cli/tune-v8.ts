@@ -67,74 +67,35 @@ export async function loadCompiled<Module>(load: () => Promise<Module>): Promise
 }
 
 /**
- * After so many bytes of executed bytecode, a function gets a tick. V8's own value is 66 KiB. It
- * must not change later: a function keeps its old budget until it has used it up.
+ * For the process of a server. Call it before the server's folder is opened: Node's manual warns
+ * that a flag which changes while a program runs may lose data. A server that is embedded in
+ * another program sets no flag.
  */
-const BUDGET = 5000;
-
-/** V8's own rule: a function is optimised after 3 ticks, and one more for each 150 bytes of it. */
-const TICKS = { least: 3, bytesForOneMore: 150 };
-
-/** V8's own rule: a function of at most so many bytes is optimised at its first tick. */
-const SMALL_FUNCTION_BYTES = 81;
-
-/** A new server waits for so many times these ticks. That is twice as long as V8 would. */
-const FIRST_PATIENCE = 27;
-
-/** The patience halves with each so many commands. That spreads the compiling about evenly over them. */
-const HALVING_COMMANDS = 250;
-
-const LOOK_MILLISECONDS = 50;
-
-/** A replay or a large batch runs most functions only once, so it must not count in full. */
-const MAX_COMMANDS_PER_LOOK = 50;
-
-interface Progress {
-  readonly role: string;
-  readonly lastApplied: number;
-}
-
-/** Returns a function that gives the patience for each further look at a server. The least is 1. */
-export function planPatience(first: Progress): (now: Progress) => number {
-  let [before, commands] = [first, 0];
-  return (now) => {
-    const applied = Math.min(now.lastApplied - before.lastApplied, MAX_COMMANDS_PER_LOOK);
-    // A new role runs other functions.
-    commands = now.role === before.role ? commands + applied : 0;
-    before = now;
-    return Math.max(1, Math.round(FIRST_PATIENCE / 2 ** (commands / HALVING_COMMANDS)));
-  };
-}
-
-function setPatience(patience: number): void {
-  const bytes = Math.ceil(TICKS.bytesForOneMore / patience);
-  const small = patience === 1 ? SMALL_FUNCTION_BYTES : 0;
-  setFlagsFromString(`--ticks-before-optimization=${TICKS.least * patience}`);
-  setFlagsFromString(`--bytecode-size-allowance-per-tick=${bytes}`);
-  setFlagsFromString(`--max-bytecode-size-for-early-opt=${small}`);
+export function tuneForServer(): void {
+  boundHeap();
+  if (process.versions.node.startsWith("20.")) optimiseSooner();
 }
 
 /**
- * For a server. V8 optimises a function after it has run for a while, and a server with few clients
- * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
- * With a low threshold from the start, a new server or leader would compile all its code at once,
- * just when clients wait for it. So the threshold sinks step by step, anew in each role.
+ * Makes V8 collect garbage when the heap is twice its live size after the last full collection.
+ * By default V8 allows up to four times, depending on the current speed of allocation and
+ * collection. On a busy machine, the same load then takes twice as much memory in one hour as in
+ * another.
  */
-export function optimiseSooner(server: { status(): Progress }): void {
-  if (!process.versions.node.startsWith("20.")) return;
-  setFlagsFromString(`--interrupt-budget=${BUDGET}`);
+function boundHeap(): void {
+  setFlagsFromString("--heap-growing-percent=100");
+}
+
+/**
+ * Node 20 has only the slow optimiser, which waits until a function has run for long. A server with
+ * few clients would stay slow for its first tens of thousands of commands.
+ */
+function optimiseSooner(): void {
+  // In bytes of executed bytecode. V8's own value is 66 KiB.
+  setFlagsFromString("--interrupt-budget=5000");
   // A command passes through many small functions. With more of them inlined, one client gets its
   // answers sooner.
   setFlagsFromString("--max-inlined-bytecode-size=1000");
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
   setFlagsFromString("--min-inlining-frequency=0.02");
-
-  const nextPatience = planPatience(server.status());
-  let patience = FIRST_PATIENCE;
-  setPatience(patience);
-  setInterval(() => {
-    const next = nextPatience(server.status());
-    if (next !== patience) setPatience(next);
-    patience = next;
-  }, LOOK_MILLISECONDS).unref();
 }

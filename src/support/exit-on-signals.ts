@@ -1,9 +1,15 @@
 /** How a signal ends a command: at once, and with nothing left behind. */
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 
 const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGTERM: 15 } as const;
 
 const handlers = new Map<string, () => void>();
+
+/** For this long, a signal that comes again counts as the same one. */
+const REPEAT_MILLISECONDS = 1000;
+
+/** The signals that have just asked a command to end in order. */
+const recent = new Set<string>();
 
 /** Node has an exit handler of its own, which cleans nothing up. */
 let exitHandlersOfNode = 0;
@@ -18,12 +24,28 @@ export function exitOnSignals(print: (text: string) => void): void {
   exitHandlersOfNode = process.listenerCount("exit");
   for (const [signal, number] of Object.entries(SIGNALS)) {
     const exit = (): void => {
+      if (recent.has(signal)) return;
       print(`lockstep: stopped by ${signal}; what was not finished has no result\n`);
       process.exit(128 + number);
     };
     handlers.set(signal, exit);
-    process.once(signal, exit);
+    // Without a listener, a repeat would end the process during its exit handlers.
+    process.on(signal, exit);
   }
+}
+
+/**
+ * Lets `signal` not end the process in the next second. One Ctrl-C can arrive twice: the terminal
+ * sends it to npm and to the command, and npm passes its own on.
+ *
+ * @returns a promise that resolves when the signal counts again
+ */
+export async function ignoreRepeats(signal: string): Promise<void> {
+  recent.add(signal);
+  await setTimeout(REPEAT_MILLISECONDS, null, { ref: false });
+  // After long work, timers run before the signals that have come meanwhile. An immediate runs later.
+  await setImmediate();
+  recent.delete(signal);
 }
 
 /**
@@ -42,6 +64,6 @@ export async function endingAtSignal<Result>(work: () => Result): Promise<Result
   try {
     return work();
   } finally {
-    for (const [signal, exit] of taken) process.once(signal, exit);
+    for (const [signal, exit] of taken) process.on(signal, exit);
   }
 }

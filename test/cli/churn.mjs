@@ -38,11 +38,7 @@ function isForced(entry) {
 
 /** @param {string} result */
 async function churn(result) {
-  // The harder case: the server has seen a small heap, and allows it to grow more.
-  await collect();
   const held = Array.from({ length: 300_000 }, (_, at) => record(at));
-  // The first collection shows the server the large heap. At the second, V8 applies its setting.
-  await collect();
   await collect();
   const alive = process.memoryUsage().heapUsed;
   let most = 0;

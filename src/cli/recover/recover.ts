@@ -17,6 +17,8 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
+import { explainFolderError } from "../serve/folder-errors.ts";
+
 const HELP = `Brings a cluster back when more than half of its voters are lost for good. Stop the servers that
 are left, and run this command on the folder of each, with the same members. They continue with the
 best of their logs. If a majority can come back, start it instead: then nothing is lost. For a
@@ -72,7 +74,7 @@ export const recoverCommand: Command = {
       if (error instanceof Unfinished) throw new CommandError(EXIT.environment, error.message);
       const isInput =
         error instanceof SettingError || error instanceof FolderInUse || error instanceof LogDamage;
-      throw isInput ? badInput(error.message) : error;
+      throw isInput ? badInput(error.message) : explainFolderError(error, folder);
     }
   },
 };

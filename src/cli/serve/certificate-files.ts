@@ -8,14 +8,14 @@ import { readTls } from "./arguments.ts";
 const POLL_MILLISECONDS = 30_000;
 
 /**
- * Reloads a server's certificates when their files change, and at SIGHUP. While only some of the
+ * Reloads a server's certificates when their files change, and at `renew`. While only some of the
  * files are new they do not match, and the server keeps the old ones.
  */
 export function watchCertificates(
   server: NodeServer,
   files: TlsOptions,
   log: Log,
-): { end(): void } {
+): { renew(): void; end(): void } {
   let retry: NodeJS.Timeout | undefined;
   const renew = (): void => {
     clearTimeout(retry);
@@ -32,14 +32,11 @@ export function watchCertificates(
   for (const path of paths) {
     watchFile(path, { interval: POLL_MILLISECONDS, persistent: false }, renew);
   }
-  // Otherwise the signal would end the process.
-  process.removeAllListeners("SIGHUP");
-  process.on("SIGHUP", renew);
   return {
+    renew,
     end(): void {
       clearTimeout(retry);
       for (const path of paths) unwatchFile(path, renew);
-      process.off("SIGHUP", renew);
     },
   };
 }

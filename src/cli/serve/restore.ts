@@ -8,6 +8,7 @@ import { badInput, type Command, CommandError, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { parseServeArguments, SERVE_OPTIONS } from "./arguments.ts";
+import { explainFolderError } from "./folder-errors.ts";
 
 const HELP = `Prepares a new cluster from a file of lockstep client backup. Run it for each server, with the same
 file, before you start any of them. Servers of the new cluster reject any server that was not
@@ -57,7 +58,9 @@ export const restoreCommand: Command = {
       );
     }
     const own = { id, clusterId, folder, servers: settings.servers, segmentBytes };
-    const { index, copyOf } = await restoreBackup({ ...own, backup: file }).catch(failAsCommand);
+    const { index, copyOf } = await restoreBackup({ ...own, backup: file }).catch((error) =>
+      failAsCommand(error, folder),
+    );
     if (copyOf !== null) {
       io.stderr(
         `${file} is a copy of what ${copyOf} had applied: it may lack acknowledged writes\n`,
@@ -72,12 +75,12 @@ export const restoreCommand: Command = {
   },
 };
 
-function failAsCommand(error: unknown): never {
+function failAsCommand(error: unknown, folder: string): never {
   if (error instanceof Unfinished) {
     // The cause is a SettingError if the backup has changed while it was read.
     const exitCode = error.cause instanceof SettingError ? EXIT.badInput : EXIT.environment;
     throw new CommandError(exitCode, error.message);
   }
   const isInput = error instanceof SettingError || error instanceof FolderInUse;
-  throw isInput ? badInput(error.message) : error;
+  throw isInput ? badInput(error.message) : explainFolderError(error, folder);
 }

@@ -14,14 +14,16 @@ import { type Command, CommandError, type CommandIo, EXIT, type ExitCode } from 
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
-import { optimiseSooner } from "../tune-v8.ts";
+import { tuneForServer } from "../tune-v8.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
-import { boundHeap } from "./bound-heap.ts";
 import { watchCertificates } from "./certificate-files.ts";
+import { explainFolderError } from "./folder-errors.ts";
+import { Hangups } from "./hangups.ts";
 import { giveUpUnreadOutput, logTo } from "./log-lines.ts";
 
 const HELP = `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
-SIGTERM or SIGINT, then takes no more commands, answers those it has taken, and ends.
+SIGTERM or SIGINT, then takes no more commands, answers those it has taken, and ends. Without TLS,
+SIGHUP does the same.
 
 Usage: lockstep serve --config FILE [OPTIONS]
        lockstep serve --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR [OPTIONS]
@@ -52,18 +54,20 @@ export const serveCommand: Command = {
 
 async function serve(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { settings, json } = parseServeArguments(args, io.env);
-  boundHeap();
+  tuneForServer();
   // Before the start, so that a signal during the start also stops the server in order.
   const signalled = stopSignal();
+  const hangups = new Hangups();
   const log = logTo(io, settings.id, settings.logLevel);
   const server = await start(settings, log);
-  optimiseSooner(server);
   const renewals = settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
+  const hungUp = new Promise<void>((stop) => hangups.handle(renewals?.renew ?? stop));
   if (json) {
     const { address, httpAddress } = server;
     io.stdout(jsonText({ ...server.status(), address, httpAddress }));
   }
-  await Promise.race([server.stopped, signalled]);
+  await Promise.race([server.stopped, signalled, hungUp]);
+  hangups.handle(() => {});
   renewals?.end();
   await server.stop();
   const failure = await server.stopped;
@@ -76,8 +80,7 @@ async function start(settings: ServeSettings, log: Log): Promise<NodeServer> {
     return await startServer({ ...optionsOf(settings, log), files: blockingFiles });
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    // `messageOf` explains system errors, for all commands.
-    if ("syscall" in error) throw error;
+    if ("syscall" in error) throw explainFolderError(error, settings.folder);
     throw new CommandError(exitCodeOf(error), error.message);
   }
 }

@@ -18,11 +18,8 @@ export interface AliveMemory {
 export class HeapWatch {
   #alive: AliveMemory = { heapBytes: 0, externalBytes: 0, fullCollections: 0 };
   readonly #observer: PerformanceObserver;
-  readonly #onCollected: (alive: AliveMemory) => void;
 
-  /** @param onCollected called after every full collection, in a later turn */
-  constructor(onCollected: (alive: AliveMemory) => void = () => {}) {
-    this.#onCollected = onCollected;
+  constructor() {
     this.#observer = new PerformanceObserver((list) => {
       const full = list.getEntries().filter(isFullCollection).length;
       if (full > 0) this.#measure(full);
@@ -42,7 +39,6 @@ export class HeapWatch {
     const { used_heap_size: heapBytes, external_memory: externalBytes } = getHeapStatistics();
     const fullCollections = this.#alive.fullCollections + full;
     this.#alive = { heapBytes, externalBytes, fullCollections };
-    this.#onCollected(this.#alive);
   }
 }
 

@@ -188,7 +188,7 @@ async function assertUnclaimed(
     foreign.length > MAX_LISTED_NAMES ? ` and ${foreign.length - MAX_LISTED_NAMES} more` : "";
   throw new SettingError(
     `${folder} is not a server's folder, and not empty: it has ${listed.join(", ")}${more}. ` +
-      `A server's folder has a ${IDENTITY_FILE}; name that, or a new or empty folder.`,
+      `A server's folder has a ${IDENTITY_FILE}. If this server has run before, check the path, and that its disk is mounted. For its first start, move those files away.`,
   );
 }
 

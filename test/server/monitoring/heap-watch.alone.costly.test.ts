@@ -43,14 +43,6 @@ test("referenced objects count as alive, and released ones do not", async () => 
   expect(watch.alive.heapBytes - heapBytes).toBeLessThan(10 * MIB);
 });
 
-test("the listener is called for each full collection", async () => {
-  const reported: unknown[] = [];
-  watch = new HeapWatch((alive) => reported.push(alive));
-  await collectAll();
-  expect(reported.at(-1)).toEqual(watch.alive);
-  expect(watch.alive.fullCollections).toBeGreaterThan(0);
-});
-
 test("buffers that are held count as alive outside the heap", async () => {
   watch = new HeapWatch();
   await collectAll();

@@ -69,7 +69,7 @@ test("rejected files are tried again until they are taken", () => {
   const files = { authority: file, certificate: file, key: file };
   const log = vi.fn();
   const watch = watchCertificates({ renewCertificate } as unknown as NodeServer, files, log);
-  process.emit("SIGHUP");
+  watch.renew();
   vi.runAllTimers();
   watch.end();
   expect(renewCertificate).toHaveBeenCalledTimes(2);
