@@ -43,6 +43,11 @@ const OF_PLANNED_WORK: Readonly<Record<string, readonly Replacement[]>> = {
   "planned: commands wait for a stable cursor": [
     at("machine/read-snapshot", "machine.cursorIsStable === true", "false"),
   ],
+  "cursors: a backup and a snapshot are read together": [
+    at("host/machine-turns", "assert(this.isFree,", "assert(!this.isBusy,"),
+    at("host/compaction", "!turns.isFree", "turns.isBusy"),
+    at("host/backup", "!turns.isFree", "turns.isBusy"),
+  ],
   "planned: commands do not wait for a cursor to open": [
     at("host/machine-turns", "Promise.race([cursor.opened, ended])", "Promise.resolve()"),
   ],

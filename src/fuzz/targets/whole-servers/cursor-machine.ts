@@ -2,8 +2,12 @@
 import type { AnyStateMachine, CursorStateMachine } from "../../../server/state-machine.ts";
 import type { World } from "./world.ts";
 
+/** A second cursor is reported after this time. So the loss that it causes can show first. */
+const HARM_MILLISECONDS = 3000;
+
 /**
- * The cursor opens as late as it may, at its first piece.
+ * The cursor opens as late as it may, at its first piece. All cursors share one connection, which
+ * acts like that of SQLite: it keeps its view while any of them is open.
  *
  * @param duration how long the other pieces take, in milliseconds
  */
@@ -13,6 +17,9 @@ export function withStableCursor(
   duration: () => number,
 ): CursorStateMachine {
   let open = 0;
+  let view: readonly string[] = [];
+  const failForSecondCursor = () =>
+    world.fail("MachineIsCalledAsStated", "snapshot was called beside an open cursor");
   return {
     ...machine,
     snapshotIsCopy: false,
@@ -27,10 +34,12 @@ export function withStableCursor(
       return machine.restore(text);
     },
     async *snapshot() {
-      await world.pause(0, 1);
-      const pieces = [...(await machine.snapshot())];
+      await world.pause(0, 1, world.stream("cursors"));
+      const latest = [...(await machine.snapshot())];
+      if (open++ === 0) view = latest;
+      else world.clock.after(HARM_MILLISECONDS, failForSecondCursor);
+      const pieces = view;
       const step = duration() / pieces.length;
-      open++;
       try {
         for (const piece of pieces) {
           yield piece;

@@ -9,6 +9,8 @@ import { mapFrames } from "../frames.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
+export const UPGRADE = "upgrade one server after the other";
+
 /** Lets the first servers run the earlier release. @returns the task that upgrades them */
 export function beginWithEarlierRelease({ world, members }: Operator): Task {
   const earlier = new Set(members.map(({ id }) => id));
@@ -23,7 +25,7 @@ export function beginWithEarlierRelease({ world, members }: Operator): Task {
     return earlier.has(from.name) || earlier.has(to.name) ? mapFrames(bytes, cutPing) : bytes;
   };
   return {
-    name: "upgrade one server after the other",
+    name: UPGRADE,
     async run(operator) {
       for (const computer of world.shuffled(members)) {
         world.narrate(`${computer.id} is upgraded`);
