@@ -47,14 +47,20 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
   ];
 }
 
+function isQuickOnly(): boolean {
+  const projects = process.argv.filter((word) => word.startsWith("--project="));
+  return projects.join() === "--project=quick*";
+}
+
 export default defineConfig(({ mode }) => {
   if (mode === "long" || mode === "tlaps") process.env.LOCKSTEP_LONG = "1";
   const isLong = process.env.LOCKSTEP_LONG === "1";
   return {
     test: {
       globalSetup: "test/run/built.ts",
-      // Tests of clusters and of the page mostly wait.
-      maxWorkers: availableParallelism() + 2,
+      // Costly tests of clusters and of the page mostly wait. Quick tests compute, and each further
+      // worker loads and compiles the modules again.
+      maxWorkers: availableParallelism() + (isQuickOnly() ? 0 : 2),
       ...(isLong && { sequence: { sequencer: LongestFirst } }),
       reporters: ["default", "./test/run/skipped-reporter.ts", "./test/run/times-reporter.ts"],
       projects: [

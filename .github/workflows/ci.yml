@@ -17,14 +17,15 @@ concurrency:
 
 jobs:
   test:
-    name: Node ${{ matrix.node }}
+    name: Node ${{ matrix.node }}, part ${{ matrix.part }} of 4
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         node: ["20.19", "22", "24"]
+        part: [1, 2, 3, 4]
     steps:
       # Each action by the commit of its release, since a tag can be moved.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -43,12 +44,13 @@ jobs:
         with:
           path: ~/.cache/lockstep
           key: lockstep-${{ runner.os }}-z3-5.3.0-tlatools-1.1.0
-      - run: bash .ci/run
-      - run: npm start
+      - run: bash .ci/run test --shard=${{ matrix.part }}/4
+      - if: matrix.part == 1
+        run: npm start
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: test-results-node-${{ matrix.node }}
+          name: test-results-node-${{ matrix.node }}-part-${{ matrix.part }}
           path: .lockstep/test-results.json
           include-hidden-files: true
           if-no-files-found: ignore

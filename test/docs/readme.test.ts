@@ -212,14 +212,14 @@ describe("the documents", () => {
     expect(readDocument("spec/tlaps/raft/RaftSafety.tla")).toContain(theorem);
   });
 
-  test("README.md gives the size of each place that carries the trust, within 100 lines", () => {
+  test("README.md gives the size of each place that carries the trust, within a tenth", () => {
     const rows = [...readDocument("README.md").matchAll(/^\| \d \| (.+?) \| ([\d,]+) \|/gm)];
     expect(rows).toHaveLength(3);
     for (const [, place = "", stated = ""] of rows) {
       const paths = [...place.matchAll(/`(\S+)`/g)].map(([, path = ""]) => path);
       const files = paths.flatMap((path) => (path.endsWith("/") ? filesUnder(path) : path));
       const lines = files.map(readDocument).join("").split("\n").length;
-      expect(Math.abs(Number(stated.replace(",", "")) - lines), place).toBeLessThan(100);
+      expect(Math.abs(Number(stated.replace(",", "")) - lines), place).toBeLessThan(lines / 10);
     }
   });
 

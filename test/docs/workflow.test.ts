@@ -90,9 +90,15 @@ describe(".github/workflows/ci.yml", () => {
   test("runs what is there", () => {
     const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     const runs = steps.flatMap(({ run }) => run ?? []);
-    expect(runs).toEqual(["bash .ci/run", "npm start"]);
+    expect(runs).toEqual([expect.stringMatching(/^bash \.ci\/run test --shard=/), "npm start"]);
     expect(existsSync(join(ROOT, ".ci", "run"))).toBe(true);
     expect(scripts).toHaveProperty("start");
+  });
+
+  test("has a job for each part of the tests", () => {
+    const [, count] = /--shard=\$\{\{ matrix\.part \}\}\/(\d+)$/m.exec(text) ?? [];
+    const parts = Array.from({ length: Number(count) }, (_, position) => position + 1);
+    expect(parse(text).jobs.test.strategy.matrix.part).toEqual(parts);
   });
 
   test("gives the long run the history, which has the earlier releases", () => {

@@ -14,7 +14,8 @@ const FILES = {
   ".gitignore": "ran\n.lockstep\nnode_modules\n",
   "vitest.config.mjs": "export default { test: { globals: true, maxWorkers: 1 } };",
   "README.md": "old",
-  "a.test.ts": writeTest("a", ""),
+  "a.seeds.json": "{}",
+  "a.test.ts": writeTest("a", 'fs.readFileSync("a.seeds.json");'),
   "b.test.ts": writeTest("b", 'fs.readFileSync("README.md");'),
   "c.test.ts": writeTest("c", "throw new Error();"),
 };
@@ -41,5 +42,6 @@ test("only the files that have not passed on this code run again", () =>
     expect(editTest("")).toBe("ran c, exit 0: 3 of 3 files passed");
     expect(resumeAfter({})).toBe("ran , exit 0: 3 of 3 files passed");
     expect(resumeAfter({ "README.md": "new" })).toBe("ran b, exit 0: 3 of 3 files passed");
+    expect(resumeAfter({ "a.seeds.json": "[]" })).toBe("ran a, exit 0: 3 of 3 files passed");
     expect(resumeAfter({ "code.ts": "" })).toBe("ran abc, exit 0: 3 of 3 files passed");
   }));

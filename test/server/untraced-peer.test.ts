@@ -50,7 +50,8 @@ test("nothing is reported if all servers trace, or none", async () => {
     cluster = new LocalCluster(3);
     for (const id of cluster.names) {
       const log = (level: string, message: string): void => {
-        if (level === "warn") logged.push(message);
+        // On a busy machine, a server may also warn of a slow disk or state machine.
+        if (level === "warn" && message.includes("trace")) logged.push(message);
       };
       await cluster.start(id, { log, ...(traceFile === null ? { traceFile } : {}) });
     }
