@@ -16,6 +16,8 @@
 (*             commands.  An empty entry has none, and so has a change of  *)
 (*             the members.                                                *)
 (*   applied   the `commands` of the entries that the call applied         *)
+(*   snapshot  only if the call loads a received snapshot after those      *)
+(*             entries: its last index                                     *)
 (*   asked     a set of [id, command, hasSerial]; a read has the command   *)
 (*             Empty.  A command with a serial number names its client.    *)
 (*   answered  a set of [id, index, isRefused]                             *)
@@ -104,10 +106,13 @@ AppliedBefore(t, k) ==
   IN  IF own = {} THEN 0 ELSE t[CHOOSE j \in own : \A other \in own : other <= j].lastApplied
 
 \* No command is skipped, repeated or reordered.  A restart may take a state machine back, never ahead.
+\* A call may apply some entries, and then load a snapshot that has the others.
 AppliedInOrder(t) ==
   \A k \in {j \in Lines(t) : ~t[j].isWitness} :
     \E from \in (IF t[k].isRestart THEN 0 ELSE AppliedBefore(t, k)) .. AppliedBefore(t, k) :
-      t[k].applied \in Lists(t, t[k].log, from, t[k].lastApplied)
+      \/ t[k].applied \in Lists(t, t[k].log, from, t[k].lastApplied)
+      \/ /\ "snapshot" \in DOMAIN t[k] /\ t[k].snapshot = t[k].lastApplied
+         /\ \E to \in from .. t[k].lastApplied : t[k].applied \in Lists(t, t[k].log, from, to)
 
 \* This finds a wrong snapshot, and a command that is not deterministic.
 \* A program may never set lastApplied.  So index 0 counts only if some line has a higher one.

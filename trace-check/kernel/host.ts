@@ -1,13 +1,14 @@
 /** What the kernel remembers about a server between its lines, besides the spec's state. */
 
 import type { Context } from "./entries.ts";
+import { NONE } from "./json.ts";
 import { StateMachine } from "./machine.ts";
 import { Offers } from "./offers.ts";
 import { Recent } from "./recent.ts";
 import type { Value } from "./spec.ts";
 import type { SpecMessage } from "./spec-message.ts";
 
-/** A thread may send a message of an election so many elections later. */
+/** A thread may send a message so many terms later. */
 const KEPT_TERMS = 64;
 
 /** A reply without an id may answer any request that waits for one. */
@@ -18,6 +19,8 @@ interface Waiting {
   readonly leaderTerm: number;
   /** Whether each has arrived after the server had shown a later term. */
   readonly areStale: boolean;
+  /** The last of their terms. */
+  readonly terms: readonly number[];
 }
 
 export class Host {
@@ -48,6 +51,10 @@ export class Host {
   readonly unanswered: number[] = [];
   /** The highest term that its logged messages show it to have reached. */
   shownTerm = 0;
+  /** The same since its last restart. */
+  termSinceRestart = 0;
+  /** The highest term since then that a rejected vote has, and that may be only the candidate's. */
+  repeatedTerm = 0;
   /** By peer: what all those requests have in common. */
   readonly waiting: Waiting[] = [];
   /** By term: whether it has asked for votes, or has voted for another server. */
@@ -70,10 +77,12 @@ export class Host {
     const { type, from, term } = request;
     const isOfLeader = type === "Entries" || type === "Commit";
     const earlier = this.unanswered[from] ? this.waiting[from] : undefined;
+    const terms = earlier?.terms ?? NONE;
     this.waiting[from] = {
       shownTerm: earlier?.shownTerm ?? this.shownTerm,
       leaderTerm: Math.min(earlier?.leaderTerm ?? term, isOfLeader ? term : 0),
       areStale: (earlier?.areStale ?? true) && term < this.shownTerm,
+      terms: terms.includes(term) ? terms : [...terms.slice(1 - KEPT_TERMS), term],
     };
     this.unanswered[from] = (this.unanswered[from] ?? 0) + 1;
     if (isOfLeader) this.offers.receive(request);
@@ -81,5 +90,6 @@ export class Host {
 
   showTerm(term = 0): void {
     this.shownTerm = Math.max(this.shownTerm, term);
+    this.termSinceRestart = Math.max(this.termSinceRestart, term);
   }
 }

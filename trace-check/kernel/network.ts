@@ -3,18 +3,23 @@
  * received one must be a copy of a sent one. A step may use only what its server has received.
  */
 
+import type { TermOfReply } from "./echoes.ts";
 import type { Context } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { nameOf } from "./json.ts";
+import { NONE, nameOf } from "./json.ts";
+import type { Line } from "./read-line.ts";
 import { claimsNothing, isReply, type Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
 import { Replies } from "./replies.ts";
 import { Requests } from "./requests.ts";
 import { hashMessage, looksSame } from "./same-message.ts";
-import { itemsOf, termOf, type Value } from "./spec.ts";
+import { itemsOf, termOf, tuple, type Value } from "./spec.ts";
 import { entriesOf, type SpecMessage, specMessage } from "./spec-message.ts";
 import { need, needSame, reject } from "./verdict.ts";
+
+/** Its receiver takes no step `Hear`, so the message is evidence for no read. */
+const NO_CLOCK = tuple([]);
 
 /** Sent messages with equal logged fields. A received message may be a copy of any of them. */
 export interface Copies {
@@ -73,6 +78,7 @@ export class Network {
 
   restart(host: Host): void {
     this.#requests.restart(host);
+    this.#replies.restart(host);
   }
 
   /**
@@ -98,28 +104,34 @@ export class Network {
       this.#context.reader.leaveUnread("a prevLogTerm of 0 for a compacted entry", 0);
       this.#context.reader.excuses.add("zeroPrevLogTerm");
     } else this.#compare(logged, message, host, received);
-    this.#requireTermOfRejection(logged, host);
+    const isAhead = this.#isAheadOfSender(logged, host);
+    need(
+      !isAhead || this.#repeatsTerm(logged, host, received),
+      "a rejection has a later term than its sender, and no request has that term",
+    );
 
     if (isReply(logged))
       host.unanswered[logged.to] = Math.max(0, (host.unanswered[logged.to] ?? 0) - 1);
     if (this.#isIgnored(logged)) return;
 
     const copies = this.#addCopy(logged, message, host);
+    if (isAhead) copies.clock = NO_CLOCK;
     const commit = this.#namedCommit(logged, commits, host);
     if (message !== undefined && !isVoid) putInFlight(message, logged, copies);
     if (commit !== undefined) putInFlight(commit, logged, copies);
   }
 
   /** Records the assumptions that a message of a logged line needs. */
-  review(logged: Message, step: unknown, host: Host, received: readonly Message[]): void {
+  review(logged: Message, step: unknown, host: Host, line: Line): void {
     // The tracer of etcd's raft lists no servers, and logs a reply before it is true.
     if (this.#header.format === "etcd") return;
     const message = step === 0 ? undefined : this.sentBy(step);
     if (message !== undefined) this.#replies.takeBallot(message, host);
     if (isReply(logged)) {
-      const requests = this.#requests.findAnswered(logged, host, received);
-      if (requests !== undefined) this.#replies.takeAnswer(logged, requests, host);
-      else if (logged.kind !== "Vote") this.#replies.takeUnpaired(logged, host);
+      const is = this.#sortTerm(logged, host, line);
+      const requests = this.#requests.findAnswered(logged, host, line.received);
+      if (requests !== undefined) this.#replies.takeAnswer(logged, requests, host, is);
+      else if (logged.kind !== "Vote") this.#replies.takeUnpaired(logged, host, is);
       else if (message !== undefined) host.showTerm(logged.term);
       if (message?.type === "Ack") host.offers.settle(message);
     } else if (message !== undefined) {
@@ -140,13 +152,23 @@ export class Network {
     this.#leaveReplyUnread(logged, logged.to);
   }
 
-  /** A negative reply may be evidence for a read, but only if its sender is not in a later term. */
-  #requireTermOfRejection(logged: Message, host: Host): void {
-    if (logged.kind === "NegativeReply" && this.#header.format !== "wire")
-      need(
-        (logged.term ?? 0) <= this.#context.spec.of("currentTerm", host.server),
-        "a rejection has a later term than its sender",
-      );
+  /** A rejection may be evidence for a read, but not if it has a later term than its sender. */
+  #isAheadOfSender({ kind, term = 0 }: Message, { server }: Host): boolean {
+    if (kind !== "NegativeReply" || this.#header.format === "wire") return false;
+    return term > this.#context.spec.of("currentTerm", server);
+  }
+
+  /** Whether a reply has the term of a request that it may answer. */
+  #repeatsTerm(reply: Message, host: Host, received: readonly Message[]): boolean {
+    const named = this.#requests.findAnswered(reply, host, received)?.map(({ term }) => term);
+    return (named ?? host.waiting[reply.to]?.terms ?? NONE).some((it) => it === reply.term);
+  }
+
+  #sortTerm(reply: Message, host: Host, { received, state }: Line): TermOfReply {
+    const { kind, term } = reply;
+    if (kind !== "NegativeReply" || term === undefined || term === state.currentTerm) return "own";
+    if (!this.#repeatsTerm(reply, host, received)) return "own";
+    return state.currentTerm === undefined ? "ownOrRepeated" : "repeated";
   }
 
   /** Adds a sent message to those with the same logged fields, and returns them. */

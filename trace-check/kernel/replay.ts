@@ -345,7 +345,7 @@ export class Replay {
     for (const logged of line.sent) {
       const step = claimsNothing(logged.kind) ? 0 : sent[claims++];
       this.#network.send(logged, step, commits, host, line.received);
-      if (line === this.#lastLogged) this.#network.review(logged, step, host, line.received);
+      if (line === this.#lastLogged) this.#network.review(logged, step, host, line);
       if (step !== 0) this.#losses?.tie(logged, this.#network.sentBy(step));
     }
     if (line === this.#lastLogged) this.#losses?.takeLine(line, host);

@@ -2,6 +2,7 @@
  * A reply may need no step, and its term may be unread. This finds those among them that the
  * paper's Raft cannot have sent. It goes by the logged lines, so another certificate cannot hide one.
  */
+import { Echoes, type TermOfReply } from "./echoes.ts";
 import type { Excuses, Origin } from "./excuses.ts";
 import type { Host } from "./host.ts";
 import type { Message } from "./read-message.ts";
@@ -10,6 +11,7 @@ import type { SpecMessage } from "./spec-message.ts";
 
 export class Replies {
   readonly #excuses: Excuses;
+  readonly #echoes: Echoes;
   /** A program may never set the term in some sort of reply. These sorts have had a term. */
   readonly #withTerm = new Set<string>();
   /** By sort: the first reply whose term has fallen to 0. */
@@ -17,31 +19,37 @@ export class Replies {
 
   constructor(excuses: Excuses) {
     this.#excuses = excuses;
+    this.#echoes = new Echoes(excuses);
+  }
+
+  restart(host: Host): void {
+    this.#echoes.restart(host);
   }
 
   /** A line sends a reply to one of these requests. */
-  takeAnswer(reply: Message, requests: readonly Request[], host: Host): void {
+  takeAnswer(reply: Message, requests: readonly Request[], host: Host, is: TermOfReply): void {
     // The reply to a pre-vote may have a term that nobody is in.
     if (requests.length === 0 || requests.some(({ kind }) => kind === "PreVote")) return;
     const [{ kind, term: requestTerm = 0 }] = requests as [Request];
     const { term, isPositive } = reply;
 
-    const hasFallen = (it: Request) => (term ?? it.shownTerm) < it.shownTerm;
-    this.#takeTerm(`${kind} ${isPositive}`, term, { hasFallen: requests.every(hasFallen) });
+    const hasFallen = requests.every((it) => (term ?? it.shownTerm) < it.shownTerm);
+    this.#takeTerm(`${kind} ${isPositive}`, reply, host, { is, hasFallen });
     if (isPositive) this.#takeAcceptance(reply, requests, host);
 
     // A handler may fill in its reply before it adopts the term. Its next reply must have that term.
     // Only a RequestVote may be rejected without adopting its term (Raft, section 6).
     if ((isPositive || kind !== "Ask") && requests.length === 1) host.showTerm(requestTerm);
-    host.showTerm(term);
   }
 
   /** A line sends an acknowledgement or a rejection, and its request is unknown. */
-  takeUnpaired({ to, term, index, isPositive }: Message, host: Host): void {
+  takeUnpaired(reply: Message, host: Host, is: TermOfReply): void {
+    const { to, term, index, isPositive } = reply;
     const waiting = host.waiting[to];
     if (term === undefined || waiting === undefined) return;
-    this.#takeTerm(`unpaired ${isPositive}`, term, { hasFallen: term < waiting.shownTerm });
-    host.showTerm(Math.max(term, waiting.leaderTerm));
+    const hasFallen = term < waiting.shownTerm;
+    this.#takeTerm(`unpaired ${isPositive}`, reply, host, { is, hasFallen });
+    host.showTerm(waiting.leaderTerm);
     if (!isPositive) return;
 
     if (waiting.areStale && index !== 0) this.#excuses.add("staleRequestAccepted");
@@ -57,12 +65,24 @@ export class Replies {
   }
 
   finish(): void {
+    this.#echoes.finish();
     for (const sort of this.#withTerm)
       this.#excuses.addAt("fallenTerm", this.#fallenToZero.get(sort));
   }
 
-  #takeTerm(sort: string, term: number | undefined, { hasFallen }: { hasFallen: boolean }): void {
+  #takeTerm(
+    sort: string,
+    reply: Message,
+    host: Host,
+    { is, hasFallen }: { is: TermOfReply; hasFallen: boolean },
+  ): void {
+    const { term } = reply;
     if (term) this.#withTerm.add(sort);
+    if (is !== "own") {
+      this.#echoes.takeRepeated(reply, host, is, { hasFallen });
+      return;
+    }
+    this.#echoes.takeOwn(reply, host);
     if (!hasFallen) return;
     if (term) this.#excuses.add("fallenTerm");
     else if (!this.#fallenToZero.has(sort)) this.#fallenToZero.set(sort, this.#excuses.mark());

@@ -14,7 +14,7 @@ const TWO = [entry(1, "a"), entry(1, "b")];
 const begin = (servers = "123") =>
   new Script(servers).elect(1, servers === "123" ? "2" : "23", 1).copy(1, "2", 1, EMPTY, TWO);
 
-function refuse(run: Script, request: Line, fields: Line = {}): Script {
+function reject(run: Script, request: Line, fields: Line = {}): Script {
   run.agree(run.receive(request), { success: false, ...fields });
   return run;
 }
@@ -39,7 +39,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
     (isSafe) => {
       const run = begin().restart(2);
       run.append(1, 2, 1, [2, 1], [entry(1, "c")]);
-      return refuse(run, run.append(1, 2, 1, [isSafe ? 3 : 2, 1]));
+      return reject(run, run.append(1, 2, 1, [isSafe ? 3 : 2, 1]));
     },
   ],
   ["a rejection that a thread sends late", rejectLate],
@@ -51,7 +51,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       const first = run.append(1, 2, 1, EMPTY, TWO);
       const second = run.receive(run.append(1, 2, 1, [2, 1]));
       if (!isSafe) run.reject(second);
-      return refuse(run.accept(first), second);
+      return reject(run.accept(first), second);
     },
   ],
   [
@@ -69,7 +69,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
     (isSafe) => {
       const run = begin();
       const request = run.append(1, 2, 1, [2, 1]);
-      return refuse(run, request, { term: isSafe ? 2 : 1 });
+      return reject(run, request, { term: isSafe ? 2 : 1 });
     },
   ],
   [
@@ -86,7 +86,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
     "the same before a campaign that a thread logs late",
     (isSafe) => {
       const run = begin();
-      refuse(run, run.append(1, 2, 1, [2, 1]));
+      reject(run, run.append(1, 2, 1, [2, 1]));
       if (!isSafe) run.copy(1, "2", 1, EMPTY, TWO);
       run.ask(2, 3, 2, [2, 1]);
       return run;
@@ -97,7 +97,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
     (isSafe) => {
       const run = begin();
       const late = run.append(1, 2, 1, [1, 1]);
-      return refuse(run.copy(1, "2", 1, [2, 1], [], isSafe ? 1 : 0), late);
+      return reject(run.copy(1, "2", 1, [2, 1], [], isSafe ? 1 : 0), late);
     },
   ],
   [
@@ -107,7 +107,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       const late = run.append(1, 2, 1, [2, 1], [], 2);
       const next = run.append(1, 2, 1, [2, 1], [entry(1, "c")], 2);
       run.receive(isSafe ? next : run.append(1, 2, 1, [3, 1], [], 2));
-      return refuse(run, late);
+      return reject(run, late);
     },
   ],
   [
@@ -116,7 +116,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       const run = begin();
       const snapshot = run.snapshot(1, 2, 1, [2, 1]);
       if (isSafe) run.receive(snapshot);
-      return refuse(run, run.append(1, 2, 1, [2, 1], [], 2));
+      return reject(run, run.append(1, 2, 1, [2, 1], [], 2));
     },
   ],
   [
@@ -125,7 +125,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       const run = begin("12345").elect(5, "34", 2);
       const replacing = run.append(5, 2, 2, EMPTY, [entry(2)]);
       if (isSafe) run.receive(replacing);
-      return refuse(run.elect(1, "34", 3, [2, 1]), run.append(1, 2, 3, [2, 1]));
+      return reject(run.elect(1, "34", 3, [2, 1]), run.append(1, 2, 3, [2, 1]));
     },
   ],
   [
@@ -144,7 +144,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
     (isSafe) => {
       const run = begin("12345").copy(1, "5", 1, EMPTY, TWO.slice(0, 1));
       run.elect(5, "34", 2, [1, 1]).append(5, 3, 2, [1, 1], [entry(2)]);
-      return refuse(run, run.append(5, 2, 2, isSafe ? [2, 2] : [1, 1]));
+      return reject(run, run.append(5, 2, 2, isSafe ? [2, 2] : [1, 1]));
     },
   ],
   [
@@ -153,7 +153,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       const run = begin().copy(1, "3", 1, EMPTY, TWO, 2);
       run.copy(1, "3", 1, [2, 1], [isSafe ? change(1, "13") : entry(1, "c")], 2).restart(2);
       run.copy(1, "3", 1, [3, 1], [isSafe ? change(1, "123") : entry(1, "d")], 3);
-      return refuse(run, run.append(1, 2, 1, [2, 1], [], 3));
+      return reject(run, run.append(1, 2, 1, [2, 1], [], 3));
     },
   ],
 ];
@@ -170,13 +170,13 @@ test.for(TWINS)("%s; its twin needs rejectedAfterAck", async ([, write]) => {
 test("an accepted heartbeat shows no entry, so its expectation still suffices", async () => {
   const run = new Script().elect(1, "2", 1).copy(1, "3", 1, EMPTY, TWO);
   run.copy(1, "2", 1, [2, 1], []);
-  refuse(run, run.append(1, 2, 1, [2, 1], [entry(1, "c")]));
+  reject(run, run.append(1, 2, 1, [2, 1], [entry(1, "c")]));
   expect(await checkTraces(run)).toMatchObject({ assumptions: [{ name: "uncheckedHeartbeat" }] });
 });
 
 test("a handler trace without logs needs the assumption too", async () => {
   const run = begin().restart(2);
-  const [header, ...events] = refuse(run, run.append(1, 2, 1, [2, 1])).lines;
+  const [header, ...events] = reject(run, run.append(1, 2, 1, [2, 1])).lines;
   const calls: Line[] = [];
   for (const { sent, ...event } of events) {
     const isReply = sent?.type.endsWith("Response");
@@ -193,7 +193,7 @@ test.for([
   { answer: "lastLogIndex", verdict: "PASSED" },
 ])("a proposal asks for the end of the log, and $answer gives $verdict", async (row) => {
   const run = begin().restart(2);
-  refuse(run, run.append(1, 2, 1, [2, 1], [], 2), { topIndex: 1, conflictTerm: 1 });
+  reject(run, run.append(1, 2, 1, [2, 1], [], 2), { topIndex: 1, conflictTerm: 1 });
   const folder = saveFiles({ "a.ndjson": toText(run) });
   const file = join(saveFiles({}), "raft.mapping");
   await check("--write-mapping", file, folder);

@@ -72,6 +72,12 @@ function asCall(line: ModuleLine) {
     server,
     restarted: isRestart,
     initial: line.isInitial,
+    received: line.snapshot && {
+      type: "InstallSnapshotRequest",
+      from: WITNESS,
+      term,
+      lastIncludedIndex: line.snapshot,
+    },
     state: {
       commitIndex,
       lastApplied,
@@ -118,6 +124,7 @@ test("the invariant check gives the verdicts of spec/Outcome.tla", {
     if (property === null) expect.soft(names, `seed ${SEED_OFFSET + position + 1}`).toEqual([]);
     else expect.soft(names, `seed ${SEED_OFFSET + position + 1}`).toContain(property);
   }
+  expect(traces.flat().filter(({ snapshot }) => snapshot).length).toBeGreaterThan(20);
   const found = new Set(checked.map(({ property }) => property));
   expect(found).toEqual(new Set([null, ...properties]));
 });

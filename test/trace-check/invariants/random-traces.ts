@@ -20,6 +20,7 @@ export interface ModuleLine {
   readonly lastApplied: number;
   readonly digest: number;
   readonly applied: readonly (readonly string[])[];
+  readonly snapshot?: number;
   readonly asked: readonly { id: string; command: string; hasSerial: boolean }[];
   readonly answered: readonly { id: string; index: number; isRefused: boolean }[];
 }
@@ -137,7 +138,10 @@ export function randomTrace(seed: number): readonly ModuleLine[] {
     const applied = log
       .slice(from, isWitness ? from : lastApplied)
       .flatMap(({ commands }) => (commands.length > 0 ? [commands] : []));
+    const loadsSnapshot = seed % 3 === 0 && !isRestart && applied.length > 1;
+    if (loadsSnapshot) applied.pop();
     lines.push({
+      ...(loadsSnapshot && { snapshot: lastApplied }),
       server,
       term,
       isInitial: false,

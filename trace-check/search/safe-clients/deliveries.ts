@@ -6,7 +6,7 @@
  */
 
 import type { Wait } from "../../read/files/causal-order.ts";
-import { type Call, sendsAnything } from "../../read/handlers/call.ts";
+import { type Call, type LoggedMessage, sendsAnything } from "../../read/handlers/call.ts";
 import {
   type AnyMessage,
   Channels,
@@ -112,7 +112,12 @@ export class Deliveries {
   /** Gives the messages of a call what its server knows after it. */
   send(server: Server, call: Call): void {
     if (!sendsAnything(call)) return;
-    this.#channels.send(call, this.#stampOf(server.id, call.line), this.#servers);
+    const stamp = this.#stampOf(server.id, call.line);
+    // The kernel lets no rejection with a later term than its sender's carry a clock.
+    const isAhead = ({ voteGranted, term }: LoggedMessage) =>
+      voteGranted === false && term > server.term;
+    const tellsNothing = call.otherSent === undefined && call.sent.every(isAhead);
+    this.#channels.send(call, tellsNothing ? { ...stamp, clock: [] } : stamp, this.#servers);
   }
 
   /**

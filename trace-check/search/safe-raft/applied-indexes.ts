@@ -16,8 +16,10 @@ export function recordAppliedIndexes(server: Server, { applied, state, isRestart
 
   // A list may be ahead of lastApplied. If that has not grown, the list may also be behind it.
   const hasGrown = isRestart || lastApplied !== server.lastLogged.lastApplied;
+  // A snapshot that the call loads after its list may have the same commands again.
+  const isLoaded = lastApplied === server.snapshotReceived && server.listedUpTo > 0;
   const end = Math.min(
-    Math.max(server.listedUpTo, (hasGrown && lastApplied) || 0),
+    Math.max(server.listedUpTo, (hasGrown && !isLoaded && lastApplied) || 0),
     server.lastIndex,
   );
   recorded.applied = findIndexes(server, applied, server.listedFrom, end);

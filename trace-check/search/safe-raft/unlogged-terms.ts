@@ -39,10 +39,17 @@ function mayBeIgnored({ type }: LoggedMessage): boolean {
   return type === "PreVote" || type === "RequestVoteRequest";
 }
 
+/** Whether a message rejects a RequestVote with that request's term. Its server need not be in it. */
+function repeatsCandidateTerm({ voteGranted, term }: LoggedMessage, received: Call["received"]) {
+  return voteGranted === false && received?.type === "RequestVoteRequest" && received.term === term;
+}
+
 /** The lowest term that the server can be in after this call. */
 export function lowestTerm(server: Server, { state, received, sent, isRestart }: Call): number {
   let term = Math.max(server.term, received === null || mayBeIgnored(received) ? 0 : received.term);
-  for (const message of sent) if (message.type !== "PreVote") term = Math.max(term, message.term);
+  for (const message of sent)
+    if (message.type !== "PreVote" && !repeatsCandidateTerm(message, received))
+      term = Math.max(term, message.term);
   // A log that has grown without a restart has no entry of a later term than its server's. After a
   // restart it may have one: entries can reach the disk before their term does.
   if (!isRestart && (loggedLastIndex(state) ?? 0) > server.lastIndex) {

@@ -116,17 +116,21 @@ export class StateMachine {
     // A missing list leaves the commands unknown. An empty list means that none was applied.
     if (applied === undefined) {
       if (reached !== undefined) this.#passWithoutList(call, reached);
-    } else {
-      if (applied.length === 0) this.#shared.missingLists.noteEmptyList();
-      if (reached !== undefined) this.#requireWithinLog(call, reached);
-      if (applied.length > 0) this.#takeList(call, applied, reached);
-      else if (reached !== undefined) this.#passWithEmptyList(call, reached);
-    }
+    } else this.#takeApplied(call, applied, reached);
     this.#lastApplied = lastApplied ?? this.#lastApplied;
     if (this.#lastApplied > 0) this.#shared.gaps.hasCounted = true;
     // A snapshot that this line makes may have what the line has applied, so it is checked after
     // the list.
     this.#takeSnapshots(call);
+  }
+
+  #takeApplied(call: Call, applied: readonly AppliedValue[], reached: number | undefined): void {
+    if (applied.length === 0) this.#shared.missingLists.noteEmptyList();
+    if (reached !== undefined) this.#requireWithinLog(call, reached);
+    const loadsAfter = this.#loadsAfterList(call, applied, reached);
+    if (applied.length > 0) this.#takeList(call, applied, loadsAfter ? undefined : reached);
+    if (reached !== undefined && (loadsAfter || applied.length === 0))
+      this.#passWithEmptyList(call, reached);
   }
 
   /**
@@ -256,13 +260,23 @@ export class StateMachine {
     return distinct([...first.map(at), ...this.#positions, ...later.map(at)]);
   }
 
+  /** Whether the call applies entries, and then loads a received snapshot that ends at lastApplied. */
+  #loadsAfterList(call: Call, values: readonly AppliedValue[], reached: number | undefined) {
+    if (reached === undefined || values.length === 0) return false;
+    if (!this.#snapshots.received.includes(reached)) return false;
+    if (this.#readList(call, values, reached).fits.length > 0) return false;
+    const { fits } = this.#readList(call, values, undefined);
+    return fits.some(({ ends }) => ends.some((end) => end < reached));
+  }
+
   /**
    * Checks a list of applied commands, and advances the positions.
    *
    * @param reached the line's lastApplied, if it has grown. The list must reach it.
    */
   #takeList(call: Call, logged: readonly AppliedValue[], reached: number | undefined): void {
-    const { values, fits, usual } = this.#readList(call, logged, reached);
+    const { values, fits, usual, results } = this.#readList(call, logged, reached);
+    if (fits.length === 0) throw noMatchViolation(call, results as NoMatch[]);
     const start = findLowestStart(fits);
     this.listedFrom = findHighestStart(fits);
     if (reached !== undefined) this.#shared.missingLists.noteList(call);
@@ -291,7 +305,7 @@ export class StateMachine {
     this.#shared.gaps.hasListed = true;
   }
 
-  /** A list may have a batch command by command, or leave out a retry. @throws Violation */
+  /** A list may have a batch command by command, or leave out a retry. */
   #readList(call: Call, values: readonly AppliedValue[], reached: number | undefined) {
     const log = this.#log;
     const asLogged = this.#match(call, values, reached);
@@ -305,8 +319,7 @@ export class StateMachine {
       const rewritten = this.#match(call, entries, reached);
       if (rewritten.fits.length > 0) return rewritten;
     }
-    if (asLogged.fits.length > 0) return asLogged;
-    throw noMatchViolation(call, asLogged.results as NoMatch[]);
+    return asLogged;
   }
 
   #match(call: Call, values: readonly AppliedValue[], reached: number | undefined) {

@@ -41,6 +41,15 @@ function confirms(run: Run): Run {
   return run.receives(1, {});
 }
 
+/** n3 takes a status, and rejects n1's request with the term of that request. */
+function rejects(run: Run, { isInTerm }: { isInTerm: boolean }): Run {
+  const heartbeat = { ...APPEND, to: "n3", entries: [] };
+  const sent = { type: "AppendEntriesResponse", from: "n3", to: "n1", term: 1, success: false };
+  const adopts: Move[] = isInTerm ? [["RaiseTerm", 3, 1]] : [];
+  run.call(1, { sent: heartbeat }, ["SendEntries", 1, 3, 0, 0, 0]);
+  return run.receives(3, { sent }, ...adopts, ["TakeStatus", 3, 0]).receives(1, {});
+}
+
 /** n1 has committed an entry, and has begun a read. */
 const reading = (entry = A, begin = BEGIN_READ) =>
   handlers()
@@ -165,6 +174,7 @@ export const CLIENTS: readonly Case[] = [
   ["too many equal requests", "too many unanswered requests", (ok) => appended(...equalRequests(ok ? 100 : 101))],
   ["another order than the clients have seen", "reorders a trace with clients", (ok) => (ok ? handlers().elected() : rejected()).call(2, {}).call(3, {}).swapped()],
 
+  ["a read that a rejection with a later term than its sender's confirms", "does not enable AnswerRead", (ok) => serves(rejects(reading(), { isInTerm: ok }), 1, { evidence: [[1, 1], [3, 1]] })],
   ["a read without its step", "no evidence for this read", (ok) => serves(confirms(reading()), 1).matching(ok ? {} : { reads: [] })],
   ["a read without a quorum", "does not enable AnswerRead", (ok) => serves(confirms(reading()), 1, ok ? {} : { evidence: [[1, 1]] })],
   ["a read with a status that the leader has not heard of", "does not enable AnswerRead", (ok) => serves(ok ? confirms(reading()) : reading().take(["TakeStatus", 2, 0]), 1)],

@@ -197,7 +197,9 @@ export const MESSAGES: readonly Case[] = [
   ["a named entry that is not committed", "no step announces the committed entry", (ok) => names(ok ? 1 : 2, 1)],
   ["a named entry of another term", "no step announces the committed entry", (ok) => names(1, ok ? 1 : 2)],
   ["a message from before a restart", "before a restart", (ok) => sendsLate(wire().take(...CAMPAIGN), ["AskForVote", 1, 2], { restarted: !ok, sent: ASK })],
-  ["a rejection from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 0 : 1))],
+  ["a rejection from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 0 : 2))],
+  ["a rejection that repeats another term than its RequestVote's", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 1 : 2))],
+  ["a rejection that repeats another term than its leader's", "a rejection has a later term", (ok) => handlers().elected().call(1, { sent: { ...APPEND, to: "n3" } }, ["Propose", 1], ["SendEntries", 1, 3, 0, 1, 0]).receives(3, { sent: { ...ACK, from: "n3", success: false, term: ok ? 1 : 2 } })],
 
   ["a received message that nobody sent", "no earlier line sends", (ok) => wire().asks().call(2, { received: { ...ASK, term: ok ? 1 : 2 } })],
   ["a received message with another id", "no earlier line sends", (ok) => wire().asks({ id: 7 }).call(2, { received: { ...ASK, id: ok ? 7 : 8 } })],

@@ -1,0 +1,56 @@
+/**
+ * Some programs give a rejection the term of its request, whatever term the server is in. But a
+ * restart that loses the term writes the same lines. So across a restart, such a rejection counts
+ * as the server's term, unless the trace shows that habit without a restart.
+ */
+import type { Excuses, Origin } from "./excuses.ts";
+import type { Host } from "./host.ts";
+import type { Message } from "./read-message.ts";
+
+/** What the line of a reply says about its term. */
+export type TermOfReply =
+  /** It is the server's: no request of a rejection has it, or the line's state has it too. */
+  | "own"
+  /** It is the request's, and the line's state has another. */
+  | "repeated"
+  | "ownOrRepeated";
+
+export class Echoes {
+  readonly #excuses: Excuses;
+  /** Whether the program repeats a term below its server's, and one above it. */
+  #repeatsLower = false;
+  #repeatsHigher = false;
+  /** The first rejection with a term below one from before a restart. */
+  #afterRestart: Origin | undefined;
+
+  constructor(excuses: Excuses) {
+    this.#excuses = excuses;
+  }
+
+  /** A reply has its server's term. */
+  takeOwn({ term }: Message, host: Host): void {
+    this.#repeatsHigher ||= term !== undefined && term > 0 && term < host.repeatedTerm;
+    host.showTerm(term);
+  }
+
+  /** A rejection has the term of its request. */
+  takeRepeated(reply: Message, host: Host, is: TermOfReply, { hasFallen }: { hasFallen: boolean }) {
+    const { term = 0, isAboutVote } = reply;
+    if (hasFallen && (is === "repeated" || term < host.termSinceRestart)) this.#repeatsLower = true;
+    else if (hasFallen) this.#afterRestart ??= this.#excuses.mark();
+
+    // Only a RequestVote may be rejected without adopting its term (Raft, section 6).
+    if (!isAboutVote) host.showTerm(term);
+    else if (is === "ownOrRepeated") host.repeatedTerm = Math.max(host.repeatedTerm, term);
+  }
+
+  restart(host: Host): void {
+    if (!this.#repeatsHigher) host.showTerm(host.repeatedTerm);
+    host.repeatedTerm = 0;
+    host.termSinceRestart = 0;
+  }
+
+  finish(): void {
+    if (!this.#repeatsLower) this.#excuses.addAt("fallenTerm", this.#afterRestart);
+  }
+}
