@@ -69,6 +69,7 @@ import java.util.regex.Pattern;
  * end, wrap it with {@link #from} or {@link #to}. A call does not compare the whole log: see LoggedLog
  * and {@link #beforeCompaction}. Call {@link #close} when the servers have stopped.
  * In a test, {@link #record} and {@link Wire#record} open a file with the test's name.
+ * {@link #checkWithoutAssumptions} gives the verdict inside the test.
  * Copy this file; it needs nothing but Java 11.
  */
 public final class RaftTrace implements AutoCloseable {
@@ -373,6 +374,44 @@ public final class RaftTrace implements AutoCloseable {
     } catch (NotWhole error) {
       throw refused(name, error);
     }
+  }
+
+  /**
+   * Throws an AssertionError with Lockstep's report, unless these traces are PASSED without a named
+   * assumption. Close them first. It runs Node.js on the file that the variable LOCKSTEP names, or on
+   * a lockstep.mjs in the current folder or above it. A pass prints its verdict.
+   */
+  public static void checkWithoutAssumptions(String... paths) throws IOException, InterruptedException {
+    runCheck("--no-assumptions", paths);
+  }
+
+  /** Like {@link #checkWithoutAssumptions}, but an assumption is only printed. */
+  public static void checkCertified(String... paths) throws IOException, InterruptedException {
+    runCheck("--require-certificate", paths);
+  }
+
+  private static void runCheck(String option, String... paths) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("node", findLockstep(), "check", "--engine", "compiled", option));
+    for (String path : paths) command.add(new File(path).getAbsolutePath());
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    int exitCode = process.waitFor();
+    if (exitCode != 0) throw new AssertionError("lockstep check ended with exit code " + exitCode + ":\n" + report);
+    report.lines()
+        .filter(line -> line.startsWith("PASSED") || line.startsWith("assumed"))
+        .forEach(line -> System.out.println("lockstep check: " + line));
+  }
+
+  private static String findLockstep() throws IOException {
+    String named = System.getenv("LOCKSTEP");
+    if (named != null && !named.isEmpty()) return named;
+    for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
+      for (String name : List.of("lockstep.mjs", ".github/lockstep/lockstep.mjs", "node_modules/lockstep-raft/dist/lockstep.mjs")) {
+        if (Files.isRegularFile(folder.resolve(name))) return folder.resolve(name).toString();
+      }
+    }
+    throw new IOException("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.");
   }
 
   /** A received message that does not name its sender. */

@@ -26,6 +26,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -54,6 +55,8 @@ public final class RatisNetwork implements AutoCloseable {
   private final Map<String, RaftServer> running = new ConcurrentHashMap<>();
   /** The term of each snapshot that was sent, by its last index. */
   private final Map<Long, Long> snapshotTerms = new ConcurrentHashMap<>();
+  /** By server: the highest last index of a snapshot that was sent to it. */
+  private final Map<String, Long> snapshotEnds = new ConcurrentHashMap<>();
 
   /**
    * Opens the trace, and sets the RPC type in the properties. Set the timeouts before: faults scale with them.
@@ -62,18 +65,33 @@ public final class RatisNetwork implements AutoCloseable {
    * @param laterServers the ids of servers that may join later
    */
   public RatisNetwork(RaftProperties properties, RaftGroup group, String path, long seed, String... laterServers) throws IOException {
+    this(properties, group, path, seed, List.of(laterServers), false);
+  }
+
+  /**
+   * The same for a test that removes voters. Its leader may use a change that it never has to send.
+   * The header then has {@code votersChange}, which makes the check weaker.
+   */
+  public static RatisNetwork withChangingVoters(
+      RaftProperties properties, RaftGroup group, String path, long seed, String... laterServers) throws IOException {
+    return new RatisNetwork(properties, group, path, seed, List.of(laterServers), true);
+  }
+
+  private RatisNetwork(RaftProperties properties, RaftGroup group, String path, long seed, List<String> laterServers,
+      boolean doVotersChange) throws IOException {
     List<String> servers = new ArrayList<>();
     List<String> voters = new ArrayList<>();
     for (RaftPeer peer : group.getPeers()) {
       servers.add(peer.getId().toString());
       if (peer.getStartupRole() == RaftPeerRole.FOLLOWER) voters.add(peer.getId().toString());
     }
-    servers.addAll(List.of(laterServers));
+    servers.addAll(laterServers);
     servers.sort(null);
     voters.sort(null);
     groupId = group.getGroupId();
     long timeout = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.MILLISECONDS);
-    network = new FaultyNetwork(new RaftTrace.Wire(path, servers, null, Map.of("voters", voters)), seed, timeout);
+    Map<String, ?> header = doVotersChange ? Map.of("voters", voters, "votersChange", true) : Map.of("voters", voters);
+    network = new FaultyNetwork(new RaftTrace.Wire(path, servers, null, header), seed, timeout);
     RaftConfigKeys.Rpc.setType(properties, new Type());
     properties.set(KEY, key);
     OPEN.put(key, this);
@@ -81,9 +99,12 @@ public final class RatisNetwork implements AutoCloseable {
 
   /** Call it first in {@code applyTransaction}, to have it checked too. With another RPC type it does nothing. */
   public static void applied(BaseStateMachine machine, TransactionContext transaction) {
-    RaftServerRpc rpc = machine.getServer().join().getServerRpc();
+    RaftServer server = machine.getServer().join();
+    if (!(server.getServerRpc() instanceof ServerRpc)) return;
+    ServerRpc rpc = (ServerRpc) server.getServerRpc();
     LogEntryProto entry = transaction.getLogEntry();
-    if (rpc instanceof ServerRpc) ((ServerRpc) rpc).endpoint().applied(entry.getIndex(), command(entry));
+    for (long index = rpc.findFirstEmpty(entry.getIndex()); index < entry.getIndex(); index++) rpc.endpoint().applied(index, null);
+    rpc.endpoint().applied(entry.getIndex(), command(entry));
   }
 
   /** The faults: to end them, or to count them. */
@@ -138,6 +159,26 @@ public final class RatisNetwork implements AutoCloseable {
       return endpoint;
     }
 
+    /**
+     * Where the entries without a command begin that come just before this index. Ratis gives a state machine
+     * no such entry. If its leader is alone, no message shows it either, and it would look like a skipped command.
+     */
+    long findFirstEmpty(long index) {
+      long first = index;
+      try {
+        RaftLog log = self.getDivision(groupId).getRaftLog();
+        // Below a received snapshot, the log may have entries that were never committed.
+        long start = Math.max(log.getStartIndex(), snapshotEnds.getOrDefault(self.getId().toString(), -1L) + 1);
+        for (; first > start; first--) {
+          LogEntryProto before = log.get(first - 1);
+          if (before == null || before.hasStateMachineLogEntry()) break;
+        }
+      } catch (IOException error) {
+        // The server is closing. The check then names the entries that no line shows.
+      }
+      return first;
+    }
+
     @Override
     public void start() {
       endpoint();
@@ -183,6 +224,7 @@ public final class RatisNetwork implements AutoCloseable {
       String to = receiver(request.getServerRequest());
       TermIndexProto last = request.getSnapshotChunk().getTermIndex();
       snapshotTerms.put(last.getIndex(), last.getTerm());
+      snapshotEnds.merge(to, last.getIndex(), Math::max);
       Map<String, Object> logged = Map.of(
           "type", "InstallSnapshotRequest",
           "term", request.getLeaderTerm(),
@@ -239,7 +281,7 @@ public final class RatisNetwork implements AutoCloseable {
     Map<String, Object> fields = new HashMap<>();
     fields.put("term", entry.getTerm());
     if (entry.hasConfigurationEntry()) fields.put("configuration", configuration(entry.getConfigurationEntry()));
-    else fields.put("command", entry.hasStateMachineLogEntry() ? command(entry) : null);
+    fields.put("command", entry.hasStateMachineLogEntry() ? command(entry) : null);
     return fields;
   }
 

@@ -301,12 +301,16 @@ function nameNextPart(path) {
 }
 
 /** Writes one part. It is a trace of its own, with a late start. */
-class Part {
+export class Part {
   path;
   bytes = 0;
   membership;
   /** The lines that are not written yet, because a change is in doubt. @type {object[]} */
   waiting = [];
+  /** A server that has got a request, and that neither the header nor a change names. It ends the part. @type {string | undefined} */
+  stranger;
+  /** @type {Set<string>} */
+  #named;
   /** The changes in those lines. @type {{ index: number, term: number, logged: object }[]} */
   #changes = [];
   /** @type {number | undefined} */
@@ -323,6 +327,7 @@ class Part {
     accessSync(parse(path).dir || ".", constants.W_OK);
     this.membership = new Membership(view);
     const { servers, voters } = view;
+    this.#named = new Set(servers);
     this.waiting.push({
       format: "lockstep-raft-wire",
       version: 1,
@@ -369,6 +374,10 @@ class Part {
     const fields = this.#translate(message);
     // A stream keeps itself alive with messages from nobody.
     if (fields === undefined || from === "0") return;
+    // A learner was added just before this part. Without its entry, a pass would need an assumption.
+    if (fields.type.endsWith("Request") && !this.#named.has(to)) this.stranger ??= to;
+    if (this.stranger !== undefined) return;
+
     this.#hasMessage ||= !fields.preVote;
     this.membership.take(message);
     this.add(from, { sent: { ...fields, term, to } });
@@ -424,6 +433,7 @@ class Part {
       : null;
     const logged = { term, command };
     if (entry.change) this.#changes.push({ index, term, logged });
+    if (entry.change && index > this.membership.settled) this.#named.add(entry.change.member);
     return logged;
   }
 }
@@ -560,13 +570,16 @@ export class Recorder {
     return this.#stopped.has(member);
   }
 
-  /** @param {Job} job */
-  async #awaitStart({ path, endpoint, look }) {
+  /** @param {Job} job @param {string} [stranger] the header lists it, even if it is no member now */
+  async #awaitStart({ path, endpoint, look }, stranger) {
     for (let reported = ""; ; await sleep(250)) {
       const { views, fault } = await look();
       const [newest] = views;
       const lacking = newest ? this.#findLacking(newest, views) : `${endpoint} (${fault})`;
-      if (newest && lacking === undefined) return this.#openPart(path, newest);
+      if (newest && lacking === undefined) {
+        const servers = [...new Set([...newest.servers, stranger ?? []].flat())];
+        return this.#openPart(path, { ...newest, servers });
+      }
 
       if (lacking !== reported) this.#report(`waiting for ${lacking}`);
       reported = `${lacking}`;
@@ -577,19 +590,20 @@ export class Recorder {
   async #follow(job) {
     for (let attempts = 0; ; ) {
       await sleep(POLL_MILLISECONDS, undefined, { signal: job.signal, ref: false });
-      const { membership, bytes, waiting } = /** @type {Part} */ (this.#part);
+      const { membership, bytes, waiting, stranger } = /** @type {Part} */ (this.#part);
       const isFull = bytes >= job.partBytes;
       const views = membership.isDue || isFull ? (await job.look()).views : [];
 
       const { settled } = membership;
       const isKnown = views[0] === undefined || membership.confirm(views[0]);
       attempts = membership.isDue && membership.settled === settled ? attempts + 1 : 0;
-      if (isKnown && attempts < MAX_ATTEMPTS && waiting.length < MAX_WAITING_LINES) {
+      const isUsable = isKnown && stranger === undefined;
+      if (isUsable && attempts < MAX_ATTEMPTS && waiting.length < MAX_WAITING_LINES) {
         this.#part?.flush();
         if (isFull) this.#rotate(job.path, membership, views);
       } else {
         this.#closePart();
-        await this.#awaitStart(job);
+        await this.#awaitStart(job, stranger);
       }
     }
   }

@@ -644,8 +644,8 @@ type Test interface {
 }
 
 // Check fails a test with Lockstep's report, unless these traces pass. It runs Node.js on the file that
-// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints one
-// line. The verdict UNCERTIFIED goes to the test's log, and does not fail it.
+// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints its
+// verdict, and what it has assumed. The verdict UNCERTIFIED goes to the test's log, and does not fail it.
 func Check(test Test, paths ...string) {
 	test.Helper()
 	runCheck(test, nil, paths)
@@ -655,6 +655,12 @@ func Check(test Test, paths ...string) {
 func CheckCertified(test Test, paths ...string) {
 	test.Helper()
 	runCheck(test, []string{"--require-certificate"}, paths)
+}
+
+// CheckWithoutAssumptions is like CheckCertified, but a pass that needs a named assumption fails the test too.
+func CheckWithoutAssumptions(test Test, paths ...string) {
+	test.Helper()
+	runCheck(test, []string{"--no-assumptions"}, paths)
 }
 
 func runCheck(test Test, options []string, paths []string) {
@@ -672,7 +678,7 @@ func runCheck(test Test, options []string, paths []string) {
 		return
 	}
 	for _, line := range strings.Split(string(report), "\n") {
-		if strings.HasPrefix(line, "PASSED") {
+		if strings.HasPrefix(line, "PASSED") || strings.HasPrefix(line, "assumed") {
 			// The test's log would show it only with -v.
 			fmt.Println("lockstep check:", line)
 		}

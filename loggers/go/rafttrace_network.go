@@ -45,6 +45,8 @@ var errNoReply = errors.New("rafttrace: no reply")
 type Network struct {
 	// RequireCertificate lets the verdict UNCERTIFIED fail the test of CheckedNetwork.
 	RequireCertificate bool
+	// NoAssumptions lets a named assumption fail that test too. It includes RequireCertificate.
+	NoAssumptions bool
 
 	trace  *WireTrace
 	closed chan struct{}
@@ -118,7 +120,9 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 	network := NewNetwork(trace)
 	test.Cleanup(func() {
 		must(network.Close())
-		if network.RequireCertificate {
+		if network.NoAssumptions {
+			CheckWithoutAssumptions(test, file.Name())
+		} else if network.RequireCertificate {
 			CheckCertified(test, file.Name())
 		} else {
 			Check(test, file.Name())

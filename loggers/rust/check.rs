@@ -9,10 +9,17 @@ const PLACES: [&str; 3] =
     ["lockstep.mjs", ".github/lockstep/lockstep.mjs", "node_modules/lockstep-raft/dist/lockstep.mjs"];
 
 /// Checks a trace, or a folder of traces. It panics with the report unless the verdict is PASSED.
+/// A pass prints its verdict, and what it has assumed.
 /// It runs the file that `LOCKSTEP` names, or else a `lockstep.mjs` in the current folder or above it.
 #[track_caller]
 pub fn check_certified(path: impl AsRef<Path>) {
     run_check(path.as_ref(), &["--require-certificate"])
+}
+
+/// Like [`check_certified`], but it also panics if the pass needs a named assumption.
+#[track_caller]
+pub fn check_without_assumptions(path: impl AsRef<Path>) {
+    run_check(path.as_ref(), &["--no-assumptions"])
 }
 
 /// Like [`check_certified`], but the verdict UNCERTIFIED is only printed.
@@ -30,9 +37,12 @@ fn run_check(path: &Path, options: &[&str]) {
     let output = command.output().expect("lockstep check needs Node on the PATH");
     let report = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "lockstep check {}: {}\n{report}", path.display(), output.status);
-    let verdict = report.lines().find(|line| line.starts_with("PASSED")).unwrap_or(&report);
-    // `cargo test` would hide a `println!` of a test that passes.
-    let _ = writeln!(io::stdout(), "lockstep check: {verdict}");
+    let is_passed = report.lines().any(|line| line.starts_with("PASSED"));
+    let summary = report.lines().filter(|line| line.starts_with("PASSED") || line.starts_with("assumed"));
+    for text in if is_passed { summary.collect() } else { vec![&*report] } {
+        // `cargo test` would hide a `println!` of a test that passes.
+        let _ = writeln!(io::stdout(), "lockstep check: {text}");
+    }
 }
 
 fn find_lockstep() -> Option<PathBuf> {

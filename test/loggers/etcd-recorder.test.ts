@@ -1,9 +1,12 @@
 /** The cases that a real etcd shows only by chance. test/peers/etcd.long.test.ts has the others. */
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Membership } from "../../loggers/etcd-recorder.mjs";
+import { Membership, Part } from "../../loggers/etcd-recorder.mjs";
 import { checkTraces } from "../../src/check.ts";
+import { withScratchFolder } from "../../src/support/scratch.ts";
 
 const APPEND = 3;
+const ACKNOWLEDGEMENT = 4;
 const ADD_D = { type: 0, member: "d" };
 const REMOVE_D = { type: 1, member: "d" };
 const CHANGE = { index: 11, term: 2 };
@@ -77,6 +80,27 @@ test("entries that were sent before the recording must have left the voters as t
   expect(follow(append(2, 12, [], 12)).confirm(view(12, "abc"))).toBe(true);
   expect(follow(append(2, 12, [], 12)).confirm(view(12, "abcd"))).toBe(false);
 });
+
+test.for([
+  ["was added before the part", [], "d"],
+  ["is added in the part", [{ type: 3, member: "d" }], undefined],
+] as const)("a learner that %s needs no assumption", ([, changes, stranger]) =>
+  withScratchFolder("lockstep-etcd-", async (folder) => {
+    const part = new Part(join(folder, "etcd.ndjson"), view(10, "abc"));
+    const send = (from: string, to: string, fields: object) =>
+      part.take({ ...append(2, 10, [], 10), from, to, ...fields } as Parameters<Part["take"]>[0]);
+    const commit = 10 + changes.length;
+    send("a", "b", append(2, 10, [...changes], 10));
+    send("b", "a", { type: ACKNOWLEDGEMENT, index: commit });
+    send("a", "d", append(2, commit, [], commit));
+    part.membership.confirm(view(commit, "abc"));
+    part.flush();
+    part.close();
+
+    expect(part.stranger).toBe(stranger);
+    expect(await checkTraces(folder, { noAssumptions: true })).toMatchObject({ accepted: true });
+  }),
+);
 
 test("a part that has lost its header gets the advice for a wire trace", async () => {
   const line = { server: "a", seq: 90, sent: { type: "RequestVoteRequest", term: 2, to: "b" } };

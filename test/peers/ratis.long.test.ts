@@ -1,6 +1,6 @@
 /** Fresh runs of Apache Ratis. They need Maven. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -62,6 +62,22 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
     const trace = join(out, "trace.ndjson");
     expect(await checkTraces(trace)).toMatchObject({ passed: true, valid: 2 });
     expect((await countEvents(trace)).applied).toBeGreaterThanOrEqual(200);
+  });
+
+  test("a leader that is alone needs no assumption for its entries without a command", async () => {
+    const out = newFolder();
+    copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
+    expect(await runJava(await buildCorrected(), out, "SoleVoter", "LISTENER")).toMatch(
+      /^lockstep check: PASSED[^\n]*\s*$/,
+    );
+  });
+
+  test("with changing voters, a leader that removes its last follower is certified", async () => {
+    const out = newFolder();
+    copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
+    const output = await runJava(await buildCorrected(), out, "SoleVoter", "FOLLOWER");
+    expect(output).toContain("lockstep check: PASSED");
+    expect(output).not.toContain("unseenEmptyEntry");
   });
 
   test("snapshots outside the messages are an error, as is a closed network", async () => {

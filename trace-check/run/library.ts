@@ -4,6 +4,7 @@ import { lineJson } from "../read/files/json.ts";
 import type { Source } from "../read/files/source.ts";
 import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
 import { readWords } from "../report/explain/words.ts";
+import { describeAssumptions } from "../report/formats/assumptions.ts";
 import { type CheckResult, verdictOf } from "../report/formats/result.ts";
 import { type CheckReport, jsonReport, textReport } from "../report/formats/text.ts";
 import { requireAllowable } from "../search/calls/allowable.ts";
@@ -64,7 +65,8 @@ export async function checkTraces(
 
 /**
  * Does what `lockstep check --require-certificate` does. Unless that would exit with 0, it rejects
- * with an error whose message is the command's text.
+ * with an error whose message is the command's text. A pass prints each named assumption to standard
+ * error. With `noAssumptions`, such a pass rejects too.
  */
 export async function assertCertified(
   traces: string | TraceLines | readonly (string | TraceLines)[],
@@ -73,6 +75,8 @@ export async function assertCertified(
   const result = await runCheck(traces, { ...options, requireCertificate: true });
   // The error has no field with the report, because test runners would print all of it.
   if (verdictOf(result) !== "holds") throw new Error(textReport(result));
+  for (const line of describeAssumptions(result.assumptions))
+    console.warn(`lockstep check: ${line}`);
   return JSON.parse(jsonReport(result));
 }
 

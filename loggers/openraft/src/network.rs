@@ -10,11 +10,19 @@ use std::{env, fs, io, thread};
 use tokio::time::Instant;
 
 /// Logs the calls between the servers of a test, and disturbs them.
-/// End the test with [`Network::check_certified`]. A network that is only dropped makes the same check.
+/// End the test with [`Network::check_without_assumptions`].
+/// A network that is only dropped makes the check of [`Network::check_certified`].
 pub struct Network<C: Supported> {
     shared: Arc<Shared<C>>,
     path: PathBuf,
-    requires_certificate: bool,
+    demand: Demand,
+}
+
+/// What the check at the end of a test requires.
+enum Demand {
+    NoFailure,
+    Certificate,
+    NoAssumptions,
 }
 
 /// One incarnation of a server. It wraps that server's transport and state machine.
@@ -74,7 +82,7 @@ impl<C: Supported> Network<C> {
         let state =
             State { faults: None, calls: 0, incarnations: vec![0; all.len()], is_running: vec![false; all.len()] };
         let shared = Arc::new(Shared { cluster, names, trace, state: Mutex::new(state) });
-        Network { shared, path, requires_certificate: true }
+        Network { shared, path, demand: Demand::Certificate }
     }
 
     /// Replaces `Debug` as the text of a command. Two commands must have the same text exactly if they are equal.
@@ -118,9 +126,15 @@ impl<C: Supported> Network<C> {
         drop(self)
     }
 
+    /// Like [`Network::check_certified`], but it also panics if the pass needs a named assumption.
+    pub fn check_without_assumptions(mut self) {
+        self.demand = Demand::NoAssumptions;
+        drop(self)
+    }
+
     /// Like [`Network::check_certified`], but the verdict UNCERTIFIED is only printed.
     pub fn check(mut self) {
-        self.requires_certificate = false;
+        self.demand = Demand::NoFailure;
         drop(self)
     }
 }
@@ -133,10 +147,12 @@ impl<C: Supported> Drop for Network<C> {
             eprintln!("The test failed before its check. Run: lockstep check {}", self.path.display());
         } else if let Some(problem) = self.shared.cluster.problem.get() {
             panic!("Lockstep has no verdict: {problem}");
-        } else if self.requires_certificate {
-            raft_trace::check_certified(&self.path);
         } else {
-            raft_trace::check(&self.path);
+            match self.demand {
+                Demand::NoFailure => raft_trace::check(&self.path),
+                Demand::Certificate => raft_trace::check_certified(&self.path),
+                Demand::NoAssumptions => raft_trace::check_without_assumptions(&self.path),
+            }
         }
     }
 }

@@ -7,7 +7,7 @@ use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
 use std::io::Result;
 
-/// A state machine that logs each command before it applies it.
+/// A state machine that logs each entry before it applies it.
 pub struct StateMachine<C: Supported, M> {
     node: Node<C>,
     inner: M,
@@ -27,8 +27,11 @@ impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<
     async fn apply<S: Stream<Item = Result<EntryResponder<C>>> + Unpin + Send>(&mut self, entries: S) -> Result<()> {
         let node = &self.node;
         let log = |(entry, _): &EntryResponder<C>| {
-            if let Some(command) = node.shared.cluster.translate_command(entry) {
-                node.log(|trace, name| trace.applied(name, entry.log_id.index, Some(&command)));
+            // An entry without a command counts too: if its leader is alone, no message shows that it is empty.
+            let (index, command) = (entry.log_id.index, node.shared.cluster.translate_command(entry));
+            // The header of the trace stands for the entry of `initialize`.
+            if index > 0 {
+                node.log(|trace, name| trace.applied(name, index, command.as_deref()));
             }
         };
         self.inner.apply(entries.inspect_ok(log)).await

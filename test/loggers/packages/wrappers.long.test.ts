@@ -38,8 +38,8 @@ test.each(thin(["", "one-leader-per-term"], 1))(
     for (const command of readBlock(OPENRAFT.page, "sh")) execute(command);
     const cargoTest = `cargo test --lib --features=${features}`;
     const output = execute(cargoTest);
-    expect(output).toContain("6 passed");
-    expect(output.match(/lockstep check: PASSED/g)).toHaveLength(2);
+    expect(output).toContain("7 passed");
+    expect(output.match(/lockstep check: PASSED/g)).toHaveLength(3);
     for (const SEED of ["1", "2"]) execute(`${cargoTest} under_all_faults`, { SEED });
 
     const traces = readdirSync(join(folder, "traces"))

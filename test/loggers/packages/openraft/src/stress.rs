@@ -1,6 +1,6 @@
 //! Five servers with restarts, snapshots, pre-votes, transfers and changes of members. Then what must fail.
 use crate::{Raft, Router, Store, Types};
-use openraft::{Config, Membership, SnapshotPolicy};
+use openraft::{ChangeMembers, Config, Membership, SnapshotPolicy};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::time::sleep;
 
@@ -74,7 +74,7 @@ async fn is_certified_under_all_faults() {
     }
     cluster.network.end_faults();
     cluster.router.commit("last".into()).await;
-    cluster.network.check_certified();
+    cluster.network.check_without_assumptions();
 }
 
 /// It calls no check: dropping the network must be enough.
@@ -110,4 +110,18 @@ fn rejects_an_unknown_server() {
 #[should_panic(expected = "NO VERDICT")]
 fn rejects_a_test_that_wraps_nothing() {
     Network::new("empty", 0..5).check();
+}
+
+/// Nobody gets the empty entry of a leader that is alone. So only its state machine can show it.
+#[tokio::test(start_paused = true)]
+async fn needs_no_assumption_for_a_sole_voter() {
+    let mut cluster = Cluster::new(Network::with_changing_voters("sole", 0..5, 0..1), 1, 0).await;
+    cluster.router.commit("first".into()).await;
+    let learners = ChangeMembers::RemoveNodes((1..5).collect());
+    cluster.router.get(0).change_membership(learners, false).await.unwrap();
+    cluster.crash(0).await;
+    cluster.start(0).await;
+    cluster.router.get(0).trigger().elect(false).await.unwrap();
+    cluster.router.commit("second".into()).await;
+    cluster.network.check_without_assumptions();
 }

@@ -1,0 +1,10 @@
+#[allow(dead_code)]
+#[path = "rust/check.rs"]
+mod check;
+
+fn main() {
+    match std::env::args().nth(1).as_deref() {
+        Some("reject") => check::check_without_assumptions("trace.ndjson"),
+        _ => check::check_certified("trace.ndjson"),
+    }
+}
