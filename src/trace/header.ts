@@ -157,6 +157,11 @@ export function callsWithoutHeader(): FormatError {
   );
 }
 
+/** The error for a handler trace or a wire trace whose first line is no header. */
+export function describeMissingHeader(first: Readonly<Record<string, unknown>>): FormatError {
+  return first.state === undefined ? messagesWithoutHeader() : callsWithoutHeader();
+}
+
 function checkFormat(header: Readonly<Record<string, unknown>>): void {
   if (header.format === undefined) {
     // The first line may be an event. One with `action` is a step, and one with only `state` is a

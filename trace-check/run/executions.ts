@@ -1,10 +1,11 @@
 /** The header of a section decides which decoder reads it, and which execution it belongs to. */
 
+import { TraceFormatError } from "../../src/trace/error.ts";
+import { describeMissingHeader } from "../../src/trace/header.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 import { requireNoHiddenHeader } from "../read/files/logs.ts";
 import { type Section, sectionsOf } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
-import { invalid } from "../read/files/traces.ts";
 import { runAsync } from "../read/files/work.ts";
 import { isHandlerHeader } from "../read/handlers/call.ts";
 import { groupOf, splitByGroup } from "../read/handlers/groups.ts";
@@ -46,15 +47,15 @@ export function hasCalls(sections: readonly Section[], options: ConformanceOptio
 /** The sections of a file, split so that each has one Raft group. @throws TraceFormatError */
 export async function groupSectionsOf(
   source: Source,
-  { from, mapping = [], read = [], lateStart }: ConformanceOptions,
+  { from, mapping = [], read = [], lateStart, proposalFile }: ConformanceOptions,
 ): Promise<readonly Section[]> {
+  const hasOwnNames = proposalFile !== undefined || mapping.length + read.length > 0;
   const sections: (readonly Section[])[] = [];
   for (const section of await (from === undefined ? findOwnSections(source) : sectionsOf(source))) {
     const { value, line } = section.header;
-    if (from === undefined && isEtcdTrace(value)) {
-      const problem = "this is a trace of etcd's raft";
-      invalid({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
-    }
+    // A step trace takes no mapping, so its header would be the wrong advice.
+    if (from === undefined && hasOwnNames && fieldsOf(value).format === undefined)
+      throw new TraceFormatError(source.file, line, describeMissingHeader(fieldsOf(value)));
     const mayHaveGroups = from === undefined && (isHandlerHeader(value) || isWireHeader(value));
     sections.push(
       mayHaveGroups
@@ -76,11 +77,6 @@ async function findOwnSections(source: Source): Promise<readonly Section[]> {
   const { format } = fieldsOf(sections[0]?.header.value);
   if (!String(format).startsWith("lockstep-raft-")) await requireNoHiddenHeader(source);
   return sections;
-}
-
-function isEtcdTrace(firstLine: unknown): boolean {
-  const { format, event = firstLine } = fieldsOf(firstLine);
-  return format === undefined && "nid" in fieldsOf(event);
 }
 
 /** The key that the sections of one execution share; null for a trace of one section. */

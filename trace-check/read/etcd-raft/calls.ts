@@ -156,6 +156,11 @@ function appendedEntries(event: EtcdEvent, { announced, lastIndex }: Pending): L
 /** @throws FormatError */
 function readMessage(logged: EtcdMessage): LoggedMessage {
   const { message, count } = translateMessage(logged);
+  // raft panics before it sends an empty snapshot, so this tracer has the index elsewhere.
+  if (logged.type === "MsgSnap" && logged.entries === 0) {
+    const remedy = "Log the snapshot's last index in entries, as the unchanged tracer does";
+    throw new FormatError("event.msg.entries", "this snapshot ends at index 0", remedy);
+  }
   if ((count ?? 0) > MAX_UNLOGGED_ENTRIES) {
     const problem = `a message may have at most ${withCommas(MAX_UNLOGGED_ENTRIES)} entries`;
     throw new FormatError("msg.entries", problem, "Lower MaxSizePerMsg");

@@ -38,6 +38,11 @@ export function* decodeEtcd(sections: readonly Section[], again = sections) {
     const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
     invalid({ file, line: WHOLE_FILE }, "", "it has no event of etcd's raft", remedy);
   }
+  const { voters, doubt } = survey.firstVoters.find([...survey.servers.keys()]);
+  if (doubt !== undefined) {
+    const remedy = "Give all servers the same first voters, and log each event with its conf";
+    invalid({ file, line: doubt.line }, "event.conf", doubt.problem, remedy);
+  }
   function* calls(): Batches<Call> {
     const decoder = new EtcdCalls(file, survey);
     for (const batch of eventsOf(again)) {
@@ -48,8 +53,8 @@ export function* decodeEtcd(sections: readonly Section[], again = sections) {
     if (decoder.lostLines > 0) notices.add(`${file}: ${lost}`);
   }
   const header: HandlerHeader = {
-    servers: [...survey.names],
-    voters: survey.voters,
+    servers: [...new Set([...survey.names, ...voters])],
+    voters,
     goesByApplied: true,
     commitQuorum: null,
   };

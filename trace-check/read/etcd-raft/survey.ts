@@ -3,6 +3,7 @@
 import { sameServers } from "../../../src/trace/same-servers.ts";
 import type { EtcdEvent, EtcdMessage } from "../../kernel/etcd-event.ts";
 import { Incarnation, SentMessages } from "./crashes.ts";
+import { FirstVoters } from "./first-voters.ts";
 
 /** What the first pass knows of a server. */
 interface SurveyedServer {
@@ -32,12 +33,8 @@ export class Survey {
    */
   readonly withoutEffect = new Set<number>();
   readonly #openChanges = new Set<EtcdEvent>();
-  readonly #voters = new Map<string, readonly string[]>();
-
-  /** The first voters of the cluster. A server that joins later begins with none. */
-  get voters(): readonly string[] {
-    return [...this.#voters.values()][0] ?? [...this.servers.keys()];
-  }
+  /** A server that joins later begins with none. */
+  readonly firstVoters = new FirstVoters();
 
   /**
    * Follows a server's starts, crashes and writes to the disk. A restart is an InitState, and the
@@ -58,13 +55,14 @@ export class Survey {
         incarnations: [new Incarnation()],
         crash: null,
       });
+      this.firstVoters.take(event, event);
       return;
     }
     const incarnation = surveyed.incarnations.at(-1) as Incarnation;
     if (isInFirstStart(surveyed) && (name === "ApplyConfChange" || name === "BecomeFollower")) {
       // The line still belongs to the first start, so the server begins with its state.
       surveyed.start = event;
-      if (event.voters.length > 0) this.#voters.set(server, event.voters);
+      this.firstVoters.takeStart(event);
       incarnation.endBatch(event);
     } else if (name === "InitState") surveyed.crash ??= surveyed.last;
     else if (surveyed.crash !== null && name !== "ApplyConfChange") {
@@ -80,6 +78,7 @@ export class Survey {
       incarnation.decided = event.line;
     if (name === "ChangeConf") this.#takeChange(event);
     if (message !== null) this.#takeMessage(surveyed, name, message);
+    this.firstVoters.take(event, surveyed.start);
     surveyed.last = event;
   }
 

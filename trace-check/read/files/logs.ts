@@ -2,7 +2,7 @@
 import { isObject } from "../../kernel/json.ts";
 import { linesOf } from "./lines.ts";
 import type { Source } from "./source.ts";
-import { NeedsUnpacking } from "./traces.ts";
+import { invalid, NeedsUnpacking } from "./traces.ts";
 
 /** The format's name in a header, also inside a quoted string. */
 export const HEADER_TEXT = /format\\*"\s*:\s*\\*"lockstep-raft-(wire|handlers|trace)\\*"/;
@@ -32,10 +32,17 @@ export function isTraceLine(value: unknown): boolean {
   return (server ?? nid) !== undefined && (hasContent || isStep || restarted === true);
 }
 
+/** A program's own records may come first. Behind those, a field `nid` alone is not enough. */
+export function isEventOfEtcd(record: unknown, { isFirst = false } = {}): boolean {
+  const event = isObject(record) ? (record.event ?? record) : undefined;
+  return isObject(event) && "nid" in event && (isFirst || isTraceLine(event));
+}
+
 /**
  * Call it for a file that does not begin with a header.
  *
  * @throws NeedsUnpacking if a header is inside a field, or follows other records
+ * @throws TraceFormatError if the file has events of etcd's raft
  */
 export async function requireNoHiddenHeader(source: Source): Promise<void> {
   let followsRecords = false;
@@ -46,6 +53,10 @@ export async function requireNoHiddenHeader(source: Source): Promise<void> {
         const parts = describeWrapping(text, record) ?? (followsRecords ? OTHER_RECORDS : null);
         if (parts === null) return;
         throw new NeedsUnpacking({ file: source.file, line }, parts);
+      }
+      if (isEventOfEtcd(record, { isFirst: !followsRecords })) {
+        const problem = "this is a trace of etcd's raft";
+        invalid({ file: source.file, line }, "", problem, "Add the option --from etcd-raft");
       }
       // Then the file is a later part of a trace, and the decoder asks for the first.
       if (isTraceLine(record)) return;

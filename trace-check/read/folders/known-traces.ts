@@ -1,6 +1,6 @@
 /** What the beginnings of the traces below a folder show. A part without a header is known by it. */
 import type { Fields } from "../files/fields.ts";
-import { isTraceLine } from "../files/logs.ts";
+import { isEventOfEtcd } from "../files/logs.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import { findFaultInEntry } from "../mapping/entries.ts";
 import { Prefixes } from "./layout.ts";
@@ -44,7 +44,7 @@ export class KnownTraces {
 
   /** Whether the record could be a later line of one of the traces. */
   isLine(record: Fields): boolean {
-    if (!this.hasHeaders) return [record, record.event].some(isEventOfEtcd);
+    if (!this.hasHeaders) return isEventOfEtcd(record);
     for (const reader of this.#readers.values()) if (reader.isLine(record)) return true;
     return false;
   }
@@ -76,8 +76,4 @@ export class KnownTraces {
     reader.addHeader(header);
     return reader;
   }
-}
-
-function isEventOfEtcd(value: unknown): boolean {
-  return isTraceLine(value) && fieldNamed(value as Fields, "nid") !== undefined;
 }

@@ -146,6 +146,8 @@ export class Server extends ServerView {
   listedFrom = 0;
   /** Its last lists whose indexes no lastApplied has fixed, the latest first. */
   readonly movableLists: { recorded: RecordedCall; applied: readonly AppliedValue[] }[] = [];
+  /** Since its last restart, by any message but a request for a vote. */
+  largestTermReceived = 0;
   /** The index of the last snapshot that it received, and of the last that replaced its log. */
   snapshotReceived = 0;
   snapshotInstalled = 0;

@@ -19,6 +19,7 @@ export interface TakenCall {
  */
 export function noteDifferences(taken: TakenCall): void {
   noteElectionDifferences(taken);
+  noteIgnoredTerm(taken);
   noteReplyDifferences(taken);
   noteReplicationDifferences(taken);
   noteIndexDifferences(taken);
@@ -51,6 +52,16 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
   // By the paper, a term that comes from a message does not begin with a vote for oneself.
   const isAdopted = !isRestart && server.term > before.term && received?.term === server.term;
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
+}
+
+/** Notes a server that goes on in its term, although an earlier call has brought a larger one. */
+function noteIgnoredTerm({ cluster: { notes }, call, server }: TakenCall): void {
+  const { received, sent, isRestart } = call;
+  if (isRestart) server.largestTermReceived = 0;
+  if (sent.length > 0 && server.largestTermReceived > server.term) notes.add("LargerTermIgnored");
+  // Section 6 lets a server disregard a candidate while it has a leader.
+  if (received !== null && received.type !== "RequestVoteRequest")
+    server.largestTermReceived = Math.max(server.largestTermReceived, received.term);
 }
 
 /**

@@ -7,6 +7,10 @@ import type { FileLocation } from "../../read/files/traces.ts";
  */
 export const NOTES = {
   TermIsLarger: ["5.1", "answered a message of a larger term without adopting that term"],
+  LargerTermIgnored: [
+    "5.1",
+    "got a message of a larger term, did not adopt that term, and sent again later",
+  ],
   TermWithoutElection: ["5.1", "raised its term without an election or a message of that term"],
   VoteInLargerTerm: ["5.1", "has a vote for a server that has not asked for it in this term"],
   LogIsUpToDate: [

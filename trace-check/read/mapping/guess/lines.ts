@@ -1,10 +1,12 @@
 /** Guesses where a line has its parts: its server, its messages, and the mark of a restart. */
 import { isObject, nameOf } from "../../../kernel/json.ts";
 import { REST } from "../../../kernel/notation.ts";
+import { normalizeName } from "../../lenient/spelling.ts";
 import { type Census, listSightings, type Sighting } from "../census.ts";
 import { writeType } from "../spellings.ts";
 import { groupBy } from "../values.ts";
 import { STATE_DIGEST, splitName } from "../words.ts";
+import { findName, guessByOwnName, openEnvelopes } from "./envelope.ts";
 import { type Guess, makeGuess } from "./guess.ts";
 
 /** By the field of a line: its usual names, which are also those of such a kind of line. */
@@ -39,12 +41,19 @@ type Lines = readonly Sighting[];
 
 /** The server comes alone, because a field with names of servers may otherwise be a peer. */
 export function guessLines(census: Census): readonly Guess[] {
-  const lines = listSightings(census, "line");
+  const sightings = listSightings(census, "line");
+  const opened = openEnvelopes(sightings, isPartOfLine);
+  const lines = opened ?? sightings;
   const fields = listUnknownFields(lines, census);
+
+  const named = (opened ? fields : [])
+    .flatMap(({ path, logged }) => guessByOwnName(path, logged[0]) ?? [])
+    .filter(({ field }) => lack(lines, field));
+  if (named.length > 0) return named;
 
   const server = fields.find((it) => it.namesServers && it.logged.length === lines.length);
   if (server && census.header.server === undefined && lack(lines, "server")) {
-    const evidence = SERVER.test(splitName(server.path)) ? "name" : "values";
+    const evidence = SERVER.test(splitName(findName(server.path))) ? "name" : "values";
     return [makeGuess(`line.server=${server.path}`, server.values[0], evidence)];
   }
 
@@ -57,6 +66,12 @@ export function guessLines(census: Census): readonly Guess[] {
   ]);
   const byKind = [...groupBy(lines, ({ name }) => name).values()];
   return [...guesses, ...byKind.flatMap(guessPartByKind)];
+}
+
+/** Whether a field has a line's messages, or its whole state. */
+function isPartOfLine(name: string, value: unknown): boolean {
+  if (![value].flat().some(isObject)) return false;
+  return normalizeName(name) === "state" || /^(sent|received)$/.test(findPartNamed(name) ?? "");
 }
 
 function listUnknownFields(lines: Lines, { servers }: Census): readonly Field[] {
@@ -90,7 +105,9 @@ function guessPart(field: Field, lines: Lines): readonly Guess[] {
   return fits ? [makeGuess(`line.${part}=${field.path}`, value)] : [];
 }
 
-function findPart({ path, values }: Field, lines: Lines): string | undefined {
+function findPart(field: Field, lines: Lines): string | undefined {
+  const { values } = field;
+  const path = findName(field.path);
   if (values.length > 0 && values.every(isOfClient)) {
     if (/^(client.?)?(requests?|proposals?|proposed|submitted)$/i.test(path)) return "asked";
     if (/^(client.?)?(repl(y|ies)|responses?|answers?)$/i.test(path)) return "answered";
@@ -157,7 +174,7 @@ function guessKindOfLine(
 /** As in `"peer":"n2"` beside a message without `to`. */
 function guessPeer({ path, values, namesServers }: Field, lines: Lines): readonly Guess[] {
   return PEERS.flatMap(({ part, end, names }) => {
-    if (!namesServers || !names.test(path)) return [];
+    if (!namesServers || !names.test(findName(path))) return [];
 
     const messages = lines.flatMap(({ read }) => read[part] ?? []);
     const isLacking = messages.some((it) => isObject(it) && !(end in it));
