@@ -8,7 +8,7 @@ import type { Workshop } from "./workshop.ts";
 const run = promisify(execFile);
 
 /** The simulator without its invariants, so that a run goes on to what another observer sees. */
-const BLINDFOLD: readonly Replacement[] = [
+export const BLINDFOLD: readonly Replacement[] = [
   {
     file: "src/fuzz/targets/core/world.ts",
     find: "    const violation = undeclared ?? this.invariants.check(record);\n",

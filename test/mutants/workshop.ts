@@ -41,7 +41,7 @@ export class Workshop {
     // As `npm test` has built them.
     for (const folder of CHECKER_FOLDERS)
       copyModules(join(ROOT, "dist", folder), join(this.unplanted, folder));
-    this.#write(this.unplanted, "test/mutants/trial.ts", readSource("test/mutants/trial.ts"));
+    this.addModule("test/mutants/trial.ts");
   }
 
   /** The copy without a defect. */
@@ -52,6 +52,12 @@ export class Workshop {
   /** The program that runs trials. */
   get trialProgram(): string {
     return join(this.unplanted, "test/mutants/trial.js");
+  }
+
+  /** Adds a module of the tests to the copy without a defect. @returns its path there */
+  addModule(file: string): string {
+    this.#write(this.unplanted, file, readSource(file));
+    return join(this.unplanted, file.replace(/\.ts$/, ".js"));
   }
 
   /** Makes a copy with a defect in it. @returns its folder */

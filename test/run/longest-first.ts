@@ -24,6 +24,7 @@ export const LONGEST = [
   "test/prove/prover/availability.long.test.ts",
   "test/trace-check/search/wire-runs.long.test.ts",
   "test/trace-check/wire/correct-runs.long.test.ts",
+  "test/trace-check/wire/forgotten-rules.long.test.ts",
   "test/prove/code-proof/translation/core.long.test.ts",
   "test/fuzz/adapter/reports.long.test.ts",
   "test/fuzz/whole-servers/command.long.test.ts",

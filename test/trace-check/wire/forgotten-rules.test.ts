@@ -1,19 +1,13 @@
-/** The table of docs/wire-results.md: which forgotten rules of safety the messages show. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+/** The tables of docs/wire-results.md: which bugs of safety the messages show. */
 import { expect, test } from "vitest";
+import { NEVER_RED, readRows, TABLES } from "./forgotten-rules.setup.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
-const PAGE = join(ROOT, "docs/wire-results.md");
-
-const SAFETY_RULES: { name: string; forgotten: string }[] = JSON.parse(
-  readFileSync(join(ROOT, "spec/rules.json"), "utf8"),
-).rules.filter(({ lost }: { lost: string | null }) => lost !== null);
-
-const TABLE = /(?<=\| forgotten rule .*\n\|.*\n)(\|.*\n)+/;
-
-test("the manual has a row for each rule of safety", () => {
-  const rows = TABLE.exec(readFileSync(PAGE, "utf8"))?.[0] ?? "";
-  const names = [...rows.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
-  expect(names).toEqual(SAFETY_RULES.map(({ name }) => name));
-});
+test.for(Object.entries(TABLES))(
+  "each %s has a row, and is red or says why not",
+  ([title, bugs]) => {
+    const rows = readRows(title);
+    expect(rows.map(([name]) => name)).toEqual(bugs.map(({ name }) => `\`${name}\``));
+    for (const [name = "", , , , red, seenAs] of rows)
+      expect(red === "0" ? seenAs : undefined, name).toBe(NEVER_RED.get(name.slice(1, -1)));
+  },
+);
