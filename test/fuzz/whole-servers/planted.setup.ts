@@ -20,7 +20,7 @@ export const DEFECTS_BY_TASK: Readonly<Record<string, readonly string[]>> = JSON
   readFileSync(join(import.meta.dirname, "planted.tasks.json"), "utf8"),
 );
 
-/** The rarest defect shows in about one of 50 runs of its task. So a miss is no matter of chance. */
+/** The rarest defect shows in about one of 25 runs of its task. So a miss is no matter of chance. */
 const MAX_RUNS_OF_TASK = 600;
 
 export function findTask(defect: string): string {
