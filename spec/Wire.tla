@@ -515,6 +515,18 @@ HasHeard(s, t, n) ==
     k < n /\ ShownBefore(k) <= t /\ (PointsIn(k) # {} \/ E[k].type = "Snapshot")
 CutBy(log, s, t, n) == IF HasHeard(s, t, n) THEN Whole(Last(log \cap Log[t])) ELSE log
 
+\* A server that has led or followed in a later term may have read a commit index there, for another log.
+LOCAL LateClaims(t) ==
+  {n \in Claims(t) : \E u \in Terms : u > t /\ (HasHeard(E[n].server, u, n) \/ InTerm(u, Before(n, Logged("sent", {"Entries"}))) # {})}
+LOCAL RefutedClaims(t) == {n \in Claims(t) : ~Knows(t, n, E[n].commit)}
+
+\* What the leader of t has taken for committed, and how much of that is evidence against other servers.
+\* The receipts of a dropped claim are dropped with it.
+LOCAL ClaimedWithout(t, dropped) ==
+  IF \E n \in dropped : E[n].commit = Claimed(t) THEN Max({-1} \cup {E[n].commit : n \in Claims(t) \ dropped}) ELSE Claimed(t)
+LOCAL Believed(t) == ClaimedWithout(t, LateClaims(t))
+LOCAL Standing(t) == ClaimedWithout(t, LateClaims(t) \cup RefutedClaims(t))
+
 \* A crash may take back a later term, and leave what that term's leader has done to the log.
 TakenBack(n, t) ==
   {u \in Terms : u > t /\ \E k \in Before(n, Events) : E[k].kind = "restarted" /\ HasHeard(E[n].server, u, k)}
@@ -576,7 +588,7 @@ LosesCommitted(n) ==
   /\ ShowsLogEnd(n)
   /\ \E t \in Led :
        \/ \E j \in Before(n, SurelyIn(t, SentAcks)) :
-            LooksAfter(n, j, t) /\ EndIn(n, t) < Min({Promised(j), Claimed(t)})
+            LooksAfter(n, j, t) /\ EndIn(n, t) < Min({Promised(j), Standing(t)})
        \/ \E j \in Before(n, Claims(t)) :
             LooksAfter(n, j, t) /\ EndIn(n, t) < E[j].commit /\ CountsItself(t, j)
 
@@ -625,14 +637,14 @@ HasCounted(n, i) ==
   /\ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
   /\ LedBefore(n) # {} /\ Knows(Max(LedBefore(n)), n, i)
 
-\* What the leader of t has called committed, or has applied by its own count.
-Decided == [t \in Led |-> Max({Claimed(t)} \cup
+\* What the leader of t has rightly called committed, or has applied by its own count.
+Decided == [t \in Led |-> Max({Standing(t)} \cup
   {E[n].index : n \in {k \in By(Leader(t), FirstApplied) :
                          /\ Leader(t) \notin Loners /\ E[k].index \in (Start + 1) .. CommittedBy(t)
                          /\ ~IsTold(k, E[k].index) /\ HasCounted(k, E[k].index) /\ Max(LedBefore(k)) = t}})]
 
-\* The last entry that the leader of t has decided, and that of the leaders before t.
-Called(t) == At(Log[t], Min({Decided[t], LastIndex(Log[t])}))
+\* The last entry that the leader of t has decided or believed, and that of the leaders before t.
+Called(t) == At(Log[t], Min({Max({Decided[t], Believed(t)}), LastIndex(Log[t])}))
 MustStay(t) ==
   LET earlier == {u \in Led : u < t}
       highest == {u \in earlier : \A v \in earlier : LastIndex(Called(v)) <= LastIndex(Called(u))}

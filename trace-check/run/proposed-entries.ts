@@ -23,7 +23,7 @@ const UNNAMED = "unexplainedLine";
 const NAMED_BY_ORDER = /(^|\/)cluster(-\d+)?\.ndjson/;
 
 /** Whether the report may propose to expect this cause. */
-export function mayPropose({ name, cause, setting, needsMapping }: RowCause): boolean {
+export function mayPropose({ name, cause, fits, setting, needsMapping }: RowCause): boolean {
   if (setting !== undefined || needsMapping) return false;
   switch (name) {
     case "ERROR":
@@ -32,6 +32,7 @@ export function mayPropose({ name, cause, setting, needsMapping }: RowCause): bo
     case "NO_VERDICT":
       return cause === "unendedStep";
     case "UNCERTIFIED":
+      if (fits !== undefined) return true;
       return cause !== undefined && cause !== UNNAMED && !ANSWERABLE.includes(cause);
     default:
       return true;

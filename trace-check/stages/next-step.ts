@@ -6,9 +6,11 @@ import { fieldsOf } from "../read/files/fields.ts";
 import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import { KnownSpellings } from "../read/mapping/spellings.ts";
+import { describeKnownFault } from "../report/explain/known-findings.ts";
 import { NEXT_STEPS } from "../verdict/uncertified.ts";
 import type { Decide } from "./advice.ts";
 import { findHelpingSetting } from "./helping-setting.ts";
+import { fitStop } from "./known-stop.ts";
 import type { Settings } from "./options.ts";
 import type { Outcome } from "./outcome.ts";
 
@@ -40,6 +42,12 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
   const { cause } = stuck;
   if (cause === "unmatchedCommand" && (yield* lacksLog(execution)))
     return { ...outcome, part: uncertified(stuck, `${ADD_LOG}. ${NEXT_STEPS[cause]}`) };
+
+  const fault = execution.format === "wire" ? yield* fitStop(execution.sections, stuck) : undefined;
+  if (fault !== undefined) {
+    const next = `${describeKnownFault(fault)} If that is the cause, expect it`;
+    return { ...outcome, part: uncertified({ ...stuck, knownFault: fault }, next) };
+  }
 
   const setting = yield* findHelpingSetting(logged, execution, { cause }, settings, decide);
   if (setting === null) return outcome;

@@ -3,6 +3,7 @@
 import { change, EMPTY, entry, Script } from "./script.ts";
 import { and, begun, overtaken, TWINS, type Twins } from "./twins.ts";
 import { IN_ONE_FILE } from "./twins-in-one-file.ts";
+import { CLAIMS } from "./twins-of-claims.ts";
 import { LOSSES } from "./twins-of-losses.ts";
 
 /** n2 has replaced entry 1 of term 1 by that of term 2, and n1 leads term 3 with the old one. */
@@ -356,4 +357,5 @@ export const ALL_TWINS = [
   ...APPLYING,
   ...IN_ONE_FILE,
   ...LOSSES,
+  ...CLAIMS,
 ];

@@ -16,9 +16,11 @@ export function nameKnownFinding(
   seen: Ingredients,
 ): { known?: string; knownFault?: string } {
   if (fits === undefined || (fits === "lateSnapshotResetsMembers" && !seen.gotSnapshot)) return {};
-  const { library, cause } = KNOWN_FAULTS[fits];
-  return {
-    knownFault: fits,
-    known: `A known fault of ${library} fails in this way: ${cause}. See Lockstep's docs/findings.md.`,
-  };
+  return { knownFault: fits, known: describeKnownFault(fits) };
+}
+
+/** The fault and its library, in whole sentences. */
+export function describeKnownFault(fault: KnownFault): string {
+  const { library, cause } = KNOWN_FAULTS[fault];
+  return `A known fault of ${library} fails in this way: ${cause}. See Lockstep's docs/findings.md.`;
 }

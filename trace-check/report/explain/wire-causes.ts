@@ -1,23 +1,15 @@
 /** Names the likely cause of a wire failure, and the other rules that the trace breaks. */
 import { joined } from "../../../src/support/text.ts";
 import type { At, WireEvent } from "../../read/wire/format.ts";
-import { eventsOf, type Facts, type Tenure } from "../../violations/wire/facts.ts";
+import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
+import { fitKnownFault } from "../../violations/wire/known-shapes.ts";
 import type { Explanation, RowCause } from "./explain.ts";
 import { nameKnownFinding } from "./known-findings.ts";
 import { APPOINTED_LEADER } from "./set-up.ts";
 import type { Background } from "./wire-background.ts";
 
 const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/missing-lines.md.`;
-
-/** The rules that a request breaks if it has the old term and the new log. */
-const OF_REPLACED_LEADER = [
-  "IsLeader",
-  "IsCommitted",
-  "EntryIsOfThisTerm",
-  "LogMatching",
-  "LeaderAppendOnly",
-];
 
 /** What a test may have done outside the protocol, if the trace has the signs of it. */
 export function suspectTest(
@@ -60,9 +52,8 @@ export function nameFaults(
 ): Pick<Explanation, "known" | "knownFault" | "further"> {
   const identify = ({ rule, fits, at }: WireFinding) => {
     const event = eventAt(at);
-    const wasReplaced = isOfReplacedLeader(facts, event) && OF_REPLACED_LEADER.includes(rule);
     const gotSnapshot = facts.server(event.server).snapshots.some((it) => it.at < at);
-    return nameKnownFinding(wasReplaced ? "replacedLeaderSends" : fits, { gotSnapshot });
+    return nameKnownFinding(fitKnownFault(facts, event, rule) ?? fits, { gotSnapshot });
   };
 
   const known = identify(first);
@@ -76,20 +67,4 @@ export function nameFaults(
     return [{ name: rule, ...(fits && { fits }), file, line, text: `${text}.` }];
   });
   return { ...known, ...(further.length > 0 && { further }) };
-}
-
-/** Whether it is a request that a server sends after it has led or followed in a later term. */
-function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
-  if (event.kind !== "sent") return false;
-  const { type, from, term } = event.message;
-  if (type !== "AppendEntriesRequest" && type !== "InstallSnapshotRequest") return false;
-  // A wrapper may log the receipt of a request that a partition then drops. So it needs its reply.
-  const listSigns = ({ led, acknowledgements: [first] }: Tenure) => [
-    led,
-    ...(first ? eventsOf(first) : []),
-  ];
-  return [...facts.server(from).tenures].some(
-    ([later, tenure]) =>
-      later > term && listSigns(tenure).some((at) => at !== undefined && at < event.at),
-  );
 }

@@ -21,6 +21,8 @@ export interface UncertifiedTrace {
   readonly cause: UncertifiedCause;
   /** With `--no-assumptions`: what would explain the line. An expectation then names this. */
   readonly assumption?: string;
+  /** The known fault whose shape that line has. An expectation may name it too. */
+  readonly knownFault?: string;
   /** What to do, in sentences without the last full stop. */
   readonly next: string;
   /** A setting of the mapping or a field of the header, with which the check gets past this line. */
@@ -103,8 +105,13 @@ export function uncertifiedText(trace: UncertifiedTrace): string {
 }
 
 /** The next step, after the name of the cause. */
-export function describeNextStep({ cause, assumption, next }: UncertifiedTrace): string {
-  return `to do (${assumption ?? cause}): ${next}`;
+export function describeNextStep({
+  cause,
+  assumption,
+  knownFault,
+  next,
+}: UncertifiedTrace): string {
+  return `to do (${assumption ?? knownFault ?? cause}): ${next}`;
 }
 
 /** A line for each of these traces, and then the next step for each of their causes. */

@@ -51,9 +51,10 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
-    ...uncertified.map(({ file, line, reason, kind, cause, assumption, setting }) => ({
+    ...uncertified.map(({ file, line, reason, kind, cause, assumption, setting, knownFault }) => ({
       name: "UNCERTIFIED",
       cause: assumption ?? cause,
+      ...(knownFault && { fits: knownFault }),
       ...(kind && { kind }),
       ...(setting && { setting }),
       file,

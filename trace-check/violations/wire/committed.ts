@@ -6,8 +6,9 @@ import type { LoggedEntry } from "../../read/handlers/call.ts";
 import { carries, entryJson } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
+import { highestBelief, highestStandingClaim } from "./commit-claims.ts";
 import type { Applied, Claim, WireServer } from "./facts.ts";
-import { type Ended, highestClaim, Leadership } from "./leaders.ts";
+import { type Ended, Leadership } from "./leaders.ts";
 import { type CarriedEntry, type LogPoint, nameOf } from "./logs.ts";
 
 /** How much may be committed when a term ends. */
@@ -66,9 +67,12 @@ export class Commits {
       if (server !== undefined) reach = new Leadership(ended, term, server, reach).check();
       reach = Math.max(reach, unchecked.get(term) ?? NO_INDEX);
       if (server !== undefined && mustStay !== undefined) this.#requireKept(mustStay, term);
-      const claim = server && this.#decidedBy(server, term, reach);
-      this.claimed = Math.max(this.claimed, claim?.index ?? NO_INDEX);
+      const decided = server && this.#decidedBy(server, term, reach);
+      this.claimed = Math.max(this.claimed, decided?.index ?? NO_INDEX);
       this.#reaches.push({ term, index: reach, claimed: this.claimed });
+      const believed = server && highestBelief(ended.facts, server, term);
+      const claim =
+        (believed?.index ?? NO_INDEX) > (decided?.index ?? NO_INDEX) ? believed : decided;
       if (claim === undefined) continue;
       const point = logs.pointAt(term, Math.min(claim.index, logs.endOf(term)?.index ?? NO_INDEX));
       if (point && point.index > (mustStay?.index ?? ended.start))
@@ -77,14 +81,14 @@ export class Commits {
   }
 
   /**
-   * The highest index that a leader has called committed, or has applied by its own count.
+   * The highest index that a leader has rightly called committed, or has applied by its own count.
    *
    * @param reach how much may be committed when the term ends
    */
   #decidedBy(server: WireServer, term: number, reach: number): Claim | undefined {
     const { members, start } = this.#ended;
     const tenure = server.tenure(term);
-    let highest = highestClaim(this.#ended, tenure);
+    let highest = highestStandingClaim(this.#ended.facts, server, term);
     // A single voter may have committed the entry in a later term, without a message.
     if (members.mayLeadAlone.has(server.name) || server.missing.hides(term + 1)) return highest;
     for (const applied of tenure.counted) {

@@ -60,6 +60,8 @@ export class Tenure {
    * leaderCommit.
    */
   readonly commits: (Claim & { readonly isSnapshot: boolean })[] = [];
+  /** The events of those `commits` that no acknowledgements justify. */
+  readonly refuted = new Set<At>();
   /** The highest leaderCommit and the highest snapshot that others have received from it. */
   heardCommit: Claim | undefined;
   heardSnapshot: Claim | undefined;

@@ -7,6 +7,7 @@ import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
 import { reachOf } from "./both-ends.ts";
+import { findLaterTerm, highestClaim } from "./commit-claims.ts";
 import {
   type Applied,
   type Claim,
@@ -99,7 +100,7 @@ export class Leadership {
       check();
     }
     takeCreditsBefore(Number.POSITIVE_INFINITY);
-    const claimed = highestClaim(this.#ended, this.#tenure)?.index ?? NO_INDEX;
+    const claimed = highestClaim(this.#ended.facts, this.#tenure)?.index ?? NO_INDEX;
     return Math.max(this.#inherited, this.#highestCommittable(), claimed);
   }
 
@@ -266,7 +267,10 @@ export class Leadership {
   #checkCommit(index: number, at: At): void {
     if (index <= this.#inherited) return;
     if (this.#isCommitted(index)) this.#noteCommit(index, at);
-    else this.#accuseOfCommit(index, at);
+    else {
+      this.#tenure.refuted.add(at);
+      this.#accuseOfCommit(index, at);
+    }
   }
 
   /** A leader that has counted itself must keep the entry, as a follower must. */
@@ -319,10 +323,7 @@ export class Leadership {
       .filter((it) => it.index < index)
       .map((it) => `${it.from} up to index ${it.index}`);
     const others = behind.length === 0 ? "" : ` (${behind.join(", ")})`;
-    const [later] =
-      (isFirst ? [...this.#server.tenures] : []).findLast(
-        ([its, { led, heard }]) => its > term && (led ?? heard ?? at) < at,
-      ) ?? [];
+    const later = isFirst ? findLaterTerm(this.#server, term, at) : undefined;
     const moved = later === undefined ? "" : `; it has led or followed in term ${later} since`;
     const text = `${claim}, but ${who} acknowledged it${others}${why}${moved}${voters}`;
     this.#accuse({
@@ -398,20 +399,3 @@ function nameQuorumRule(now: Voters, next: Voters): WireFinding["rule"] {
 
 const votersOf = (phase: Phase | undefined) =>
   phase?.members ? `; the voters are ${votersText(phase.members)}` : "";
-
-/**
- * The highest index that a server has called committed in a term, in its own lines or in others'.
- */
-export function highestClaim({ facts }: Ended, tenure: Tenure): Claim | undefined {
-  const shifted = (claim: Claim | undefined) =>
-    claim && { index: claim.index + facts.numbering.commitShift, at: claim.at };
-  const highestSent = tenure.commits.at(-1);
-  // A leaderCommit may be a length, so it is shifted. The index of a snapshot is exact.
-  const all = [
-    highestSent?.isSnapshot ? highestSent : shifted(highestSent),
-    shifted(tenure.heardCommit),
-  ];
-  return [...all, tenure.heardSnapshot].reduce((best, each) =>
-    each && (best === undefined || each.index > best.index) ? each : best,
-  );
-}

@@ -5,8 +5,9 @@
 
 import { firstPosition } from "../../../src/support/collections.ts";
 import { type MessageEvent, NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
+import { highestStandingClaim } from "./commit-claims.ts";
 import { type Claim, eventsOf, type ShownEnd, type WireServer } from "./facts.ts";
-import { type Ended, highestClaim } from "./leaders.ts";
+import type { Ended } from "./leaders.ts";
 
 /**
  * Records the end of the log in a sent message. A thread may send it late. So it binds its server
@@ -44,7 +45,7 @@ export function checkLosses(ended: Ended, server: WireServer): void {
 
   for (const [term, { acknowledgements, ownCounts }] of server.tenures) {
     const leader = leaders.get(term)?.server;
-    const commit = leader && highestClaim(ended, leader.tenure(term));
+    const commit = leader && highestStandingClaim(ended.facts, leader, term);
     const promises = leader === server ? ownCounts : acknowledgements;
     if (commit === undefined || promises.length === 0) continue;
 

@@ -1,0 +1,122 @@
+/** The shapes that known faults of libraries have in a wire trace. A name changes no verdict. */
+import type { At, WireEvent } from "../../read/wire/format.ts";
+import type { KnownFault } from "../../verdict/known-faults.ts";
+import { eventsOf, type Facts, type Tenure } from "./facts.ts";
+import { endOf, type WireRequest } from "./requests.ts";
+
+interface Shape {
+  readonly fault: KnownFault;
+  /** Whether the event that breaks a rule, or stops the search, has this shape. */
+  readonly fits: (facts: Facts, event: WireEvent) => boolean;
+  /** The rules that it may break. Any other one is a bug of its own. */
+  readonly rules: readonly string[];
+}
+
+/** The types of the requests that a leader sends. */
+export const OF_LEADER: readonly string[] = ["AppendEntriesRequest", "InstallSnapshotRequest"];
+
+const SHAPES: readonly Shape[] = [
+  {
+    fault: "replacedLeaderSends",
+    fits: isOfReplacedLeader,
+    rules: ["IsLeader", "IsCommitted", "EntryIsOfThisTerm", "LogMatching", "LeaderAppendOnly"],
+  },
+  {
+    fault: "keepsConflictingTail",
+    fits: claimsConflictingTail,
+    rules: ["KeepsPromise", "ClaimsOwnLog"],
+  },
+  // A vote that breaks LogIsUpToDate looks like that of a server which does not compare logs.
+  { fault: "keepsConflictingTail", fits: votesByConflictingTail, rules: [] },
+  {
+    fault: "lateSnapshotResetsMembers",
+    fits: leadsAfterLateSnapshot,
+    rules: [
+      "IsMajority",
+      "IsCommitted",
+      "OwnTermIsCommitted",
+      "IsOneVoterApart",
+      "SnapshotHasVoters",
+    ],
+  },
+];
+
+/**
+ * The known fault whose shape this event has.
+ *
+ * @param rule the rule that it breaks; none if it only stops the search for a certificate
+ */
+export function fitKnownFault(
+  facts: Facts,
+  event: WireEvent,
+  rule?: string,
+): KnownFault | undefined {
+  const mayBreak = ({ rules }: Shape) => rule === undefined || rules.includes(rule);
+  return SHAPES.find((shape) => mayBreak(shape) && shape.fits(facts, event))?.fault;
+}
+
+/** Whether it is a request that a server sends after it has led or followed in a later term. */
+function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent") return false;
+  const { type, from, term, entries, lastIncludedTerm, prevLogTerm } = event.message;
+  if (!OF_LEADER.includes(type)) return false;
+  // A wrapper may log the receipt of a request that a partition then drops. So it needs its reply.
+  const listSigns = ({ led, acknowledgements: [first] }: Tenure) => [
+    led,
+    ...(first ? eventsOf(first) : []),
+  ];
+  // An entry of the later term shows too that such a request has arrived.
+  const lastTerm = entries?.at(-1)?.term ?? lastIncludedTerm ?? prevLogTerm ?? 0;
+  const isBefore = (at: At | undefined) => at !== undefined && at < event.at;
+  return [...facts.server(from).tenures].some(
+    ([later, tenure]) =>
+      later > term &&
+      (listSigns(tenure).some(isBefore) || (lastTerm > term && isBefore(tenure.heard))),
+  );
+}
+
+/** Whether a candidate claims an entry at or behind the end of a snapshot that it has got, and of an earlier term. */
+function claimsConflictingTail(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent" || event.message.type !== "RequestVoteRequest") return false;
+  const { lastLogIndex = 0, lastLogTerm = 0 } = event.message;
+  const conflicts = ({ at, index, indexTerm }: WireRequest) =>
+    at < event.at && lastLogIndex >= index && lastLogTerm > 0 && lastLogTerm < indexTerm;
+  return facts.server(event.server).snapshots.some(conflicts);
+}
+
+/** Whether a server votes for a log that is older than its snapshot, and had such a log itself. */
+function votesByConflictingTail(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent" || event.message.voteGranted !== true) return false;
+  const { tenures, receipts, snapshots } = facts.server(event.server);
+  const ballot = tenures.get(event.message.term)?.ballots.find(({ at }) => at === event.at);
+  if (ballot === undefined) return false;
+
+  // The lines do not show how far a leader's own entries reach.
+  const hadTail = ({ at, index, indexTerm }: WireRequest) =>
+    [...tenures].some(([term, { led }]) => term < indexTerm && led !== undefined) ||
+    receipts.some(
+      ({ request, runs }) =>
+        request.at < at && runs.some((end) => end.index >= index && end.term < indexTerm),
+    );
+  return snapshots.some(
+    (snapshot) =>
+      snapshot.at < event.at && ballot.request.indexTerm < snapshot.indexTerm && hadTail(snapshot),
+  );
+}
+
+/** Whether a leader sends, and has got a snapshot that ends before a change which it had already got. */
+function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent" || !OF_LEADER.includes(event.message.type)) return false;
+  const { receipts, snapshots } = facts.server(event.server);
+  const hasChangeAfter = (request: WireRequest, after: number) => {
+    for (let index = Math.max(after, request.index) + 1; index <= endOf(request); index++) {
+      const point = facts.logs.pointAt(request.term, index);
+      if (point && facts.logs.entryAt(point)?.entry.configuration !== undefined) return true;
+    }
+    return false;
+  };
+  const isLate = ({ at, index }: WireRequest) =>
+    at < event.at &&
+    receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
+  return snapshots.some(isLate);
+}
