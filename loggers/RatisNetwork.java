@@ -103,7 +103,9 @@ public final class RatisNetwork implements AutoCloseable {
     if (!(server.getServerRpc() instanceof ServerRpc)) return;
     ServerRpc rpc = (ServerRpc) server.getServerRpc();
     LogEntryProto entry = transaction.getLogEntry();
-    for (long index = rpc.findFirstEmpty(entry.getIndex()); index < entry.getIndex(); index++) rpc.endpoint().applied(index, null);
+    // A change of the voters is logged as its whole entry, because no message may have it.
+    for (LogEntryProto empty : rpc.listEmptyBefore(entry.getIndex()))
+      rpc.endpoint().applied(empty.getIndex(), empty.hasConfigurationEntry() ? entry(empty) : null);
     rpc.endpoint().applied(entry.getIndex(), command(entry));
   }
 
@@ -160,23 +162,24 @@ public final class RatisNetwork implements AutoCloseable {
     }
 
     /**
-     * Where the entries without a command begin that come just before this index. Ratis gives a state machine
+     * The entries without a command that come just before this index. Ratis gives a state machine
      * no such entry. If its leader is alone, no message shows it either, and it would look like a skipped command.
      */
-    long findFirstEmpty(long index) {
-      long first = index;
+    List<LogEntryProto> listEmptyBefore(long index) {
+      List<LogEntryProto> entries = new ArrayList<>();
       try {
         RaftLog log = self.getDivision(groupId).getRaftLog();
         // Below a received snapshot, the log may have entries that were never committed.
         long start = Math.max(log.getStartIndex(), snapshotEnds.getOrDefault(self.getId().toString(), -1L) + 1);
-        for (; first > start; first--) {
+        for (long first = index; first > start; first--) {
           LogEntryProto before = log.get(first - 1);
           if (before == null || before.hasStateMachineLogEntry()) break;
+          entries.add(0, before);
         }
       } catch (IOException error) {
         // The server is closing. The check then names the entries that no line shows.
       }
-      return first;
+      return entries;
     }
 
     @Override

@@ -1,8 +1,7 @@
 // This file puts github.com/hashicorp/raft, v1.7 or later, on a Network. Copy it beside rafttrace.go and
 // rafttrace_network.go. The servers of the trace are the library's ServerIDs.
 //
-//	node := network.Start(config.LocalID)
-//	server, err := raft.NewRaft(config, node.FSM(fsm), logs, stable, snapshots, node.Transport(transport))
+//	server, err := network.Start(config.LocalID).NewRaft(config, fsm, logs, stable, snapshots, transport)
 //
 // In an existing suite, call rafttrace.NewRaft(t, ...) in place of raft.NewRaft(...).
 
@@ -37,7 +36,8 @@ func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogSt
 		address = inner.LocalAddr()
 	}
 	roster.start(name, address, members, own, snapshots)
-	started, err := raft.NewRaft(config, own.node.wrapFSM(fsm, own), logs, stable, snapshots, own.node.wrapTransport(inner, own))
+	applied := newAppliedLog(own.node, logs, snapshots)
+	started, err := raft.NewRaft(config, own.node.wrapFSM(fsm, own, applied), logs, stable, snapshots, own.node.wrapTransport(inner, own, applied))
 	if err == nil {
 		started.RegisterObserver(raft.NewObserver(nil, false, own.noteShutdown))
 	}
@@ -45,6 +45,12 @@ func NewRaft(test testing.TB, config *raft.Config, fsm raft.FSM, logs raft.LogSt
 	defer roster.mutex.Unlock()
 	own.raft, own.isStarting = started, false
 	return started, err
+}
+
+// NewRaft is raft.NewRaft with a wrapped state machine and transport.
+func (node *Node) NewRaft(config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, inner raft.Transport) (*raft.Raft, error) {
+	applied := newAppliedLog(node, logs, snapshots)
+	return raft.NewRaft(config, node.wrapFSM(fsm, nil, applied), logs, stable, snapshots, node.wrapTransport(inner, nil, applied))
 }
 
 // Forced marks a call of Restore or RecoverCluster in the network of NewRaft: see Network.Forced.
@@ -94,25 +100,28 @@ func (m stateMachine) Underlying() raft.FSM { return m.FSM }
 
 // Transport gives a transport whose calls are logged and disturbed.
 func (node *Node) Transport(inner raft.Transport) raft.Transport {
-	return node.wrapTransport(inner, nil)
+	return node.wrapTransport(inner, nil, &appliedLog{node: node})
 }
 
-func (node *Node) wrapTransport(inner raft.Transport, own *incarnation) raft.Transport {
+func (node *Node) wrapTransport(inner raft.Transport, own *incarnation, applied *appliedLog) raft.Transport {
 	// A test may restart a server with the parts of its last incarnation.
 	inner, _ = Unwrap(inner).(raft.Transport)
-	wrapped := &transport{inner, node, own}
+	wrapped := &transport{inner, node, own, applied}
 	if preVotes, hasThem := inner.(raft.WithPreVote); hasThem {
 		return preVotingTransport{wrapped, preVotes}
 	}
 	return wrapped
 }
 
-// FSM gives a state machine that logs each command before it applies it.
-func (node *Node) FSM(inner raft.FSM) raft.FSM { return node.wrapFSM(inner, nil) }
+// FSM gives a state machine that logs each command before it applies it. It cannot see the no-ops of a
+// single voter, so such a trace needs the assumption unseenEmptyEntry. NewRaft logs those too.
+func (node *Node) FSM(inner raft.FSM) raft.FSM {
+	return node.wrapFSM(inner, nil, &appliedLog{node: node})
+}
 
-func (node *Node) wrapFSM(inner raft.FSM, own *incarnation) raft.FSM {
+func (node *Node) wrapFSM(inner raft.FSM, own *incarnation, applied *appliedLog) raft.FSM {
 	inner, _ = Unwrap(inner).(raft.FSM)
-	wrapped := stateMachine{inner, node, own}
+	wrapped := stateMachine{inner, own, applied}
 	// The library acts on the optional interfaces, so the wrapper has exactly those of `inner`.
 	batches, takesBatches := inner.(raft.BatchingFSM)
 	store, storesMembers := inner.(memberStore)
@@ -229,8 +238,9 @@ func splitMembers(members []raft.Server) (voters, learners []string) {
 
 type transport struct {
 	raft.Transport
-	node *Node
-	own  *incarnation // nil without NewRaft
+	node    *Node
+	own     *incarnation // nil without the function NewRaft
+	applied *appliedLog
 }
 
 // findPeer gives the key of a server, or "" if the call must pass without a line.
@@ -244,6 +254,9 @@ func (t *transport) findPeer(id raft.ServerID, to raft.ServerAddress) string {
 // call gives `send` the request or a copy of it, and a fresh response.
 func (t *transport) call(id raft.ServerID, to raft.ServerAddress, request, response interface{}, send func(request, response interface{}) error) error {
 	peer := t.findPeer(id, to)
+	if entries, areEntries := request.(*raft.AppendEntriesRequest); areEntries {
+		t.applied.noteCommit(entries.LeaderCommitIndex)
+	}
 	if peer == "" && t.own != nil {
 		err := send(request, response)
 		if err == nil {
@@ -399,6 +412,7 @@ func (p *pipelined) Error() error {
 type loggedPipeline struct {
 	inner    raft.AppendPipeline
 	node     *Node
+	applied  *appliedLog
 	peer     string
 	findPeer func() string
 	underWay sync.Map // by each request, its receipt
@@ -417,7 +431,7 @@ func (t *transport) openLoggedPipeline(id raft.ServerID, to raft.ServerAddress) 
 	if err != nil {
 		return nil, err
 	}
-	p := &loggedPipeline{inner: inner, node: t.node, ended: make(chan raft.AppendFuture, pipelineLength), closed: make(chan struct{})}
+	p := &loggedPipeline{inner: inner, node: t.node, applied: t.applied, ended: make(chan raft.AppendFuture, pipelineLength), closed: make(chan struct{})}
 	p.findPeer = func() string { return t.findPeer(id, to) }
 	if p.peer = p.findPeer(); p.peer == "" && t.own != nil {
 		return inner, nil
@@ -434,6 +448,7 @@ func (p *loggedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *ra
 	if n.hasFaults() || p.findPeer() != p.peer || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
 		return nil, raft.ErrPipelineShutdown
 	}
+	p.applied.noteCommit(args.LeaderCommitIndex)
 	p.underWay.Store(args, receipt{id, receiver})
 	return p.inner.AppendEntries(args, resp)
 }
@@ -479,8 +494,8 @@ func (p *loggedPipeline) Close() error {
 
 type stateMachine struct {
 	raft.FSM
-	node *Node
-	own  *incarnation // nil without NewRaft
+	own     *incarnation // nil without the function NewRaft
+	applied *appliedLog
 }
 
 func (m stateMachine) log(entries ...*raft.Log) {
@@ -489,9 +504,19 @@ func (m stateMachine) log(entries ...*raft.Log) {
 	}
 	for _, entry := range entries {
 		if entry.Type == raft.LogCommand {
-			m.node.logText("applied", m.node.life.server, appendCommand(make([]byte, 0, 64), entry, "index", entry.Index))
+			m.applied.logCommand(entry)
 		}
 	}
+}
+
+func (m stateMachine) Snapshot() (raft.FSMSnapshot, error) {
+	m.applied.readAhead()
+	return m.FSM.Snapshot()
+}
+
+func (m stateMachine) Restore(snapshot io.ReadCloser) error {
+	m.applied.skipSnapshot()
+	return m.FSM.Restore(snapshot)
 }
 
 func (m stateMachine) Apply(entry *raft.Log) interface{} {
@@ -512,6 +537,112 @@ type batchingStateMachine struct {
 func (m batchingStateMachine) ApplyBatch(entries []*raft.Log) []interface{} {
 	m.log(entries...)
 	return m.inner.ApplyBatch(entries)
+}
+
+// appliedLog logs the commands of one incarnation, and the committed entries between them: no-ops, barriers
+// and changes of the members. The library does not apply those, and a single voter sends them to nobody.
+// So only its log shows them.
+type appliedLog struct {
+	node      *Node
+	logs      raft.LogStore // nil if the stores are unknown: only commands are logged then
+	snapshots raft.SnapshotStore
+
+	mutex     sync.Mutex
+	passed    uint64               // the last logged entry, or the end of a restored snapshot
+	committed uint64               // the highest commit index that this incarnation has sent
+	compacted map[uint64]*raft.Log // entries after `passed`, which a snapshot may have removed from the log
+}
+
+func newAppliedLog(node *Node, logs raft.LogStore, snapshots raft.SnapshotStore) *appliedLog {
+	a := &appliedLog{node: node, logs: logs, snapshots: snapshots}
+	a.skipSnapshot()
+	return a
+}
+
+func (a *appliedLog) logCommand(command *raft.Log) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	// It goes backwards, because a forced restore may leave a long gap.
+	var between []*raft.Log
+	for index := command.Index - 1; index > a.passed; index-- {
+		entry := a.readEmpty(index)
+		if entry == nil {
+			break
+		}
+		between = append(between, entry)
+	}
+	for position := len(between) - 1; position >= 0; position-- {
+		a.logEmpty(between[position])
+	}
+	a.node.logText("applied", a.node.life.server, appendCommand(make([]byte, 0, 64), command, "index", command.Index))
+	a.passed, a.compacted = command.Index, nil
+	a.logCommitted()
+}
+
+// noteCommit does not wait for the next command. A leader that removes itself may never get one.
+func (a *appliedLog) noteCommit(index uint64) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if index > a.committed {
+		a.committed = index
+		a.logCommitted()
+	}
+}
+
+func (a *appliedLog) logCommitted() {
+	for a.passed < a.committed {
+		entry := a.readEmpty(a.passed + 1)
+		if entry == nil {
+			return
+		}
+		a.logEmpty(entry)
+	}
+}
+
+// logEmpty logs a change of the members as a whole entry, because no message may have it.
+func (a *appliedLog) logEmpty(entry *raft.Log) {
+	fields := encoded{"index": entry.Index, "command": nil}
+	if membersOf(entry) != nil {
+		fields["command"] = jsonText(appendEntry(nil, entry))
+	}
+	text, _ := appendJSON(nil, fields)
+	a.node.logText("applied", a.node.life.server, text)
+	a.passed = entry.Index
+}
+
+// readEmpty gives nil for a command, and for an entry that is gone.
+func (a *appliedLog) readEmpty(index uint64) *raft.Log {
+	entry := new(raft.Log)
+	if a.logs == nil || a.logs.GetLog(index, entry) != nil {
+		return a.compacted[index]
+	}
+	if entry.Type == raft.LogCommand {
+		return nil
+	}
+	return entry
+}
+
+// readAhead is called before a snapshot, which may reach beyond the last command.
+func (a *appliedLog) readAhead() {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	ahead := map[uint64]*raft.Log{}
+	for entry := a.readEmpty(a.passed + 1); entry != nil; entry = a.readEmpty(entry.Index + 1) {
+		ahead[entry.Index] = entry
+	}
+	a.compacted = ahead
+}
+
+// skipSnapshot is called before a restore. The log may still have other entries at the snapshot's indexes.
+func (a *appliedLog) skipSnapshot() {
+	if a.snapshots == nil {
+		return
+	}
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if newestFirst, err := a.snapshots.List(); err == nil && len(newestFirst) > 0 {
+		a.passed, a.compacted = newestFirst[0].Index, nil
+	}
 }
 
 // The rest of this file works out the clusters of a test that calls NewRaft.

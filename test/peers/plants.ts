@@ -155,10 +155,10 @@ const REPLACED_LEADER_CORRECTIONS: readonly Patch[] = [
   },
   {
     name: "a replaced leader sends no snapshot",
-    ...after(
+    ...before(
       "replication.go",
-      "defer snapshot.Close()",
-      "; if r.getCurrentTerm() != s.currentTerm { return true, nil }",
+      "req := InstallSnapshotRequest{",
+      "if r.getCurrentTerm() != s.currentTerm { return true, nil }; ",
     ),
   },
 ];

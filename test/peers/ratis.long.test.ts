@@ -72,12 +72,11 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
     );
   });
 
-  test("with changing voters, a leader that removes its last follower is certified", async () => {
+  test("with changing voters, a leader that removes its last follower needs no assumption", async () => {
     const out = newFolder();
     copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
     const output = await runJava(await buildCorrected(), out, "SoleVoter", "FOLLOWER");
-    expect(output).toContain("lockstep check: PASSED");
-    expect(output).not.toContain("unseenEmptyEntry");
+    expect(output).toMatch(/^lockstep check: PASSED[^\n]*\s*$/);
   });
 
   test("snapshots outside the messages are an error, as is a closed network", async () => {

@@ -7,7 +7,7 @@ import type { Origin } from "./excuses.ts";
 import { FixedVoters } from "./fixed-voters.ts";
 import { canonical, isObject, isSame, NONE } from "./json.ts";
 import type { Mapping } from "./mapping.ts";
-import { type Entry, makeVoters, readEntry, type Voters } from "./read-entry.ts";
+import { type Entry, isWholeChange, makeVoters, readEntry, type Voters } from "./read-entry.ts";
 import type { Reader } from "./reader.ts";
 import { fieldOf, itemsOf, type Spec, termOf, type Value } from "./spec.ts";
 import { LASTING, need, needSame, reject } from "./verdict.ts";
@@ -128,6 +128,8 @@ export class Entries {
   /** A state machine applies a value for this entry: its command, or the entry itself. */
   apply(value: unknown, entry: Value, index: number): void {
     const content = this.contentOf(entry);
+    if (content.firstLogged === undefined && isWholeChange(value))
+      this.compare(readEntry(value, this.#reader), entry, index, false);
     const { firstLogged } = content;
     this.use(entry, index, "isApplied");
     if ((firstLogged ?? content.applied) !== undefined) content.isConfirmed = true;

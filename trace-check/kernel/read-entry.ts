@@ -2,7 +2,7 @@
 
 import { decodeMembers } from "./decode.ts";
 import { decodeAt, index, termAtIndex } from "./forms.ts";
-import type { Fields } from "./json.ts";
+import { type Fields, isObject } from "./json.ts";
 import type { Reader } from "./reader.ts";
 
 /** Sets of servers, each in ascending order. `newVoters` is empty unless the phase is joint. */
@@ -71,6 +71,20 @@ export function readEntry(own: Fields, reader: Reader): Entry {
     configuration,
     raw: own,
   };
+}
+
+/**
+ * Whether an applied value is a whole entry that names the members, in the format's own names. It
+ * then logs that entry, as a message would. A single voter may send its change to nobody.
+ */
+export function isWholeChange(value: unknown): value is Fields & { readonly term: number } {
+  if (!isObject(value) || value.command !== null || typeof value.term !== "number") return false;
+  const { configuration } = value;
+  return (
+    Object.keys(value).length === 3 &&
+    isObject(configuration) &&
+    Array.isArray(configuration.voters)
+  );
 }
 
 function leaveOut(fields: Fields, name: string): Fields | undefined {

@@ -22,6 +22,8 @@ var (
 	lines  = flag.Int("lines", 1000, "how many lines a trace has")
 	verify = flag.Bool("verify", false, "serve reads with VerifyLeader, and not each with a barrier")
 	wire   = flag.Bool("wire", false, "let the library's goroutines run freely, and log a wire trace")
+	suite  = flag.Bool("suite", false, "as -wire, but on the real clock, and recorded as the tests of a suite are")
+	churn  = flag.Bool("churn", false, "with -suite: change the members in every second run, and not in every tenth")
 	script = flag.String("script", "", "nonvoter or nonvoter-control: follow that script in place of random crashes and partitions")
 )
 
@@ -31,9 +33,11 @@ func must(err error) {
 	}
 }
 
-func runOne(*testing.T) {
+func runOne(t *testing.T) {
 	path, counts := filepath.Join(*out, fmt.Sprintf("run-%03d.ndjson", *only)), map[string]int{}
-	if *wire {
+	if *suite {
+		counts = runAsTest(t, *only)
+	} else if *wire {
 		counts = runOnWire(path, *only)
 	} else {
 		c := &cluster{Rand: rand.New(rand.NewSource(int64(*only))), counts: counts, membersChange: *only%2 == 0}
@@ -56,23 +60,52 @@ func main() {
 	if *only > 0 {
 		// synctest gives the library a virtual clock, and tells when all its goroutines wait. It needs a test.
 		test := testing.InternalTest{Name: "run", F: func(t *testing.T) { synctest.Test(t, runOne) }}
+		if *suite {
+			test.F = runOne
+		}
 		testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{test}, nil, nil)
 	}
-	// Each run has its own process, because the library may panic.
-	total := map[string]int{}
-	for run := *first; run < *first+*runs; run++ {
-		child := exec.Command(os.Args[0], append(os.Args[1:], "-only", fmt.Sprint(run))...)
-		child.Env = append(os.Environ(), "GOMAXPROCS=1")
-		counts := map[string]int{}
-		if printed, err := child.Output(); err != nil {
-			fmt.Fprintf(os.Stderr, "run %d: %.200s\n", run, err.(*exec.ExitError).Stderr)
-			counts["panic"]++
-		} else {
-			must(json.Unmarshal(printed, &counts))
+	must(json.NewEncoder(os.Stdout).Encode(runAll()))
+}
+
+// runAll gives each run its own process, because the library may panic. Runs on the real clock mostly wait,
+// so many of them go on at a time.
+func runAll() map[string]int {
+	places := make(chan struct{}, 1)
+	if *suite {
+		places = make(chan struct{}, 20)
+	}
+	results := make(chan map[string]int)
+	go func() {
+		for run := *first; run < *first+*runs; run++ {
+			places <- struct{}{}
+			go func() { results <- runInChild(run); <-places }()
 		}
-		for what, count := range counts {
+	}()
+	total := map[string]int{}
+	for range *runs {
+		for what, count := range <-results {
 			total[what] += count
 		}
 	}
-	must(json.NewEncoder(os.Stdout).Encode(total))
+	return total
+}
+
+func runInChild(run int) (counts map[string]int) {
+	child := exec.Command(os.Args[0], append(os.Args[1:], "-only", fmt.Sprint(run))...)
+	child.Env = append(os.Environ(), "GOMAXPROCS=1")
+	if *suite {
+		child.Env = append(os.Environ(), "LOCKSTEP_TRACES="+*out)
+	}
+	printed, err := child.Output()
+	if err == nil {
+		must(json.Unmarshal(printed, &counts))
+		return counts
+	}
+	fmt.Fprintf(os.Stderr, "run %d: %.200s\n", run, err.(*exec.ExitError).Stderr)
+	if *suite {
+		// A test writes its header at its end, so this file is no trace.
+		os.Remove(filepath.Join(*out, fmt.Sprintf("run_%03d.ndjson", run)))
+	}
+	return map[string]int{"panic": 1}
 }

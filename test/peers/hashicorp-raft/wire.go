@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"slices"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -18,6 +19,9 @@ type wireCluster struct {
 	config  raft.Config
 	network *rafttrace.Network
 	names   []string
+	// newRaft starts a server on that network.
+	newRaft func(*raft.Config, *wireServer, raft.Transport) (*raft.Raft, error)
+	starts  sync.RWMutex // is locked for good when the run ends
 
 	mutex      sync.Mutex
 	servers    map[string]*raft.Raft // those that are up
@@ -37,23 +41,62 @@ type wireServer struct {
 
 // runOnWire has 3 or 5 servers. In every second run only three vote at first, and the members change.
 func runOnWire(path string, number int) map[string]int {
-	random := rand.New(rand.NewSource(int64(number)))
 	membersChange, size := number%2 == 0, 3+(number&2)
-	c := &wireCluster{config: chooseConfig(random), counts: map[string]int{}}
-	c.servers, c.transports = map[string]*raft.Raft{}, map[string]*raft.InmemTransport{}
-	var members raft.Configuration
-	for place := range size {
-		name := fmt.Sprint("n", place+1)
-		c.names = append(c.names, name)
-		if place < 3 || !membersChange {
-			members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
-		}
+	random := rand.New(rand.NewSource(int64(number)))
+	c := newWireCluster(random, size)
+	voters := c.names
+	if membersChange {
+		voters = c.names[:3]
 	}
-	voters := c.names[:len(members.Servers)]
 	trace, err := rafttrace.OpenWire(path, c.names, "", rafttrace.Header{"voters": voters})
 	must(err)
 	c.network = rafttrace.NewNetwork(trace)
 	c.network.StartFaults(int64(number), timeout)
+	c.newRaft = func(config *raft.Config, s *wireServer, transport raft.Transport) (*raft.Raft, error) {
+		return c.network.Start(s.name).NewRaft(config, s, &s.log, s, &s.snapshots, transport)
+	}
+	return c.run(random, voters, 1000, membersChange)
+}
+
+// runAsTest is recorded as a test of a user's suite is, and runs on the real clock. It has 3, 4 or 5 servers.
+// In every tenth run, only one votes at first, and the members change. With -churn they change in every second run.
+func runAsTest(t *testing.T, number int) map[string]int {
+	membersChange, size := number%10 == 0 || *churn && number%2 == 0, 3+number%3
+	random := rand.New(rand.NewSource(int64(number)))
+	c := newWireCluster(random, size)
+	voters := c.names
+	if number%10 == 0 {
+		voters = c.names[:1]
+	} else if membersChange {
+		voters = c.names[:3]
+	}
+	c.network = rafttrace.RecordAs(t, fmt.Sprintf("run_%03d", number))
+	c.network.StartFaults(int64(number), timeout)
+	c.newRaft = func(config *raft.Config, s *wireServer, transport raft.Transport) (*raft.Raft, error) {
+		// After the end of its recording, NewRaft would begin another one.
+		c.starts.RLock()
+		defer c.starts.RUnlock()
+		return rafttrace.NewRaft(t, config, s, &s.log, s, &s.snapshots, transport)
+	}
+	return c.run(random, voters, 400, membersChange)
+}
+
+func newWireCluster(random *rand.Rand, size int) *wireCluster {
+	c := &wireCluster{config: chooseConfig(random), counts: map[string]int{}}
+	c.servers, c.transports = map[string]*raft.Raft{}, map[string]*raft.InmemTransport{}
+	for place := range size {
+		c.names = append(c.names, fmt.Sprint("n", place+1))
+	}
+	return c
+}
+
+// run starts the servers, and disturbs them ten times in each election timeout.
+func (c *wireCluster) run(random *rand.Rand, voters []string, steps int, membersChange bool) map[string]int {
+	size := len(c.names)
+	var members raft.Configuration
+	for _, name := range voters {
+		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
+	}
 	var all []*wireServer
 	for _, name := range c.names {
 		s := &wireServer{InmemStore: raft.NewInmemStore(), cluster: c, name: name, crashes: make(chan struct{})}
@@ -65,10 +108,11 @@ func runOnWire(path string, number int) map[string]int {
 		all = append(all, s)
 		go s.live(config)
 	}
-	for step := range 1000 {
+	for step := range steps {
 		time.Sleep(timeout / 10)
 		go c.disturb(all[random.Intn(size)], c.names[random.Intn(size)], random.Intn(1000), step, membersChange)
 	}
+	c.starts.Lock()
 	must(c.network.Close())
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -124,8 +168,7 @@ func (s *wireServer) live(config raft.Config) {
 		}
 	}()
 	for {
-		node := c.network.Start(s.name)
-		server, err := raft.NewRaft(&config, node.FSM(s), &s.log, s, &s.snapshots, node.Transport(c.connect(s.name)))
+		server, err := c.newRaft(&config, s, c.connect(s.name))
 		must(err)
 		c.setServer(s.name, server)
 		<-s.crashes

@@ -41,7 +41,9 @@ async function countKept(lines: readonly Line[]): Promise<number> {
   const kernel = createKernel(sections, { isWire: true, otherServers: [], numbering });
   for await (const batch of sections[0]?.read() ?? []) kernel.add(0, batch, 0);
   let most = 0;
-  for (const { start, moves, needed } of searchWire(kernel.lines, 256)) {
+  const { header, packed, reader } = kernel.lines;
+  const searched = { header, packed, servers: reader.servers };
+  for (const { start, moves, needed } of searchWire(searched, 256)) {
     kernel.begin(start);
     kernel.forget((step) => needed.has(step));
     for (const some of moves) kernel.take(some);

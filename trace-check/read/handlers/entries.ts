@@ -91,6 +91,9 @@ export function hasMore({ command, fields }: LoggedEntry, other: LoggedEntry): b
 export function carries(entry: LoggedEntry, applied: AppliedValue): boolean {
   if (applied.json === entry.command || hasNoContent(entry)) return true;
   const { json, entry: whole } = applied;
+  // A change of the members has no command, whether its entry says `null` or leaves the field out.
+  if (json === "null" && entry.command === undefined && entry.configuration !== undefined)
+    return true;
   if (mayUnwrap(entry, json)) return true;
   if (entry.isPart && mayWrap({ command: json }, entry.command ?? "null")) return true;
   // `whole` is undefined if the value cannot be read as an entry. It then had to equal the command.

@@ -46,9 +46,13 @@ export function* searchCompleted(
   { past, hasGaps, hasExcusedReceipt }: Missing,
   window: number,
 ): Generator<Part> {
+  const { servers } = lines.reader;
   if (past === undefined && !hasGaps && !hasExcusedReceipt) {
     const { header, packed } = lines;
-    return yield* searchWire({ header, packed, readLimits: (it) => readLimits(lines, it) }, window);
+    return yield* searchWire(
+      { header, packed, servers, readLimits: (it) => readLimits(lines, it) },
+      window,
+    );
   }
 
   const header = { ...lines.header, voters: past?.start.voters ?? lines.header.voters };
@@ -75,7 +79,11 @@ export function* searchCompleted(
   };
 
   try {
-    for (const part of searchWire({ header, packed, readLimits: readMoved }, window, past?.start)) {
+    for (const part of searchWire(
+      { header, packed, servers, readLimits: readMoved },
+      window,
+      past?.start,
+    )) {
       const moves = hasExcusedReceipt ? requireEndedSenders(part.moves, packed) : part.moves;
       yield { ...part, moves: translate(moves, all) };
     }

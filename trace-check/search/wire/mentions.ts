@@ -1,8 +1,9 @@
 /** What the messages of a trace say about each term. */
 
 import { obtain } from "../../../src/support/collections.ts";
+import { decodeMembers } from "../../kernel/decode.ts";
 import { NONE } from "../../kernel/json.ts";
-import type { Voters } from "../../kernel/read-entry.ts";
+import { isWholeChange, joinSets, type Voters } from "../../kernel/read-entry.ts";
 import type { Line } from "../../kernel/read-line.ts";
 import type { Message } from "../../kernel/read-message.ts";
 
@@ -52,20 +53,45 @@ export class Mentions {
   /** The lowest index that a request with entries, or a heartbeat, follows. */
   lowestPrevious = Number.POSITIVE_INFINITY;
   lines = 0;
+  readonly #servers: ReadonlyMap<string, number>;
+
+  /** @param servers the number of each server, by its name */
+  constructor(servers: ReadonlyMap<string, number>) {
+    this.#servers = servers;
+  }
 
   /** Only the lines of one server must be in order. Receipts count, because a send may be lost. */
-  add({ sent, received, applied = NONE }: Line): void {
+  add({ server, sent, received, applied = NONE }: Line): void {
     this.lines++;
-    for (const { index = 0 } of applied) this.committed = Math.max(this.committed, index);
     for (const message of received) this.#read(message, false);
     for (const message of sent) this.#read(message, true);
+    for (const { index = 0, value } of applied) {
+      this.committed = Math.max(this.committed, index);
+      if (!isWholeChange(value)) continue;
+      // A server that applies an entry has written it, unless it has heard of its term.
+      const { logged } = this.#name({ from: server, to: server }, true, index, value.term);
+      const { sets = [] } = decodeMembers(value.configuration) ?? {};
+      logged.set(index, joinSets(sets.map((names) => this.#number(names))));
+    }
+  }
+
+  /** The kernel rejects a change with an unknown name, so the search may leave it out. */
+  #number(names: readonly string[] = NONE): number[] {
+    return [...new Set(names.flatMap((name) => this.#servers.get(name) ?? []))].sort(
+      (a, b) => a - b,
+    );
   }
 
   #of(term: number): TermMentions {
     return obtain(this.terms, term, () => new TermMentions());
   }
 
-  #name({ from, to }: Message, isSent: boolean, index: number, term: number): TermMentions {
+  #name(
+    { from, to }: Pick<Message, "from" | "to">,
+    isSent: boolean,
+    index: number,
+    term: number,
+  ): TermMentions {
     const mentions = this.#of(term);
     if (index === 0) return mentions;
     mentions.leader ||= from;

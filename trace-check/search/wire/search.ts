@@ -41,6 +41,8 @@ export interface Part {
 }
 
 interface Searched extends Pick<Lines, "header" | "packed"> {
+  /** The number of each server, by its name. */
+  readonly servers: ReadonlyMap<string, number>;
   /** It gets the number of entries that the servers begin with. */
   readonly readLimits?: (start: number) => FindLimit;
 }
@@ -51,11 +53,11 @@ interface Searched extends Pick<Lines, "header" | "packed"> {
  * @throws Stuck
  */
 export function* searchWire(
-  { header, packed, readLimits }: Searched,
+  { header, packed, servers, readLimits }: Searched,
   window: number,
   proposed?: Start,
 ): Generator<Part> {
-  const trace = new Trace(packed);
+  const trace = new Trace(packed, servers);
   const order = new CausalOrder(trace, window);
   const lookahead = Math.ceil(window / 2);
   const lines = [...order.take(window + lookahead)];

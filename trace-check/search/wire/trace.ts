@@ -38,7 +38,7 @@ export class Line {
 /** An index of the packed lines. With it, the search unpacks each only when its turn is near. */
 export class Trace {
   readonly packed: PackedLines;
-  readonly mentions = new Mentions();
+  readonly mentions: Mentions;
   /** By server, from 0: the position of its first line. */
   readonly firsts: number[] = [];
   /** By position: that of the same server's next line, or -1. */
@@ -50,7 +50,9 @@ export class Trace {
   /** See `CopiesTable`. */
   readonly hashes: Int32Array;
 
-  constructor(packed: PackedLines) {
+  /** @param servers the number of each server, by its name */
+  constructor(packed: PackedLines, servers: ReadonlyMap<string, number>) {
+    this.mentions = new Mentions(servers);
     this.packed = packed;
     this.nexts = new Int32Array(packed.length).fill(-1);
     const lasts: number[] = [];

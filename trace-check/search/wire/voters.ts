@@ -2,6 +2,7 @@
  * Gives each entry its voters. Most changes are in a message. But a single voter commits without
  * one, and a snapshot hides what it covers.
  */
+import { firstPosition } from "../../../src/support/collections.ts";
 import type { Header } from "../../kernel/header.ts";
 import type { Voters } from "../../kernel/read-entry.ts";
 import type { Entry, Leadership } from "./log-tree.ts";
@@ -20,13 +21,16 @@ export function assignVoters(
 ): void {
   for (const { term, leader, base, last } of leaderships) {
     const { logged } = mentions.terms.get(term) as TermMentions;
+    const changes = [...logged]
+      .filter(([, voters]) => voters !== undefined)
+      .sort(([a], [b]) => a - b);
     for (const entry of last.after(base)) {
       entry.isLogged = logged.has(entry.index);
       entry.isPrivate = !entry.isLogged && !committed.has(entry);
       entry.voters = logged.get(entry.index);
       if (entry.isLogged) insertChangeBefore(entry, mentions);
       else if (!entry.isPrivate && (header.votersChange || entry.parent.configuration.index > 0))
-        entry.voters = votersAlone(entry, leader);
+        entry.voters = votersAlone(entry, leader, findNextChange(changes, entry));
       entry.configure(entry.voters);
     }
   }
@@ -35,10 +39,27 @@ export function assignVoters(
     for (const entry of last.after(base)) entry.configure(entry.voters);
 }
 
-/** A leader has committed an entry that it has sent to nobody. So it must be the only voter. */
-function votersAlone({ parent: { configuration } }: Entry, leader: number): Voters | undefined {
+/** @param changes the logged ones of the entry's term, by rising index */
+function findNextChange(
+  changes: readonly (readonly [number, Voters | undefined])[],
+  entry: Entry,
+): Voters | undefined {
+  return changes[firstPosition(changes, ([index]) => index > entry.index)]?.[1];
+}
+
+/**
+ * A leader has committed an entry that it has sent to nobody. So it must be the only voter, unless
+ * its next change makes it that. Such a change commits the entries before it.
+ */
+function votersAlone(
+  { parent: { configuration } }: Entry,
+  leader: number,
+  next: Voters | undefined,
+): Voters | undefined {
   const isEnough = (voters: Voters) => isQuorum(voters, 0, (server) => server === leader);
-  return isEnough(configuration) ? undefined : smallerQuorums(configuration, leader).find(isEnough);
+  if (isEnough(configuration)) return undefined;
+  if (next !== undefined && isEnough(next) && mayFollow(configuration, next)) return undefined;
+  return smallerQuorums(configuration, leader).find(isEnough);
 }
 
 /** If this change cannot follow the one before, the last unsent entry between them is a third. */
