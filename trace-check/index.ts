@@ -125,3 +125,4 @@ export {
 export { Question } from "./verdict/question.ts";
 export { checkForViewer, recordingOfChecked, type ViewerOptions } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";
+export { SITUATIONS } from "./violations/wire/situations.ts";

@@ -75,5 +75,7 @@ function saveSource(out: string, name: string, text: string): string {
 function asTypeScript(source: string): string {
   return source
     .replace(/\/\*\* @type \{(.+?)\} \*\/\s+(#?\w+)/g, "$2: $1")
-    .replace(/\/\*\* @typedef \{(.+)\} (\w+) \*\//g, "type $2 = $1;");
+    .replace(/\/\*\* @typedef \{(.+)\} (\w+) \*\//g, "type $2 = $1;")
+    .replace(/ +\* @template (\w+)\n( +\*\/\n +(?:async )?\w+)/g, "$2<$1>")
+    .replace(/^(import .* from "\.\/.+)\.mjs";$/gm, '$1.js";');
 }

@@ -17,6 +17,9 @@ const FILES: Readonly<Record<string, string>> = {
   "etcd-recorder": "etcd-recorder.mjs",
   javascript: "raft-trace.mjs",
   typescript: "raft-trace.ts",
+  "python-chaos": "raft_chaos.py",
+  "javascript-chaos": "raft-chaos.mjs",
+  "typescript-chaos": "raft-chaos.ts",
 };
 
 const NAMES = Object.keys(FILES);
@@ -28,15 +31,18 @@ A Raft with threads logs only its messages, with the same file. go-network wraps
 it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/go.md.
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
 etcd-recorder is a proxy that records an unchanged etcd. See docs/record-etcd.md.
+A name that ends in -chaos gives the chaos test, which goes beside the logger. See docs/chaos.md.
 To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
 
 Usage: lockstep trace-logger LANGUAGE [--out FILE] [--json]
 
 Languages: ${NAMES.filter((name) => !name.includes("-")).join(", ")}
-Transports: ${NAMES.filter((name) => name.includes("-")).join(", ")}
+Transports: ${NAMES.filter((name) => /-(?!chaos)/.test(name)).join(", ")}
+Chaos tests: ${NAMES.filter((name) => name.endsWith("-chaos")).join(", ")}
 
 Examples:
   lockstep trace-logger python --out raft_trace.py
+  lockstep trace-logger python-chaos --out raft_chaos.py
   lockstep trace-logger go --out rafttrace/rafttrace.go
   lockstep trace-logger go-network --out rafttrace/rafttrace_network.go
   lockstep trace-logger go-hashicorp --out rafttrace/rafttrace_hashicorp.go

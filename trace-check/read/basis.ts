@@ -19,6 +19,8 @@ export interface Basis {
   byMessages?: number;
   /** By each rule for messages: how many of these traces have a line that it applies to. */
   tested?: Record<string, number>;
+  /** By each hard situation: how often these traces show it. */
+  situations?: Record<string, number>;
   /** How many entries a state machine may have skipped, if the traces leave that open for any. */
   undecidedEntries?: number;
 }
@@ -37,9 +39,8 @@ export function joinBases(one: Basis, other: Basis): Basis {
   const undecided = (one.undecided ?? 0) + (other.undecided ?? 0);
   const byMessages = (one.byMessages ?? 0) + (other.byMessages ?? 0);
   const undecidedEntries = (one.undecidedEntries ?? 0) + (other.undecidedEntries ?? 0);
-  const tested = { ...one.tested };
-  for (const [rule, count] of Object.entries(other.tested ?? {}))
-    tested[rule] = (tested[rule] ?? 0) + count;
+  const tested = addCounts(one.tested, other.tested);
+  const situations = addCounts(one.situations, other.situations);
   return {
     servers: [...new Set([...one.servers, ...other.servers])].sort(),
     highestTerm: Math.max(one.highestTerm, other.highestTerm),
@@ -48,7 +49,13 @@ export function joinBases(one: Basis, other: Basis): Basis {
     restarts: one.restarts + other.restarts,
     notCompared: [...new Set([...one.notCompared, ...other.notCompared])],
     ...(undecided > 0 && { undecided }),
-    ...(byMessages > 0 && { byMessages, tested }),
+    ...(byMessages > 0 && { byMessages, tested, situations }),
     ...(undecidedEntries > 0 && { undecidedEntries }),
   };
+}
+
+function addCounts(one: Record<string, number> = {}, other: Record<string, number> = {}) {
+  const sums = { ...one };
+  for (const [name, count] of Object.entries(other)) sums[name] = (sums[name] ?? 0) + count;
+  return sums;
 }

@@ -218,6 +218,7 @@ async function checkFiles(
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),
   };
   const { files } = await filesOf(options.paths, options);
+  for (const report of reports) report.begin?.(files);
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });

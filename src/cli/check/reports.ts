@@ -4,6 +4,7 @@ import {
   type CheckedTrace,
   type CheckResult,
   githubReport,
+  hasFailures,
   htmlReport,
   itfText,
   jsonReport,
@@ -21,11 +22,14 @@ import {
 import { badInput } from "../command.ts";
 import type { Write } from "../report-files.ts";
 import type { Format } from "./arguments.ts";
+import { addSteps, describeSituations, isChaosTrace } from "./chaos.ts";
 
 /** A report that is being written. */
 export interface Report {
   /** Whether it also needs the events of valid traces. */
   readonly needsEvents?: boolean;
+  /** Called with the files to check. */
+  begin?(files: readonly string[]): void;
   /** Called for each trace when it has a verdict. */
   take?(checked: CheckedTrace): void;
   /**
@@ -48,11 +52,11 @@ export interface ReportContext {
 const MAX_PICTURES = 50;
 
 export function reportTo(write: Write, format: Format, context: ReportContext): Report {
+  if (format === "text") return textTo(write, context);
   if (format === "html") return htmlTo(write);
   if (format === "shiviz") return shivizTo(write);
   if (format === "itf") return itfTo(write);
   const ofResult = {
-    text: (result: CheckResult) => textReport(result, context.style, context.isVerbose),
     json: jsonReport,
     junit: (result: CheckResult) => junitReport(outlineOf(result)),
     github: (result: CheckResult) => githubReport(outlineOf(result, context.isVerbose)),
@@ -60,6 +64,21 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
     sarif: (result: CheckResult) => sarifReport(result, context.version),
   };
   return { finish: (result) => write(ofResult[format](result)) };
+}
+
+function textTo(write: Write, { style, isVerbose }: ReportContext): Report {
+  let isChaos = false;
+  return {
+    begin: (files) => {
+      isChaos = files.some(isChaosTrace);
+    },
+    finish: (result) => {
+      const report = textReport(addSteps(result), style, isVerbose);
+      const situations = isChaos ? describeSituations(result) : "";
+      // A pass begins with its verdict, and a failure ends with it.
+      write(hasFailures(result) ? situations + report : report + situations);
+    },
+  };
 }
 
 /** The divergence of a trace with its picture. Empty for a valid trace. */

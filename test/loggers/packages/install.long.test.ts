@@ -50,7 +50,7 @@ describe.for(["a path", "a git URL"] as const)("from %s", (source) => {
 
   test("Python installs the logger", SLOW, () => {
     const { folder, execute } = createProject({
-      "main.py": `import raft_trace\nraft_trace.WireTrace("trace.ndjson", ["a", "b"]).close()`,
+      "main.py": `import raft_chaos, raft_trace\nraft_trace.WireTrace("trace.ndjson", ["a", "b"]).close()`,
     });
     execute(`python3 -m ${readInstallCommand("Python", source)} --target packages`);
     execute("python3 main.py", { PYTHONPATH: "packages" });

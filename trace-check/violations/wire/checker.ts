@@ -44,6 +44,7 @@ import type { Ended } from "./leaders.ts";
 import { checkLosses, collectLogEnd } from "./losses.ts";
 import { checkDigest, checkJumps, checkSnapshotVoters } from "./machines.ts";
 import { Members } from "./members.ts";
+import { Situations } from "./situations.ts";
 import { testedRules } from "./tested.ts";
 import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
 
@@ -85,6 +86,7 @@ export class WireChecker {
   events = 0;
   /** How many of the events are messages about votes or logs. */
   messages = 0;
+  readonly #situations = new Situations();
 
   constructor(header: WireHeader) {
     this.facts = new Facts(header);
@@ -120,6 +122,7 @@ export class WireChecker {
       // A reply that is sent belongs to the same action as the receipt of its request.
       if (isRequest || event.kind === "received") this.coverage[actionOf(event) as TraceAction]++;
       gaps.saw(event);
+      this.#situations.take(server, event);
       if (message.entries?.length)
         server.reach = Math.max(server.reach, (message.prevLogIndex ?? 0) + message.entries.length);
       if (!isRequest && event.kind === "sent")
@@ -241,6 +244,7 @@ export class WireChecker {
       notCompared: [],
       byMessages: 1,
       tested: testedRules(facts, coverage),
+      situations: this.#situations.end(facts, coverage.ChangeConfiguration),
     };
   }
 }

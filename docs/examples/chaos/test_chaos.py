@@ -1,0 +1,23 @@
+import tempfile, time
+from raft_chaos import chaos_test
+from small_raft import ELECTION_TIMEOUT, Server
+
+def play(run):
+    def send(message):
+        if run.trace.sent(message["from"], message):
+            for each in run.arrivals(message["from"], message["to"], message):
+                receiver = servers[each["to"]]
+                run.trace.received(each["to"], each)
+                receiver.inbox.put(each)
+
+    servers = {}
+    with tempfile.TemporaryDirectory() as disk:
+        for kind, me, command, _ in run.steps():
+            if kind == "start":
+                servers[me] = Server(me, run.servers, f"{disk}/{me}", send, run.trace.applied, run.before_write)
+            if kind == "stop": servers[me].stop()
+            if kind == "propose": servers[me].propose(command)
+            if kind == "wait": time.sleep(ELECTION_TIMEOUT / 10)
+
+def test_chaos():
+    chaos_test(play, ordered=False)
