@@ -632,11 +632,11 @@ function replaceListeners(
   /** @type {string} */ event,
   /** @type {(error: unknown) => void} */ listener,
 ) {
-  const others = Reflect.apply(process.rawListeners, process, [event]);
+  const others = process.rawListeners(event);
   process.removeAllListeners(event).on(event, listener);
   return () => {
     process.off(event, listener);
-    for (const other of others) process.on(event, other);
+    for (const other of others) Reflect.apply(process.on, process, [event, other]);
   };
 }
 
