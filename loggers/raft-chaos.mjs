@@ -248,6 +248,7 @@ class WatchedTrace extends WireTrace {
     this.#plan = plan;
   }
 
+  /** @override */
   sent(/** @type {Who} */ server, /** @type {object} */ message) {
     const [plan, index] = [this.#plan, this.#plan.indexOf(server)];
     if (plan.isClosed || plan.hasCrashed[index] || !super.sent(server, message)) return false;
@@ -261,10 +262,12 @@ class WatchedTrace extends WireTrace {
     return true;
   }
 
+  /** @override */
   received(/** @type {Who} */ server, /** @type {object} */ message) {
     return !this.#plan.isClosed && super.received(server, message);
   }
 
+  /** @override */
   applied(
     /** @type {Who} */ server,
     /** @type {number | bigint} */ index,
@@ -275,6 +278,7 @@ class WatchedTrace extends WireTrace {
     return isLogged;
   }
 
+  /** @override */
   digest(
     /** @type {Who} */ server,
     /** @type {number | bigint} */ index,

@@ -38,7 +38,8 @@ Usage: lockstep trace-logger LANGUAGE [--out FILE] [--json]
 
 Languages: ${NAMES.filter((name) => !name.includes("-")).join(", ")}
 Transports: ${NAMES.filter((name) => /-(?!chaos)/.test(name)).join(", ")}
-Chaos tests: ${NAMES.filter((name) => name.endsWith("-chaos")).join(", ")}
+
+Chaos: ${NAMES.filter((name) => name.endsWith("-chaos")).join(", ")}
 
 Examples:
   lockstep trace-logger python --out raft_trace.py
