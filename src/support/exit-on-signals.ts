@@ -8,6 +8,9 @@ const handlers = new Map<string, () => void>();
 /** For this long, a signal that comes again counts as the same one. */
 const REPEAT_MILLISECONDS = 1000;
 
+/** A repeat would kill a process that is just exiting. So it stays for this long after Ctrl-C. */
+const STAY_MILLISECONDS = 200;
+
 /** The signals that have just asked a command to end in order. */
 const recent = new Set<string>();
 
@@ -42,7 +45,8 @@ export function exitOnSignals(print: (text: string) => void): void {
  */
 export async function ignoreRepeats(signal: string): Promise<void> {
   recent.add(signal);
-  await setTimeout(REPEAT_MILLISECONDS, null, { ref: false });
+  await setTimeout(STAY_MILLISECONDS, null, { ref: signal === "SIGINT" });
+  await setTimeout(REPEAT_MILLISECONDS - STAY_MILLISECONDS, null, { ref: false });
   // After long work, timers run before the signals that have come meanwhile. An immediate runs later.
   await setImmediate();
   recent.delete(signal);

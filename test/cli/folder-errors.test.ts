@@ -19,8 +19,12 @@ const CODES = "EACCES EPERM EROFS ENOENT EEXIST ENOTDIR EISDIR ENAMETOOLONG ELOO
 
 test.each(CODES)("%s in or above a server's folder advises no other place", (code) => {
   for (const fields of [{ path: join(folder, "server.json") }, { path: tmpdir() }, {}]) {
-    expect(explain(code, fields)).not.toMatch(/\b(name|choose) (a|an|another)\b|\bnew\b/i);
+    expect(explain(code, fields)).not.toMatch(/\b(name|choose) (a|an|another)\b|\b(new|move)\b/i);
   }
+});
+
+test("a link to a missing disk must stay", () => {
+  expect(explain("EEXIST", { path: folder })).toMatch(/Check that the disk of \S+ is mounted/);
 });
 
 test.runIf(process.getuid)("the files of another user need chown", () => {

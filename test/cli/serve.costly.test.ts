@@ -232,8 +232,8 @@ describe("lockstep serve", () => {
   });
 
   test.each([
-    ["folder", "a-file/s1", /folder \S+s1 cannot be used: \S+a-file is a file\. Name a folder/],
-    ["folder", "a-file", /folder \S+a-file cannot be used: it is a file\. Name a folder/],
+    ["folder", "a-file/s1", /folder \S+s1 cannot be used: \S+a-file is a file\. Correct the path/],
+    ["folder", "a-file", /folder \S+a-file cannot be used: it is a file\. Correct the path/],
     [
       "trace",
       "a-file/s1.ndjson",
@@ -268,7 +268,7 @@ describe("lockstep serve", () => {
       ]);
       expect({ exitCode, stderr }).toEqual({
         exitCode: 3,
-        stderr: expect.stringMatching(/^lockstep serve: E\w+: .*: .+\.\n$/),
+        stderr: expect.stringMatching(/^lockstep serve: E\w+: .*: .+\n$/),
       });
     },
   );

@@ -32,9 +32,8 @@ function contains(folder: string, path: string): boolean {
 function advise(code: string, path: string, folder: string): string {
   if (code === "EACCES" || code === "EPERM") return advisePermission(path, folder);
   if (code === "EROFS") return "Check the disk, and mount it for writing.";
-  if (code === "EEXIST" || code === "ENOTDIR" || code === "EISDIR")
-    return "The server does not expect what has that name. Find out who put it there, and move it away.";
-  return `Check that the disk of ${folder} is mounted, and that each link on the way is right.`;
+  // A link to a disk that is not mounted gives EEXIST too. Without that link, the folder would be new.
+  return `Check that the disk of ${folder} is mounted, and that each link and name on the way is right.`;
 }
 
 function advisePermission(path: string, folder: string): string {
@@ -46,7 +45,7 @@ function advisePermission(path: string, folder: string): string {
   const [name, place] = [nameUser(user), quoted(folder)];
   const who = `${nearest.path} belongs to user ${nearest.owner}, and this process runs as user ${user}`;
   if (!contains(folder, nearest.path))
-    return `${who}. Let that user enter it. Then, as root, run: mkdir -p ${place} && chown -R ${name} ${place}`;
+    return `${who}. Check that it may enter there, and that the disk is mounted. Only for a first start, run as root: mkdir -p ${place} && chown -R ${name} ${place}`;
   if (nearest.owner === user) return `${who}. Check its permissions: chmod -R u+rwX ${place}`;
   return `${who}. As root, run: chown -R ${name} ${place}`;
 }

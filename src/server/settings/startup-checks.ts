@@ -76,7 +76,7 @@ export async function assertPathsUsable(files: Files, options: AnyServerOptions)
   const file = await fileInPath(files, folder);
   if (file !== null) {
     throw new SettingError(
-      `the folder ${folder} cannot be used: ${wordsFor(file, folder)} is a file. Correct the path, or move that file away.`,
+      `the folder ${folder} cannot be used: ${wordsFor(file, folder)} is a file. Correct the path, and check that its disk is mounted.`,
     );
   }
   if (traceFile === null) return;

@@ -20,7 +20,7 @@ export class FolderInUse extends Error {
   constructor(folder: string, owner: string) {
     super(
       `${folder} is in use by ${owner}: two servers on one folder would destroy it. Stop that ` +
-        "process first, or give this server a folder of its own.",
+        "process first. If it is another server, correct the path of this one's folder.",
     );
     this.name = "FolderInUse";
   }

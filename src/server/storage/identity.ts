@@ -78,14 +78,14 @@ export async function isClaimed(
     const verb = key === "servers" ? "are" : "is";
     throw new SettingError(
       `${folder} is the folder of another server: its ${key} ${verb} ${actual}, and this server's ${expected}. ` +
-        "Give each server a folder of its own, and name the first servers of the cluster: " +
+        "Correct that setting, or the path of the folder. Name the first servers of the cluster: " +
         "lockstep client add, remove and replace change them.",
     );
   }
   if (!(await hasLog(files, folder))) {
     throw new SettingError(
       `${folder} has lost its log: there is ${IDENTITY_FILE}, but nothing in wal/. A server that forgets its ` +
-        `vote and its entries can make the cluster lose committed data. ${REPLACE}`,
+        `vote and its entries can make the cluster lose committed data. If wal/ is on a disk of its own, mount that. If the log is gone: ${REPLACE}`,
     );
   }
   if ((await files.list(folder)).includes(RECOVERING)) {
