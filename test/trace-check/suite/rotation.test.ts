@@ -54,13 +54,17 @@ const NAMES = [
   "a/b.c",
 ];
 
-/** The names of the files that are read, besides the trace's first part. */
-async function listParts(first: string, others: Record<string, Content>, read?: readonly string[]) {
+/** The names of the files that are read besides the trace's first part, and of the assumptions. */
+async function sortFiles(first: string, others: Record<string, Content>, read?: readonly string[]) {
   const folder = saveFiles({ "raft.log": first, ...others });
-  const { sources } = await listTraces([folder], { read });
-  const names = sources.map(({ file }) => file.slice(folder.length + 1).replaceAll("\\", "/"));
-  return names.filter((name) => name !== "raft.log").sort();
+  const { sources, unreadTraces } = await listTraces([folder], { read });
+  const toName = (file: string) => file.slice(folder.length + 1).replaceAll("\\", "/");
+  const parts = sources.map(({ file }) => toName(file)).filter((name) => name !== "raft.log");
+  return { parts: parts.sort(), assumed: unreadTraces.map(toName).sort() };
 }
+
+const listParts = async (...files: Parameters<typeof sortFiles>) =>
+  (await sortFiles(...files)).parts;
 
 describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
   const [older, newer] = [write(OLDER), write(NEWER)];
@@ -78,8 +82,6 @@ describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
     const forms: Record<string, Content> = {
       plain: newer,
       "one-line": write(`${NEWER.split("\n", 1)}\n`),
-      "only-applied": write('{"server":"n2","applied":{"index":1,"command":"x"}}\n'),
-      "only-restart": write('{"server":"n2","restarted":true}\n'),
       joiner: write(NEWER.replace(/"server":"n\d"/g, '"server":"n9"')),
       cut: newer.slice(40),
       banner: `Log file created\nat 10:00\n${newer}`,
@@ -94,6 +96,35 @@ describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
     );
     const all = Object.fromEntries([...files, ["raft-1.log.zip", zip(newer)]]);
     expect(await listParts(older, all, read)).toEqual(Object.keys(all).sort());
+  });
+
+  test("a file with only restarts or commands is an assumption", async () => {
+    const others = {
+      "faults.jsonl": write('{"server":"n2","killed":true}\n{"server":"n2","restarted":true}\n'),
+      "harness.log": `starting n1\n${write('{"server":"n2","restarted":true}\n')}done\n`,
+      progress: write('{"server":"n2","applied":{"index":7,"command":"x"}}\n'),
+    };
+    expect(await sortFiles(older, others, read)).toEqual({
+      parts: [],
+      assumed: Object.keys(others),
+    });
+  });
+
+  test.for(["", "starting\n"])("a quote is no part and no assumption (%j)", async (banner) => {
+    const [, first, ...rest] = older.trimEnd().split("\n");
+    const tail = rest.join("\n");
+    const others = {
+      "README.md": `# Traces\nA line:\n\n    ${first}\n`,
+      "raft_test.go": `package raft\nconst want = \`\n${first}\n\`\n`,
+      "TEST-raft.xml": `<system-out><![CDATA[ ...truncated\n${tail}\n]]></system-out>\n`,
+      "raft.log.orig": `${tail}\n`,
+    };
+    expect(await sortFiles(banner + older, others, read)).toEqual({ parts: [], assumed: [] });
+  });
+
+  test("a part behind much text is found under any name", async () => {
+    const files = Object.fromEntries(NAMES.map((it) => [it, "INFO idle\n".repeat(2000) + newer]));
+    expect(await listParts(older, files, read)).toEqual([...NAMES].sort());
   });
 
   test("other files are not read", async () => {
@@ -114,16 +145,62 @@ describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
   });
 });
 
-test("a page that shows lines of a bare trace is no part", async () => {
+test("a page that shows lines of another run is an assumption", async () => {
   const page = `# A run\n\nn1 asks for votes:\n\n\`\`\`\n${NEWER.split("\n", 2).join("\n")}\n\`\`\`\n`;
-  expect(await listParts(OLDER, { "README.md": page })).toEqual([]);
+  expect(await sortFiles(OLDER, { "a.md": page })).toEqual({ parts: [], assumed: ["a.md"] });
 });
 
-test("the part of one server's file is found, although its lines name no server", async () => {
+const prefixed = (prefix: string, text: string) => text.replace(/^(?=.)/gm, prefix);
+const OLDER_LINES = OLDER.slice(OLDER.indexOf("\n") + 1);
+
+test.for([
+  ["10:00:01 [main] INFO ", "10:00:02 [pool-1-thread-2] INFO "],
+  ["INFO:raft:", "DEBUG:raft:"],
+] as const)("beside the prefix %j, a part with %j is found", async ([first, later]) => {
+  const text = "INFO idle\n".repeat(30);
+  const part = text + prefixed(later, NEWER) + text;
+  const files = { "raft.1.txt": part, "raft.txt.1": part };
+  expect(await listParts(prefixed(first, OLDER), files)).toEqual(Object.keys(files));
+});
+
+test("a patch is no part, and one that has replaced lines is an assumption", async () => {
+  const added = `--- a\n+++ b\n${prefixed("+", OLDER_LINES)}`;
+  const replaced = added + prefixed("-", OLDER_LINES.replace(/"term":1/g, '"term":9'));
+  expect(await sortFiles(OLDER, { added, replaced })).toEqual({ parts: [], assumed: ["replaced"] });
+});
+
+test("a part that only repeats lines is an assumption, unless their times are new", async () => {
+  expect(await sortFiles(OLDER, { xab: OLDER_LINES })).toEqual({ parts: [], assumed: ["xab"] });
+  const later = { xab: prefixed("10:00:02 ", OLDER_LINES) };
+  expect(await listParts(prefixed("10:00:01 ", OLDER), later)).toEqual(["xab"]);
+});
+
+test("a line is new although a trace that is put aside has it", async () => {
+  expect(await listParts(OLDER, { "bad.ndjson.disabled": WHOLE, xab: NEWER })).toEqual(["xab"]);
+});
+
+test("a zip archive with a header and its own parts is an assumption", async () => {
+  const files = { "last-week.zip": zip(NEWER, OLDER) };
+  expect(await sortFiles(OLDER, files)).toEqual({ parts: [], assumed: ["last-week.zip"] });
+});
+
+test("a file that Lockstep cannot unpack gets a question, or is an assumption", async () => {
+  const parts = ["raft-2027-01-04.log.xz", "raft.log.1.xz", "run.ndjson.xz"];
+  const assumed = ["build.log.xz", "raft-1.log.xz", "raft.1.log.xz"];
+  const xz = Uint8Array.of(0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00);
+  const files = Object.fromEntries([...parts, ...assumed].map((name) => [name, xz]));
+  expect(await sortFiles(OLDER, files)).toEqual({ parts, assumed });
+});
+
+test("the part of one server's file is noticed, although its lines name no server", async () => {
   const header = '{"format":"lockstep-raft-wire","version":1,"servers":["n1"],"server":"n1"}\n';
   const applied = (index: number) => `{"applied":{"index":${index},"command":"x"}}\n`;
   const parts = { a: applied(2), b: '{"restarted":true}\n', c: '{"applied":"all"}\n' };
-  expect(await listParts(header + applied(1), parts)).toEqual(["a", "b"]);
+  const sent = '{"sent":{"type":"RequestVoteRequest","to":"n2","term":1}}\n';
+  expect(await sortFiles(header + applied(1), { ...parts, sent })).toEqual({
+    parts: ["sent"],
+    assumed: ["a", "b"],
+  });
 });
 
 test("a call with only a state is a part, and a server's status is not", async () => {
@@ -138,20 +215,27 @@ test("a call with only a state is a part, and a server's status is not", async (
   expect(await listParts(header + call(""), files)).toEqual(["part"]);
 });
 
-/** An archive with one file. Lockstep reads no checksum. */
-function zip(content: Content): Buffer {
-  const packed = deflateRawSync(content);
-  const [header, entry, end] = [Buffer.alloc(31), Buffer.alloc(47), Buffer.alloc(22)];
-  header.write("PK\x03\x04");
-  header.writeUInt16LE(1, 26);
-  entry.write("PK\x01\x02");
-  entry.writeUInt16LE(8, 10);
-  entry.writeUInt32LE(packed.length, 20);
-  entry.writeUInt16LE(1, 28);
+/** An archive with these files. Lockstep reads no checksum. */
+function zip(...contents: readonly Content[]): Buffer {
+  let members = Buffer.alloc(0);
+  const entries = contents.map((content) => {
+    const packed = deflateRawSync(content);
+    const [header, entry] = [Buffer.alloc(31), Buffer.alloc(47)];
+    header.write("PK\x03\x04");
+    header.writeUInt16LE(1, 26);
+    entry.write("PK\x01\x02");
+    entry.writeUInt16LE(8, 10);
+    entry.writeUInt32LE(packed.length, 20);
+    entry.writeUInt16LE(1, 28);
+    entry.writeUInt32LE(members.length, 42);
+    members = Buffer.concat([members, header, packed]);
+    return entry;
+  });
+  const end = Buffer.alloc(22);
   end.write("PK\x05\x06");
-  end.writeUInt16LE(1, 10);
-  end.writeUInt32LE(header.length + packed.length, 16);
-  return Buffer.concat([header, packed, entry, end]);
+  end.writeUInt16LE(entries.length, 10);
+  end.writeUInt32LE(members.length, 16);
+  return Buffer.concat([members, ...entries, end]);
 }
 
 function tar(content: Content): Buffer {

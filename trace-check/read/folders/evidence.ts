@@ -1,6 +1,8 @@
 /**
  * Decides by its lines whether a file is a part of a trace. Its name can only make that more likely.
- * The hard case is the output of a test, or a page of text, that quotes some lines.
+ *
+ * A part has lines of the protocol that the traces do not have yet. A quote, a copy or a patch has
+ * only lines that they have. A harness's own log has restarts, but no message and no state.
  */
 import { isZipName, listZipMembers } from "./archives.ts";
 import type { KnownTraces } from "./known-traces.ts";
@@ -14,46 +16,44 @@ import {
 } from "./records.ts";
 import { ServerNames } from "./trace-reader.ts";
 
-/** Beside traces that have only JSON, a part has at most so many lines of text at its beginning. */
-const MAX_BANNER_LINES = 1000;
+/**
+ * - `part`: the file is read. Without a header, it gets a question.
+ * - `doubt`: a pass names it in an assumption.
+ * - `quote`: a note names it.
+ */
+export type Finding = "part" | "doubt" | "quote" | "nothing";
 
-/** A test may quote so many lines behind words of its own. */
+/** A test may quote so many new lines behind words of its own. */
 const MAX_QUOTED_LINES = 1;
 
 /**
- * Whether a file has lines of the known traces, or a header and lines of its own.
+ * What the lines of a file show about it.
  *
  * @param isRotated whether its name is that of a trace with a count or a date
  * @throws TraceFormatError
  */
-export async function hasEvidence(
+export async function weighFile(
   file: string,
   traces: KnownTraces,
   { isRotated }: { readonly isRotated: boolean },
-): Promise<boolean> {
-  return await isPart(readAnyLines(file), new Evidence(file, traces, isRotated));
+): Promise<Finding> {
+  return await new Evidence(file, traces, isRotated).weigh(readAnyLines(file));
 }
 
-/** Whether a file in a zip archive has lines of the known traces. Loggers of Java rotate like this. */
+/** Whether a file in a zip archive is a part of the known traces. Loggers of Java rotate like this. */
 export async function hasZippedPart(file: string, traces: KnownTraces): Promise<boolean> {
+  let hasPart = false;
   try {
-    for await (const member of listZipMembers(file))
-      if (await isPart(splitAnyLines(member), new Evidence(file, traces, false))) return true;
-  } catch {
-    // A pass then names the archive in an assumption.
-  }
-  return false;
-}
-
-async function isPart(batches: AsyncIterable<readonly (string | null)[]>, evidence: Evidence) {
-  for await (const lines of batches) {
-    for (const text of lines) {
-      const trimmed = text?.trim();
-      if (trimmed && evidence.isCertainAfter(trimmed)) return true;
+    for await (const member of listZipMembers(file)) {
+      const evidence = new Evidence(file, traces, false);
+      if ((await evidence.weigh(splitAnyLines(member))) === "part") hasPart = true;
+      // The parts may continue the archive's own trace. A pass names the archive in an assumption.
+      if (evidence.hasHeader) return false;
     }
-    if (evidence.isHopeless) return false;
+  } catch {
+    // A pass names such an archive too.
   }
-  return evidence.isMostlyTrace;
+  return hasPart;
 }
 
 /** Takes the lines of one file. */
@@ -68,11 +68,17 @@ class Evidence {
   #ofOwnHeader: ServerNames | undefined;
   /** Whether that header is where a trace has it. */
   #isWhole = false;
-  /** Lines of a trace with a prefix that the traces have too, or with none. */
-  #plainLines = 0;
-  /** Lines of a trace behind other words. */
-  #quotedLines = 0;
+  #isCertain = false;
+  #isInDoubt = false;
+  /** Messages and states that the traces do not have. */
+  #newLines = 0;
+  /** Lines that the traces have too. */
+  #copiedLines = 0;
+  /** Lines that are of no trace. */
   #otherLines = 0;
+  /** Whether a new line has a prefix, and lines of the traces have one too. */
+  #isFromLogger = false;
+  #endsInTrace = false;
 
   constructor(file: string, traces: KnownTraces, isRotated: boolean) {
     this.#traces = traces;
@@ -82,62 +88,77 @@ class Evidence {
     this.#isSetAside = isEditorsFile(file) || isZipName(file);
   }
 
-  /** Whether the rest of the file cannot make it a part. */
-  get isHopeless(): boolean {
-    if (this.#isLog || this.#traces.mayHaveText) return false;
-    return this.#otherLines > this.#plainLines + this.#quotedLines + MAX_BANNER_LINES;
+  get hasHeader(): boolean {
+    return this.#ofOwnHeader !== undefined;
   }
 
-  /** Whether a banner, or a line that the rotation has cut, is all that the file has besides. */
-  get isMostlyTrace(): boolean {
-    return this.#hasLines && this.#plainLines + this.#quotedLines >= this.#otherLines;
+  /** Reads until the file is a part, whatever follows. */
+  async weigh(batches: AsyncIterable<readonly (string | null)[]>): Promise<Finding> {
+    for await (const lines of batches)
+      for (const text of lines) {
+        const trimmed = text?.trim();
+        const line = trimmed ? this.#findTraceLine(trimmed) : undefined;
+        if (line !== undefined) this.#addTraceLine(line, await this.#traces.has(line));
+        if (this.#isCertain) return "part";
+      }
+    if (this.#isPartAmongText) return "part";
+    if (this.#isInDoubt) return "doubt";
+    return this.#copiedLines > 0 ? "quote" : "nothing";
   }
 
-  get #hasLines(): boolean {
-    return this.#plainLines > 0 || this.#quotedLines > MAX_QUOTED_LINES;
+  /**
+   * A page may show lines of another run, but it has more text, and text follows them. A patch has
+   * a line of the trace for each line that it has replaced.
+   */
+  get #isPartAmongText(): boolean {
+    if (this.#newLines <= Math.max(MAX_QUOTED_LINES, this.#copiedLines)) return false;
+    return this.#isFromLogger || this.#endsInTrace || this.#newLines >= this.#otherLines;
   }
 
-  /** Takes the next line. Returns whether the file is a part, whatever follows. */
-  isCertainAfter(text: string): boolean {
+  /** Gives the record that could be a line of the known traces. It takes any other line itself. */
+  #findTraceLine(text: string): LoggedRecord | undefined {
     // Only a log wraps the lines of a trace in records of its own.
     const records = listRecords(text, { isUnwrapped: this.#isLog });
     const header = records.find(({ fields }) => isHeader(fields));
     if (header !== undefined) {
-      this.#ofOwnHeader ??= new ServerNames();
-      this.#ofOwnHeader.addListed(header.fields);
-      this.#isWhole ||= this.#mayBeginTrace(header);
-      return false;
+      this.#addHeader(header);
+      return undefined;
     }
-    if (records.some(({ fields }) => this.#ofOwnHeader?.isNamedIn(fields))) {
-      // A whole trace that is not checked gets a note of its own.
-      this.#otherLines++;
-      return this.#isWhole;
-    }
-    if (this.#isRotated && records.some(({ fields }) => this.#traces.servers.isNamedIn(fields)))
-      return true;
+    const isNamed = (servers?: ServerNames) => records.some((it) => servers?.isNamedIn(it.fields));
+    if (isNamed(this.#ofOwnHeader)) this.#isCertain = this.#isWhole;
+    else if (this.#isRotated) this.#isCertain = isNamed(this.#traces.servers);
+    if (this.#isCertain) return undefined;
 
     const line = records.find(({ fields }) => this.#traces.isLine(fields));
-    if (line !== undefined) return this.#isCertainAfterLine(line);
+    this.#endsInTrace = line !== undefined;
     // etcd writes its events among its other records.
-    if (this.#traces.hasHeaders || records.length === 0) this.#otherLines++;
-    return false;
+    if (line === undefined && (this.#traces.hasHeaders || records.length === 0)) this.#otherLines++;
+    return line;
   }
 
-  #mayBeginTrace({ prefix }: LoggedRecord): boolean {
-    if (this.#isSetAside) return false;
-    if (this.#isLog) return true;
-    const isAsInTraces = this.#traces.mayHaveText && this.#traces.prefixes.has(prefix);
-    if (prefix !== "" && isAsInTraces) return true;
-    return this.#otherLines === 0 && (prefix === "" || this.#mayHavePrefix);
+  #addHeader({ fields, prefix }: LoggedRecord): void {
+    this.#ofOwnHeader ??= new ServerNames();
+    this.#ofOwnHeader.addListed(fields);
+    const isFirst = this.#otherLines === 0 && (prefix === "" || this.#mayHavePrefix);
+    this.#isWhole ||= !this.#isSetAside && (this.#isLog || isFirst);
   }
 
-  #isCertainAfterLine({ prefix }: LoggedRecord): boolean {
-    const { prefixes, mayHaveText, hasHeaders } = this.#traces;
-    const isAsInTraces = prefixes.has(prefix);
-    if (isAsInTraces && mayHaveText) return true;
+  #addTraceLine({ fields, prefix }: LoggedRecord, isCopy: boolean): void {
+    const { hasPrefixes, hasHeaders } = this.#traces;
+    const isAsInTraces = prefix === "" || hasPrefixes || !hasHeaders;
+    const isOutsideText = this.#isLog || this.#otherLines === 0;
+    if (isCopy) {
+      this.#copiedLines++;
+      // A server may repeat itself. Then its part looks like a copy.
+      this.#isInDoubt ||= isAsInTraces && isOutsideText;
+      return;
+    }
 
-    if (isAsInTraces || prefix === "" || !hasHeaders) this.#plainLines++;
-    else this.#quotedLines++;
-    return this.#hasLines && (this.#isLog || this.#otherLines === 0);
+    this.#isInDoubt = true;
+    // Behind a header, the line is of the file's own trace.
+    if (this.#ofOwnHeader?.isNamedIn(fields) || !this.#traces.isOfProtocol(fields)) return;
+    this.#newLines++;
+    this.#isFromLogger ||= prefix !== "" && hasPrefixes;
+    this.#isCertain = isOutsideText && (isAsInTraces || this.#newLines > MAX_QUOTED_LINES);
   }
 }

@@ -1,10 +1,11 @@
-/** What the beginnings of the traces below a folder show. A part without a header is known by it. */
+/** What the traces below a folder show. A part without a header is known by it. */
 import type { Fields } from "../files/fields.ts";
 import { isEventOfEtcd } from "../files/logs.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
 import { findFaultInEntry } from "../mapping/entries.ts";
-import { Prefixes } from "./layout.ts";
-import { isHeader, listRecords, readFirstLines } from "./records.ts";
+import { LineSet } from "./line-set.ts";
+import { isEditorsFile, isPutAside } from "./names.ts";
+import { isHeader, type LoggedRecord, listRecords, readFirstLines } from "./records.ts";
 import { ServerNames, TraceReader } from "./trace-reader.ts";
 
 /** So many lines are read at the beginning of each trace. */
@@ -18,21 +19,22 @@ export interface MappingOptions {
 
 export class KnownTraces {
   readonly servers = new ServerNames();
-  /** Those of the lines that have JSON. A bare line has the empty prefix. */
-  readonly prefixes = new Prefixes();
-  /** Whether a trace is a program's log, where lines of plain text may come anywhere. */
-  mayHaveText = false;
+  /** Whether a logger has put text, such as a time, before lines of a trace. */
+  hasPrefixes = false;
   /** By the format and the mapping. */
   readonly #readers = new Map<string, TraceReader>();
   readonly #entries: readonly string[];
+  readonly #files: readonly string[];
+  #lines: Promise<LineSet> | undefined;
 
-  private constructor({ mapping = [], read = [] }: MappingOptions) {
+  private constructor(files: readonly string[], { mapping = [], read = [] }: MappingOptions) {
+    this.#files = files;
     this.#entries = [...mapping, ...read];
   }
 
   /** Reads the beginning of each trace. */
-  static async read(files: Iterable<string>, options: MappingOptions): Promise<KnownTraces> {
-    const traces = new KnownTraces(options);
+  static async read(files: readonly string[], options: MappingOptions): Promise<KnownTraces> {
+    const traces = new KnownTraces(files, options);
     for (const file of files) traces.#addFile(await readFirstLines(file, SAMPLED_LINES));
     return traces;
   }
@@ -49,18 +51,28 @@ export class KnownTraces {
     return false;
   }
 
+  /** Whether such a line has a message, a state or a step. */
+  isOfProtocol(record: Fields): boolean {
+    if (!this.hasHeaders) return true;
+    return [...this.#readers.values()].some((it) => it.isLine(record) && it.isOfProtocol(record));
+  }
+
+  /** Whether a trace that is checked has this line already. The first call reads them whole. */
+  async has(line: LoggedRecord): Promise<boolean> {
+    this.#lines ??= LineSet.read(this.#files.filter((it) => !isPutAside(it) && !isEditorsFile(it)));
+    return (await this.#lines).has(line);
+  }
+
   #addFile(lines: readonly string[]): void {
     let reader: TraceReader | undefined;
     for (const text of lines) {
       const [record] = listRecords(text);
-      this.mayHaveText ||= record === undefined ? !text.includes("{") : record.prefix !== "";
       if (record === undefined) continue;
 
       const { fields, prefix } = record;
       if (isHeader(fields)) reader = this.#openReader(fields);
       else reader?.addLine(fields);
-      // A program may write a bare header, and then hand its lines to a logger.
-      if (!isHeader(fields) || prefix !== "") this.prefixes.add(prefix);
+      this.hasPrefixes ||= prefix !== "";
     }
   }
 

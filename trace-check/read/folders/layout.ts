@@ -1,4 +1,4 @@
-/** How the lines of some traces look before any name has a meaning: their keys and prefixes. */
+/** How the lines of some traces look before any name has a meaning: their keys. */
 import { isObject } from "../../../src/support/unknown.ts";
 import type { Fields } from "../files/fields.ts";
 
@@ -75,25 +75,4 @@ function listObjects(line: Fields): (readonly [key: string, object: Fields])[] {
       .filter(isObject)
       .map((object) => [key, object] as const),
   );
-}
-
-/** The forms of the text before the JSON of some lines. */
-export class Prefixes {
-  readonly #forms = new Set<string>();
-
-  add(prefix: string): void {
-    if (this.#forms.size < MAX_KEPT) this.#forms.add(toForm(prefix));
-  }
-
-  has(prefix: string): boolean {
-    return this.#forms.has(toForm(prefix));
-  }
-}
-
-/**
- * Times, levels and names differ between lines: `10:00:01 INFO` and `9:30:00 WARN` give `0:0:0 0`.
- * A prefix without a digit stays as it is, or `TRACE` would equal the word `line` of a report.
- */
-function toForm(prefix: string): string {
-  return (/\d/.test(prefix) ? prefix.replace(/\w+/g, "0") : prefix).replace(/\s+/g, " ");
 }

@@ -8,15 +8,13 @@ import { fieldsOf } from "../files/fields.ts";
 import { HEADER_TEXT } from "../files/logs.ts";
 import { firstValueOf } from "../files/sections.ts";
 import { isArchiveName, mayHoldTrace } from "./archives.ts";
+import type { Finding } from "./evidence.ts";
 import { isEditorsFile, isLogName, isPutAside, nameUnpacked } from "./names.ts";
 import type { PartFinder } from "./parts.ts";
 import { isBinary, listRecords, readAnyLines, readFirstLines } from "./records.ts";
 
 /** The note on the files without a header names at most so many. */
 const MAX_NAMES = 3;
-
-/** For a note alone, at most so many lines of a file are read with the mapping. */
-const MAX_PARSED_LINES = 1000;
 
 const TRACE_FORMAT = /^lockstep-raft-(wire|handlers|trace)$/;
 
@@ -32,31 +30,34 @@ export function isNamedLikeLog(file: string): boolean {
  * One note for each file that would get a verdict by itself, and one for all that may have a part
  * of a trace.
  *
+ * @param files each with what its lines have shown
  * @param copies they are equal to traces that are read
  */
 export async function describeLeftOut(
   folder: string,
-  files: readonly string[],
+  files: ReadonlyMap<string, Finding>,
   copies: readonly string[],
   parts: PartFinder,
 ) {
   const whole: string[] = [];
   const others: string[] = [];
-  const packed: string[] = [];
-  for (const file of files.filter((it) => statsOf(it)?.isFile())) {
+  const doubtful: string[] = [];
+  for (const [file, finding] of files) {
+    if (!statsOf(file)?.isFile()) continue;
     if (TRACE_FORMAT.test(String(fieldsOf(await firstValueOf({ file })).format))) whole.push(file);
-    else if (await mayHideTrace(file, parts)) packed.push(file);
-    else if (isNamedLikeLog(file) || isArchiveName(file) || (await hasTextOfTrace(file, parts)))
-      others.push(file);
+    else if (finding === "doubt" || (await mayHideTrace(file, parts))) doubtful.push(file);
+    else if (finding === "quote" || (await deservesNote(file))) others.push(file);
   }
 
   const notes = whole.map(
     (file) => `${file}: not read, but it has the header of a trace. To check it, name ${file}`,
   );
-  const rest = [...packed, ...others, ...copies];
+  const rest = [...doubtful, ...others, ...copies];
   if (rest.length > 0) notes.push(describeOthers(folder, rest));
   // By such a name, the user has said that a file is no part of this run.
-  const unreadTraces = [...whole, ...packed].filter((it) => !isPutAside(it) && !isEditorsFile(it));
+  const unreadTraces = [...whole, ...doubtful].filter(
+    (it) => !isPutAside(it) && !isEditorsFile(it),
+  );
   return { notes, unreadTraces };
 }
 
@@ -66,16 +67,12 @@ async function mayHideTrace(file: string, parts: PartFinder): Promise<boolean> {
   return nameUnpacked(file) !== file && (await search(file, () => true)) === "unreadable";
 }
 
-async function hasTextOfTrace(file: string, parts: PartFinder): Promise<boolean> {
+/** Whether the name is that of a log, or some text looks like a line of any trace. */
+async function deservesNote(file: string): Promise<boolean> {
+  if (isNamedLikeLog(file) || isArchiveName(file)) return true;
   const [first] = await readFirstLines(file, 1);
   if (first === undefined || (await isBinary(file))) return false;
-  const traces = await parts.readKnown();
-  let records = 0;
-  const isLine = (text: string) =>
-    text.includes("{") &&
-    ++records <= MAX_PARSED_LINES &&
-    listRecords(text).some(({ fields }) => traces.isLine(fields));
-  return (await search(file, (text) => TRACE_TEXT.test(text) || isLine(text))) === "found";
+  return (await search(file, (text) => TRACE_TEXT.test(text))) === "found";
 }
 
 /** Gives a test for a line of an archive. A tar archive puts its own header before a file's first. */

@@ -8,6 +8,7 @@ import { hasTraceExtension, isTrace, isTraceInFolder } from "../files/recognize.
 import type { Source } from "../files/source.ts";
 import type { MalformedTrace } from "../files/traces.ts";
 import { WHOLE_FILE } from "../files/traces.ts";
+import type { Finding } from "./evidence.ts";
 import type { MappingOptions } from "./known-traces.ts";
 import { describeLeftOut, isNamedLikeLog } from "./left-out.ts";
 import { beginsWithHeader, PartFinder } from "./parts.ts";
@@ -114,13 +115,16 @@ async function sortOut(files: readonly string[], options: MappingOptions) {
 
   const parts = new PartFinder(headed, options);
   const traces: string[] = [];
-  const skipped: string[] = [];
+  const skipped = new Map<string, Finding>();
   const copies: string[] = [];
   for (const file of files) {
     if (certain.has(file)) traces.push(file);
     else if (await parts.isPackedCopy(file)) copies.push(file);
-    else if (await parts.hasPart(file)) traces.push(file);
-    else skipped.push(file);
+    else {
+      const finding = await parts.weigh(file);
+      if (finding === "part") traces.push(file);
+      else skipped.set(file, finding);
+    }
   }
   return { traces, skipped, copies, parts };
 }

@@ -8,7 +8,7 @@ import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { bytesOf } from "../files/bytes.ts";
 import { isZipName } from "./archives.ts";
-import { hasEvidence, hasZippedPart } from "./evidence.ts";
+import { type Finding, hasZippedPart, weighFile } from "./evidence.ts";
 import { KnownTraces, type MappingOptions } from "./known-traces.ts";
 import {
   isEditorsFile,
@@ -38,28 +38,30 @@ export class PartFinder {
 
   /** What the beginnings of the traces show. */
   readKnown(): Promise<KnownTraces> {
-    this.#known ??= KnownTraces.read(this.#traces, this.#options);
+    this.#known ??= KnownTraces.read([...this.#traces], this.#options);
     return this.#known;
   }
 
-  /** Whether the file has a trace, or continues one. */
-  async hasPart(file: string): Promise<boolean> {
-    if (!statsOf(file)?.isFile()) return false;
+  /** Gives `part` if the file has a trace, or continues one. */
+  async weigh(file: string): Promise<Finding> {
+    if (!statsOf(file)?.isFile()) return "nothing";
     const isBackup = isEditorsFile(file);
     const unrotated = nameUnrotated(file);
     const isRotated = isLogName(file) && this.#paths.has(unrotated);
-    if (isZipName(file) && (await hasZippedPart(file, await this.readKnown()))) return true;
+    if (isZipName(file) && (await hasZippedPart(file, await this.readKnown()))) return "part";
     try {
       // A server's storage may keep the lines that it has not traced yet.
-      if ((isBackup || !isLogName(file)) && (await isBinary(file))) return false;
-      if (this.#traces.has(file))
-        return !isBackup && (!isPutAside(file) || this.#names.has(basename(unrotated)));
-      return await hasEvidence(file, await this.readKnown(), { isRotated });
+      if ((isBackup || !isLogName(file)) && (await isBinary(file))) return "nothing";
+      if (!this.#traces.has(file))
+        return await weighFile(file, await this.readKnown(), { isRotated });
+      const isWanted = !isPutAside(file) || this.#names.has(basename(unrotated));
+      return isWanted && !isBackup ? "part" : "nothing";
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
       // Its name is all that is known of a file that cannot be read.
       const isOnlyLog = isLogName(file) && this.#traces.size === 0;
-      return !isBackup && (isRotated || isOnlyLog || /\.ndjson$/i.test(unrotated));
+      const isNamedAsPart = isRotated || isOnlyLog || /\.ndjson$/i.test(unrotated);
+      return isNamedAsPart && !isBackup ? "part" : "nothing";
     }
   }
 

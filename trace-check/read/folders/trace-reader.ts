@@ -100,6 +100,14 @@ export class TraceReader {
     return hasMessage(line) || this.#isOtherEvent(record, line);
   }
 
+  /** False if a line has only what a harness logs too: a restart, a command or a client's request. */
+  isOfProtocol(record: Fields): boolean {
+    const line = fieldsOf(unlessInvalid(() => this.#interpreter.readLine(record)));
+    const hasAny = (...keys: string[]) => keys.some((key) => line[key] !== undefined);
+    if (this.#format === STEP_FORMAT || hasAny("sent", "received", "state")) return true;
+    return !hasAny("restarted", "applied", "asked", "answered");
+  }
+
   /** A program's own log may name the server too, but seldom under the key of its trace. */
   #hasServerKey(record: Fields): boolean {
     const keys = this.#serverKeys;
