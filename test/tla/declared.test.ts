@@ -98,10 +98,16 @@ test("if a line does not fit, no file changes, and the error names the line", as
   });
 });
 
-test("a module's own mistake is reported as that", async () => {
-  const typing = withMessage("Message == VoteReqest");
+test.for([
+  ["an unknown name", "Message == VoteReqest"],
+  ["an operator without its operand", tla`Message == VoteRequest \cup`],
+  ["an unknown name where no line fits", tla`Message == (VoteReqest) \ {}`],
+] as const)("%s is reported as the module's own mistake", async ([, definition]) => {
+  const typing = withMessage(definition);
   await withTyping(typing, async (home) => {
-    await expect(renewModules(home)).rejects.toThrow(WrittenMistakeError);
+    const error = await renewModules(home).catch((it: unknown) => it);
+    expect(error).toBeInstanceOf(WrittenMistakeError);
+    expect(String(error)).toContain("RaftTyping.tla is not correct TLA+. Correct it first.");
     expect(readTyping(home)).toBe(typing);
   });
 });

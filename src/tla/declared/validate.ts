@@ -3,7 +3,13 @@ import { basename } from "node:path";
 import { DERIVED_MARK } from "../edits/outline.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { parserInNode, textsIn } from "../parser/in-node.ts";
-import { lineOf, MistakeError, mistakeText, UnreadError } from "../parser/mistake.ts";
+import {
+  lineOf,
+  MistakeError,
+  mistakeText,
+  UnknownNameError,
+  UnreadError,
+} from "../parser/mistake.ts";
 import { type ModuleTexts, resolveSpec } from "../parser/modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { dropDerivedLines } from "./draft.ts";
@@ -34,16 +40,25 @@ export async function requireValid(home: string, modules: readonly DerivedModule
     if (mistake === null) continue;
 
     const text = derived(mistake.place.module) ?? "";
-    const isOwn = (other: MistakeError | null) =>
-      other?.message === mistake.message &&
-      other.place.module === mistake.place.module &&
-      lineOf(written(other.place.module) ?? "", other.place.line) ===
-        lineOf(text, mistake.place.line);
     const own = await findMistake(module, written);
-    if (own !== null && (isOwn(own) || !text.includes(DERIVED_MARK)))
+    const mayBeDerived = own?.message !== mistake.message && text.includes(DERIVED_MARK);
+    if (own !== null && !(mayBeDerived && lacksDerivedName(own, written, modules)))
       throw new WrittenMistakeError(describeOwnMistake(own, written, stored));
     throw new RefusedError(describeMissingLines(mistake, text));
   }
+}
+
+/** A written text may use a name that a derived line defines. Any other mistake in it is its own. */
+function lacksDerivedName(
+  mistake: MistakeError,
+  written: ModuleTexts,
+  modules: readonly DerivedModule[],
+): boolean {
+  if (!(mistake instanceof UnknownNameError)) return false;
+  const { module, line, column } = mistake.place;
+  const [name] = /^\w+/.exec(lineOf(written(module) ?? "", line).slice(column - 1)) ?? [];
+  const added = modules.flatMap(({ text }) => text.split("\n"));
+  return added.some((it) => it.includes(DERIVED_MARK) && it.split(/\W+/).includes(`${name}`));
 }
 
 async function findMistake(module: string, texts: ModuleTexts): Promise<MistakeError | null> {
