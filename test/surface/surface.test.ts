@@ -28,7 +28,7 @@ test("each other difference that old input can meet has a stored use", () => {
   expect(open, advice).toEqual([]);
 });
 
-test("an edit of a parameter, a model or a command is a difference", () => {
+test("an edit of a parameter, a model, an export or a command is a difference", () => {
   const edits = [
     ["spec/MCFirst.tla", "Budget(t, c, r, s) ==", "Budget(t, c, r, s, more) =="],
     ["spec/Raft.tla", "\nInit ==", "\nInit(s) =="],
@@ -38,6 +38,10 @@ test("an edit of a parameter, a model or a command is a difference", () => {
     ["spec/models/manifest.json", '"distinctStates": ', '"distinctStates": 1'],
     ["package.json", '"lockstep": "dist', '"raft": "dist'],
     ["package.json", '"renew":', '"refresh":'],
+    ["package.json", '"./dist/src/check.js"', '"./dist/src/index.js"'],
+    ["docs/commands.md", "markdown, sarif", "md, sarif"],
+    ["docs/commands.md", "markdown, html", "md, html"],
+    ["docs/commands.md", "--size smoke", "--size quick"],
     ["docs/commands.md", "lockstep lab grade FOLDER", "lockstep lab mark FOLDER"],
     ["docs/commands.md", "\ndemote ID", "\nlower ID"],
   ] as const;
@@ -57,7 +61,11 @@ test("an edit of a parameter, a model or a command is a difference", () => {
     "model Reads",
     "operator MCFirst Budget",
     "operator Raft Init",
+    "options lockstep check",
+    "options lockstep fuzz",
+    "options lockstep model",
     "package bin",
+    "package exports",
     "package scripts",
     "subcommands lockstep client",
     "subcommands lockstep lab",

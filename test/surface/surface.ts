@@ -16,6 +16,9 @@ const ANNOTATIONS = ["description", "title", "examples", "$comment"];
 const CONSTANT = /(\w+)(\([^)]*\))?/g;
 const DEFINITION = /^(\w+)(\(.*\))?/g;
 
+/** A row in a table of options: the flag, its operand and its help. */
+const OPTION_WITH_VALUE = /^\| `(-[\w-]+) ([^`]+)` \| (.*) \|$/gm;
+
 /**
  * The surface of the clone in this folder.
  *
@@ -75,9 +78,18 @@ function* listOptions(commands: string, action: string): Facts {
     for (const [cell] of text.matchAll(/^\| `-.*? \|/gm))
       for (const [, flag, value] of cell.matchAll(/(?<=[` ])(-[\w-]+)( \w)?/g))
         yield [`options ${title}`, `${flag}${value ? " VALUE" : ""}`];
+    for (const [, flag, operand = "", help = ""] of text.matchAll(OPTION_WITH_VALUE))
+      for (const value of listValues(operand, help)) yield [`options ${title}`, `${flag} ${value}`];
   }
   for (const kind of ["inputs", "outputs"])
     for (const name in parse(action)[kind]) yield ["options action.yml", `${kind}.${name}`];
+}
+
+/** An option lists its values as `tlc|both`, or in its help as `the report: text, json (for tools)`. */
+function listValues(operand: string, help: string): readonly string[] {
+  if (/^[a-z]/.test(operand)) return operand.split("\\|");
+  const [list] = /(?<=: )[a-z][\w-]*(, [a-z][\w-]*)+$/.exec(help.replace(/ \(.*?\)/g, "")) ?? [];
+  return list?.split(", ") ?? [];
 }
 
 /** The words after a command, such as `lab new` and `client backup`. Its help has them in blocks. */
@@ -103,6 +115,8 @@ function* listPackage(manifest: Record<"bin" | "scripts" | "exports", object>): 
   for (const [name, file] of Object.entries(manifest.bin)) yield ["package bin", `${name} ${file}`];
   for (const kind of ["scripts", "exports"] as const)
     for (const name in manifest[kind]) yield [`package ${kind}`, name];
+  for (const [name, target] of Object.entries(manifest.exports))
+    yield* listKeywords(target, "package exports", `${name} `);
 }
 
 /** A user's script names a model. A user's model on the same module has its count in `--expect`. */
