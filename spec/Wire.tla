@@ -516,16 +516,18 @@ HasHeard(s, t, n) ==
 CutBy(log, s, t, n) == IF HasHeard(s, t, n) THEN Whole(Last(log \cap Log[t])) ELSE log
 
 \* A server that has led or followed in a later term may have read a commit index there, for another log.
-LOCAL LateClaims(t) ==
-  {n \in Claims(t) : \E u \in Terms : u > t /\ (HasHeard(E[n].server, u, n) \/ InTerm(u, Before(n, Logged("sent", {"Entries"}))) # {})}
+\* So its claim is about the old log only if acknowledgements back it.
 LOCAL RefutedClaims(t) == {n \in Claims(t) : ~Knows(t, n, E[n].commit)}
+LOCAL StrayedClaims(t) ==
+  {n \in Claims(t) : /\ n \in RefutedClaims(t) \/ Followers(t, n, E[n].commit) = {}
+                     /\ \E u \in Terms : u > t /\ (HasHeard(E[n].server, u, n) \/ InTerm(u, Before(n, Logged("sent", {"Entries"}))) # {})}
 
 \* What the leader of t has taken for committed, and how much of that is evidence against other servers.
 \* The receipts of a dropped claim are dropped with it.
 LOCAL ClaimedWithout(t, dropped) ==
   IF \E n \in dropped : E[n].commit = Claimed(t) THEN Max({-1} \cup {E[n].commit : n \in Claims(t) \ dropped}) ELSE Claimed(t)
-LOCAL Believed(t) == ClaimedWithout(t, LateClaims(t))
-LOCAL Standing(t) == ClaimedWithout(t, LateClaims(t) \cup RefutedClaims(t))
+LOCAL Believed(t) == ClaimedWithout(t, StrayedClaims(t))
+LOCAL Standing(t) == ClaimedWithout(t, StrayedClaims(t) \cup RefutedClaims(t))
 
 \* A crash may take back a later term, and leave what that term's leader has done to the log.
 TakenBack(n, t) ==

@@ -17,6 +17,21 @@ export const replaceEntry = (script: Script, followers: string) =>
 
 export const CLAIMS: readonly Twins[] = [
   [
+    "KeepsPromise",
+    "a follower keeps an entry whose commit a replaced leader sends late",
+    (isSafe) =>
+      and(
+        begun()
+          .copy(1, "2", 1, [1, 1], [entry(1)])
+          .elect(1, "3", 2, [2, 1]),
+        (it) => {
+          it.commit(1, 2, [2, 1], 0).commit(1, 1, [2, 1]).restart(2);
+          const request = it.receive(it.append(1, 2, 2, [3, 2]));
+          it.agree(request, { success: false, lastLogIndex: isSafe ? 2 : 1 });
+        },
+      ),
+  ],
+  [
     "IsCommitted",
     "a thread of a replaced leader sends its old commit index, and not that of the next term",
     (isSafe) => replaceEntry(withLostEntry(), "1").commit(1, 1, [1, 1], isSafe ? 1 : 2),

@@ -33,23 +33,15 @@ export function highestClaim(
 /**
  * `Believed` of spec/Wire.tla: the highest entry of its log that the leader has taken for committed,
  * rightly or not. Its loss is harm. A server that has gone on to a later term may have read the
- * index there, so its claim says nothing about the old log.
+ * index there. So its claim is about the old log only if acknowledgements back it.
  */
-export function highestBelief(facts: Facts, server: WireServer, term: number): Claim | undefined {
-  const isLate = (at: At) => findLaterTerm(server, term, at) !== undefined;
-  return highestClaim(facts, server.tenure(term), isLate);
+export function highestBelief(facts: Facts, tenure: Tenure): Claim | undefined {
+  return highestClaim(facts, tenure, (at) => tenure.strayed.has(at));
 }
 
 /** `Standing` of spec/Wire.tla: the highest belief that is not refuted, and so accuses others. */
-export function highestStandingClaim(
-  facts: Facts,
-  server: WireServer,
-  term: number,
-): Claim | undefined {
-  const tenure = server.tenure(term);
-  const isDropped = (at: At) =>
-    tenure.refuted.has(at) || findLaterTerm(server, term, at) !== undefined;
-  return highestClaim(facts, tenure, isDropped);
+export function highestStandingClaim(facts: Facts, tenure: Tenure): Claim | undefined {
+  return highestClaim(facts, tenure, (at) => tenure.strayed.has(at) || tenure.refuted.has(at));
 }
 
 /** A term after `term` in which the server has led or followed before that event. */

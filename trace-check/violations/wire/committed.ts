@@ -70,7 +70,7 @@ export class Commits {
       const decided = server && this.#decidedBy(server, term, reach);
       this.claimed = Math.max(this.claimed, decided?.index ?? NO_INDEX);
       this.#reaches.push({ term, index: reach, claimed: this.claimed });
-      const believed = server && highestBelief(ended.facts, server, term);
+      const believed = server && highestBelief(ended.facts, server.tenure(term));
       const claim =
         (believed?.index ?? NO_INDEX) > (decided?.index ?? NO_INDEX) ? believed : decided;
       if (claim === undefined) continue;
@@ -88,7 +88,7 @@ export class Commits {
   #decidedBy(server: WireServer, term: number, reach: number): Claim | undefined {
     const { members, start } = this.#ended;
     const tenure = server.tenure(term);
-    let highest = highestStandingClaim(this.#ended.facts, server, term);
+    let highest = highestStandingClaim(this.#ended.facts, tenure);
     // A single voter may have committed the entry in a later term, without a message.
     if (members.mayLeadAlone.has(server.name) || server.missing.hides(term + 1)) return highest;
     for (const applied of tenure.counted) {

@@ -62,6 +62,8 @@ export class Tenure {
   readonly commits: (Claim & { readonly isSnapshot: boolean })[] = [];
   /** The events of those `commits` that no acknowledgements justify. */
   readonly refuted = new Set<At>();
+  /** The events of those that it has sent after it went on to a later term, and that nothing backs. */
+  readonly strayed = new Set<At>();
   /** The highest leaderCommit and the highest snapshot that others have received from it. */
   heardCommit: Claim | undefined;
   heardSnapshot: Claim | undefined;

@@ -265,12 +265,16 @@ export class Leadership {
 
   /** The leader calls an index committed. It must be able to know that. */
   #checkCommit(index: number, at: At): void {
-    if (index <= this.#inherited) return;
-    if (this.#isCommitted(index)) this.#noteCommit(index, at);
-    else {
-      this.#tenure.refuted.add(at);
+    const { refuted, strayed } = this.#tenure;
+    const isKnown = this.#isCommitted(index);
+    // A change of the voters that no line shows may excuse a claim that nobody has acknowledged.
+    const isBacked = isKnown && this.#followersWith(index).length > 0;
+    if (!isBacked && findLaterTerm(this.#server, this.#term, at) !== undefined) strayed.add(at);
+
+    if (!isKnown) {
+      refuted.add(at);
       this.#accuseOfCommit(index, at);
-    }
+    } else if (index > this.#inherited) this.#noteCommit(index, at);
   }
 
   /** A leader that has counted itself must keep the entry, as a follower must. */

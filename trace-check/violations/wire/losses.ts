@@ -45,7 +45,7 @@ export function checkLosses(ended: Ended, server: WireServer): void {
 
   for (const [term, { acknowledgements, ownCounts }] of server.tenures) {
     const leader = leaders.get(term)?.server;
-    const commit = leader && highestStandingClaim(ended.facts, leader, term);
+    const commit = leader && highestStandingClaim(ended.facts, leader.tenure(term));
     const promises = leader === server ? ownCounts : acknowledgements;
     if (commit === undefined || promises.length === 0) continue;
 
