@@ -98,7 +98,7 @@ describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
     expect(await listParts(older, all, read)).toEqual(Object.keys(all).sort());
   });
 
-  test("a file with only restarts or commands is an assumption", async () => {
+  test("a file with only commands is an assumption, and one with only restarts is nothing", async () => {
     const others = {
       "faults.jsonl": write('{"server":"n2","killed":true}\n{"server":"n2","restarted":true}\n'),
       "harness.log": `starting n1\n${write('{"server":"n2","restarted":true}\n')}done\n`,
@@ -106,7 +106,7 @@ describe.for(Object.entries(STYLES))("with %s", ([, { write, read }]) => {
     };
     expect(await sortFiles(older, others, read)).toEqual({
       parts: [],
-      assumed: Object.keys(others),
+      assumed: ["progress"],
     });
   });
 
@@ -199,7 +199,7 @@ test("the part of one server's file is noticed, although its lines name no serve
   const sent = '{"sent":{"type":"RequestVoteRequest","to":"n2","term":1}}\n';
   expect(await sortFiles(header + applied(1), { ...parts, sent })).toEqual({
     parts: ["sent"],
-    assumed: ["a", "b"],
+    assumed: ["a"],
   });
 });
 

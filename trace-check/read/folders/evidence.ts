@@ -147,6 +147,8 @@ class Evidence {
     const { hasPrefixes, hasHeaders } = this.#traces;
     const isAsInTraces = prefix === "" || hasPrefixes || !hasHeaders;
     const isOutsideText = this.#isLog || this.#otherLines === 0;
+    // A harness lists its restarts. Without messages around them, they can show no bug.
+    if (this.#traces.isOnlyRestart(fields)) return;
     if (isCopy) {
       this.#copiedLines++;
       // A server may repeat itself. Then its part looks like a copy.

@@ -57,6 +57,12 @@ export class KnownTraces {
     return [...this.#readers.values()].some((it) => it.isLine(record) && it.isOfProtocol(record));
   }
 
+  /** Whether such a line has nothing but a restart. */
+  isOnlyRestart(record: Fields): boolean {
+    const readers = [...this.#readers.values()].filter((it) => it.isLine(record));
+    return this.hasHeaders && readers.every((it) => it.isOnlyRestart(record));
+  }
+
   /** Whether a trace that is checked has this line already. The first call reads them whole. */
   async has(line: LoggedRecord): Promise<boolean> {
     this.#lines ??= LineSet.read(this.#files.filter((it) => !isPutAside(it) && !isEditorsFile(it)));

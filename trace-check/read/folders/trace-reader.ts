@@ -108,6 +108,14 @@ export class TraceReader {
     return !hasAny("restarted", "applied", "asked", "answered");
   }
 
+  /** Whether a line has nothing but a restart. */
+  isOnlyRestart(record: Fields): boolean {
+    const { applied, asked, answered } = fieldsOf(
+      unlessInvalid(() => this.#interpreter.readLine(record)),
+    );
+    return !this.isOfProtocol(record) && (applied ?? asked ?? answered) === undefined;
+  }
+
   /** A program's own log may name the server too, but seldom under the key of its trace. */
   #hasServerKey(record: Fields): boolean {
     const keys = this.#serverKeys;
