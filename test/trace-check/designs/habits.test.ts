@@ -101,6 +101,59 @@ describe("a rejection that repeats the term of its request", () => {
     expect(summarize(await reportOn(calls))).toBe(expected);
   });
 
+  const second = append("n2", 1, [entry(1, "b")]);
+
+  /** n2 has voted in term 1, and rejects a candidate of term 2, whose log is behind. */
+  function rejectsCandidate(state: Line, ...more: readonly Line[]): Line[] {
+    const first = append("n2", 0, [entry(1)]);
+    const reply = { ...vote("n2"), to: "n3", ...refusal(2) };
+    const follows = { role: "Follower" };
+    return [
+      ...election(["n2"]).map(({ state: _, ...call }) => call),
+      { server: "n1", received: vote("n2"), sent: [first, second] },
+      {
+        server: "n2",
+        received: first,
+        sent: [acknowledge("n2", 1)],
+        state: { ...follows, currentTerm: 1 },
+      },
+      { server: "n3", sent: [{ ...candidate, term: 1 }] },
+      { server: "n3", sent: [candidate] },
+      { server: "n2", received: candidate, sent: [reply], state: { ...follows, ...state } },
+      ...more,
+    ];
+  }
+
+  const answersLeader = (fields: Line): Line => ({
+    server: "n2",
+    received: second,
+    sent: [{ ...acknowledge("n2", 2), ...fields }],
+  });
+  const listNotes = ({ notes }: CheckReport) =>
+    notes.flatMap((it) => it.match(/\bTerm[A-Z]\w+/) ?? []).join();
+
+  test.for([
+    ["no further line", "", rejectsCandidate({})],
+    ["a reply in that term", "", rejectsCandidate({}, answersLeader({ success: false, term: 2 }))],
+    ["a state in that term", "", rejectsCandidate({}, { server: "n2", state: { currentTerm: 2 } })],
+    ["a state that keeps its term", "TermIsLarger", rejectsCandidate({ currentTerm: 1 })],
+    [
+      "a reply in a term that no message has",
+      "TermWithoutElection",
+      rejectsCandidate({}, answersLeader({ success: false, term: 3 })),
+    ],
+  ] as const)("a rejected candidate and %s has the notes [%s]", async ([, notes, calls]) => {
+    const report = await reportOn(calls);
+    expect([summarize(report), listNotes(report)]).toEqual(["certified", notes]);
+    expect((await reportOn(calls, {}, { strict: true })).passed).toBe(notes === "");
+  });
+
+  test("a server that goes on in its old term passes, unless the check is strict", async () => {
+    const calls = rejectsCandidate({}, answersLeader({}));
+    expect(summarize(await reportOn(calls))).toBe("certified");
+    expect((await reportOn(calls, {}, { strict: true })).passed).toBe(false);
+  });
+
   test.for([
     [1, "certified"],
     [0, "uncertified"],

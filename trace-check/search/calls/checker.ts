@@ -123,6 +123,7 @@ export class CallChecker {
     this.past = options.past;
     const voters = this.past?.voters ?? header.voters;
     this.cluster = new Cluster({ ...header, voters, allow }, options.recordsSteps === true);
+    this.cluster.isStrict = options.strict === true;
     this.#lateSteps = this.past?.play(this.cluster);
     if (options.learned !== undefined) this.cluster.learned = options.learned;
     this.cluster.showsEntries = this.cluster.learned.showsEntries;

@@ -101,6 +101,8 @@ export class Server extends ServerView {
    * Whether the server may be in a later term than in the spec, because its lines lack currentTerm.
    */
   omitsTerm = false;
+  /** The highest term of a candidate that it has rejected with that term, and may have adopted. */
+  repeatedTerm = 0;
   /** Whether the server may also have begun an election in such a later term. */
   mayHaveCampaigned = false;
   /**
@@ -249,6 +251,8 @@ export class Cluster {
   readonly commands = new Commands();
   readonly indexing: Indexing;
   readonly notes = new Notes();
+  /** Whether a note fails the check. */
+  isStrict = false;
   readonly servers: Server[] = [];
   /** How many elections were won. A leader at the start counts as one. See `#isStartFixed`. */
   leaders = 0;

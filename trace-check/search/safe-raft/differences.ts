@@ -2,6 +2,7 @@
 import type { Call } from "../../read/handlers/call.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { type Message, NOBODY, type ServerView } from "./state.ts";
+import { noteRepeatedTerm } from "./unlogged-terms.ts";
 
 /** A call whose steps were taken. `server.lastLogged` still has the values of the earlier lines. */
 export interface TakenCall {
@@ -18,20 +19,34 @@ export interface TakenCall {
  * Adds a note for each difference. `NOTES` has their sentences. A note fails only a strict check.
  */
 export function noteDifferences(taken: TakenCall): void {
-  noteElectionDifferences(taken);
+  const { server, call, before } = taken;
+  const termBefore = Math.max(before.term, server.repeatedTerm);
+  noteRepeatedTerm(server, call);
+
+  noteElectionDifferences(taken, termBefore);
   noteIgnoredTerm(taken);
   noteReplyDifferences(taken);
   noteReplicationDifferences(taken);
   noteIndexDifferences(taken);
 }
 
-/** Notes how the server got its term, its vote and its role. */
-function noteElectionDifferences({ cluster, call, server, before }: TakenCall): void {
+/** The spec has the lower of two possible terms. That is a guess, so a note must hold for both. */
+function highestTerm({ term, repeatedTerm }: Server): number {
+  return Math.max(term, repeatedTerm);
+}
+
+/**
+ * Notes how the server got its term, its vote and its role.
+ *
+ * @param termBefore the highest term that earlier messages may have given it
+ */
+function noteElectionDifferences(taken: TakenCall, termBefore: number): void {
+  const { cluster, call, server, before } = taken;
   const { notes } = cluster;
   const { received, sent, state, isRestart } = call;
   // `server` has the state after the call. So it has answered, and is still behind the message's
   // term.
-  if (received !== null && received.term > server.term && sent.length > 0)
+  if (received !== null && received.term > highestTerm(server) && sent.length > 0)
     notes.add("TermIsLarger");
   // After a line without its term, the mapping guesses an election that no line need show.
   const showsElection =
@@ -42,7 +57,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
   else if (!isRestart && server.vote !== server.id) {
     // The server has not voted for itself. By the paper, only a message can then give it a new
     // term, and only a request can get its vote.
-    const isNewTerm = server.term > before.term;
+    const isNewTerm = server.term > termBefore;
     const heardTerm = (received ?? call.otherReceived)?.term;
     if (isNewTerm && heardTerm !== server.term) notes.add("TermWithoutElection");
     const isNewVote = server.vote !== NOBODY && (isNewTerm || server.vote !== before.vote);
@@ -50,7 +65,7 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
     if (isNewTerm && state.role === "Candidate") notes.add("RoleInLargerTerm");
   }
   // By the paper, a term that comes from a message does not begin with a vote for oneself.
-  const isAdopted = !isRestart && server.term > before.term && received?.term === server.term;
+  const isAdopted = !isRestart && server.term > termBefore && received?.term === server.term;
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
 }
 
@@ -58,7 +73,8 @@ function noteElectionDifferences({ cluster, call, server, before }: TakenCall): 
 function noteIgnoredTerm({ cluster: { notes }, call, server }: TakenCall): void {
   const { received, sent, isRestart } = call;
   if (isRestart) server.largestTermReceived = 0;
-  if (sent.length > 0 && server.largestTermReceived > server.term) notes.add("LargerTermIgnored");
+  if (sent.length > 0 && server.largestTermReceived > highestTerm(server))
+    notes.add("LargerTermIgnored");
   // Section 6 lets a server disregard a candidate while it has a leader.
   if (received !== null && received.type !== "RequestVoteRequest")
     server.largestTermReceived = Math.max(server.largestTermReceived, received.term);
@@ -71,7 +87,8 @@ function noteReplyDifferences({ cluster, call, server, request }: TakenCall): vo
   const { notes } = cluster;
   const { received, sent, state } = call;
   // A request of another term is a reason to reject it, and to stay a candidate.
-  if (request === null || request.term !== server.term) return;
+  if (request === null || request.term !== server.term || request.term < highestTerm(server))
+    return;
   if (request.type === "Entries" && state.role === "Candidate" && sent.length > 0)
     notes.add("RoleUnderLeader");
   if (request.type !== "Ask" || !sent.some(({ voteGranted }) => voteGranted === false)) return;
@@ -106,6 +123,7 @@ function noteReplicationDifferences({
   if (
     reply?.success === false &&
     followsOnLog &&
+    request.term === highestTerm(server) &&
     request.index >= (server.lastLogged.snapshotIndex ?? 0)
   ) {
     notes.add("NeedlessRefusal");

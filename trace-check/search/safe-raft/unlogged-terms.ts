@@ -44,12 +44,21 @@ function repeatsCandidateTerm({ voteGranted, term }: LoggedMessage, received: Ca
   return voteGranted === false && received?.type === "RequestVoteRequest" && received.term === term;
 }
 
+/** Remembers a candidate's term that the server may have adopted. A logged term ends that doubt. */
+export function noteRepeatedTerm(server: Server, { state, received, sent }: Call): void {
+  if (state.currentTerm !== undefined) server.repeatedTerm = 0;
+  else if (sent.some((it) => repeatsCandidateTerm(it, received)))
+    server.repeatedTerm = Math.max(server.repeatedTerm, received?.term ?? 0);
+}
+
 /** The lowest term that the server can be in after this call. */
 export function lowestTerm(server: Server, { state, received, sent, isRestart }: Call): number {
   let term = Math.max(server.term, received === null || mayBeIgnored(received) ? 0 : received.term);
-  for (const message of sent)
-    if (message.type !== "PreVote" && !repeatsCandidateTerm(message, received))
-      term = Math.max(term, message.term);
+  for (const message of sent) {
+    // By the paper, each reply has its server's term. A strict check allows nothing else.
+    const mayRepeat = !server.cluster.isStrict && repeatsCandidateTerm(message, received);
+    if (message.type !== "PreVote" && !mayRepeat) term = Math.max(term, message.term);
+  }
   // A log that has grown without a restart has no entry of a later term than its server's. After a
   // restart it may have one: entries can reach the disk before their term does.
   if (!isRestart && (loggedLastIndex(state) ?? 0) > server.lastIndex) {
