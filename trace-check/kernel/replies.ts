@@ -2,7 +2,7 @@
  * A reply may need no step, and its term may be unread. This finds those among them that the
  * paper's Raft cannot have sent. It goes by the logged lines, so another certificate cannot hide one.
  */
-import { Echoes, type TermOfReply } from "./echoes.ts";
+import { type Answer, Echoes, type TermOfReply } from "./echoes.ts";
 import type { Excuses, Origin } from "./excuses.ts";
 import type { Host } from "./host.ts";
 import type { Message } from "./read-message.ts";
@@ -34,7 +34,8 @@ export class Replies {
     const { term, isPositive } = reply;
 
     const hasFallen = requests.every((it) => (term ?? it.shownTerm) < it.shownTerm);
-    this.#takeTerm(`${kind} ${isPositive}`, reply, host, { is, hasFallen });
+    const isLater = requests.every((it) => it.term !== undefined && it.term < (term ?? 0));
+    this.#takeTerm(`${kind} ${isPositive}`, reply, host, { is, request: kind, hasFallen, isLater });
     if (isPositive) this.#takeAcceptance(reply, requests, host);
 
     // A handler may fill in its reply before it adopts the term. Its next reply must have that term.
@@ -48,7 +49,9 @@ export class Replies {
     const waiting = host.waiting[to];
     if (term === undefined || waiting === undefined) return;
     const hasFallen = term < waiting.shownTerm;
-    this.#takeTerm(`unpaired ${isPositive}`, reply, host, { is, hasFallen });
+    const isLater = waiting.terms.every((it) => it < term);
+    const request = reply.isAboutVote ? "Ask" : "Entries";
+    this.#takeTerm(`unpaired ${isPositive}`, reply, host, { is, request, hasFallen, isLater });
     host.showTerm(waiting.leaderTerm);
     if (!isPositive) return;
 
@@ -70,19 +73,15 @@ export class Replies {
       this.#excuses.addAt("fallenTerm", this.#fallenToZero.get(sort));
   }
 
-  #takeTerm(
-    sort: string,
-    reply: Message,
-    host: Host,
-    { is, hasFallen }: { is: TermOfReply; hasFallen: boolean },
-  ): void {
+  #takeTerm(sort: string, reply: Message, host: Host, answer: Answer): void {
+    const { is, hasFallen } = answer;
     const { term } = reply;
     if (term) this.#withTerm.add(sort);
     if (is !== "own") {
-      this.#echoes.takeRepeated(reply, host, is, { hasFallen });
+      this.#echoes.takeRepeated(reply, host, answer);
       return;
     }
-    this.#echoes.takeOwn(reply, host);
+    this.#echoes.takeOwn(reply, host, answer);
     if (!hasFallen) return;
     if (term) this.#excuses.add("fallenTerm");
     else if (!this.#fallenToZero.has(sort)) this.#fallenToZero.set(sort, this.#excuses.mark());

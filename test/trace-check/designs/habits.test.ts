@@ -38,6 +38,15 @@ describe("a rejection that repeats the term of its request", () => {
     return run.restart(2).copy(1, "2", 1, EMPTY, []);
   }
 
+  /** n2 is in term 3, and rejects stale requests with these terms. The requests have term 2. */
+  function rejectsStale(...replies: readonly (readonly ["ask" | "append", number])[]): Script {
+    const run = new Script().elect(1, "3", 2).elect(3, "2", 3);
+    for (const [type, term] of replies)
+      if (type === "ask") run.agree(run.receive(run.ask(1, 2, 2)), refusal(term));
+      else run.agree(run.receive(run.append(1, 2, 2, EMPTY)), { success: false, term });
+    return run;
+  }
+
   const FALLEN = "certified fallenTerm";
   const STALE = `${FALLEN} staleRequestAccepted`;
 
@@ -46,6 +55,10 @@ describe("a rejection that repeats the term of its request", () => {
     ["the same with another low term", FALLEN, () => getsStale("ask", refusal(1))],
     ["a stale AppendEntries", "certified", () => getsStale("append", { success: false })],
     ["the same if it is accepted", STALE, () => getsStale("append", {})],
+    ["the habit twice", "certified", () => rejectsStale(["append", 2], ["append", 2])],
+    ["its own term before the habit", FALLEN, () => rejectsStale(["append", 3], ["append", 2])],
+    ["its own term after the habit", FALLEN, () => rejectsStale(["ask", 2], ["ask", 3])],
+    ["its own term in another handler", "certified", () => rejectsStale(["append", 3], ["ask", 2])],
     ["a candidate that is not followed", "certified", () => keepsLeader(refusal(2))],
     ["the same with a term of its own", STALE, () => keepsLeader(refusal(3))],
     [
