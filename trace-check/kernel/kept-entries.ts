@@ -19,6 +19,8 @@ interface Share {
   kept: number;
   /** The server may have stored entries up to here. */
   reach: number;
+  /** The same for the entries of leaders that have no share of their own. */
+  otherReach: number;
   /** Whether a request that no line has may have replaced its entries. */
   mayBeReplaced: boolean;
 }
@@ -26,6 +28,8 @@ interface Share {
 export class KeptEntries {
   /** How often a later leader may have replaced acknowledged entries. */
   replacements = 0;
+  /** How often it may have stored entries. */
+  stores = 0;
   /** The earliest term first. */
   #shares: Share[] = [];
   /** An upper bound for its commit index. */
@@ -58,7 +62,15 @@ export class KeptEntries {
    */
   mayBeCompacted(index: number, { mayFollow }: { mayFollow: boolean }): boolean {
     if (index <= this.#snapshot) return true;
-    return index <= this.#committed && (mayFollow || this.#shares.some((it) => it.reach > index));
+    const mayHaveLater = this.#shares.some((it) => Math.max(it.reach, it.otherReach) > index);
+    return index <= this.#committed && (mayFollow || mayHaveLater);
+  }
+
+  /** It rejects a leader's request behind this index. So it lacks that entry, if no snapshot has it. */
+  lack(term: number, index: number): void {
+    const share = this.#findShare(term);
+    if (share !== undefined && index > Math.max(this.#committed, this.#snapshot, share.kept))
+      share.reach = Math.min(share.reach, index - 1);
   }
 
   /** It may know that the entries up to here are committed. */
@@ -68,8 +80,10 @@ export class KeptEntries {
 
   /** It may have stored the log of one term's leader up to here. */
   store(term: number, index: number): void {
-    const share = this.#findShare(term) ?? this.#shares[0];
+    this.stores++;
+    const [share, oldest] = [this.#findShare(term), this.#shares[0]];
     if (share !== undefined) share.reach = Math.max(share.reach, index);
+    else if (oldest !== undefined) oldest.otherReach = Math.max(oldest.otherReach, index);
   }
 
   /** It may lead a term. A leader may write entries, and never send them. */
@@ -137,7 +151,8 @@ export class KeptEntries {
       lastIndexes: new Map(),
       ownIndex: Number.POSITIVE_INFINITY,
       kept: 0,
-      reach: oldest?.reach ?? 0,
+      reach: 0,
+      otherReach: Math.max(oldest?.reach ?? 0, oldest?.otherReach ?? 0),
       mayBeReplaced: false,
     });
   }

@@ -25,18 +25,14 @@ const NAMES_IN_PRE_VOTES = [
 export class LogEndReader {
   /** Whether any message so far has shown an end. */
   hasAny = false;
-  /** Whether the user's mapping names the field of a rejection that has the end. */
-  readonly #isStated: boolean;
+  readonly #mapping: Mapping | undefined;
   /** The servers that have left `lastLogIndex` out of a rejection. */
   readonly #omitting = new Set<unknown>();
   /** The servers that have it also in an acknowledgement, which does not use it. */
   readonly #fillingIn = new Set<unknown>();
 
   constructor(mapping: Mapping | undefined) {
-    this.#isStated = [...(mapping?.stated ?? [])].some(
-      ({ selector, field }) =>
-        selector?.name === "AppendEntriesResponse" && field === "lastLogIndex",
-    );
+    this.#mapping = mapping;
   }
 
   read(message: DecodedMessage, server: string | number): LogEnd | undefined {
@@ -53,12 +49,32 @@ export class LogEndReader {
     if (success && index !== undefined) this.#fillingIn.add(server);
     if (!success && index === undefined) this.#omitting.add(server);
     if (success || index === undefined) return undefined;
-
-    // Many encoders write 0 for a field that the program has not set.
-    const meansZero =
-      (this.#isStated || this.#omitting.has(server)) && !this.#fillingIn.has(server);
-    return index > 0 || meansZero ? { index, indexTerm: 0, term } : undefined;
+    return index > 0 || this.#meansZero(server) ? { index, indexTerm: 0, term } : undefined;
   }
+
+  /** Many encoders write 0 for a field that the program has not set. */
+  #meansZero(server: string | number): boolean {
+    if (this.#fillingIn.has(server)) return false;
+    return this.#omitting.has(server) || (this.#mapping !== undefined && statesEnd(this.#mapping));
+  }
+}
+
+/**
+ * Whether the user's mapping names the field of a rejection that has the end. Ask only after a
+ * rejection was read, because a spelling may give its type the kind.
+ */
+function statesEnd({ stated, known }: Mapping): boolean {
+  return [...stated].some(({ selector, field, place }) => {
+    if (selector === undefined || field !== "lastLogIndex" || place !== "message") return false;
+    if (selector.name === "AppendEntriesResponse") return true;
+
+    // One type may stand for several kinds. Then its tags say which the entry is for.
+    const kinds = [...stated, ...known.values()].filter(
+      (it) => it.field === "kind" && it.selector?.name === selector.name,
+    );
+    const own = kinds.filter((it) => it.selector?.text === selector.text);
+    return (own.length > 0 ? own : kinds).some(({ right }) => right === "AppendEntriesResponse");
+  });
 }
 
 function readPreVote(message: DecodedMessage): LogEnd | undefined {

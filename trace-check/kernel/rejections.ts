@@ -22,6 +22,11 @@ interface Suspect {
   readonly term: number;
 }
 
+/** A rejection behind a kept entry that only a snapshot explains. */
+interface Compacted extends Pick<Waiting, "term" | "index" | "end"> {
+  readonly origin: Origin;
+}
+
 /** A request of a leader that a server has received, and may not have answered. */
 interface Waiting {
   readonly from: number;
@@ -31,10 +36,15 @@ interface Waiting {
   readonly index: number;
   readonly end: number;
   readonly hasEntries: boolean;
+  /** Whether it names its previous entry, with a term. */
+  readonly hasPrevious: boolean;
   /** Whether the server had acknowledged the previous entry before the request arrived. */
   readonly isBehindKept: boolean;
-  /** `replacements` of the server's entries at that time. */
+  /** `replacements` and `stores` of the server's entries at that time. */
   readonly replacements: number;
+  readonly stores: number;
+  /** The server's `compacted` at that time. */
+  readonly compacted: Compacted | undefined;
   /** The server's suspect at that time, if it is of the request's term. */
   readonly suspect: Suspect | undefined;
   /** How many replies may have answered it. */
@@ -54,6 +64,8 @@ class Server {
   showsLog = false;
   /** The first one since its last campaign. */
   suspect: Suspect | undefined;
+  /** The last one since its restart. A restart may bring back an older snapshot. */
+  compacted: Compacted | undefined;
 
   constructor(start: number) {
     this.kept = new KeptEntries(start);
@@ -67,6 +79,7 @@ class Server {
   loseTrack(): void {
     this.hiddenTerm = Number.POSITIVE_INFINITY;
     this.waiting.length = 0;
+    this.compacted = undefined;
   }
 
   restart(): void {
@@ -74,6 +87,7 @@ class Server {
     this.waiting = [];
     this.uncounted.clear();
     this.showsLog = false;
+    this.compacted = undefined;
   }
 
   receiveRequest(request: Message): void {
@@ -87,8 +101,11 @@ class Server {
       index,
       end: kind === "Commit" ? index : index + (count ?? Number.POSITIVE_INFINITY),
       hasEntries: isKnown && Boolean(count),
+      hasPrevious: isKnown && indexTerm > 0,
       isBehindKept: isKnown && indexTerm > this.hiddenTerm && this.kept.has(index, indexTerm, term),
       replacements: this.kept.replacements,
+      stores: this.kept.stores,
+      compacted: this.compacted,
       suspect: this.suspect?.term === term ? this.suspect : undefined,
       replies: 0,
     });
@@ -200,6 +217,9 @@ export class Rejections {
     // It accepts a request that came after the rejection, so it had not left the term.
     if (first !== undefined && requests.every(({ suspect }) => suspect === first.suspect))
       this.#excuses.addAt("rejectedAfterAck", first.suspect?.origin);
+    const compacted = first?.compacted;
+    if (reply.isPositive && requests.every((it) => refutesSnapshot(it, compacted, reply)))
+      this.#excuses.addAt("rejectedAfterAck", compacted?.origin);
 
     // Some programs accept a heartbeat without a look at their log.
     const isImplied = isOfOneTerm && requests.every(({ hasEntries }) => hasEntries);
@@ -216,21 +236,48 @@ export class Rejections {
     const requests = this.#findAnswered(server, reply, line);
     // It may have accepted the others.
     if (requests.length > 1) server.settle(requests);
-    const showsLoss = (request: Waiting) => this.#showsLoss(server, reply, request);
-    if (requests.length > 0 && requests.every(showsLoss))
+    const [first] = requests;
+    const isStale = ({ term }: Waiting) => term < Math.max(server.term, reply.term ?? 0);
+    if (first === undefined || requests.some(isStale)) return;
+
+    const { kept, waiting, uncounted } = server;
+    const mayBeCompacted = ({ index }: Waiting) => {
+      const mayFollow = waiting.some((it) => it.index <= index && index < it.end);
+      return kept.mayBeCompacted(index, { mayFollow });
+    };
+    if (!requests.every((it) => this.#mustHavePrevious(server, reply, it))) {
+      // A thread may have stored the entry between the receipt and the reply.
+      const isCurrent = first.stores === kept.stores && uncounted.size === 0;
+      if (isCurrent && requests.length === 1 && first.hasPrevious)
+        kept.lack(first.term, first.index);
+    } else if (!requests.some(mayBeCompacted))
       server.suspect ??= { origin: this.#excuses.mark(), term: server.term };
+    else if (requests.length === 1) {
+      const { term, index, end } = first;
+      server.compacted = { origin: this.#excuses.mark(), term, index, end };
+    }
   }
 
-  #showsLoss(server: Server, reply: Message, request: Waiting): boolean {
-    const { kept, waiting } = server;
-    const { term, index } = request;
-    const isStale = term < Math.max(server.term, reply.term ?? 0);
-    if (!request.isBehindKept || isStale) return false;
+  /** Whether the server must have the entry before a request, in its log or in a snapshot. */
+  #mustHavePrevious({ kept }: Server, reply: Message, request: Waiting): boolean {
     // A thread may have handled an earlier leader's request between the receipt and the reply.
-    if (request.replacements !== kept.replacements) return false;
-
-    const mayFollow = waiting.some((it) => it.index <= index && index < it.end);
-    if (kept.mayBeCompacted(index, { mayFollow })) return false;
-    return !this.#removals.mayHaveErased(reply.from, index);
+    if (!request.isBehindKept || request.replacements !== kept.replacements) return false;
+    return !this.#removals.mayHaveErased(reply.from, request.index);
   }
+}
+
+/**
+ * Whether an accepted request shows that no snapshot has caused an earlier rejection. That snapshot
+ * would cover the previous entry of this request too. But index 0 needs no comparison, and a server
+ * may cut a request that reaches beyond its snapshot. It may also answer with its commit index.
+ */
+function refutesSnapshot(
+  request: Waiting,
+  rejected: Compacted | undefined,
+  reply: Message,
+): boolean {
+  const { term, index, end, hasEntries, compacted } = request;
+  if (rejected === undefined || compacted !== rejected || term !== rejected.term) return false;
+  const isAccepted = hasEntries && (reply.term ?? term) === term && (reply.index ?? end) === end;
+  return isAccepted && index > 0 && index < rejected.index && end <= rejected.end;
 }

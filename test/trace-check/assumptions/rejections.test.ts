@@ -33,6 +33,25 @@ function rejectLate(isSafe: boolean): Script {
   return run;
 }
 
+/** n2 has led and may have unsent entries. It rejects entry 2 as the previous one, and gets it again. */
+function acceptsAgain(index: number, more: readonly Line[] = [], restarts = false): Script {
+  const run = begin()
+    .copy(1, "2", 1, [2, 1], [], 2)
+    .elect(2, "3", 2, [2, 1])
+    .elect(1, "3", 3, [2, 1]);
+  reject(run, run.append(1, 2, 3, [2, 1], [], 2));
+  if (restarts) run.restart(2);
+  return run.copy(1, "2", 3, index === 0 ? EMPTY : [index, 1], [...TWO.slice(index), ...more], 2);
+}
+
+/** n2 has received entry 3 before a crash. It rejects a request behind entry 2, which is committed. */
+function crashesInRequest(between: (run: Script) => void): Script {
+  const run = begin();
+  run.receive(run.append(1, 2, 1, [2, 1], [entry(1, "c")], 2));
+  between(run.restart(2));
+  return reject(run, run.append(1, 2, 1, [2, 1], [], 2));
+}
+
 const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
   [
     "a request behind an entry that the server has not got",
@@ -110,6 +129,25 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
       return reject(run, late);
     },
   ],
+  [
+    "the same if a crash may have kept a later entry",
+    (isSafe) =>
+      crashesInRequest((run) => {
+        if (!isSafe) reject(run, run.append(1, 2, 1, [3, 1], [], 2));
+      }),
+  ],
+  [
+    "the same if a thread stores that entry before it sends a rejection behind it",
+    (isSafe) =>
+      crashesInRequest((run) => {
+        const probe = run.receive(run.append(1, 2, 1, [3, 1], [], 2));
+        if (isSafe) run.copy(1, "2", 1, [2, 1], [entry(1, "c")], 2);
+        run.reject(probe);
+      }),
+  ],
+  ["a snapshot of a server that accepts entries behind index 0", (is) => acceptsAgain(is ? 0 : 1)],
+  ["the same if they may reach beyond it", (isSafe) => acceptsAgain(1, isSafe ? [entry(3)] : [])],
+  ["the same after a restart", (isSafe) => acceptsAgain(1, [], isSafe)],
   [
     "a request behind the last entry of a received snapshot",
     (isSafe) => {
@@ -204,4 +242,55 @@ test.for([
   expect(await checkTraces(folder, { mapping })).toMatchObject({
     rows: [{ verdict: row.verdict }],
   });
+});
+
+/** n2 has acknowledged two entries. After a restart, it rejects a request behind one that it never got. */
+function showsEnd(type: string, fields: Line): Script {
+  const run = begin().restart(2);
+  run.append(1, 2, 1, [2, 1], [entry(1, "c")], 2);
+  reject(run, run.append(1, 2, 1, [3, 1], [], 2), fields);
+  for (const { sent, received } of run.lines)
+    for (const it of [sent, received]) if (it?.type === "AppendEntriesResponse") it.type = type;
+  return run;
+}
+
+async function propose(run: Script): Promise<string> {
+  const file = join(saveFiles({}), "raft.mapping");
+  await check("--write-mapping", file, saveFiles({ "a.ndjson": toText(run) }));
+  return readFileSync(file, "utf8");
+}
+
+const findVerdict = async (run: Script, mapping: string) =>
+  (await checkTraces(run, { mapping, noAssumptions: true })).rows[0]?.verdict;
+
+test.for([
+  ["FAILED", "AppendEntriesReply", { have: 0 }, "AppendEntriesReply:lastLogIndex=have"],
+  ["PASSED", "AppendEntriesReply", { have: 2 }, "AppendEntriesReply:lastLogIndex=have"],
+  ["FAILED", "Done", { have: 0 }, "Done=AppendEntriesResponse\nDone:lastLogIndex=have"],
+  ["PASSED", "AppendEntriesReply", { lastLogIndex: 0 }, "RequestVoteRequest:lastLogIndex=last"],
+] as const)("%s: a rejection of the type %s with %j, and %j", async (row) => {
+  const [verdict, type, fields, mapping] = row;
+  expect(await findVerdict(showsEnd(type, fields), mapping)).toBe(verdict);
+});
+
+test("a proposal asks about a 0 in all rejections, unless an acknowledgement has it", async () => {
+  const run = showsEnd("AppendEntriesReply", { have: 0 });
+  expect(await propose(run)).toMatch(/^AppendEntriesReply:lastLogIndex=\? .* Write have if /m);
+  for (const { sent, received } of run.lines)
+    for (const it of [sent, received]) if (it?.success) it.have = 0;
+  expect(await propose(run)).not.toContain("=?");
+});
+
+test.for(["XLen", "conflictIndex"])("a proposal offers %s, and works without it", async (name) => {
+  const run = showsEnd("AppendEntriesReply", { [name]: 2 });
+  const proposed = await propose(run);
+  const choose = (source: string) => {
+    const entry = `AppendEntriesReply:lastLogIndex=${source} `;
+    expect(proposed).toContain(`\n# ${entry}`);
+    return proposed.replace(`# ${entry}`, entry);
+  };
+  expect(proposed).not.toContain(`ignore=${name}`);
+  expect(await findVerdict(run, proposed)).toBe("PASSED");
+  expect(await findVerdict(run, choose(name))).toBe("PASSED");
+  expect(await findVerdict(run, choose(`${name}-1`))).toBe("FAILED");
 });

@@ -5,6 +5,7 @@ import { canonicalJson } from "../files/json.ts";
 import type { Section } from "../files/sections.ts";
 import { BLANK } from "./entries.ts";
 import type { Guess } from "./guess/guess.ts";
+import type { OfferedEntry } from "./guess/log-end.ts";
 import type { Blank, Leftovers } from "./leftovers.ts";
 
 const MAX_EXAMPLE_LENGTH = 160;
@@ -14,6 +15,8 @@ export interface Draft extends Leftovers {
   /** The entries of `--read`, and of another mapping. */
   readonly stated: readonly string[];
   readonly guesses: readonly Guess[];
+  /** The entries that would read a known hint as the end of a log. */
+  readonly offered: readonly OfferedEntry[];
   /** The spellings that need no entry. */
   readonly known: readonly string[];
   /** Whether neither the header nor the lines show how the log is numbered. */
@@ -27,7 +30,7 @@ const TITLE = "# A mapping for lockstep check --mapping. docs/mapping.md has the
 
 /** The text of a mapping's file. @param isAddition whether it goes behind the user's entries */
 export function writeDraft(draft: Draft, isAddition: boolean): string {
-  const { stated, guesses, ignores, blanks, known, needsFirstIndex } = draft;
+  const { stated, guesses, ignores, blanks, offered, known, needsFirstIndex } = draft;
   const parts: readonly (readonly [heading: string, lines: readonly string[]])[] = [
     [`FILL IN. Replace each ${BLANK} by what your code does.`, blanks.map(writeBlank)],
     ["For the header of the trace.", needsFirstIndex ? [`# ${NEEDS_FIRST_INDEX}.`] : []],
@@ -38,6 +41,10 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
     [
       "Not known, so ignored, unless a line above reads it. If one of these is a field of Raft, say which.",
       ignores.map((it) => `${it.text}  # as in ${writeExample(it)}`),
+    ],
+    [
+      "OPTIONAL. A rejection that shows the end of its log can reveal a lost entry. If a line below is right for every rejection, remove its first #. A mere hint can fail a correct run.",
+      isAddition ? [] : offered.map((it) => `# ${it.text}  # if ${it.condition}`),
     ],
     ["From the options.", stated],
     ["Known spellings. They need no setting.", isAddition ? [] : known.map((it) => `# ${it}`)],

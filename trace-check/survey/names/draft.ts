@@ -6,6 +6,7 @@ import type { Work } from "../../read/files/work.ts";
 import { readHeaderEntries } from "../../read/mapping/canonical.ts";
 import type { Census } from "../../read/mapping/census.ts";
 import { type Guess, makeGuess } from "../../read/mapping/guess/guess.ts";
+import { offerHints } from "../../read/mapping/guess/log-end.ts";
 import { type Blank, listLeftovers, makeBlank, writeLeft } from "../../read/mapping/leftovers.ts";
 import { Forms, type Sample, takeSample } from "../../read/mapping/sample.ts";
 import { groupBy } from "../../read/mapping/values.ts";
@@ -98,6 +99,10 @@ export class FolderSample {
       guesses,
       ignores: gather("ignores").filter((it) => !guessed.has(nameSubject(it))),
       blanks,
+      offered: dropRepeats(
+        drafts.flatMap((it) => it.offered),
+        ({ text }) => text,
+      ),
       known: [...new Set(drafts.flatMap((it) => it.known))],
       needsFirstIndex: drafts.some((it) => it.needsFirstIndex),
     };
@@ -137,12 +142,16 @@ function* draftFamily(
   const { ignores, blanks } = listLeftovers(proposal);
   const asked = askAbout(picked, `only a trial suggests this. Without it, ${unpicked}`);
   const kept = yield* keepEvidence(all, ignores, [...proposal.guesses, ...stated]);
+  const offered = census.groups.flatMap((group) => offerHints(group, census));
+  const isOffered = (spelling: string) =>
+    offered.some(({ text }) => text === spelling.replace(":ignore=", ":lastLogIndex="));
   return {
     stated: [],
     guesses: [...listKindsByKeys(census), ...proposal.guesses, ...kept.guesses],
     ignores: kept.ignores,
     blanks: [...blanks, ...asked, ...askAbout(kept.digests, MAY_BE_DIGEST)],
-    known: listSpellings(census),
+    offered,
+    known: listSpellings(census).filter((it) => !isOffered(it)),
     needsFirstIndex,
   };
 }
