@@ -46,6 +46,8 @@ public final class FaultyNetwork implements AutoCloseable {
 
   private final RaftTrace.Wire wire;
   private final long timeout;
+  /** Null unless a chaos test has made the network. */
+  private final Director director;
   private final SplittableRandom phases;
   private final SplittableRandom fates;
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(FaultyNetwork::daemon);
@@ -56,6 +58,8 @@ public final class FaultyNetwork implements AutoCloseable {
   private final Map<String, Long> counts = new TreeMap<>();
   /** Pairs of a sender and a receiver. */
   private final Set<List<String>> cutLinks = new HashSet<>();
+  /** By sender and receiver: the last delivery on an ordered link. */
+  private final Map<List<String>, CompletableFuture<Void>> lastDeliveries = new HashMap<>();
   /** The chance of each fault, for each message of this phase. */
   private double faultRate;
   /** The last server that sent entries or a heartbeat. */
@@ -68,12 +72,33 @@ public final class FaultyNetwork implements AutoCloseable {
 
   /** @param electionTimeoutMs the longest election timeout of the servers; all faults scale with it */
   public FaultyNetwork(RaftTrace.Wire wire, long seed, long electionTimeoutMs) {
+    this(wire, seed, electionTimeoutMs, null);
+    after(2 * timeout, this::nextPhase);
+  }
+
+  FaultyNetwork(RaftTrace.Wire wire, long seed, long electionTimeoutMs, Director director) {
     if (electionTimeoutMs < 1) throw new IllegalArgumentException("The election timeout must be at least 1 ms, not " + electionTimeoutMs + ".");
     this.wire = wire;
     timeout = electionTimeoutMs;
     phases = new SplittableRandom(seed);
     fates = phases.split();
-    after(2 * timeout, this::nextPhase);
+    this.director = director;
+  }
+
+  /** Chooses the faults in place of the network. The chaos test is one. */
+  interface Director {
+    boolean isOrdered();
+
+    /** Gets each message before it is logged. Returns false if its sender has crashed. */
+    boolean noteSent(String server, Map<String, Object> message);
+
+    void noteApplied(long index);
+
+    /** Gets what a server has thrown when it was called. */
+    void noteError(String server, RuntimeException error);
+
+    /** For each copy of a message that arrives: after how many tenths of an election timeout. */
+    List<Integer> chooseDelays(String from, String to);
   }
 
   /** Connects a server. Call it at each start, after the old server has stopped. It logs the restart. */
@@ -102,6 +127,8 @@ public final class FaultyNetwork implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
+    // Threads of the Raft may outlive a run. Their errors must not fail the next one.
+    if (director != null) endpoints.values().forEach(Endpoint::stop);
     clock.shutdownNow();
     deliveries.shutdown();
     wire.close();
@@ -126,7 +153,7 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Logs a command that the state machine gets, in the same form as in its entry. */
     public void applied(long index, Object command) {
-      log(() -> life.applied(index, command));
+      if (log(() -> life.applied(index, command)) && director != null) director.noteApplied(index);
     }
 
     /** Logs a digest of the state machine after this index. Equal states need equal digests. */
@@ -192,6 +219,9 @@ public final class FaultyNetwork implements AutoCloseable {
           Map<String, Object> marks = isPreVote ? Map.of("id", id, "preVote", true) : Map.of("id", id);
           receiver.post(server, describe.apply(reply), marks, giveUp, (caller, loggedReply) -> onReply.accept(reply, loggedReply));
         } catch (Exception error) {
+          if (director != null && error instanceof RuntimeException && !receiver.isStopped) {
+            director.noteError(receiver.server, (RuntimeException) error);
+          }
           onError.accept(error);
         }
       });
@@ -204,7 +234,7 @@ public final class FaultyNetwork implements AutoCloseable {
         fields.putAll(marks.containsKey("id") ? RaftTrace.to(to, message, marks.get("id")) : RaftTrace.to(to, message));
         fields.putAll(marks);
         fields.put("from", server);
-        return life.sent(fields);
+        return (director == null || director.noteSent(server, fields)) && life.sent(fields);
       });
       if (!isSent) giveUp.run();
       else carry(server, to, fields, giveUp, receiver -> arrive.accept(receiver, fields));
@@ -229,6 +259,10 @@ public final class FaultyNetwork implements AutoCloseable {
       else arrive.accept(receiver);
     };
     count("messages");
+    if (director != null) {
+      carryAsDirected(from, to, giveUp, delivery);
+      return;
+    }
     boolean isCut = cutLinks.contains(List.of(from, to));
     if (isCut) count("cut off");
     if (isCut || happens("lost")) {
@@ -240,6 +274,30 @@ public final class FaultyNetwork implements AutoCloseable {
       after(longDelay(), delivery);
       if (fates.nextBoolean()) after(fates.nextLong(timeout / 2 + 1), giveUp);
     } else after(fates.nextLong(timeout / 20 + 1), delivery);
+  }
+
+  private void carryAsDirected(String from, String to, Runnable giveUp, Runnable delivery) {
+    List<Integer> delays = isClosed ? List.of() : director.chooseDelays(from, to);
+    if (delays.isEmpty()) after(timeout / 10, giveUp);
+    else if (director.isOrdered()) deliverInOrder(List.of(from, to), delivery);
+    else {
+      for (int delay : delays) after(delay * timeout / 10, delivery);
+      if (delays.get(0) > 5 && fates.nextBoolean()) after(timeout / 2, giveUp);
+    }
+  }
+
+  private void deliverInOrder(List<String> link, Runnable delivery) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    CompletableFuture<Void> previous = lastDeliveries.put(link, done);
+    Runnable task = () -> {
+      try {
+        delivery.run();
+      } finally {
+        done.complete(null);
+      }
+    };
+    if (previous == null) after(0, task);
+    else previous.thenRun(() -> after(0, task));
   }
 
   private long longDelay() {

@@ -403,7 +403,7 @@ public final class RaftTrace implements AutoCloseable {
         .forEach(line -> System.out.println("lockstep check: " + line));
   }
 
-  private static String findLockstep() throws IOException {
+  static String findLockstep() throws IOException {
     String named = System.getenv("LOCKSTEP");
     if (named != null && !named.isEmpty()) return named;
     for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {

@@ -79,6 +79,20 @@ public final class RatisNetwork implements AutoCloseable {
 
   private RatisNetwork(RaftProperties properties, RaftGroup group, String path, long seed, List<String> laterServers,
       boolean doVotersChange) throws IOException {
+    this(properties, group, openNetwork(properties, group, path, seed, laterServers, doVotersChange));
+  }
+
+  /** Runs the group on a network that you have, such as that of a chaos test. It sets the RPC type in the properties. */
+  public RatisNetwork(RaftProperties properties, RaftGroup group, FaultyNetwork network) {
+    this.network = network;
+    groupId = group.getGroupId();
+    RaftConfigKeys.Rpc.setType(properties, new Type());
+    properties.set(KEY, key);
+    OPEN.put(key, this);
+  }
+
+  private static FaultyNetwork openNetwork(RaftProperties properties, RaftGroup group, String path, long seed,
+      List<String> laterServers, boolean doVotersChange) throws IOException {
     List<String> servers = new ArrayList<>();
     List<String> voters = new ArrayList<>();
     for (RaftPeer peer : group.getPeers()) {
@@ -88,13 +102,9 @@ public final class RatisNetwork implements AutoCloseable {
     servers.addAll(laterServers);
     servers.sort(null);
     voters.sort(null);
-    groupId = group.getGroupId();
     long timeout = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.MILLISECONDS);
     Map<String, ?> header = doVotersChange ? Map.of("voters", voters, "votersChange", true) : Map.of("voters", voters);
-    network = new FaultyNetwork(new RaftTrace.Wire(path, servers, null, header), seed, timeout);
-    RaftConfigKeys.Rpc.setType(properties, new Type());
-    properties.set(KEY, key);
-    OPEN.put(key, this);
+    return new FaultyNetwork(new RaftTrace.Wire(path, servers, null, header), seed, timeout);
   }
 
   /** Call it first in {@code applyTransaction}, to have it checked too. With another RPC type it does nothing. */

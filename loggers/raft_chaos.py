@@ -18,6 +18,7 @@ Copy this file beside raft_trace.py; it needs nothing else but Python 3.8.
 
 import asyncio
 import collections
+import gc
 import inspect
 import os
 import pathlib
@@ -185,6 +186,8 @@ class ChaosRun:
             playing = play(self)
             if inspect.isawaitable(playing):
                 asyncio.run(finish(playing))
+                # asyncio reports the error of a task that nobody awaits only when it frees that task.
+                gc.collect()
         except Exception as error:
             self.report(error)
         finally:
@@ -247,11 +250,11 @@ class _WatchedTrace(WireTrace):
 
     def sent(self, server, message):
         run = self._run
-        fields = {name.replace("_", "").lower(): each for name, each in _message(message).items()}
-        term = str(fields.get("term", fields.get("currentterm")))
         with run._lock:
             if run._plan.has_crashed[run._index(server)] or not super().sent(server, message):
                 return False
+            fields = {name.replace("_", "").lower(): each for name, each in _message(message).items()}
+            term = str(fields.get("term", fields.get("currentterm")))
             # A pre-vote has a term that nobody is in.
             is_pre_vote = fields.get("prevote") or "prevote" in str(fields.get("type")).replace("_", "").lower()
             if term.isdigit() and not is_pre_vote:

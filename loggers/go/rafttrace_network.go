@@ -52,6 +52,8 @@ type Network struct {
 	closed chan struct{}
 	// Nil unless Record has made it. The mutex of the trace guards its fields.
 	recording *recording
+	// Nil unless a chaos test has made it.
+	director director
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
@@ -68,6 +70,15 @@ type Network struct {
 	leaderTerm int             // that term
 	isCutOff   map[string]bool // one side of the split
 	phaseEnd   time.Time
+}
+
+// director chooses the faults in place of StartFaults. The chaos test is one.
+type director interface {
+	// noteLine gets each line "sent" or "applied" first. It returns false if the server has crashed.
+	noteLine(server, event string, text []byte) bool
+	// chooseDelays has one delay for each copy of a message that arrives.
+	chooseDelays(from, to string) []time.Duration
+	reorders() bool
 }
 
 // Node is one incarnation of a server in a network.
@@ -292,6 +303,9 @@ func (node *Node) Wrap(peer interface{}, call Call) Call {
 
 // Applied logs that the state machine gets the command of the entry at this index.
 func (node *Node) Applied(index, command interface{}) {
+	if director := node.network.director; director != nil {
+		director.noteLine(node.life.server, "applied", []byte(fmt.Sprintf(`{"index":%d}`, index)))
+	}
 	node.log(func(trace *WireTrace) error { return trace.Applied(node.life, index, command) })
 }
 
@@ -361,19 +375,21 @@ func (node *Node) exchange(peer string, request encoded, args, reply interface{}
 		time.Sleep(10 * time.Millisecond)
 		return errNoReply
 	}
+	trips := n.chooseTrips(from, peer, copies)
+	copies = len(trips)
 	outcomes := make(chan outcome, copies)
-	send := func(args interface{}) {
+	send := func(args interface{}, travel trip) {
 		fresh := reflect.New(reflect.TypeOf(reply).Elem())
-		response, err := n.roundTrip(from, peer, id, text, func() (encoded, error) { return deliver(args, fresh.Interface()) })
+		response, err := n.roundTrip(from, peer, id, text, travel, func() (encoded, error) { return deliver(args, fresh.Interface()) })
 		outcomes <- outcome{fresh, response, err}
 	}
 	if n.recording != nil && copies == 1 && patience == 0 {
 		// The transport gets the very call that it would get without the wrapper.
-		send(args)
+		send(args, trips[0])
 	} else {
-		for i := 0; i < copies; i++ {
+		for _, travel := range trips {
 			// The caller may change its arguments once it has given up.
-			go send(deepCopy(reflect.ValueOf(args)).Interface())
+			go send(deepCopy(reflect.ValueOf(args)).Interface(), travel)
 		}
 	}
 	var givesUp <-chan time.Time
@@ -415,8 +431,8 @@ func (n *Network) textOf(message encoded, from, to string, id int64) jsonText {
 }
 
 // roundTrip takes one copy of a request to the peer, and its reply back.
-func (n *Network) roundTrip(from, to string, id int64, request jsonText, deliver func() (encoded, error)) (jsonText, error) {
-	if !n.travel(from, to) {
+func (n *Network) roundTrip(from, to string, id int64, request jsonText, travel trip, deliver func() (encoded, error)) (jsonText, error) {
+	if !travel() {
 		return nil, errNoReply
 	}
 	receiver := n.register(to)
@@ -435,7 +451,7 @@ func (n *Network) roundTrip(from, to string, id int64, request jsonText, deliver
 	// If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is
 	// lost.
 	response := n.textOf(fields, to, from, id)
-	if !receiver.logText("sent", from, response) || !n.travel(to, from) {
+	if !receiver.logText("sent", from, response) || !n.chooseTrips(to, from, 1)[0]() {
 		return nil, errNoReply
 	}
 	return response, nil
@@ -464,7 +480,8 @@ func (n *Network) plan(from string, request encoded) (id int64, copies int, pati
 	if n.happens(percentRepeated) {
 		copies = 2
 	}
-	if n.happens(70) {
+	// In a chaos test, two of three callers give up.
+	if n.happens(70) || n.director != nil && n.director.reorders() && n.calls%3 != 0 {
 		patience = n.timeout / 2
 	}
 	return n.firstID + n.calls, copies, patience
@@ -481,7 +498,32 @@ func termOf(request encoded) int {
 func (n *Network) hasFaults() bool {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	return n.random != nil
+	return n.random != nil || n.director != nil && n.director.reorders()
+}
+
+// trip waits as long as one copy of a message takes, and says whether it arrives.
+type trip func() bool
+
+// chooseTrips gives at least one trip. A director chooses the number of copies itself.
+func (n *Network) chooseTrips(from, to string, copies int) (trips []trip) {
+	if n.director == nil {
+		for ; copies > 0; copies-- {
+			trips = append(trips, func() bool { return n.travel(from, to) })
+		}
+		return trips
+	}
+	for _, delay := range n.director.chooseDelays(from, to) {
+		delay := delay
+		trips = append(trips, func() bool { return n.sleep(delay) })
+	}
+	if trips != nil {
+		return trips
+	}
+	// A loss takes time too, because a Raft may retry at once.
+	return []trip{func() bool {
+		n.sleep(n.timeout / 10)
+		return false
+	}}
 }
 
 // travel waits as long as a message takes, and says whether it arrives. A loss takes time too.
@@ -580,6 +622,11 @@ func (n *Network) encode(server string, message interface{}) encoded {
 
 // logText writes a line whose value is encoded already. The peer is the server itself if it is no message.
 func (node *Node) logText(event, peer string, text jsonText) bool {
+	if director := node.network.director; director != nil && event != "received" {
+		if node.hasStopped() || !director.noteLine(node.life.server, event, text) {
+			return false
+		}
+	}
 	// To allocate under the lock of the trace would hold up all servers.
 	var life, value interface{} = node.life, text
 	return node.log(func(trace *WireTrace) error {

@@ -18,6 +18,9 @@ const FILES: Readonly<Record<string, string>> = {
   javascript: "raft-trace.mjs",
   typescript: "raft-trace.ts",
   "python-chaos": "raft_chaos.py",
+  "go-chaos": "rafttrace_chaos.go",
+  "rust-chaos": "raft_chaos.rs",
+  "java-chaos": "RaftChaos.java",
   "javascript-chaos": "raft-chaos.mjs",
   "typescript-chaos": "raft-chaos.ts",
 };

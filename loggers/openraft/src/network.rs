@@ -1,7 +1,7 @@
 //! The network of one test: its trace, its servers and its verdict.
 
 use crate::messages::{Cluster, Supported};
-use raft_trace::{Faults, WireTrace};
+use raft_trace::{chaos::ChaosRun, Faults, WireTrace};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -20,6 +20,8 @@ pub struct Network<C: Supported> {
 
 /// What the check at the end of a test requires.
 enum Demand {
+    /// A chaos test checks all its traces itself.
+    Nothing,
     NoFailure,
     Certificate,
     NoAssumptions,
@@ -36,7 +38,9 @@ pub struct Node<C: Supported> {
 pub(crate) struct Shared<C: Supported> {
     pub cluster: Cluster<C>,
     pub names: Vec<String>,
-    trace: WireTrace,
+    /// The run that chooses the faults, and how long its waits are.
+    pub chaos: Option<(ChaosRun<C::NodeId>, Duration)>,
+    trace: Arc<WireTrace>,
     state: Mutex<State>,
 }
 
@@ -64,14 +68,16 @@ impl<C: Supported> Network<C> {
         Self::open(name, servers.into_iter().collect(), Some(first_voters.into_iter().collect()))
     }
 
+    /// The network of one run of a chaos test. The run chooses the faults, and the test makes the check.
+    pub fn for_chaos(run: &ChaosRun<C::NodeId>, election_timeout: Duration) -> Self {
+        let servers: BTreeSet<C::NodeId> = run.servers.iter().cloned().collect();
+        let cluster = describe_cluster(servers.clone(), run.changes_voters.then_some(servers));
+        let shared = share(cluster, run.trace.clone(), Some((run.clone(), election_timeout / 10)));
+        Network { shared, path: PathBuf::new(), demand: Demand::Nothing }
+    }
+
     fn open(name: &str, servers: BTreeSet<C::NodeId>, first_voters: Option<BTreeSet<C::NodeId>>) -> Self {
-        let cluster = Cluster::<C> {
-            servers: servers.iter().cloned().collect(),
-            do_voters_change: first_voters.is_some(),
-            first_voters: first_voters.unwrap_or(servers),
-            describe_command: |command| format!("{command:?}"),
-            problem: OnceLock::new(),
-        };
+        let cluster = describe_cluster::<C>(servers, first_voters);
         let names: Vec<String> = cluster.servers.iter().map(ToString::to_string).collect();
         let all: Vec<&str> = names.iter().map(String::as_str).collect();
         let voters: Vec<&str> = cluster.first_voters.iter().map(|id| all[cluster.find_server(id)]).collect();
@@ -79,10 +85,7 @@ impl<C: Supported> Network<C> {
         let open =
             if cluster.do_voters_change { WireTrace::open_with_changing_voters } else { WireTrace::open_with_voters };
         let trace = open(&path.to_string_lossy(), &all, None, &voters).expect("the trace cannot be written");
-        let state =
-            State { faults: None, calls: 0, incarnations: vec![0; all.len()], is_running: vec![false; all.len()] };
-        let shared = Arc::new(Shared { cluster, names, trace, state: Mutex::new(state) });
-        Network { shared, path, demand: Demand::Certificate }
+        Network { shared: share(cluster, Arc::new(trace), None), path, demand: Demand::Certificate }
     }
 
     /// Replaces `Debug` as the text of a command. Two commands must have the same text exactly if they are equal.
@@ -107,7 +110,8 @@ impl<C: Supported> Network<C> {
     pub fn start(&self, id: C::NodeId) -> Node<C> {
         let server = self.shared.cluster.find_server(&id);
         let mut state = self.shared.lock();
-        if state.incarnations[server] > 0 {
+        // The run of a chaos test has logged the restart already.
+        if state.incarnations[server] > 0 && self.shared.chaos.is_none() {
             self.shared.note_error(self.shared.trace.restarted(&self.shared.names[server]));
         }
         state.incarnations[server] += 1;
@@ -144,11 +148,14 @@ impl<C: Supported> Drop for Network<C> {
     fn drop(&mut self) {
         self.shared.lock().is_running.fill(false);
         if thread::panicking() {
-            eprintln!("The test failed before its check. Run: lockstep check {}", self.path.display());
+            if self.shared.chaos.is_none() {
+                eprintln!("The test failed before its check. Run: lockstep check {}", self.path.display());
+            }
         } else if let Some(problem) = self.shared.cluster.problem.get() {
             panic!("Lockstep has no verdict: {problem}");
         } else {
             match self.demand {
+                Demand::Nothing => {}
                 Demand::NoFailure => raft_trace::check(&self.path),
                 Demand::Certificate => raft_trace::check_certified(&self.path),
                 Demand::NoAssumptions => raft_trace::check_without_assumptions(&self.path),
@@ -184,6 +191,30 @@ impl<C: Supported> Node<C> {
         }
         is_running
     }
+}
+
+fn describe_cluster<C: Supported>(
+    servers: BTreeSet<C::NodeId>,
+    first_voters: Option<BTreeSet<C::NodeId>>,
+) -> Cluster<C> {
+    Cluster {
+        servers: servers.iter().cloned().collect(),
+        do_voters_change: first_voters.is_some(),
+        first_voters: first_voters.unwrap_or(servers),
+        describe_command: |command| format!("{command:?}"),
+        problem: OnceLock::new(),
+    }
+}
+
+fn share<C: Supported>(
+    cluster: Cluster<C>,
+    trace: Arc<WireTrace>,
+    chaos: Option<(ChaosRun<C::NodeId>, Duration)>,
+) -> Arc<Shared<C>> {
+    let names: Vec<String> = cluster.servers.iter().map(ToString::to_string).collect();
+    let state =
+        State { faults: None, calls: 0, incarnations: vec![0; names.len()], is_running: vec![false; names.len()] };
+    Arc::new(Shared { cluster, names, chaos, trace, state: Mutex::new(state) })
 }
 
 /// A failure may not come back, so no trace is overwritten.

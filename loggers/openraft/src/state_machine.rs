@@ -31,7 +31,10 @@ impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<
             let (index, command) = (entry.log_id.index, node.shared.cluster.translate_command(entry));
             // The header of the trace stands for the entry of `initialize`.
             if index > 0 {
-                node.log(|trace, name| trace.applied(name, index, command.as_deref()));
+                node.log(|trace, name| match &node.shared.chaos {
+                    Some((run, _)) => run.applied(name, index, command.as_deref()),
+                    None => trace.applied(name, index, command.as_deref()),
+                });
             }
         };
         self.inner.apply(entries.inspect_ok(log)).await

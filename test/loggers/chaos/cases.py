@@ -22,7 +22,11 @@ def error_in_thread(run):
 
 
 async def error_in_task(run):
-    asyncio.get_running_loop().call_soon(lambda: 1 / 0)
+    async def divide(server):
+        return 1 / 0
+
+    server = {}
+    server["task"] = asyncio.create_task(divide(server))
     await asyncio.sleep(0)
     idle(run)
 

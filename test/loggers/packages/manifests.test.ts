@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ROOT, readDocument } from "../../docs/documents.ts";
 
 // Users install two Go modules from a git URL, and a module can contain no link. So each has a copy.
-test.each(["rafttrace.go", "rafttrace_network.go"])(
+test.each(["rafttrace.go", "rafttrace_network.go", "rafttrace_chaos.go"])(
   "the module in loggers/go has the current %s (-u copies it)",
   (file) =>
     expect(readDocument(`loggers/${file}`)).toMatchFileSnapshot(join(ROOT, "loggers/go", file)),

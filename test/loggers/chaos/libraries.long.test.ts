@@ -1,0 +1,37 @@
+/** The tests of docs/chaos-libraries.md, on the unchanged libraries. */
+import { appendFileSync, cpSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { buildRatis } from "../../peers/ratis-driver.ts";
+import { createProject, readBlock } from "../packages/user.ts";
+import { newFolder, run } from "../wire/folder.ts";
+import { edit } from "./project.ts";
+
+/** Two of the libraries have known bugs, so their runs may be red. */
+const VERDICT = /(PASSED|UNCERTIFIED|FAILED): .*events by wire/;
+
+test("hashicorp/raft gets a verdict, or panics after a failed write", () => {
+  const { folder, execute } = createProject();
+  execute("go mod init app");
+  cpSync(join(import.meta.dirname, "hashicorp"), folder, { recursive: true });
+  for (const command of readBlock("loggers/go.md", "sh")) execute(command);
+  const { output } = run("go test -v -vet=off", folder, { LOCKSTEP_SEEDS: "1-3" });
+  expect(output).toMatch(output.includes("panic: ") ? /panic: .*log not found/ : VERDICT);
+});
+
+test("openraft passes", () => {
+  const { folder, execute } = createProject();
+  cpSync(join(import.meta.dirname, "../packages/openraft"), folder, { recursive: true });
+  cpSync(join(import.meta.dirname, "openraft.rs"), join(folder, "src/chaos.rs"));
+  appendFileSync(join(folder, "src/lib.rs"), "mod chaos;\n");
+  edit(folder, "src/lib.rs", ["mod stress;\n", ""]);
+  for (const command of readBlock("loggers/rust.md", "sh")) execute(command);
+  execute("cargo add --dev --path /path/to/lockstep/loggers");
+  expect(execute("cargo test --lib chaos")).toContain("PASSED: 12 traces, certified");
+});
+
+test("Ratis gets a verdict", async () => {
+  const [classes, folder] = [await buildRatis(newFolder()), newFolder()];
+  const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3" };
+  expect(run("java RatisChaos", folder, env).output).toMatch(VERDICT);
+});
