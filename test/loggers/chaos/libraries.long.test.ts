@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { buildRatis } from "../../peers/ratis-driver.ts";
 import { createProject, readBlock } from "../packages/user.ts";
 import { newFolder, run } from "../wire/folder.ts";
-import { edit } from "./project.ts";
+import { applyDiff } from "../wire/manual.ts";
 
 /** Two of the libraries have known bugs, so their runs may be red. */
 const VERDICT = /(PASSED|UNCERTIFIED|FAILED): .*events by wire/;
@@ -24,7 +24,7 @@ test("openraft passes", () => {
   cpSync(join(import.meta.dirname, "../packages/openraft"), folder, { recursive: true });
   cpSync(join(import.meta.dirname, "openraft.rs"), join(folder, "src/chaos.rs"));
   appendFileSync(join(folder, "src/lib.rs"), "mod chaos;\n");
-  edit(folder, "src/lib.rs", ["mod stress;\n", ""]);
+  applyDiff(`${readBlock("loggers/rust.md", "diff").join("\n")}\n`, folder);
   for (const command of readBlock("loggers/rust.md", "sh")) execute(command);
   execute("cargo add --dev --path /path/to/lockstep/loggers");
   expect(execute("cargo test --lib chaos")).toContain("PASSED: 12 traces, certified");
