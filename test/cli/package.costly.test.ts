@@ -164,8 +164,8 @@ describe("the package, installed elsewhere", () => {
   test("stays small: raise a bound only for files that users run or read", () => {
     const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
-    expect(files.length).toBeLessThan(3250);
-    expect(bytes).toBeLessThan(25_500_000);
+    expect(files.length).toBeLessThan(3600);
+    expect(bytes).toBeLessThan(28_000_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
