@@ -56,6 +56,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep check --history/, "test/cli/check-history.test.ts"],
   [/^npx lockstep fuzz --labrpc/, "test/fuzz/labrpc/command.test.ts"],
   [/^npx lockstep fuzz --maelstrom/, "test/cli/fuzz-maelstrom.costly.test.ts"],
+  [/^python3 -m pytest .*test_chaos/, "test/loggers/chaos/scripts.costly.test.ts"],
   [/^go mod |^cargo add /, "test/loggers/packages/wrappers.test.ts"],
   [/^go build -C test\/peers|^cargo install/, "test/peers/findings.long.test.ts"],
   [/^go build|^lockstep check traces$/, "test/peers/etcd-raft.costly.test.ts"],

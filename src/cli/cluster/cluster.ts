@@ -17,7 +17,8 @@ With --chaos it adds faults: kill -9, power loss (data that was not fsynced is g
 partitions (also one-way), delays, cut connections, full and failing disks. Meanwhile it adds,
 removes, replaces and moves servers. At the end it checks every step of every server against the
 spec, the clients' view for linearizability, and the disks for all that was acknowledged. Ctrl-C or
-SIGTERM ends the run early, and what was recorded is checked; a later one ends it unchecked, unless that check is running.
+SIGTERM ends the run early, and what was recorded is checked. A later one ends it unchecked, unless
+that check is running.
 
 Usage: lockstep cluster [OPTIONS]
 
