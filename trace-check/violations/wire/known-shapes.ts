@@ -107,7 +107,9 @@ function votesByConflictingTail(facts: Facts, event: WireEvent): boolean {
 /** Whether a leader sends, and has got a snapshot that ends before a change which it had already got. */
 function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || !OF_LEADER.includes(event.message.type)) return false;
-  const { receipts, snapshots } = facts.server(event.server);
+  const { receipts, snapshots, restarts } = facts.server(event.server);
+  // A restart reads the members from the log again.
+  const startedAt = restarts.findLast((at) => at < event.at) ?? -1;
   const hasChangeAfter = (request: WireRequest, after: number) => {
     for (let index = Math.max(after, request.index) + 1; index <= endOf(request); index++) {
       const point = facts.logs.pointAt(request.term, index);
@@ -116,7 +118,9 @@ function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
     return false;
   };
   const isLate = ({ at, index }: WireRequest) =>
+    startedAt < at &&
     at < event.at &&
     receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
-  return snapshots.some(isLate);
+  const hasMembers = ({ at }: WireRequest) => facts.snapshotVoters.some((it) => it.at === at);
+  return snapshots.some((snapshot) => isLate(snapshot) && hasMembers(snapshot));
 }
