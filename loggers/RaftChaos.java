@@ -280,6 +280,7 @@ public final class RaftChaos {
         boolean isPreVote = "true".equals(fields.get("prevote")) || plain(fields.getOrDefault("type", "")).contains("prevote");
         synchronized (plan) {
           if (plan.hasCrashed[indexOf(server)]) return false;
+          if ("false".equals(fields.get("success")) && !plan.allowsRejection(indexOf(server))) return false;
           boolean isLeader = fields.containsKey("entries") || fields.containsKey("prevlogindex");
           if (term.matches("\\d{1,18}") && !isPreVote) plan.noteSent(indexOf(server), Long.parseLong(term), isLeader);
           return true;
@@ -339,7 +340,7 @@ public final class RaftChaos {
     private final Deque<Step> queue = new ArrayDeque<>();
     /** The first is as the queued steps leave it. The second is as the test has it now. */
     private final boolean[] willRun = new boolean[5], runs = new boolean[5];
-    private final boolean[] hasCrashed = new boolean[5], hasWritten = new boolean[5];
+    private final boolean[] hasCrashed = new boolean[5], hasWritten = new boolean[5], hasFailedWrite = new boolean[5];
     private final boolean[] isRemoved = new boolean[5], hasNewTerm = new boolean[5];
     private final long[] terms = new long[5];
     private final Set<List<Integer>> cut = new HashSet<>();
@@ -443,8 +444,27 @@ public final class RaftChaos {
       hasWritten[server] = true;
       if (!disk.happens(rate)) return true;
       log.accept("fail a write of " + names.get(server));
-      if (!mayFail || disk.happens(30)) crash(server);
+      if (!mayFail || disk.happens(30)) {
+        crash(server);
+        return false;
+      }
+      hasFailedWrite[server] = true;
+      // The leader's next request would repair what the failure has left.
+      if (server != leader && !sparesLeader && disk.happens(70)) {
+        split(List.of(leader), false);
+        phaseEnd = now + 35;
+      }
       return false;
+    }
+
+    /**
+     * The first rejection after a failed write is lost. It would look as if the server had lost
+     * acknowledged entries. A server that has really lost them rejects the next request too.
+     */
+    boolean allowsRejection(int server) {
+      boolean isAllowed = !hasFailedWrite[server];
+      hasFailedWrite[server] = false;
+      return isAllowed;
     }
 
     void crash(int server) {

@@ -251,9 +251,11 @@ class WatchedTrace extends WireTrace {
   /** @override */
   sent(/** @type {Who} */ server, /** @type {object} */ message) {
     const [plan, index] = [this.#plan, this.#plan.indexOf(server)];
-    if (plan.isClosed || plan.hasCrashed[index] || !super.sent(server, message)) return false;
     const plain = (/** @type {string} */ name) => name.replaceAll("_", "").toLowerCase();
     const fields = new Map(Object.entries(message).map(([name, each]) => [plain(name), each]));
+    const isLost = fields.get("success") === false && !plan.allowsRejection(index);
+    if (isLost || plan.isClosed || plan.hasCrashed[index] || !super.sent(server, message))
+      return false;
     const term = String(fields.get("term") ?? fields.get("currentterm"));
     const type = plain(String(fields.get("type") ?? message.constructor?.name));
     // A pre-vote has a term that nobody is in.
@@ -323,6 +325,7 @@ export class _Plan {
   #runs = new Set();
   #starting = -1;
   #hasWritten = new Set();
+  #hasFailedWrite = new Set();
   #isRemoved = new Set();
   #hasNewTerm = new Set();
   #terms = [0, 0, 0, 0, 0];
@@ -459,8 +462,25 @@ export class _Plan {
     this.#hasWritten.add(server);
     if (!this.#disk.happens(rate)) return true;
     this.#log(`fail a write of ${this.names[server]}`);
-    if (!mayFail || this.#disk.happens(30)) this.crash(server);
+    if (!mayFail || this.#disk.happens(30)) {
+      this.crash(server);
+      return false;
+    }
+    this.#hasFailedWrite.add(server);
+    // The leader's next request would repair what the failure has left.
+    if (server !== this.#leader && !this.#sparesLeader && this.#disk.happens(70)) {
+      this.#split([this.#leader]);
+      this.#phaseEnd = this.now + 35;
+    }
     return false;
+  }
+
+  /**
+   * The first rejection after a failed write is lost. It would look as if the server had lost
+   * acknowledged entries. A server that has really lost them rejects the next request too.
+   */
+  allowsRejection(/** @type {number} */ server) {
+    return !this.#hasFailedWrite.delete(server);
   }
 
   crash(/** @type {number} */ server) {

@@ -251,14 +251,16 @@ class _WatchedTrace(WireTrace):
     def sent(self, server, message):
         run = self._run
         with run._lock:
-            if run._plan.has_crashed[run._index(server)] or not super().sent(server, message):
-                return False
+            index = run._index(server)
             fields = {name.replace("_", "").lower(): each for name, each in _message(message).items()}
+            is_lost = fields.get("success") is False and not run._plan.allows_rejection(index)
+            if is_lost or run._plan.has_crashed[index] or not super().sent(server, message):
+                return False
             term = str(fields.get("term", fields.get("currentterm")))
             # A pre-vote has a term that nobody is in.
             is_pre_vote = fields.get("prevote") or "prevote" in str(fields.get("type")).replace("_", "").lower()
             if term.isdigit() and not is_pre_vote:
-                run._plan.note_sent(run._index(server), int(term), "entries" in fields or "prevlogindex" in fields)
+                run._plan.note_sent(index, int(term), "entries" in fields or "prevlogindex" in fields)
             return True
 
     def applied(self, server, index, command):
@@ -303,7 +305,7 @@ class _Plan:
         # The first is as the queued steps leave it. The second is as the test has it now.
         self._will_run, self._runs, self._starting = [False] * size, [False] * size, None
         self.has_crashed, self._has_written, self._is_removed = [False] * size, [False] * size, [False] * size
-        self._terms, self._has_new_term = [0] * size, [False] * size
+        self._terms, self._has_new_term, self._has_failed_write = [0] * size, [False] * size, [False] * size
         self._leader, self.leader_term, self._burst, self._commands = 0, -1, 0, 0
         self._cut, self._last_due = set(), collections.Counter()
         self._applied, self._applied_before, self.has_committed = -1, None, False
@@ -382,7 +384,20 @@ class _Plan:
         self._log(f"fail a write of {self.names[server]}")
         if not may_fail or self._disk.happens(30):
             self.crash(server)
+            return False
+        self._has_failed_write[server] = True
+        # The leader's next request would repair what the failure has left.
+        if server != self._leader and not self._spares_leader and self._disk.happens(70):
+            self._split([self._leader])
+            self._phase_end = self.now + 35
         return False
+
+    def allows_rejection(self, server):
+        """The first rejection after a failed write is lost. It would look as if the server had lost
+        acknowledged entries. A server that has really lost them rejects the next request too.
+        """
+        has_failed, self._has_failed_write[server] = self._has_failed_write[server], False
+        return not has_failed
 
     def crash(self, server):
         if self.is_reachable(server):

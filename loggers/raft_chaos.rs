@@ -222,6 +222,13 @@ impl<Name: Clone + Display> ChaosRun<Name> {
         !plan.has_crashed[server]
     }
 
+    /// With `may_fail`, also call this before you log a rejection of entries. If it returns false, drop the message.
+    #[must_use]
+    pub fn may_reject(&self, server: impl Display) -> bool {
+        let server = self.find(server);
+        lock(&self.state).plan.allows_rejection(server)
+    }
+
     /// Logs an applied command, as `WireTrace::applied` does. The run learns from it that the cluster commits.
     pub fn applied(&self, server: impl Display, index: u64, command: Option<&str>) -> io::Result<bool> {
         lock(&self.state).plan.note_applied(index);
@@ -415,6 +422,7 @@ pub(crate) struct Plan {
     starting: Option<usize>,
     has_crashed: [bool; 5],
     has_written: [bool; 5],
+    has_failed_write: [bool; 5],
     is_removed: [bool; 5],
     has_new_term: [bool; 5],
     terms: [u64; 5],
@@ -567,8 +575,21 @@ impl Plan {
         self.note("fail a write of", &[server]);
         if !may_fail || self.disk.happens(30) {
             self.crash(server);
+            return false;
+        }
+        self.has_failed_write[server] = true;
+        // The leader's next request would repair what the failure has left.
+        if server != self.leader && !self.spares_leader && self.disk.happens(70) {
+            self.split(&[self.leader], false);
+            self.phase_end = self.now + 35;
         }
         false
+    }
+
+    /// The first rejection after a failed write is lost. It would look as if the server had lost
+    /// acknowledged entries. A server that has really lost them rejects the next request too.
+    pub fn allows_rejection(&mut self, server: usize) -> bool {
+        !std::mem::take(&mut self.has_failed_write[server])
     }
 
     fn crash(&mut self, server: usize) {

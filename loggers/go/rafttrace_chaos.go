@@ -274,6 +274,9 @@ func (r *ChaosRun) noteLine(server, event string, text []byte) bool {
 	if index < 0 || r.plan.hasCrashed[index] {
 		return false
 	}
+	if fieldOf(fields, "success") == false && !r.plan.allowsRejection(index) {
+		return false
+	}
 	// A pre-vote has a term that nobody is in.
 	if fieldOf(fields, "prevote") != true && !strings.Contains(kind, "prevote") {
 		r.plan.noteSent(index, number("term"), kind == "appendentriesrequest")
@@ -323,6 +326,7 @@ type chaosPlan struct {
 	isOver, hasCommitted    bool
 	// The first is as the queued steps leave it. The second is as the test has it now.
 	willRun, runs                                 [5]bool
+	hasFailedWrite                                [5]bool
 	hasCrashed, hasWritten, isRemoved, hasNewTerm [5]bool
 	terms                                         [5]int64
 	highestTerm, leaderTerm                       int64
@@ -478,8 +482,23 @@ func (p *chaosPlan) allowsWrite(server int, mayFail bool) bool {
 	if !mayFail || p.disk.happens(30) {
 		p.hasCrashed[server] = true
 		p.log("crash " + p.names[server])
+		return false
+	}
+	p.hasFailedWrite[server] = true
+	// The leader's next request would repair what the failure has left.
+	if server != p.leader && !p.sparesLeader && p.disk.happens(70) {
+		p.split([]int{p.leader}, false)
+		p.phaseEnd = p.now + 35
 	}
 	return false
+}
+
+// allowsRejection loses the first rejection after a failed write. It would look as if the server had lost
+// acknowledged entries. A server that has really lost them rejects the next request too.
+func (p *chaosPlan) allowsRejection(server int) bool {
+	isAllowed := !p.hasFailedWrite[server]
+	p.hasFailedWrite[server] = false
+	return isAllowed
 }
 
 func (p *chaosPlan) planUntilWait() {

@@ -184,6 +184,20 @@ describe("the package, installed elsewhere", () => {
     expect(stdout).toBe("Leader function 24\n");
   });
 
+  test("has the chaos test with its types, and that finds the check", async () => {
+    const program = `import { chaosTest } from "lockstep-raft/chaos";
+      const idle = chaosTest({ ordered: true, runs: 1 }, (run) => {
+        // @ts-expect-error
+        run.arrivals("n1", "n2", { term: 1 }).map(({ other }) => other);
+        return [...run.steps()];
+      });
+      await idle.catch((error: Error) => console.log(error.message));`;
+    writeFileSync(join(elsewhere, "chaos.ts"), program);
+    expect(await compile("chaos.ts")).toMatchObject({ exitCode: 0, stdout: "" });
+    const { stdout } = await runProgram(process.execPath, ["chaos.js"], { cwd: elsewhere });
+    expect(stdout).toMatch(/No run committed after the healing.*NO VERDICT/s);
+  });
+
   test("its servers and clients have types that need no others: neither @types/node nor the browser's", async () => {
     const program = [
       'import * as library from "lockstep-raft";',

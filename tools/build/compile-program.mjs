@@ -80,7 +80,21 @@ export function compileDeclarations(changed) {
   const flags = ["--incremental", "--tsBuildInfoFile", record];
   runTool([...TSC, "-p", "tsconfig.json", ...flags]);
   removeLeftovers(/\.d\.ts$/);
+  if (changed === null || changed.some((path) => path.startsWith("loggers/"))) declareChaosTest();
   writeNpmIgnore();
+}
+
+/** Users also copy the chaos test, so it is JavaScript with its types in comments. */
+function declareChaosTest() {
+  const settings = {
+    extends: "../tsconfig.json",
+    include: [],
+    files: ["../loggers/raft-chaos.mjs"],
+    compilerOptions: { allowJs: true, emitDeclarationOnly: true, sourceMap: false },
+  };
+  const file = join(ROOT, "dist", ".chaos.json");
+  writeFileSync(file, JSON.stringify(settings));
+  runTool([...TSC, "-p", file]);
 }
 
 /**

@@ -64,7 +64,12 @@ export const PRODUCTS = {
     files: ["tools/build/bundle-check.mjs"],
     mayRead: SOURCES,
   },
-  declarations: { output: "dist/src/index.d.ts", folders: SOURCES, names: /\.ts$/, files: [] },
+  declarations: {
+    output: "dist/src/index.d.ts",
+    folders: SOURCES,
+    names: /\.ts$/,
+    files: ["loggers/raft-chaos.mjs", "loggers/raft-trace.mjs"],
+  },
   page: {
     output: "dist/src/teach/explorer/page.html",
     folders: PAGE_FOLDERS,

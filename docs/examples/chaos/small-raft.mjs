@@ -120,7 +120,8 @@ export class Server {
       return { success: false, conflictIndex: this.commitIndex + 1 };
     const [kept, end] = [this.log.slice(0, prevLogIndex), prevLogIndex + entries.length];
     const overlap = this.log.slice(prevLogIndex, end);
-    if (overlap.some((old, at) => old.term !== entries[at].term)) await this.#saveLog(kept);
+    const conflict = overlap.findIndex((old, at) => old.term !== entries[at].term);
+    if (conflict >= 0) await this.#saveLog(this.log.slice(0, prevLogIndex + conflict));
     if (end > this.log.length) await this.#saveLog([...kept, ...entries]);
     this.#commit(Math.min(leaderCommit, end));
     return { success: true };

@@ -95,8 +95,9 @@ class Server:
         self.reset_timer()
         if before > len(self.log) or self.term_at(before) != request["prevLogTerm"]:
             return self.send(leader, "AppendEntriesResponse", success=False, conflictIndex=self.commit_index + 1)
-        if any(old["term"] != new["term"] for old, new in zip(self.log[before:], entries)):
-            self.save_log(self.log[:before])
+        conflicts = [at for at, (old, new) in enumerate(zip(self.log[before:], entries)) if old["term"] != new["term"]]
+        if conflicts:
+            self.save_log(self.log[: before + conflicts[0]])
         if before + len(entries) > len(self.log):
             self.save_log(self.log[:before] + entries)
         self.commit(min(request["leaderCommit"], before + len(entries)))

@@ -5,7 +5,7 @@ import { ROOT, readDocument } from "../documents.ts";
 
 const INTRODUCTION = `# API reference
 
-This page is made from the declarations and doc comments in the code. [Embedding](embedding.md) shows how to use the most important exports.`;
+This page is made from the declarations and doc comments in the code. [Embedding](embedding.md) shows how to use the most important exports. [The chaos test](chaos.md) describes \`lockstep-raft/chaos\`.`;
 
 const UNEXPORTED = `## Constants that are not exported
 
@@ -29,9 +29,9 @@ export function readExports(): ReadonlyMap<string, readonly Described[]> {
   const manifest = JSON.parse(readDocument("package.json"));
   const entries = Object.entries<{ types?: string }>(manifest.exports).flatMap(
     ([path, { types }]) =>
-      types === undefined
-        ? []
-        : { path, source: project.addSourceFileAtPath(resolve(ROOT, types)) },
+      types?.endsWith(".d.ts")
+        ? { path, source: project.addSourceFileAtPath(resolve(ROOT, types)) }
+        : [],
   );
   project.resolveSourceFileDependencies();
   return new Map(

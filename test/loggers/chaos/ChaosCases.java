@@ -97,6 +97,10 @@ public final class ChaosCases {
       for (int turn = 0; turn < 3 * size; turn++) parts.add(plan.allowsWrite(turn / 3, words[1].equals("mayFail")) ? "1" : "0");
       return String.join("", parts);
     }
+    if (words[0].equals("rejections")) {
+      for (int turn = 0; turn < 2 * size; turn++) parts.add(plan.allowsRejection(turn / 2) ? "1" : "0");
+      return String.join("", parts);
+    }
     if (words[0].equals("sent")) plan.noteSent(Integer.parseInt(words[1]), Long.parseLong(words[2]), words[3].equals("leader"));
     if (words[0].equals("applied")) plan.noteApplied(Long.parseLong(words[1]));
     return plan.hasCommitted ? "committed" : "ok";

@@ -70,6 +70,10 @@ export const BUGS = {
     python: ['old["term"] != new["term"]', "True"],
     javascript: ["old.term !== entries[at].term", "true"],
   },
+  "a truncation begins at the conflict": {
+    python: ["before + conflicts[0]]", "before]"],
+    javascript: ["prevLogIndex + conflict)", "prevLogIndex)"],
+  },
   "a follower commits only what the request covers": {
     python: ['"leaderCommit"], before + len(entries))', '"leaderCommit"], len(self.log))'],
     javascript: ["Math.min(leaderCommit, end)", "Math.min(leaderCommit, this.log.length)"],

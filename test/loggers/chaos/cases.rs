@@ -79,6 +79,7 @@ fn answer(plan: &mut Plan, words: &[&str]) -> String {
         ["writes", kind] => {
             return (0..3 * size).map(|turn| if plan.allows_write(turn / 3, kind == "mayFail") { '1' } else { '0' }).collect()
         }
+        ["rejections"] => return (0..2 * size).map(|turn| if plan.allows_rejection(turn / 2) { '1' } else { '0' }).collect(),
         ["sent", server, term, role] => plan.note_sent(server.parse().unwrap(), term.parse().unwrap(), role == "leader"),
         ["applied", index] => plan.note_applied(index.parse().unwrap()),
         _ => {}

@@ -32,6 +32,25 @@ test.for(SEEDS)("seed %i asks only running servers, heals, and stops all", (seed
   expect([wrong, running.size, plan.names.length]).toEqual([[], 0, 3 + ((seed - 1) % 3)]);
 });
 
+test.for([
+  [true, ["crash 0", "failure 1", "write 0"]],
+  [false, ["crash 0", "write 0"]],
+] as const)(
+  "with mayFail %s, only a write that fails alone costs a rejection",
+  ([mayFail, all]) => {
+    const seen = new Set<string>();
+    for (const seed of SEEDS) {
+      const plan = new _Plan(seed, NAMES, false, [], () => {});
+      while (plan.next() !== undefined) {
+        const isWritten = plan.allowsWrite(1, mayFail);
+        const lost = [1, 2].filter(() => !plan.allowsRejection(1)).length;
+        seen.add(`${isWritten ? "write" : plan.hasCrashed[1] ? "crash" : "failure"} ${lost}`);
+      }
+    }
+    expect([...seen].sort()).toEqual(all);
+  },
+);
+
 test("an ordered link delays messages, but repeats and reorders none", () => {
   let [late, wrong] = [0, 0];
   for (const seed of SEEDS) {

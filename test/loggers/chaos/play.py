@@ -17,6 +17,8 @@ def answer(kind, one=None, two=None, three=None):
         return " ".join("+".join(map(str, plan.choose_delays(a, b))) or "-" for a in servers for b in servers)
     if kind == "writes":
         return "".join(str(int(plan.allows_write(server, one == "mayFail"))) for server in servers for _ in range(3))
+    if kind == "rejections":
+        return "".join(str(int(plan.allows_rejection(server))) for server in servers for _ in range(2))
     if kind == "sent":
         plan.note_sent(int(one), int(two), three == "leader")
     if kind == "applied":

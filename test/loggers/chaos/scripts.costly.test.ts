@@ -27,6 +27,13 @@ test("the test of ci.md has at most 25 lines, and passes by the page's commands"
   expect(readdirSync(join(folder, "traces"))).toEqual([]);
 });
 
+test("the test in JavaScript has at most 25 lines beside its logging", () => {
+  const lines = readDocument("docs/examples/chaos/chaos.test.mjs").split("\n");
+  const isLogging = (line: string) =>
+    /trace\.(sent|received|applied)|\{ trace \}|calls|id: /.test(line);
+  expect(lines.filter((line) => line !== "" && !isLogging(line)).length).toBeLessThanOrEqual(25);
+});
+
 test("the test in JavaScript passes, and a bug gives the steps and the command", () => {
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.javascript];
   const green = run(command, folder, { LOCKSTEP_SEEDS: "1" });

@@ -26,6 +26,7 @@ function listInputs(plan: string, commits: boolean): string[] {
     "delays",
     "waits 1",
     `writes ${turn % 2 === 0 ? "mayFail" : "onlyStop"}`,
+    "rejections",
   ]);
   const end = ["applied 7", "waits 30", "delays", "waits 45", `applied ${commits ? 8 : 7}`];
   return [`plan ${plan}`, ...terms.flat(), ...end, "waits 999"];
@@ -46,6 +47,8 @@ function answer(plan: _Plan, [input, one = "", two, three]: readonly string[]): 
     return all
       .flatMap((server) => [0, 1, 2].map(() => Number(plan.allowsWrite(server, one === "mayFail"))))
       .join("");
+  if (input === "rejections")
+    return all.flatMap((server) => [0, 1].map(() => Number(plan.allowsRejection(server)))).join("");
   if (input === "sent") plan.noteSent(Number(one), Number(two), three === "leader");
   if (input === "applied") plan.noteApplied(Number(one));
   return plan.hasCommitted ? "committed" : "ok";

@@ -56,6 +56,11 @@ func answer(plan *chaosPlan, words []string) string {
 			parts = append(parts, map[bool]string{false: "0", true: "1"}[plan.allowsWrite(turn/3, words[1] == "mayFail")])
 		}
 		return strings.Join(parts, "")
+	case "rejections":
+		for turn := 0; turn < 2*len(plan.all); turn++ {
+			parts = append(parts, map[bool]string{false: "0", true: "1"}[plan.allowsRejection(turn/2)])
+		}
+		return strings.Join(parts, "")
 	case "sent":
 		plan.noteSent(number(1), int64(number(2)), words[3] == "leader")
 	case "applied":

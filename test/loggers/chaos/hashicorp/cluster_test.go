@@ -46,20 +46,32 @@ func (c *cluster) connect(name string) raft.Transport {
 	return transport
 }
 
-func (c *cluster) start(name string, fsm raft.FSM, transport raft.Transport, beforeWrite func() error) {
+type constructor func(*raft.Config, raft.FSM, raft.LogStore, raft.StableStore, raft.SnapshotStore, raft.Transport) (*raft.Raft, error)
+
+func (c *cluster) start(name string, newRaft constructor, beforeWrite func() error) {
 	logs := hookedLogs{c.stores[name], beforeWrite}
-	server, err := raft.NewRaft(configOf(name), fsm, logs, c.stores[name], c.snapshots[name], transport)
+	server, err := newRaft(configOf(name), &raft.MockFSM{}, logs, c.stores[name], c.snapshots[name], c.connect(name))
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	c.servers[name] = server
 }
 
+// setVoter asks a server for the change, and does not wait for the result.
+func (c *cluster) setVoter(name, member string, votes bool) {
+	if votes {
+		c.servers[name].AddVoter(raft.ServerID(member), raft.ServerAddress(member), 0, time.Millisecond)
+	} else {
+		c.servers[name].RemoveServer(raft.ServerID(member), 0, time.Millisecond)
+	}
+}
+
 func configOf(name string) *raft.Config {
 	config := raft.DefaultConfig()
 	config.LocalID, config.Logger = raft.ServerID(name), hclog.NewNullLogger()
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
-	config.CommitTimeout = timeout / 4
+	// With the default of 10,240 trailing entries, a short test would never send a snapshot.
+	config.CommitTimeout, config.TrailingLogs = timeout/4, 2
 	return config
 }
 
