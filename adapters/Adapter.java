@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 public final class Adapter {
   // Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
   // Turn storageFails on once each write and load of your Raft goes through useStorage.
-  static final Map<String, Object> OFFERS = Map.of("seed", true, "storageFails", false);
+  // With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
+  // With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
+  static final Map<String, Object> OFFERS =
+      Map.of("seed", true, "storageFails", false, "preVotes", false, "stickyLeader", false, "witnesses", List.of());
 
   /** The server stops, because its storage has failed. */
   static final class Stopped extends RuntimeException {}

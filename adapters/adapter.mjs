@@ -10,7 +10,15 @@ globalThis.console = new Console(process.stderr);
 
 // Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 // Turn storageFails on once each write and load of your Raft goes through useStorage.
-const OFFERS = { seed: true, storageFails: false };
+// With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
+// With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
+const OFFERS = {
+  seed: true,
+  storageFails: false,
+  preVotes: false,
+  stickyLeader: false,
+  witnesses: [],
+};
 
 /** The server stops, because its storage has failed. */
 class Stopped extends Error {}

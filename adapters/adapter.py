@@ -13,7 +13,9 @@ answers, sys.stdout = sys.stdout, sys.stderr
 
 # Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 # Turn storageFails on once each write and load of your Raft goes through use_storage.
-OFFERS = {"seed": True, "storageFails": False}
+# With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
+# With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
+OFFERS = {"seed": True, "storageFails": False, "preVotes": False, "stickyLeader": False, "witnesses": []}
 
 
 class Stopped(Exception):

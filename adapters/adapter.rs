@@ -12,8 +12,10 @@ use std::sync::Mutex;
 
 /// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 /// Turn storageFails on once each write and load of your Raft goes through `use_storage`.
+/// With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
+/// With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
 fn offers() -> Value {
-    json!({ "seed": true, "storageFails": false })
+    json!({ "seed": true, "storageFails": false, "preVotes": false, "stickyLeader": false, "witnesses": [] })
 }
 
 /// The server stops, because its storage has failed.

@@ -125,4 +125,5 @@ export {
 export { Question } from "./verdict/question.ts";
 export { checkForViewer, recordingOfChecked, type ViewerOptions } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";
+export { PRE_VOTE_RULES, type PreVoteRule, PreVoteWatch } from "./violations/pre-votes.ts";
 export { SITUATIONS } from "./violations/wire/situations.ts";

@@ -142,6 +142,8 @@ export function parseOptions(args: readonly string[]) {
     duration,
     /** How many processes make runs. */
     workers: workers ?? (duration === null ? 1 : availableParallelism()),
+    /** How many cores the search leaves idle, unless --workers has asked for that. */
+    idleCores: workers === null && duration === null ? availableParallelism() - 1 : 0,
     /** The folder of the schedules that searches share; null for none. */
     corpus: values.corpus ?? null,
     // Each run takes the next seed, and the last one must not exceed MAX_SEED.

@@ -50,6 +50,13 @@ function startWorker<Plan, Run>(job: Job): WorkerProcess<Plan, Run> {
   });
 }
 
+/** The line for a search that has taken half a minute. Null if more workers would gain little. */
+export function adviseWorkers(idleCores: number, made: number, runs: number): string | null {
+  if (idleCores === 0 || made > 0.75 * runs) return null;
+  const cores = idleCores + 1;
+  return `This search uses 1 of ${cores} cores. With --workers ${cores}, it makes the same runs sooner.\n`;
+}
+
 /** Makes the runs. Without `causes`, it ends at the first failure, and returns that. */
 export async function runSearch<Plan, Run, Found>(
   { target, job, causes, ...hooks }: Search<Plan, Run, Found>,
@@ -59,6 +66,7 @@ export async function runSearch<Plan, Run, Found>(
   const started = performance.now();
   let lastCheckpoint = started;
   let runsMade = 0;
+  let hasAdvised = false;
   const onRun = (run: Run, plan: Plan, made: number) => {
     runsMade = made;
     hooks.onRun?.(run, plan, made);
@@ -68,6 +76,9 @@ export async function runSearch<Plan, Run, Found>(
     const now = performance.now();
     if (now - lastCheckpoint < CHECKPOINT_MILLISECONDS) return;
     lastCheckpoint = now;
+    const advice = hasAdvised ? null : adviseWorkers(options.idleCores, made, runs);
+    hasAdvised = true;
+    if (advice !== null) io.stderr(advice);
     const counts = [counted(made, "run"), hooks.checkpoint?.() ?? []].flat().join(", ");
     if (duration !== null)
       io.stderr(`${Math.round((now - started) / 1000)} of ${duration} s: ${counts}\n`);

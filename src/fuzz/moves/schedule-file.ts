@@ -1,10 +1,11 @@
+import { joined } from "../../support/text.ts";
 import { parseTypedJson } from "../../support/typed-text.ts";
 import { errorText, isObject } from "../../support/unknown.ts";
 import { MAX_SERVERS } from "./cluster.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import { formatMove, type Move, parseMove, serversOf } from "./move.ts";
 import { faultFreeParameters, type SimulationParameters } from "./parameters.ts";
-import type { ClosingPhase, Schedule } from "./schedule.ts";
+import { CLOSING_PHASES, DELIVERY_ORDERS, type Schedule } from "./schedule.ts";
 
 const FORMAT = "lockstep-schedule";
 const VERSION = 1;
@@ -91,7 +92,12 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
         ...staysDown,
         ...(value.demandsFollowing === true && { demandsFollowing: true }),
         ...(value.demandsLastEntry === true && { demandsLastEntry: true }),
-        ...parseClosingPhase(value.closingPhase),
+        ...(value.order !== undefined && {
+          order: parseWord("order", value.order, DELIVERY_ORDERS),
+        }),
+        ...(value.closingPhase !== undefined && {
+          closingPhase: parseWord("closingPhase", value.closingPhase, CLOSING_PHASES),
+        }),
         ...(value.skips !== undefined && { skips: parseNames("skips", value.skips) }),
         ...(value.allow !== undefined && { allow: parseNames("allow", value.allow) }),
       },
@@ -102,10 +108,11 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
   );
 }
 
-function parseClosingPhase(value: unknown): { readonly closingPhase?: ClosingPhase } {
-  if (value === undefined) return {};
-  if (value === "reads" || value === "bareQuorum") return { closingPhase: value };
-  throw new ScheduleFormatError('"adapter.closingPhase": "reads" or "bareQuorum" is expected');
+function parseWord<Word>(field: string, value: unknown, words: readonly Word[]): Word {
+  const word = words.find((each) => each === value);
+  if (word !== undefined) return word;
+  const quoted = words.map((each) => `"${each}"`);
+  throw new ScheduleFormatError(`"adapter.${field}": ${joined(quoted, "or")} is expected`);
 }
 
 function parseNames(field: string, value: unknown): readonly string[] {

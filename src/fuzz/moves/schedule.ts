@@ -1,8 +1,22 @@
 import type { Move } from "./kinds.ts";
 import type { SimulationParameters } from "./parameters.ts";
 
-/** The last phase of an adapter's run has reads without a write. It may also have a bare quorum. */
-export type ClosingPhase = "reads" | "bareQuorum";
+/** The kinds of the last phase of an adapter's run. `targets/adapter/faults/closing-phase.ts` has them. */
+export const CLOSING_PHASES = [
+  "reads",
+  "bareQuorum",
+  "returningServer",
+  "stalledLeader",
+  "stalledFollowers",
+  "longSeries",
+] as const;
+
+export type ClosingPhase = (typeof CLOSING_PHASES)[number];
+
+/** How a phase without faults orders the messages that arrive together. Each link keeps its order. */
+export const DELIVERY_ORDERS = ["asSent", "byTurns", "backwards", "shuffled"] as const;
+
+export type DeliveryOrder = (typeof DELIVERY_ORDERS)[number];
 
 /** An execution that needs no seed: the parameters of a cluster, and all its moves. */
 export interface Schedule {
@@ -22,6 +36,8 @@ export interface Schedule {
     /** What is demanded then. `targets/adapter/world/demands.ts` translates these flags. */
     readonly demandsFollowing?: boolean;
     readonly demandsLastEntry?: boolean;
+    /** The order of delivery in that phase; "asSent" if it is absent. */
+    readonly order?: DeliveryOrder;
     /** If the phase is the closing one of its run: which kind. */
     readonly closingPhase?: ClosingPhase;
     /** Other failures of the Raft, which a replay must go past to reach its own. */

@@ -86,6 +86,7 @@ const LAB_DEMANDS: Demands = {
   following: false,
   lastEntry: false,
   presentLeader: false,
+  orders: ["asSent"],
   closingPhase: false,
   shownMembers: false,
   eachMinority: true,

@@ -33,16 +33,20 @@ func (coverageLogger) SetLevel(logger.LogLevel) {}
 
 func main() {
 	logger.SetLoggerFactory(func(string) logger.ILogger { return coverageLogger{} })
-	host.Serve(start, "slowClock")
+	host.Serve(start, "slowClock", "preVotes")
 }
 
 func start(h *host.Host) host.Server {
 	s := &server{Host: h, reads: map[pb.SystemCtx]string{}, forwardedReads: map[pb.SystemCtx]bool{}}
 	s.openDisk()
 	_, isVoter := s.members.Addresses[h.ID]
+	preVote, checkQuorum := h.OneIn(2, "pre-vote"), h.OneIn(2, "check quorum")
+	if preVote && checkQuorum {
+		h.Promise("stickyLeader")
+	}
 	s.peer = raft.Launch(config.Config{
 		ShardID: 1, ReplicaID: h.ID, ElectionRTT: host.ElectionTicks, HeartbeatRTT: 1,
-		PreVote: h.OneIn(2, "pre-vote"), CheckQuorum: h.OneIn(2, "check quorum"),
+		PreVote: preVote, CheckQuorum: checkQuorum,
 		IsNonVoting: !isVoter && s.joinsAsLearner(h.ID),
 	}, storage{disk: s.disk}, nil, nil, false, false)
 	s.peer.NotifyRaftLastApplied(h.Machine.Index)

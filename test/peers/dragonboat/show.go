@@ -38,6 +38,10 @@ func showMessage(m pb.Message) host.Message {
 		shown = host.Message{"type": "RequestVoteRequest", "lastLogIndex": m.LogIndex, "lastLogTerm": m.LogTerm}
 	case pb.RequestVoteResp:
 		shown = host.Message{"type": "RequestVoteResponse", "voteGranted": !m.Reject}
+	case pb.RequestPreVote:
+		shown = host.Message{"type": m.Type.String(), "lastLogIndex": m.LogIndex, "lastLogTerm": m.LogTerm}
+	case pb.RequestPreVoteResp:
+		shown = host.Message{"type": m.Type.String(), "voteGranted": !m.Reject}
 	case pb.Replicate, pb.Heartbeat:
 		entries := []host.Entry{}
 		for _, e := range m.Entries {

@@ -42,6 +42,7 @@ type Host struct {
 	writeCount      int
 	storageFails    bool
 	lostPreVotes    uint64
+	promises        []string
 	clients         clients
 	shown           shown
 	out             answer
@@ -80,6 +81,9 @@ func newHost(run *run, r request) *Host {
 	h.clients = clients{commands: map[string]string{}, reads: map[string]bool{}}
 	return h
 }
+
+// Promise makes an offer for this run only, because it depends on what the seed has chosen.
+func (h *Host) Promise(offer string) { h.promises = append(h.promises, offer) }
 
 // Write does work when the earlier writes have ended. The work may change the Disk.
 // The libraries leave writes to the program, which must stop if one fails.

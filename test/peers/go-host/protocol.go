@@ -136,21 +136,24 @@ func (run *run) answer(r request, start func(*Host) Server) (a answer) {
 	run.hosts[r.Server] = h
 	h.server = start(h)
 	a = h.handle(r)
-	a.Disk, a.Offers = h.writeCount, allOffers()
+	a.Disk, a.Offers = h.writeCount, allOffers(h.promises)
 	a.Settings, settings = settings, nil
 	return a
 }
 
 var moreOffers []string
 
-func allOffers() map[string]any {
+// needs has the offer that each of these extends.
+var needs = map[string]string{"slowClock": "ticks", "stickyLeader": "preVotes", "stalledDisks": "writesLater"}
+
+func allOffers(promises []string) map[string]any {
 	all := map[string]any{
 		"snapshots": true, "handover": true, "seed": true, "members": "apply", "answers": true,
 		"reads": "quorum", "writesLater": true, "appliesLater": true, "ticks": true,
 		"storageFails": true, "handoverAnywhere": offers("handover"), "everyRead": offers("reads"),
 	}
-	for _, name := range moreOffers {
-		all[name] = name != "slowClock" || offers("ticks")
+	for _, name := range slices.Concat(moreOffers, promises) {
+		all[name] = needs[name] == "" || offers(needs[name])
 	}
 	if *lease {
 		all["reads"] = "lease"

@@ -84,6 +84,13 @@ export interface OtherMessage extends Logged<Record<"commit" | "commitTerm", num
   readonly term: number | undefined;
 }
 
+/** A pre-vote whose fields show whether it is a request or a reply. `peer` is its other end. */
+export type PreVote =
+  | { readonly kind: "reply"; readonly peer: string; readonly isGranted: boolean }
+  | ({ readonly kind: "request"; readonly peer: string; readonly isForced: boolean } & Logged<
+      Record<"term" | "lastLogIndex" | "lastLogTerm", number>
+    >);
+
 /** The log after a call: the entries from an index on. Nothing before that index changed. */
 export interface LoggedLog {
   readonly from: number;
@@ -152,6 +159,10 @@ export interface Call {
   readonly otherReceived?: OtherMessage | undefined;
   /** Undefined if there are none. It is never an empty list. */
   readonly otherSent?: readonly OtherMessage[] | undefined;
+  /** These are among the messages above too. Their indexes are as the line has them. */
+  readonly preVotes?:
+    | { readonly received: PreVote | undefined; readonly sent: readonly PreVote[] }
+    | undefined;
   readonly state: LoggedState;
   /** An empty list means that the call applied nothing. Undefined if that is not logged. */
   readonly applied?: readonly AppliedValue[] | undefined;

@@ -18,6 +18,7 @@ import { flatNameOf } from "./entries.ts";
 import type { Indexing } from "./indexing.ts";
 import { readApplied, readEntry } from "./read-entry.ts";
 import { MessageReader } from "./read-message.ts";
+import { readPreVotes } from "./read-pre-vote.ts";
 import { findSerial } from "./retries.ts";
 
 export class CallReader {
@@ -64,6 +65,7 @@ export class CallReader {
       sent,
       otherReceived: isOther ? received : undefined,
       otherSent: otherSent.length > 0 ? otherSent : undefined,
+      preVotes: readPreVotes(fields),
       state: readState(fields.state ?? {}),
       applied: fields.applied?.map(readApplied),
       asked: fields.asked?.map(readAsked),

@@ -16,6 +16,7 @@ import { isSameMessage } from "../../read/handlers/same-message.ts";
 import { Undecided } from "../../read/handlers/undecided.ts";
 import { InvariantChecker } from "../../violations/invariants/checker.ts";
 import type { Violation } from "../../violations/invariants/violation.ts";
+import { type BrokenPreVote, PreVoteWatch } from "../../violations/pre-votes.ts";
 import { type ClientOptions, Clients } from "../safe-clients/clients.ts";
 import { takeSteps } from "../safe-raft/call-steps.ts";
 import { Cluster, type Server } from "../safe-raft/cluster.ts";
@@ -88,6 +89,8 @@ export class CallChecker {
   readonly order: CausalOrder<Call>;
   readonly coverage = noActions();
   readonly initial: Call[] = [];
+  /** By rule: the first call that breaks it. That changes no verdict. */
+  readonly brokenPreVotes = new Map<string, BrokenPreVote & Pick<Call, "file" | "line">>();
   failure: Failure | null = null;
   calls = 0;
   /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
@@ -97,6 +100,7 @@ export class CallChecker {
   readonly #options: AnswerCheckOptions;
   readonly #lateSteps: LateSteps | undefined;
   readonly #history: History;
+  readonly #preVotes: PreVoteWatch;
   /** By server, how many of its calls had a message or a client. Only separate files count them. */
   readonly #busyCalls = new Map<string, number>();
   readonly #firstCalls = new Map<string, Call>();
@@ -133,6 +137,7 @@ export class CallChecker {
     if (options.fromZero) this.indexing.fix(options.fromZero);
     if (options.learned?.countsCommitsFromZero) this.indexing.countCommitsFromZero();
     this.invariants = new InvariantChecker(header, this.indexing, this.undecided);
+    this.#preVotes = new PreVoteWatch({ ...header, voters });
     this.order = new CausalOrder({
       rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
@@ -347,6 +352,10 @@ export class CallChecker {
     if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
     const checked = this.#history.add(taken, this.calls, this.#count(taken));
     server.noteLogged(call.state);
+    for (const broken of this.#preVotes.take(call, this.indexing.shift)) {
+      if (!this.brokenPreVotes.has(broken.rule))
+        this.brokenPreVotes.set(broken.rule, { ...broken, file: call.file, line: call.line });
+    }
     for (const violation of this.invariants.pendingViolations) {
       const fault = { kind: "violated", violation } as const;
       this.#pendingFailures.set(violation, { fault, call, server, before, checked });

@@ -68,7 +68,11 @@ export function notesAtEnd(file: string, checker: CallChecker, notices: Notices)
     failure === null && about(silent, "not checked, because they logged no call"),
     about(unlisted, "not listed in the header, so they count only once a configuration names them"),
   ];
-  return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : []))];
+  const ofPreVotes = [...checker.brokenPreVotes.values()].map(
+    ({ file, line, rule, text }) =>
+      `${file}:${line}: ${rule} of RaftPreVote.tla is broken: ${text}. That is safe, but it can cause needless elections`,
+  );
+  return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : [])), ...ofPreVotes];
 }
 
 const NOTHING_TO_COMPARE =

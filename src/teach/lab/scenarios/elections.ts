@@ -18,11 +18,11 @@ export const ELECTIONS: readonly Scenario[] = [
     name: "heartbeats reset the election timer",
     play: async (s) => {
       await s.elect("s1", "s2");
-      s.world.timerReset.fill(false);
+      s.world.timerResets.clear();
       await s.move("heartbeat", "s1");
       await s.exchange(["s1", "s3"]);
       s.expect(
-        s.world.timerReset[2] === true,
+        s.world.timerResets.take({ serverIndex: 2 }),
         "s3 did not reset its election timer.",
         "{onHeartbeatTimeout} must send an AppendEntriesRequest to each peer, and {onAppendEntries} must call {resetElectionTimer} (chapter 3; §5.2).",
       );

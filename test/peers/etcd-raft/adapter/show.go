@@ -37,6 +37,10 @@ func (s *server) showMessage(m message) host.Message {
 		shown = host.Message{"type": "RequestVoteRequest", "lastLogIndex": get(m.Index), "lastLogTerm": get(m.LogTerm)}
 	case pb.MsgVoteResp:
 		shown = host.Message{"type": "RequestVoteResponse", "voteGranted": !get(m.Reject)}
+	case pb.MsgPreVote:
+		shown = host.Message{"type": kind.String(), "lastLogIndex": get(m.Index), "lastLogTerm": get(m.LogTerm)}
+	case pb.MsgPreVoteResp:
+		shown = host.Message{"type": kind.String(), "voteGranted": !get(m.Reject)}
 	case pb.MsgApp, pb.MsgHeartbeat:
 		entries := []host.Entry{}
 		for _, e := range m.Entries {

@@ -81,7 +81,8 @@ impl Server {
         AFTER_LEAVING.with_borrow_mut(|known| known.entry((entry.index, entry.term)).or_insert_with(left).clone())
     }
 
-    /// The crate leaves it to the program to stop a leader that was removed. Such a leader would panic.
+    /// The crate leaves it to the program to stop a leader that was removed. Such a leader serves stale
+    /// reads, and panics.
     pub fn apply_change(&mut self, entry: &Entry) {
         let node = &mut self.node;
         let members = match entry.entry_type {
@@ -95,7 +96,7 @@ impl Server {
             ids.sort_unstable();
         }
         node.mut_store().machine.members = members;
-        if node.raft.state == raft::StateRole::Leader && !node.raft.promotable() {
+        if node.raft.state == raft::StateRole::Leader && !node.raft.promotable() && flags::avoids("removed-leader") {
             node.raft.become_follower(node.raft.term, raft::INVALID_ID);
         }
     }

@@ -85,6 +85,11 @@ impl Server {
         }
     }
 
+    /// Whether all servers of this run ask first, and reject a pre-vote while they hear a leader.
+    pub fn is_sticky(&self) -> bool {
+        self.config.pre_vote && self.config.check_quorum && !self.choices.has(choices::PRE_VOTE_IS_BEING_TURNED_ON)
+    }
+
     /// What the seed has chosen for this server.
     pub fn settings(&self) -> Value {
         let config = &self.config;
@@ -129,6 +134,7 @@ impl Server {
     }
 
     /// With priorities, the crate panics in term 0, and two servers can deny each other their votes for ever.
+    /// A voter with a higher priority also rejects the target of a transfer.
     fn set_priority(&mut self) {
         let is_risky = self.node.raft.term == 0 || self.ticks > 6 * ELECTION_TICKS as u64;
         let has_priority = self.choices.has(choices::PRIORITIES) && !(is_risky && flags::avoids("priorities"));
@@ -233,7 +239,8 @@ impl Server {
 
     pub fn read(&mut self, id: &str) {
         // The crate drops such a read without a word, so the program must reject it.
-        if self.node.raft.state == StateRole::Leader && !self.node.raft.commit_to_current_term() {
+        let is_early = self.node.raft.state == StateRole::Leader && !self.node.raft.commit_to_current_term();
+        if is_early && flags::avoids("early-read-dropped") {
             return self.output.answered.push(json!({"id": id, "refused": true}));
         }
         self.clients.reads.insert(id.into());

@@ -39,7 +39,7 @@ function moveText({ move, host, call, received }: MoveRecord): string {
     return `read ${call.id} at ${host.id}${"again" in move && move.again ? " again" : ""}`;
   if (call?.do === "change") {
     const learners = call.learners.length === 0 ? "" : `, and the learners ${call.learners}`;
-    return `change at ${host.id} to the voters ${call.voters}${learners}`;
+    return `change at ${host.id} to the voters ${call.voters}${learners}${call.id ? `, as ${call.id}` : ""}`;
   }
   if (call?.do === "snapshot") return `snapshot ${host.id}`;
   if (call?.do === "failStorage") return `the next write or load of ${host.id} will fail`;

@@ -57,7 +57,7 @@ function endingLines(
   ending: NonNullable<Counterexample["ending"]>,
   movesBefore: number,
 ): readonly string[] {
-  const { moves, loopStart, hasLoop, leftOut, states } = ending;
+  const { moves, loopStart, hasLoop, fault, leftOut, states } = ending;
   const leadIn = moves.slice(0, loopStart);
   const round = moves.slice(loopStart);
   const loop = [
@@ -72,6 +72,7 @@ function endingLines(
     movesBefore > 0
       ? "The messages under way are lost. From here on, every message arrives."
       : "From the start, every message arrives.",
+    ...(fault === undefined ? [] : [`There is one exception. ${fault}`]),
     ...leftOutLines(leftOut.leadIn, "earlier move"),
     ...foldedLines(leadIn),
     ...(hasLoop ? loop : []),

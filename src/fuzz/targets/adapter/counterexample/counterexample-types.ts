@@ -71,6 +71,8 @@ export interface Counterexample {
     readonly loopStart: number;
     /** False if the failure is one event, and nothing repeats. */
     readonly hasLoop: boolean;
+    /** The one fault that goes on in these moves, as a sentence. Absent if there is none. */
+    readonly fault?: string;
     /** How many moves before the loop, and of its round, are only in the trace. */
     readonly leftOut: { readonly leadIn: number; readonly round: number };
     readonly states: readonly string[];

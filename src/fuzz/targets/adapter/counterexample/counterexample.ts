@@ -4,6 +4,7 @@ import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { formatSchedule } from "../../../moves/schedule-file.ts";
 import { scheduleOf } from "../faults/replay.ts";
 import { LEADER_IS_FOLLOWED } from "../progress/needless-elections.ts";
+import { NEW_TERMS_HAVE_CAUSE } from "../progress/progress-return.ts";
 import { hasLine } from "../world/move-record.ts";
 import { diagnosisOf } from "../world/symptoms.ts";
 import type { AdapterWorld, MoveRecord } from "../world/world.ts";
@@ -94,7 +95,7 @@ function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: num
   const faultFree = numbered.records
     .slice(movesBefore)
     .filter((each) => changesRole.has(each) || !isSilentTick(each));
-  const hasLoop = !["TransfersGoToVoters", LEADER_IS_FOLLOWED].includes(
+  const hasLoop = !["TransfersGoToVoters", LEADER_IS_FOLLOWED, NEW_TERMS_HAVE_CAUSE].includes(
     world.violation?.property ?? "",
   );
   const loop: Loop = hasLoop ? loopIn(faultFree) : { leadIn: faultFree, round: [], all: [] };
@@ -105,6 +106,7 @@ function endingOf(world: AdapterWorld, numbered: NumberedMoves, movesBefore: num
     moves,
     loopStart: leadIn.length,
     hasLoop,
+    ...(world.lastingFault !== null && { fault: world.lastingFault }),
     leftOut,
     states: statesOf(world, numbered.indexes),
   };
@@ -157,7 +159,8 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     ...(violation?.advice !== undefined && { advice: violation.advice }),
     moves,
     ending: end?.ending ?? null,
-    diagnosis: likely?.diagnosis ?? diagnosisOf(repeated),
+    diagnosis:
+      likely?.diagnosis ?? (firstWrongStep && describeSlip(records)) ?? diagnosisOf(repeated),
     firstWrongStep:
       firstWrongStep && likely ? { ...firstWrongStep, instead: likely.instead } : firstWrongStep,
     pictures: picturesOf(world, new Set(shown), indexes),
@@ -166,6 +169,13 @@ export async function counterexampleOf(world: AdapterWorld): Promise<Counterexam
     schedule: scheduleText,
     trace: trace.text(),
   };
+}
+
+/** A later move may seem wrong only because the checker has not seen an entry. */
+function describeSlip(records: readonly MoveRecord[]): string | null {
+  const position = records.findIndex(({ slip }) => slip !== undefined);
+  if (position < 0) return null;
+  return `The cause may be move ${position + 1}: ${records[position]?.slip}`;
 }
 
 /** The sentences that a report shows. The other fields belong to the trace, as `check` gives them. */

@@ -9,6 +9,7 @@ import { isHarm } from "../../../engine/table.ts";
 import { replay } from "../faults/replay.ts";
 import { identifyStall } from "../progress/stalls.ts";
 import { nameException } from "../protocol/exceptions.ts";
+import { PRE_VOTE_NAMES } from "../world/pre-vote-rules.ts";
 import { IGNORES_FAILED_WRITE } from "../world/skips.ts";
 import { nameNarrowDemand } from "../world/stall-causes.ts";
 import type { AdapterWorld, MoveRecord, Subject } from "../world/world.ts";
@@ -28,6 +29,9 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
   if (trace.cause === null && violation.cause)
     return identifyStall(world, property, violation.cause);
 
+  if (trace.cause === null && PRE_VOTE_NAMES.includes(property))
+    return violation.narrowName ?? property;
+
   if (trace.safeDesign !== undefined) return trace.safeDesign;
 
   const moves = listMovesToCause(world);
@@ -43,8 +47,8 @@ export async function identifyCause(subject: Subject, world: AdapterWorld): Prom
 /** A name for `--allow` that takes this failure, and not all of its property; undefined if none does. */
 export function findNarrowName(world: AdapterWorld, property: string): string | undefined {
   if (isAllowable(property)) return nameRuleInHandler(world, property);
-  const stall = world.violation?.cause;
-  return stall && nameNarrowDemand(property, stall);
+  const { cause: stall, narrowName } = world.violation ?? {};
+  return stall ? nameNarrowDemand(property, stall) : narrowName;
 }
 
 function nameRuleInHandler(world: AdapterWorld, property: string): string {

@@ -11,6 +11,7 @@ import { replay, scheduleOf } from "../faults/replay.ts";
 import { emptySchedule, endsWithSlowWrite, runPlan } from "../faults/run.ts";
 import { LEADER_IS_FOLLOWED } from "../progress/needless-elections.ts";
 import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "../progress/progress.ts";
+import { NEW_TERMS_HAVE_CAUSE } from "../progress/progress-return.ts";
 import { nameException } from "../protocol/exceptions.ts";
 import { hasLine } from "../world/move-record.ts";
 import type { AdapterWorld, Subject } from "../world/world.ts";
@@ -111,7 +112,8 @@ function hasMovesAfterHarm({ records, trace: { harm } }: AdapterWorld): boolean 
 function kindOf({ violation, trace }: AdapterWorld): string | undefined {
   if (violation === null) return undefined;
   const { property, explanation } = violation;
-  if (property === LEADER_IS_FOLLOWED) return property;
+  if (property === LEADER_IS_FOLLOWED || property === NEW_TERMS_HAVE_CAUSE) return property;
+  if (violation.narrowName !== undefined) return violation.narrowName;
   if (PROGRESS_PROPERTIES.includes(property)) return "progress";
   if (property === "NeverThrows") return nameException(explanation);
   // A bug must not shrink to a step of a safe design that breaks the same rule.
@@ -125,8 +127,8 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
  */
 function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly string[] {
   if (healedAt === null || !PROGRESS_PROPERTIES.includes(violation?.property ?? "")) return [];
-  // That failure is one event, so nothing repeats before it.
-  if (violation?.property === LEADER_IS_FOLLOWED) return [];
+  // Those failures are one event, so nothing repeats before it.
+  if ([LEADER_IS_FOLLOWED, NEW_TERMS_HAVE_CAUSE].includes(violation?.property ?? "")) return [];
   // The last third of the phase without faults.
   const ending = records.slice(Math.ceil((healedAt + 2 * records.length) / 3));
   return ending.flatMap(({ received, coverage = [] }) => {

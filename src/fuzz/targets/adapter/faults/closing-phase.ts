@@ -5,33 +5,59 @@
  * For example, a leader serves a read only with the next command. The closing phase "reads" sends
  * no command once the leader has an entry of its own term, so it sees that stall. The closing phase
  * "bareQuorum" stops all servers that the others can do without, and demands that a leader lasts.
+ * Each other kind has its own file in `progress/`: `progress-return.ts`, `progress-stalled-disks.ts`
+ * and `progress-series.ts`.
  */
 import type { Random } from "../../../../support/random.ts";
 import type { ClosingPhase } from "../../../moves/schedule.ts";
 import { FaultFreeRun } from "../progress/fault-free.ts";
 import { canCheckProgress } from "../progress/phase.ts";
 import {
-  canCrash,
   checkProgressWithout,
-  minoritiesOf,
   PROGRESS_LIMITS,
   type ProgressLimits,
 } from "../progress/progress.ts";
+import { canCrash, minoritiesOf } from "../progress/quorums.ts";
 import type { AdapterWorld } from "../world/world.ts";
 
 /** In thousandths: the runs that end with a bare quorum. Few runs end with learners. */
 const BARE_QUORUM_RATE = { withLearners: 750, without: 200 };
 /** In thousandths: those of the other runs that end with reads. */
 const READS_RATE = 600;
+/** In thousandths: the runs that end with each phase of an offer. */
+const RETURN_RATE = 250;
+const STALLED_DISKS_RATE = 200;
+/** In thousandths: the stalled minorities that have the leader. */
+const STALLED_LEADER_RATE = 650;
+/**
+ * The seeds of the runs that end with a long series. That costs as much as dozens of runs. So it
+ * goes by the seed and not by chance: each search has a few, and one comes early.
+ */
+const LONG_SERIES = { first: 20, every: 250 };
 /** In thousandths: the chance of each last fault before the phase. */
 const FAULT_RATE = 500;
 /** A command takes so many steps: to the leader, to the followers, back, and out as committed. */
 const STEPS_OF_A_COMMAND = 4;
 
-/** Null if this run gets no closing phase. */
-export function chooseClosingPhase(world: AdapterWorld, random: Random): ClosingPhase | null {
+const HAS_LASTING_FAULT: readonly ClosingPhase[] = [
+  "returningServer",
+  "stalledLeader",
+  "stalledFollowers",
+];
+
+/** Null if this run gets no closing phase. @param seed that of the run, and not of its cluster */
+export function chooseClosingPhase(
+  world: AdapterWorld,
+  random: Random,
+  seed: number,
+): ClosingPhase | null {
   const { demands, offers, members } = world;
   if (!demands.closingPhase) return null;
+
+  if (seed % LONG_SERIES.every === LONG_SERIES.first) return "longSeries";
+  if (offers.stickyLeader && random.happens(RETURN_RATE)) return "returningServer";
+  if (offers.stalledDisks && random.happens(STALLED_DISKS_RATE))
+    return random.happens(STALLED_LEADER_RATE) ? "stalledLeader" : "stalledFollowers";
 
   const rate = BARE_QUORUM_RATE[members.committed.learners.length > 0 ? "withLearners" : "without"];
   if (offers.ticks && canCrash(world) && random.happens(rate)) return "bareQuorum";
@@ -48,6 +74,7 @@ export async function closeRun(
   // A read is hardest for a member that has missed a commit, or has lost its leader.
   if (random.happens(FAULT_RATE)) await interruptCommand(world, random);
   if (canCheckProgress(world)) await disturbServer(world, random);
+  if (HAS_LASTING_FAULT.includes(kind)) await endStorageFaults(world);
   if (!canCheckProgress(world)) return;
 
   world.closingPhase = kind;
@@ -73,6 +100,13 @@ async function disturbServer(world: AdapterWorld, random: Random): Promise<void>
     world.apply({ type: "restart", server: random.pick(world.hosts).serverIndex });
   else if (random.happens(FAULT_RATE))
     world.apply({ type: "timeout", server: random.pick(world.hosts).serverIndex, held: false });
+  await world.flush();
+}
+
+/** A fault of the storage that has not struck yet would be a second fault. A restart ends it. */
+async function endStorageFaults(world: AdapterWorld): Promise<void> {
+  for (const { mayStop, serverIndex: server } of world.hosts)
+    if (mayStop && canCrash(world)) world.apply({ type: "restart", server });
   await world.flush();
 }
 

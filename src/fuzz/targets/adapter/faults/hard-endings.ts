@@ -4,7 +4,7 @@
  * term 3 and a longer log, and s3 is down. Only s2 can win, and it must first learn the term of s1.
  */
 import type { Minority } from "../../../moves/scheduler/cluster.ts";
-import { minoritiesOf } from "../progress/progress.ts";
+import { minoritiesOf } from "../progress/quorums.ts";
 import type { AdapterHost } from "../world/host.ts";
 import type { AdapterWorld } from "../world/world.ts";
 

@@ -9,8 +9,8 @@ import {
   PROGRESS_LIMITS,
   PROGRESS_PROPERTIES,
   type ProgressLimits,
-  subsetsOf,
 } from "../progress/progress.ts";
+import { subsetsOf } from "../progress/quorums.ts";
 import { limitToSchedule, storeDemands } from "../world/demands.ts";
 import { AdapterWorld, type Subject } from "../world/world.ts";
 
@@ -104,6 +104,7 @@ export function scheduleOf({
   skips,
   trace,
   demands,
+  order,
   closingPhase,
 }: AdapterWorld): Schedule {
   // Any other violation is repeated by all its moves, even if it occurred in such a phase.
@@ -115,6 +116,7 @@ export function scheduleOf({
     seed,
     heals,
     ...(heals && { staysDown: true, ...storeDemands(demands, violation?.property) }),
+    ...(heals && order !== "asSent" && { order }),
     ...(heals && closingPhase !== null && { closingPhase }),
     ...(used.length > 0 && { skips: used }),
     ...(skips.allow.length > 0 && { allow: skips.allow }),

@@ -16,11 +16,12 @@ import {
   checkProgress,
   checkProgressAsLeft,
   checkProgressWithout,
-  minoritiesOf,
   PROGRESS_LIMITS,
   type ProgressLimits,
 } from "../progress/progress.ts";
+import { minoritiesOf } from "../progress/quorums.ts";
 import type { AdapterOffers } from "../protocol/protocol.ts";
+import { listStoredOrder } from "../world/demands.ts";
 import { AdapterWorld, type MoveRecord, type Subject } from "../world/world.ts";
 import { chooseClosingPhase, closeRun } from "./closing-phase.ts";
 import { listHardMinorities } from "./hard-endings.ts";
@@ -133,7 +134,10 @@ export function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise
 
 async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
-  const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
+  // A saved failure of progress may be in a corpus. It needs its own order of delivery.
+  const orders = adapter?.staysDown ? listStoredOrder(adapter) : subject.demands.orders;
+  const demands = { ...subject.demands, orders };
+  const world = new AdapterWorld({ ...subject, demands }, parameters, adapter?.seed ?? 0);
   // Each part has its own random numbers, so an adapter that lacks it gets the same runs.
   const cluster = scheduledCluster(world, new Random(scatter(plan.choices, 2)));
   const scheduler = new Scheduler(cluster, parameters, plan.choices);
@@ -182,7 +186,6 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
   // A schedule that is only repeated must stay as it is in the corpus.
   const repeated = plan.newMoves === 0 ? outcome() : null;
   let searched = repeated;
-  // A saved failure of progress may be in a corpus.
   if (adapter?.staysDown) await repeatSavedPhase(world, adapter.closingPhase);
   if (short === undefined) {
     await checkProgress(world, {
@@ -200,7 +203,7 @@ async function makeRun(subject: Subject, plan: Plan, short?: ShortRun): Promise<
     if (!repeated && !subject.seeksHarm && canCheckProgress(world)) {
       searched = outcome();
       world.onMove = null;
-      await endRun(world, forSlowWrite, { hasSlowWrite });
+      await endRun(world, forSlowWrite, { hasSlowWrite, seed: plan.seed });
     }
   } else if (short.closingPhase && world.violation === null) {
     await closeRun(world, short.closingPhase, random, short.limits);
@@ -227,14 +230,14 @@ async function repeatSavedPhase(world: AdapterWorld, closingPhase?: ClosingPhase
 async function endRun(
   world: AdapterWorld,
   random: Random,
-  { hasSlowWrite }: { hasSlowWrite: boolean },
+  { hasSlowWrite, seed }: { hasSlowWrite: boolean; seed: number },
 ): Promise<void> {
   if (hasSlowWrite) {
     await writeSlowly(world, random);
     if (canCheckProgress(world)) await checkProgressWithout(world, [], AFTER_SLOW_WRITE);
   }
 
-  const kind = chooseClosingPhase(world, random);
+  const kind = chooseClosingPhase(world, random, seed);
   if (kind !== null && canCheckProgress(world)) await closeRun(world, kind, random);
 }
 

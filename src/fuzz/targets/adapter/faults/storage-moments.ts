@@ -8,7 +8,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Random } from "../../../../support/random.ts";
 import { serverIndexOf } from "../../../moves/cluster.ts";
-import { canCrash } from "../progress/progress.ts";
+import { canCrash } from "../progress/quorums.ts";
 import type { Summary } from "../protocol/answer.ts";
 import type { AdapterHost } from "../world/host.ts";
 import type { AdapterWorld, MoveRecord, Packet } from "../world/world.ts";

@@ -1,12 +1,13 @@
 /** Runs an adapter's cluster without faults: every message arrives, and every clock is right. */
 
-import { Random } from "../../../../support/random.ts";
+import { Random, scatter } from "../../../../support/random.ts";
 import { serverIndexOf } from "../../../moves/cluster.ts";
 import type { Move } from "../../../moves/move.ts";
 import { electionTicksOf } from "../protocol/offers.ts";
 import type { AdapterHost } from "../world/host.ts";
 import { RejectionLoops } from "../world/rejection-loops.ts";
 import type { AdapterWorld, Packet } from "../world/world.ts";
+import { groupByLink, orderArrivals } from "./delivery-order.ts";
 import { ElectionWatch } from "./needless-elections.ts";
 
 /** The time between two heartbeats or ticks. A message takes one unit of time. */
@@ -20,6 +21,13 @@ const ELECTION_HEARTBEATS = 4;
 const REMOVED_SERVER_PAUSE = 3;
 /** In a storm, a link carries so many messages in one unit of time. */
 const LINK_CAPACITY = 4;
+
+/** The one fault that a closing phase may keep up. The other servers must not suffer from it. */
+export interface LastingFault {
+  /** The servers whose writes do not end. */
+  readonly stalled?: readonly AdapterHost[];
+  readonly isLost?: (packet: Packet) => boolean;
+}
 
 /**
  * The network and the clocks of a phase without faults. Messages that are in flight at its start
@@ -48,8 +56,11 @@ export class FaultFreeRun {
   running: readonly AdapterHost[] = [];
   /** The running servers that are members or may become members. */
   members: readonly AdapterHost[] = [];
+  fault: LastingFault | null = null;
   readonly #world: AdapterWorld;
   readonly #random: Random;
+  /** Apart from `#random`, so that the order of delivery changes no timer. */
+  readonly #forOrder: Random;
   readonly #maxCalls: number;
   readonly #elections: ElectionWatch;
   readonly #rejectionLoops: RejectionLoops;
@@ -69,6 +80,7 @@ export class FaultFreeRun {
     this.#world = world;
     this.#maxCalls = maxCalls;
     this.#random = new Random(world.seed);
+    this.#forOrder = new Random(scatter(world.seed, 1));
     this.electionTimeout =
       2 * HEARTBEAT * (offers.ticks ? electionTicksOf(offers) : ELECTION_HEARTBEATS);
     this.#timers = hosts.map((host) => this.#newTimer(host));
@@ -78,7 +90,7 @@ export class FaultFreeRun {
     });
     this.#rejectionLoops = new RejectionLoops(world.records);
     world.takeSent();
-    world.timerReset.fill(false);
+    world.timerResets.clear();
     this.#chooseServers();
     // The others may need the longest log, so a slow clock is worst there. A lease forbids it.
     if (offers.slowClock && offers.reads !== "lease" && world.seed % 2 === 0)
@@ -115,7 +127,8 @@ export class FaultFreeRun {
     const movesBefore = world.records.length;
     this.now++;
     this.#work = 0;
-    for (const packet of this.#arrivals()) {
+    for (const packet of orderArrivals(this.#arrivals(), world.order, this.#forOrder)) {
+      if (this.fault?.isLost?.(packet)) continue;
       const isRunning = this.running.some(
         ({ serverIndex }) => serverIndex === serverIndexOf(packet.to),
       );
@@ -127,6 +140,9 @@ export class FaultFreeRun {
       const move = this.#timerMove(host);
       if (move !== null) world.apply(move);
     }
+    // A stalled server's state machine may wait for its disk, so it gets only one call at a time.
+    for (const { serverIndex: server } of this.fault?.stalled ?? [])
+      world.apply({ type: "apply", server });
     if (!world.isIdle) await this.#flush();
     // Writes and applies take no time, and one may cause the next. `isOverworked` ends the loop.
     while (this.#queueAllWork()) await this.#flush();
@@ -144,13 +160,7 @@ export class FaultFreeRun {
     if (this.stormSince === null && this.deliveries + sent.length <= this.#maxCalls)
       return this.#rejectionLoops.merge(sent);
     this.stormSince ??= this.now;
-    const links = new Map<string, Packet[]>();
-    for (const packet of sent) {
-      const link = links.get(packet.from + packet.to) ?? [];
-      links.set(packet.from + packet.to, link);
-      link.push(packet);
-    }
-    return [...links.values()].flatMap((link) => {
+    return groupByLink(sent).flatMap((link) => {
       if (link.length > LINK_CAPACITY) this.#lastDropAt = this.now;
       // The newest message always arrives, and each other one has the same chance.
       const kept = new Set([link.length - 1]);
@@ -164,7 +174,7 @@ export class FaultFreeRun {
   #queueAllWork(): boolean {
     let hasWork = false;
     for (const host of this.running) {
-      if (this.#queueWork(host)) hasWork = true;
+      if (!this.fault?.stalled?.includes(host) && this.#queueWork(host)) hasWork = true;
     }
     return hasWork;
   }
@@ -199,10 +209,10 @@ export class FaultFreeRun {
 
   /**
    * A leader need not send to a server outside the committed members, so its elections prove
-   * nothing.
+   * nothing. A witness begins none.
    */
-  #expectsHeartbeats({ id }: AdapterHost): boolean {
-    return this.#world.members.committed.members.includes(id);
+  #expectsHeartbeats({ id, isWitness }: AdapterHost): boolean {
+    return !isWitness && this.#world.members.committed.members.includes(id);
   }
 
   /**
@@ -214,11 +224,11 @@ export class FaultFreeRun {
     return world.flush((record) => {
       const { host } = record;
       const server = host.serverIndex;
-      if (this.stormSince === null) this.#elections.observe(record, this.leader, this.now);
+      if (this.stormSince === null && this.fault === null)
+        this.#elections.observe(record, this.leader, this.now);
 
       // A reset is about the election timer, so it must not delay a leader's heartbeat.
-      const isReset = world.timerReset[server] === true && !host.leads;
-      world.timerReset[server] = false;
+      const isReset = world.timerResets.take(host) && !host.leads;
       if (world.offers.ticks) {
         if (host.state.role === "Candidate" && this.#expectsHeartbeats(host))
           this.lastElectionAt = this.now;

@@ -4,6 +4,7 @@ import type { AdapterHost } from "../world/host.ts";
 import type { ClientRequest } from "../world/requests.ts";
 import { nameStallCase } from "../world/skips.ts";
 import { describeStall, type Stall } from "../world/stall-causes.ts";
+import { addWay } from "../world/stall-ways.ts";
 import type { AdapterWorld } from "../world/world.ts";
 import { FaultFreeRun, HEARTBEAT } from "./fault-free.ts";
 import { identifyStall } from "./stalls.ts";
@@ -33,6 +34,8 @@ export const SEPARATE_DEMANDS = [
   "QuorumKeepsLeader",
   "ReadsNeedNoWrite",
   "LeaderIsFollowed",
+  "NewTermsHaveCause",
+  "HealthyDisksCommit",
 ];
 /** After so many election timeouts, any other stall ends the phase if it is of a skipped kind. */
 const TIMEOUTS_IF_SKIPPED = 6;
@@ -199,7 +202,7 @@ export class Phase {
     const { run } = this;
     const goal = run.leader?.state.commitIndex ?? 0;
     await this.expect("FollowersCatchUp", () => {
-      const behind = run.running.find((host) => host.applied < goal && this.isMember(host));
+      const behind = this.serving.find((host) => host.applied < goal && this.isMember(host));
       if (behind === undefined) return null;
       return { kind: "notApplied", server: behind.id, applied: behind.applied, committed: goal };
     });
@@ -213,13 +216,18 @@ export class Phase {
     return this.world.members.committed.voterSets.some((voters) => voters.includes(id));
   }
 
-  /** The running voters that do not lead. */
+  /** The running servers that can lead, apply and serve reads. A witness cannot. */
+  get serving(): readonly AdapterHost[] {
+    return this.run.running.filter(({ isWitness }) => !isWitness);
+  }
+
+  /** The serving voters that do not lead. */
   get followers(): readonly AdapterHost[] {
-    return this.run.running.filter((host) => !host.leads && this.isVoter(host));
+    return this.serving.filter((host) => !host.leads && this.isVoter(host));
   }
 
   get learner(): AdapterHost | undefined {
-    return this.run.running.find((host) => this.isMember(host) && !this.isVoter(host));
+    return this.serving.find((host) => this.isMember(host) && !this.isVoter(host));
   }
 
   /** Returns a function that calls `ask` with the leader, at most once in each interval. */
@@ -275,6 +283,14 @@ export class Phase {
         "no server could be elected after a change of members. The servers with the longest logs were no voters, or did not know that they were. Every Raft whose changes take effect when they are applied has this limit";
       return;
     }
+    if (
+      world.hosts.some(({ isWitness }) => isWitness) &&
+      !world.members.hasElectable(run.running)
+    ) {
+      world.progressExcuse =
+        "only a witness could be elected. Each other voter lacked entries of the witnesses whose votes it needed. Every Raft with witnesses has this limit";
+      return;
+    }
     const { calls, timeouts } = this.#limits;
     const storm = run.stormSince === null ? "" : `a storm of ${calls} messages and `;
     const time = run.isOverworked
@@ -283,7 +299,8 @@ export class Phase {
     const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
     const without = down.length === 0 ? "" : `, with ${down.join(" and ")} down`;
     const slow = run.slow ? `, while the clock of ${run.slow.id} runs at half speed` : "";
-    const explanation = `after ${time} without faults${without}${slow}, ${describeStall(problem)}`;
-    world.fail({ property, explanation, cause: problem });
+    const faults = run.fault === null ? "faults" : "other faults";
+    const explanation = `after ${time} without ${faults}${without}${slow}, ${describeStall(problem)}`;
+    world.fail({ property, explanation, cause: addWay(world, property, problem) });
   }
 }

@@ -6,6 +6,9 @@ import type { Stall } from "../world/stall-causes.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, type Phase } from "./phase.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";
+import { expectReturnToDeposeNobody } from "./progress-return.ts";
+import { expectLongSeries } from "./progress-series.ts";
+import { expectCommitsWithStalledDisks } from "./progress-stalled-disks.ts";
 
 export const READS_NEED_NO_WRITE = "ReadsNeedNoWrite";
 export const QUORUM_KEEPS_LEADER = "QuorumKeepsLeader";
@@ -21,7 +24,12 @@ export async function expectClosing(phase: Phase): Promise<void> {
   const { world, run } = phase;
 
   await phase.expect("LeaderIsElected", () => (run.leader ? null : { kind: "noLeader" }));
-  if (world.closingPhase === "bareQuorum") await expectLeaderToLast(phase);
+  const kind = world.closingPhase;
+  if (kind === "longSeries") return await expectLongSeries(phase);
+  if (kind === "returningServer") return await expectReturnToDeposeNobody(phase);
+  if (kind === "stalledLeader" || kind === "stalledFollowers")
+    return await expectCommitsWithStalledDisks(phase, kind);
+  if (kind === "bareQuorum") await expectLeaderToLast(phase);
 
   if (world.offers.reads === undefined || world.parameters.clients === 0) return;
   if (world.skips.skipDemand(READS_NEED_NO_WRITE)) return;
@@ -51,7 +59,7 @@ async function expectReadsWithoutWrite(phase: Phase): Promise<void> {
   const { world, run } = phase;
   const reads = new Map<AdapterHost, readonly ClientRequest[]>();
   const listWaiting = (leader: AdapterHost) =>
-    run.running.filter(
+    phase.serving.filter(
       (host) =>
         world.members.isServedBy(leader, host) && !hasAnswered(phase, host, reads.get(host)),
     );

@@ -61,7 +61,7 @@ export async function expectLastEntry(phase: Phase): Promise<void> {
     else phase.failLate(LAST_ENTRY_COMMITS, problem);
   } else if (phase.goesOn && isStable()) {
     if (run.now - since > USUAL_TIMEOUTS * run.electionTimeout) note("slow");
-    if (run.running.some(isBelowSnapshot)) note("belowSnapshot");
+    if (phase.serving.some(isBelowSnapshot)) note("belowSnapshot");
   }
 }
 
@@ -77,7 +77,7 @@ function watchEntry(phase: Phase, leader: AdapterHost): () => Stall | null {
 
     const committed = goal ?? leader.state.commitIndex;
     goal = committed;
-    const behind = phase.run.running.find(
+    const behind = phase.serving.find(
       (host) => readCommitted(host) < committed && members.isServedBy(leader, host),
     );
     return behind ? { kind: "commitNotLearned", server: behind.id, leader: leader.id } : null;

@@ -4,12 +4,11 @@
  * commits, but s3 never applies. It fails by `FollowersCatchUp`, and `LeadersStay` is not tried.
  */
 
-import { counted } from "../../../../support/counted.ts";
 import { switchesIn } from "../../../moves/scheduler/switches.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import type { AdapterWorld } from "../world/world.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, Phase, type ProgressLimits } from "./phase.ts";
+import { expectChanges } from "./progress-changes.ts";
 import { expectClosing } from "./progress-closing.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";
 import { expectEachRead, expectReads } from "./progress-reads.ts";
@@ -58,7 +57,7 @@ async function expectProgress(phase: Phase): Promise<void> {
     await expectNoTransferToLearner(phase);
   if (!areAllUp) return;
   if (parameters.firstVoters > 0) {
-    await expectChange(phase);
+    await expectChanges(phase);
     await phase.expectCatchUp();
   }
   await expectStay(phase);
@@ -98,51 +97,4 @@ async function expectService(phase: Phase): Promise<void> {
     );
   }
   if (offers.reads !== undefined) await expectReads(phase);
-}
-
-/** A leader may reject a change. But one that has made changes must accept another in the end. */
-async function expectChange(phase: Phase): Promise<void> {
-  const { world, run } = phase;
-  const { index } = world.members.committed;
-  if (!world.members.canChange(world.hosts)) return;
-  let attempts = 0;
-  const isDone = () => {
-    const { committed } = world.members;
-    return committed.index > index && committed.voterSets.length === 1;
-  };
-  // A leader may drop a change that follows a command, and then reject the next change too.
-  // So there are several attempts between two commands.
-  const askForChange = phase.throttled(run.electionTimeout / 4, (leader) => {
-    const current = world.members.committed.voterSets.at(-1) ?? [];
-    const others = world.hosts.filter((host) => host !== leader);
-    const toggled = others[attempts++ % others.length];
-    const voters = world.hosts
-      .filter((host) => current.includes(host.id) !== (host === toggled))
-      .map(({ serverIndex }) => serverIndex);
-    if (voters.length === 0) return;
-    world.apply({
-      type: "change",
-      server: leader.serverIndex,
-      voters,
-      learners: [],
-      held: false,
-    });
-  });
-
-  const missing = (): Stall | null => (isDone() ? null : { kind: "noChange" });
-  const problem = await phase.runWithWrites("ChangesComplete", missing, askForChange);
-  if (problem === null) return;
-  if (!hasRejectedAtMinimum(phase)) return phase.failLate("ChangesComplete", problem);
-
-  const voters = counted(world.members.committed.voterSets.flat().length, "voter");
-  const text = `With ${voters}, the leader removed none, and took no removed server back. That was not counted as a failure, because a Raft may keep a minimum of voters`;
-  world.noteProgress("minimum of voters", text);
-  phase.renewDeadline();
-}
-
-/** A change that a leader has accepted must complete, however small the cluster is. */
-function hasRejectedAtMinimum({ world: { members, hosts }, run }: Phase): boolean {
-  const { leader } = run;
-  if (leader === undefined || run.isOverworked || !members.knowsLogs) return false;
-  return !members.isChanging(leader) && members.mayBeAtMinimum(hosts);
 }

@@ -1,13 +1,15 @@
 /** Checks whether another Raft makes progress once the faults have ended. */
 
 import type { Minority } from "../../../moves/scheduler/cluster.ts";
-import { switchesIn } from "../../../moves/scheduler/switches.ts";
 import type { AdapterWorld } from "../world/world.ts";
 import { LEADER_IS_FOLLOWED } from "./needless-elections.ts";
 import { canCheckProgress, type ProgressLimits } from "./phase.ts";
 import { QUORUM_KEEPS_LEADER, READS_NEED_NO_WRITE } from "./progress-closing.ts";
 import { LAST_ENTRY_COMMITS } from "./progress-last-entry.ts";
 import { checkPhase } from "./progress-phase.ts";
+import { NEW_TERMS_HAVE_CAUSE } from "./progress-return.ts";
+import { HEALTHY_DISKS_COMMIT } from "./progress-stalled-disks.ts";
+import { canDoWithout, minoritiesOf } from "./quorums.ts";
 
 export type { ProgressLimits };
 
@@ -36,6 +38,8 @@ export const PROGRESS_PROPERTIES = [
   "TransfersComplete",
   QUORUM_KEEPS_LEADER,
   READS_NEED_NO_WRITE,
+  NEW_TERMS_HAVE_CAUSE,
+  HEALTHY_DISKS_COMMIT,
   "StormsEnd",
   LEADER_IS_FOLLOWED,
 ];
@@ -112,42 +116,12 @@ export async function checkProgressAsLeft(
   if (down.length > 0 && !canDoWithout(world, down))
     return await checkProgressWithout(world, down.slice(0, -1), limits);
   world.healedAt = world.records.length;
+  world.lastingFault = null;
+  const full = world.hosts.filter(({ isUp, isWitness }) => isUp && !isWitness);
+  if (world.offers.witnesses && !world.members.isQuorum(full))
+    world.situations.add("witnessDecides");
   await checkPhase(world, limits);
   // A fault of the storage may strike only now. It is the last fault, and the phase begins again.
   const hasStopped = world.hosts.some(({ id, isUp }) => !isUp && !down.includes(id));
   if (hasStopped && canCheckProgress(world)) await checkProgressWithout(world, down, limits);
-}
-
-/** The first stages of the lab have no crashes, since a student's Raft cannot restart yet. */
-export function canCrash({ hasDisk, parameters }: AdapterWorld): boolean {
-  return hasDisk && switchesIn(parameters).hasCrashes;
-}
-
-/** The largest sets of voters that can be down. */
-export function minoritiesOf(world: AdapterWorld): readonly Minority[] {
-  if (!canCrash(world)) return [];
-  const voters = [...new Set(world.members.committed.voterSets.flat())].sort();
-  for (let size = Math.floor((voters.length - 1) / 2); size > 0; size--) {
-    const sets = subsetsOf(voters, size).filter((down) => canDoWithout(world, down));
-    if (sets.length > 0) return sets;
-  }
-  return [];
-}
-
-/** All subsets of one size. */
-export function subsetsOf<Item>(items: readonly Item[], size: number): Item[][] {
-  if (size === 0) return [[]];
-  return items.flatMap((item, index) =>
-    subsetsOf(items.slice(index + 1), size - 1).map((rest) => [item, ...rest]),
-  );
-}
-
-/** Whether the others can elect a leader, and are a quorum in every configuration that it may need. */
-function canDoWithout(world: AdapterWorld, down: readonly string[]): boolean {
-  const { hosts, members, commitQuorum } = world;
-  const up = hosts.filter(({ id }) => !down.includes(id));
-  // An election must meet each set of voters that can commit.
-  if (commitQuorum !== null && (up.length < commitQuorum || down.length >= commitQuorum))
-    return false;
-  return members.isQuorum(up) && members.hasElectable(members.possibleMembers(up));
 }

@@ -36,6 +36,11 @@ export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: 
   everyRead: { values: BOOLEANS, adds: "single reads that no client repeats" },
   slowClock: { values: BOOLEANS, adds: "elections with one slow clock" },
   stop: { values: BOOLEANS, adds: "orderly stops" },
+  preVotes: { values: BOOLEANS, adds: "the rules of pre-votes" },
+  stickyLeader: { values: BOOLEANS, adds: "a server that returns, and must depose nobody" },
+  stalledDisks: { values: BOOLEANS, adds: "commits while the disks of a minority stall" },
+  answersChanges: { values: BOOLEANS, adds: "answers to changes of members" },
+  witnesses: { values: [], adds: "witnesses" },
 };
 
 /** The offers that only extend another one. */
@@ -43,7 +48,54 @@ export const EXTENDED_OFFER: Readonly<Partial<Record<Offer, Offer>>> = {
   handoverAnywhere: "handover",
   everyRead: "reads",
   slowClock: "ticks",
+  stickyLeader: "preVotes",
+  stalledDisks: "writesLater",
+  answersChanges: "members",
 };
+
+/** These may depend on what the seed has chosen. A run has one while each of its starts makes it. */
+const PROMISES = ["preVotes", "stickyLeader", "stalledDisks", "answersChanges"] as const;
+
+/** The offers that each run reads from its own starts. */
+export const OFFERS_OF_A_RUN: readonly Offer[] = [...PROMISES, "witnesses"];
+
+/** Whether an adapter makes this offer. An empty list of witnesses is none. */
+export function makesOffer(offers: AdapterOffers, offer: Offer): boolean {
+  return offer === "witnesses" ? Boolean(offers.witnesses?.length) : Boolean(offers[offer]);
+}
+
+/**
+ * The offers of a run after an answer to `start`.
+ *
+ * @param value the offers in that answer. If it has none, they stay as they are
+ * @param isFirst whether it is the first answer of its run
+ */
+export function updateOffers(
+  known: AdapterOffers,
+  value: unknown,
+  isFirst: boolean,
+): AdapterOffers {
+  if (!isObject(value)) return known;
+  let offers = known;
+  // Only these names are read, because any other has no meaning after the very first answer.
+  for (const name of OFFERS_OF_A_RUN) {
+    const setting = value[name];
+    if (setting === known[name]) continue;
+    if (setting !== undefined) checkOffer(name, setting);
+    if (isFirst || (name !== "witnesses" && !setting)) offers = { ...offers, [name]: setting };
+  }
+  if (isFirst && offers !== known) checkNeeds(offers);
+  return offers;
+}
+
+/** The witnesses among the servers of a run. An adapter may name the same ones for each size. */
+export function readWitnesses(offers: AdapterOffers, servers: readonly string[]): string[] {
+  const witnesses = servers.filter((id) => offers.witnesses?.includes(id));
+  if (witnesses.length < servers.length) return witnesses;
+  throw new AdapterError(
+    `The offer "witnesses" names all of ${servers.join(", ")}, so no server could lead. Give it for the "servers" of each "start".`,
+  );
+}
 
 /** Whether an adapter with these offers has a kind of move. */
 export function offersMove(offers: AdapterOffers, type: MoveType): boolean {
@@ -58,7 +110,7 @@ export const MAX_DEFAULT_RUNS = 2000;
 
 /** How many runs a search makes by default. Each offer adds situations, and each run has only some. */
 export function defaultRunsFor(offers: AdapterOffers): number {
-  const count = (Object.keys(OFFERS) as Offer[]).filter((offer) => offers[offer]).length;
+  const count = (Object.keys(OFFERS) as Offer[]).filter((it) => makesOffer(offers, it)).length;
   return Math.min(MAX_DEFAULT_RUNS, RUNS_WITHOUT_OFFERS + RUNS_PER_OFFER * count);
 }
 
@@ -89,11 +141,15 @@ export function readOffers(value: unknown): AdapterOffers {
       'The offer "commitQuorum" needs fixed voters. Leave out the offer "members".',
     );
   }
+  checkNeeds(offers);
+  return offers;
+}
+
+function checkNeeds(offers: AdapterOffers): void {
   for (const [name, needed] of Object.entries(EXTENDED_OFFER)) {
-    if (offers[name] && !offers[needed])
+    if (offers[name as Offer] && !offers[needed])
       throw new AdapterError(`The offer "${name}" needs the offer "${needed}". Add that one too.`);
   }
-  return offers;
 }
 
 /** The number may depend on the size of the cluster, so each run reads it from its own first answer. */
@@ -115,6 +171,10 @@ function checkOffer(name: string, setting: unknown): void {
   if (name === "commitQuorum") {
     if (Number.isSafeInteger(setting) && Number(setting) >= 1) return;
     throw new AdapterError(`${wrong} Give the number of voters that commit an entry, such as 2.`);
+  }
+  if (name === "witnesses") {
+    if (Array.isArray(setting) && setting.every((each) => /^s[1-9]\d*$/.test(each))) return;
+    throw new AdapterError(`${wrong} Give a list of servers, such as ["s3"].`);
   }
   if (!Object.hasOwn(OFFERS, name)) {
     const names = [...Object.keys(OFFERS), "electionTicks", "commitQuorum"];

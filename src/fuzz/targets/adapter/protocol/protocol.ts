@@ -31,6 +31,8 @@ export type AdapterRequest<Message = unknown, Disk = unknown, Further extends "s
       readonly do: "change";
       readonly voters: readonly string[];
       readonly learners: readonly string[];
+      /** With the offer `answersChanges`. */
+      readonly id?: string;
     }
   | { readonly do: "handover"; readonly to: string }
 );
@@ -66,6 +68,16 @@ export interface AdapterOffers {
   readonly stop?: boolean;
   /** How many fixed voters commit an entry, if not a majority. Each run reads it at its first `start`. */
   readonly commitQuorum?: number;
+  /** Whether its pre-votes change no term and no vote, and compare logs. Each `start` says it anew. */
+  readonly preVotes?: boolean;
+  /** With `preVotes`: whether a leader and its followers reject them. Each `start` says it anew. */
+  readonly stickyLeader?: boolean;
+  /** With `writesLater`: whether it commits while a minority's disks stall. Each `start` says it anew. */
+  readonly stalledDisks?: boolean;
+  /** With `members`: whether `change` may have an `id`, which it answers. Each `start` says it anew. */
+  readonly answersChanges?: boolean;
+  /** The servers that vote, but neither lead nor apply. Each run reads it at its first `start`. */
+  readonly witnesses?: readonly string[];
 }
 
 /** An answer to a client: an index, or a rejection. */

@@ -9,11 +9,11 @@ import { isHarm } from "../../../engine/table.ts";
 import type { Schedule } from "../../../moves/schedule.ts";
 import { parseSchedule } from "../../../moves/schedule-file.ts";
 import type { Counterexample } from "../counterexample/counterexample.ts";
-import { findRoot } from "../explain/root-stalls.ts";
+import { nameRoot } from "../explain/root-stalls.ts";
 import { PROGRESS_PROPERTIES } from "../progress/progress.ts";
 import { isPlaceName, namePlace } from "../protocol/exceptions.ts";
 import { AdapterError, Interrupted } from "../protocol/protocol.ts";
-import { MEMBERS_MATCH_LOG } from "../world/shown-members.ts";
+import { OWN_CHECKS } from "../world/own-checks.ts";
 import { NARROW_DEMANDS } from "../world/stall-causes.ts";
 import type { Subject } from "../world/subject.ts";
 
@@ -21,7 +21,7 @@ import type { Subject } from "../world/subject.ts";
 export const ALLOWABLE_DEMANDS: readonly string[] = [
   ...PROGRESS_PROPERTIES,
   ...NARROW_DEMANDS,
-  MEMBERS_MATCH_LOG,
+  ...OWN_CHECKS,
 ];
 
 /** The demands among the allowed names. */
@@ -93,7 +93,8 @@ async function nameDemand(
   { property, narrowName = property, schedule }: Counterexample,
 ): Promise<string> {
   try {
-    return (await findRoot(subject, property, parseSchedule(schedule))) ?? narrowName;
+    const names = await nameRoot(subject, property, parseSchedule(schedule));
+    return names.at(-1) ?? narrowName;
   } catch (error) {
     // The failure counts, even if the adapter answers no more calls.
     if (error instanceof AdapterError || error instanceof Interrupted) return narrowName;
@@ -110,7 +111,7 @@ function nameRule({
   movesWithoutHarm,
 }: Counterexample): string | undefined {
   if (harm !== null || isHarm(property)) return undefined;
-  if (property === MEMBERS_MATCH_LOG) return property;
+  if (OWN_CHECKS.includes(property)) return narrowName ?? property;
   if (property === "NeverThrows") return namePlace(explanation) ?? undefined;
   if (firstWrongStep?.safeDesign) return firstWrongStep.safeDesign.name;
   // Without a search, this would invite the reader to allow a rule that hides harm.

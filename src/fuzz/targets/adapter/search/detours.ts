@@ -11,7 +11,7 @@ import type { Plan } from "../../../moves/planner.ts";
 import type { Counterexample } from "../counterexample/counterexample.ts";
 import { SEPARATE_DEMANDS } from "../progress/phase.ts";
 import { PROGRESS_PROPERTIES } from "../progress/progress.ts";
-import { MEMBERS_MATCH_LOG } from "../world/shown-members.ts";
+import { OWN_CHECKS } from "../world/own-checks.ts";
 import { IGNORES_FAILED_WRITE, nameStallCase } from "../world/skips.ts";
 
 /** A cause may end this share of the runs. Those runs may show another bug with its property. */
@@ -40,7 +40,8 @@ interface Obstacle {
 
 /** The narrowest name by which a run goes past a failure. See `world/skips.ts`. */
 function nameSkip(key: string, property: string): string | null {
-  if (SEPARATE_DEMANDS.includes(property) || property === MEMBERS_MATCH_LOG) return property;
+  if (SEPARATE_DEMANDS.includes(property)) return property;
+  if (OWN_CHECKS.includes(property)) return OWN_CHECKS.includes(key) ? key : property;
   if (PROGRESS_PROPERTIES.includes(property)) return nameStallCase(property, key);
   return property === "NeverThrows" || key === IGNORES_FAILED_WRITE || isAllowable(key)
     ? key

@@ -6,7 +6,7 @@
 import { counted } from "../../../../support/counted.ts";
 import { SLOTS } from "../../../engine/corpus.ts";
 import type { SearchedRun } from "../../../moves/planner.ts";
-import { EXTENDED_OFFER, OFFERS, type Offer } from "../protocol/offers.ts";
+import { EXTENDED_OFFER, makesOffer, OFFERS, type Offer } from "../protocol/offers.ts";
 import type { AdapterOffers } from "../protocol/protocol.ts";
 import { SITUATIONS, type Situation } from "../world/situations.ts";
 import type { AdapterWorld } from "../world/world.ts";
@@ -35,7 +35,10 @@ export interface Reach {
 }
 
 type Run = Pick<AdapterWorld, "situations" | "hasDisk" | "progressExcuse" | "seed"> &
-  Partial<Pick<SearchedRun, "reached"> & Pick<AdapterWorld, "needlessElections">>;
+  Partial<
+    Pick<SearchedRun, "reached"> &
+      Pick<AdapterWorld, "needlessElections"> & { ownOffers: readonly Offer[] }
+  >;
 
 /** Adds up what runs have reached. */
 export class ReachCounter {
@@ -43,6 +46,8 @@ export class ReachCounter {
   readonly #counts = new Map<Situation, number>();
   /** By feature: the number of the first run that reached it, or 0. */
   readonly #firstRuns = new Uint32Array(SLOTS);
+  /** The offers that the starts of some run have made. */
+  readonly #ownOffers = new Set<Offer>();
   #runs = 0;
   #hasDisk = false;
   #notJudged: Reach["notJudged"] = null;
@@ -59,8 +64,10 @@ export class ReachCounter {
     seed,
     reached,
     needlessElections = [],
+    ownOffers = [],
   }: Run): void {
     this.#runs++;
+    for (const offer of ownOffers) this.#ownOffers.add(offer);
     this.#addElections(needlessElections, seed);
     // Runs count from 1 here, because 0 means that no run has reached the slot.
     for (const slot of reached?.slots ?? []) this.#firstRuns[slot] ||= this.#runs;
@@ -81,7 +88,8 @@ export class ReachCounter {
   }
 
   result(): Reach {
-    const has = (need: Offer | "disk") => (need === "disk" ? this.#hasDisk : this.#offers[need]);
+    const has = (need: Offer | "disk") =>
+      need === "disk" ? this.#hasDisk : makesOffer(this.#offers, need) || this.#ownOffers.has(need);
     const possible = (Object.keys(SITUATIONS) as Situation[]).filter((name) =>
       SITUATIONS[name].needs.every(has),
     );

@@ -10,6 +10,7 @@ import { differenceOnRepeat, shortfallOf } from "../explain/determinism.ts";
 import { excuseByRoot } from "../explain/root-stalls.ts";
 import { scheduleOf } from "../faults/replay.ts";
 import { runPlan } from "../faults/run.ts";
+import { makesOffer, OFFERS_OF_A_RUN, type Offer } from "../protocol/offers.ts";
 import { AdapterError } from "../protocol/protocol.ts";
 import { OpenQuestion } from "../world/checked-trace.ts";
 import type { RequestCounts } from "../world/request-counts.ts";
@@ -36,6 +37,8 @@ export interface RunSummary
   extends SearchedRun,
     RunCounts,
     Pick<AdapterWorld, "situations" | "hasDisk" | "progressExcuse" | "needlessElections"> {
+  /** Those of `OFFERS_OF_A_RUN` that it had. */
+  readonly ownOffers: readonly Offer[];
   readonly faults: FaultCounts;
   readonly requests: RequestCounts;
   readonly notes: readonly { readonly kind: string; readonly text: string }[];
@@ -75,6 +78,7 @@ const WITHOUT_VERDICT: RunSummary = {
   hasDisk: false,
   progressExcuse: null,
   needlessElections: [],
+  ownOffers: [],
   faults: noFaults(),
   requests: {},
   notes: [],
@@ -193,7 +197,8 @@ async function summarize(
     progressExcuse,
     requests: world.tally.sumUp(world.members),
     needlessElections: world.needlessElections,
-    notes: run.hasFailed ? [] : [...trace.notes(), ...world.progressNotes],
+    ownOffers: OFFERS_OF_A_RUN.filter((offer) => makesOffer(world.offers, offer)),
+    notes: run.hasFailed ? [] : listNotes(world),
     trace:
       keepsTraces || (mayPass && isSampled(certifies, plan.seed - repeatedSeed))
         ? trace.text()
@@ -203,6 +208,12 @@ async function summarize(
       : null,
     isConfirmed: needsConfirming && (await confirmLongStall(subject, world)),
   };
+}
+
+/** With the offer `preVotes`, the simulator reads the pre-votes that the checker has ignored. */
+function listNotes({ trace, offers, progressNotes }: AdapterWorld): RunSummary["notes"] {
+  const isWrong = (text: string) => offers.preVotes && text.endsWith("claim nothing: pre-votes");
+  return [...trace.notes().filter(({ text }) => !isWrong(text)), ...progressNotes];
 }
 
 /** What a run has reached before a move. Later runs go on from there in another way. */

@@ -37,7 +37,7 @@ interface Manner {
  */
 export class OpenQuestion extends AdapterError {}
 
-const NO_VERDICT = "The run has no verdict";
+export const NO_VERDICT = "The run has no verdict";
 
 /** Rethrows the question of a run with the way to repeat that run. A worker keeps only its text. */
 export function addReplay(error: unknown, replay: string): never {

@@ -1,8 +1,10 @@
 import type { Call } from "../../../../../trace-check/index.ts";
+import { scatter } from "../../../../support/random.ts";
 import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
 import { serverNames } from "../../../moves/cluster.ts";
 import { SentMessages } from "../../../moves/network.ts";
 import type { SimulationParameters } from "../../../moves/parameters.ts";
+import type { DeliveryOrder } from "../../../moves/schedule.ts";
 import {
   type Fields,
   readAnswered,
@@ -13,27 +15,31 @@ import {
   readSettings,
   readStopped,
   readSummary,
-  type Summary,
   showsNothing,
   withId,
 } from "../protocol/answer.ts";
-import { readCommitQuorum } from "../protocol/offers.ts";
+import { readCommitQuorum, readWitnesses, updateOffers } from "../protocol/offers.ts";
 import type { AdapterOffers, ClientAnswer } from "../protocol/protocol.ts";
-import { RunTrace } from "./checked-trace.ts";
+import { ChangeRequests } from "./change-requests.ts";
+import { NO_VERDICT, OpenQuestion, RunTrace } from "./checked-trace.ts";
 import type { Demands } from "./demands.ts";
 import type { AdvisedViolation, ExtraChecker } from "./extra-checker.ts";
 import { AdapterHost } from "./host.ts";
 import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
+import { OwnChecks } from "./own-checks.ts";
 import { PendingWork } from "./pending-work.ts";
 import { ReadService } from "./read-service.ts";
 import { RequestTally } from "./request-tally.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
-import { ShownMembers, withoutShownMembers } from "./shown-members.ts";
+import { withoutShownMembers } from "./shown-members.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
 import { listRules, Skips } from "./skips.ts";
+import { nameNarrowDemand } from "./stall-causes.ts";
 import type { Senders, Subject } from "./subject.ts";
+import { TimerResets } from "./timer-resets.ts";
+import { noteUnseenSnapshot } from "./unseen-snapshot.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
 
@@ -47,17 +53,20 @@ const NO_PACKETS: readonly Packet[] = [];
 export class ClusterRecord {
   readonly parameters: SimulationParameters;
   readonly seed: number;
-  readonly offers: AdapterOffers;
+  /** Those of the adapter, and what the starts of this run have said of `OFFERS_OF_A_RUN`. */
+  offers: AdapterOffers;
+  /** The order of delivery in its phases without faults. */
+  readonly order: DeliveryOrder;
   readonly demands: Demands;
   readonly hosts: readonly AdapterHost[];
   readonly members: Members;
   readonly requests = new ClientRequests();
+  readonly changes: ChangeRequests;
   readonly tally = new RequestTally();
   readonly readService: ReadService;
   readonly pendingWork = new PendingWork();
   readonly messages: SentMessages<Packet>;
-  /** By server: whether a call has reset its election timer. The reader clears the flag. */
-  readonly timerReset: boolean[];
+  readonly timerResets = new TimerResets();
   trace: RunTrace;
   /** How many voters commit an entry; null for a majority. */
   commitQuorum: number | null = null;
@@ -77,11 +86,11 @@ export class ClusterRecord {
   protected readonly servers: readonly string[];
   readonly #sent: Packet[] = [];
   readonly #machines = new StateMachines();
-  readonly #shownMembers: ShownMembers | null;
+  readonly #ownChecks: OwnChecks;
   readonly #observer: SituationObserver;
   readonly #senders: Senders | undefined;
   readonly #openTrace: (header: object) => RunTrace;
-  #reportsTimers = false;
+  #hasWitnesses = false;
   #packetCount = 0;
 
   constructor(subject: Subject, parameters: SimulationParameters, seed: number) {
@@ -92,21 +101,19 @@ export class ClusterRecord {
     this.seed = seed;
     this.offers = offers;
     this.demands = subject.demands;
+    const { orders } = this.demands;
+    this.order = orders[scatter(seed, 2) % orders.length] ?? "asSent";
     this.extraChecker = subject.extraChecker?.();
     this.#senders = subject.senders;
     this.servers = servers;
     this.firstVoters = voters;
     this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));
     this.members = new Members(voters, offers.members ?? "append");
+    this.changes = new ChangeRequests(this.members);
     this.readService = new ReadService(this.members);
     this.#observer = new SituationObserver(this.hosts, this.members);
     this.messages = new SentMessages(parameters.servers);
-    this.timerReset = servers.map(() => false);
-    // Wrong members are no harm yet, so a search for harm goes past them.
-    const comparesMembers = this.demands.shownMembers && parameters.firstVoters > 0 && !seeksHarm;
-    this.#shownMembers = comparesMembers
-      ? new ShownMembers(this.members, servers, (kind, text) => this.noteProgress(kind, text))
-      : null;
+    this.#ownChecks = new OwnChecks(this, { isOn: !seeksHarm });
     this.skips = new Skips(skips, allow);
     const waived = [...new Set([...listRules(allow), ...listRules(skips)])];
     const header = {
@@ -121,7 +128,7 @@ export class ClusterRecord {
   }
 
   /** The hard situations that this run has reached. */
-  get situations(): ReadonlySet<Situation> {
+  get situations(): Set<Situation> {
     return this.#observer.reached;
   }
 
@@ -145,6 +152,7 @@ export class ClusterRecord {
    * Gives the last verdicts. A wrong move counts before all that followed it, which is dropped.
    *
    * @param root another name by which the stall of this run may be allowed
+   * @throws OpenQuestion if the wrong move is a slip of the adapter
    */
   finish(root?: string): void {
     const { trace, records } = this;
@@ -159,9 +167,14 @@ export class ClusterRecord {
     // The lines before an allowed stall or exception still get their last verdicts.
     if (this.violation?.property === "NeverThrows")
       this.#endIfAllowed(this.skips.findAllowedPlace(this.violation.explanation));
-    if (this.violation?.cause) this.#endIfAllowed(root ?? this.violation.property);
+    const { property = "", cause } = this.violation ?? {};
+    if (cause) this.#endIfAllowed(root ?? property);
+    if (cause && this.violation) this.#endIfAllowed(nameNarrowDemand(property, cause));
     this.violation ??= trace.finish();
     if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
+
+    const slip = wrongMove !== null && this.violation === wrongMove && records.at(-1)?.slip;
+    if (slip) throw new OpenQuestion(`${NO_VERDICT}: ${slip}`);
   }
 
   #endIfAllowed(name: string | undefined): void {
@@ -179,6 +192,7 @@ export class ClusterRecord {
     if (record.move?.type === "failStorage") record.host.storageFaults++;
     if (record.move?.type === "restart") record.host.storageFaults = 0;
     this.tally.beforeMove(record, this);
+    this.changes.beforeMove(record);
     this.pendingWork.beforeMove(record);
     this.#observer.beforeMove(record);
   }
@@ -205,10 +219,8 @@ export class ClusterRecord {
       return true;
     }
     const before = host.state;
-    if (this.records.length === 1 && this.offers.commitQuorum !== undefined) {
-      this.commitQuorum = readCommitQuorum(answer.offers, this.servers.length);
-      this.trace = this.#openTrace({ commitQuorum: this.commitQuorum });
-    }
+    if (record.call?.do === "start") this.#takeOffers(answer.offers);
+    this.#ownChecks.beforeAnswer(record);
     const isToldToStop = record.call?.do === "stop";
     if (readStopped(answer.stopped, host.mayStop || isToldToStop) || isToldToStop)
       record.hasStopped = true;
@@ -230,11 +242,13 @@ export class ClusterRecord {
     record.state = host.state = state;
     const sent = this.#takeMessages(record, answer.sent);
     const answered = answer.answered ? readAnswered(answer.answered) : [];
-    this.requests.noteAnswers(answered);
+    // A trace has no requests for changes, so it does not get their answers.
+    const ofClients = answered.filter((each) => !this.changes.has(each));
+    this.requests.noteAnswers(ofClients);
     if (answered.length > 0) record.answered = concatenated(record.answered, answered);
     const shown = answer.state as Fields;
     const logged = this.offers.members ? withoutShownMembers(shown) : shown;
-    this.#check(record, { state: logged, applied: answer.applied }, sent, answered);
+    this.#check(record, { state: logged, applied: answer.applied }, sent, ofClients);
     const { call } = this.trace;
     // There is no call if checking is off. A first start is held back until all servers have
     // started.
@@ -242,16 +256,19 @@ export class ClusterRecord {
       record.lines = concatenated(record.lines, [call]);
       record.log = call.state.log;
       host.noteLog(call.state);
-      if (this.parameters.firstVoters > 0) this.#trackMembers(host, call.state);
+      if (this.parameters.firstVoters > 0 || this.#hasWitnesses)
+        this.#trackMembers(host, call.state);
+      this.#ownChecks.checkLine(record, call, answered);
     }
+    if (state.snapshotIndex > before.lastIndex) noteUnseenSnapshot(record, before, this);
     this.violation ??=
       this.extraChecker?.check(record, before, answer, this.trace.differences) ?? null;
-    if (answer.machine !== undefined)
+    if (answer.machine !== undefined && !host.isWitness)
       this.violation ??= this.#machines.compare(host, answer.machine);
     this.pendingWork.noteCounts(record, answer, { hasState: true });
     this.#takeStorage(record, answer);
-    if (call?.server === host.id && !record.hasStopped) this.#compareMembers(host, shown);
-    this.#trackTimer(record, before, answer.timerReset);
+    if (call?.server === host.id && !record.hasStopped) this.#ownChecks.compareMembers(host, shown);
+    this.timerResets.note(record, before, answer.timerReset);
     this.requests.noteCommits(host, before, record.asked);
     this.tally.afterAnswer(record, before);
     this.readService.afterAnswer(record);
@@ -262,6 +279,26 @@ export class ClusterRecord {
       state.role !== before.role ||
       host.pendingWrites > pendingWrites
     );
+  }
+
+  /** The first answer of a run decides what the header of its trace has. */
+  #takeOffers(value: unknown): void {
+    const isFirst = this.records.length === 1;
+    this.offers = updateOffers(this.offers, value, isFirst);
+    if (!isFirst) return;
+
+    if (this.offers.commitQuorum !== undefined)
+      this.commitQuorum = readCommitQuorum(value, this.servers.length);
+    const witnesses = readWitnesses(this.offers, this.servers);
+    for (const host of this.hosts) host.isWitness = witnesses.includes(host.id);
+    this.#hasWitnesses = witnesses.length > 0;
+
+    const { commitQuorum } = this;
+    const more = {
+      ...(commitQuorum && { commitQuorum }),
+      ...(this.#hasWitnesses && { witnesses }),
+    };
+    if (commitQuorum !== null || this.#hasWitnesses) this.trace = this.#openTrace(more);
   }
 
   /** An exception fails the run. One that is skipped counts as a crash just before its call. */
@@ -318,30 +355,9 @@ export class ClusterRecord {
     record.pendingWrites = host.pendingWrites;
   }
 
-  #compareMembers(host: AdapterHost, state: Fields): void {
-    const { positions, progress } = this.trace.shifts;
-    const violation = this.#shownMembers?.compare(host, state, Math.max(positions, progress));
-    if (violation && !this.skips.skipCheck(violation.property)) this.fail(violation);
-  }
-
   #trackMembers(host: AdapterHost, state: Call["state"]): void {
     this.members.note(host, state);
     host.voters = this.members.lastInLog(host).voterSets.at(-1) ?? [];
-  }
-
-  /**
-   * If the adapter does not report `timerReset`, a vote or a message from the leader counts as a
-   * reset.
-   */
-  #trackTimer({ host, received }: MoveRecord, before: Summary, isReset: unknown): void {
-    const { state } = host;
-    // Once any answer has had the field, an answer without it means that there was no reset.
-    this.#reportsTimers ||= typeof isReset === "boolean";
-    const hasVoted =
-      typeof state.vote === "string" && (state.vote !== before.vote || state.term !== before.term);
-    this.timerReset[host.serverIndex] ||= this.#reportsTimers
-      ? isReset === true
-      : hasVoted || received?.leaderTerm === state.term;
   }
 
   /**

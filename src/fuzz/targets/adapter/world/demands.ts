@@ -1,5 +1,5 @@
 /** What a Raft must do besides safety and basic progress. A search, the lab and a replay differ here. */
-import type { Schedule } from "../../../moves/schedule.ts";
+import { DELIVERY_ORDERS, type DeliveryOrder, type Schedule } from "../../../moves/schedule.ts";
 
 /**
  * A demand is something that a Raft must do, although no rule of the specification says so. Most
@@ -14,7 +14,9 @@ export interface Demands {
   readonly lastEntry: boolean;
   /** `LeadersStay` needs a leader all the time. Otherwise it is enough that no election begins. */
   readonly presentLeader: boolean;
-  /** A run may end with `QuorumKeepsLeader` and `ReadsNeedNoWrite`. A schedule names that phase. */
+  /** The seed of a run chooses one of these for its phases without faults. */
+  readonly orders: readonly DeliveryOrder[];
+  /** A run may end with a phase of `faults/closing-phase.ts`. A schedule names that phase. */
   readonly closingPhase: boolean;
   /** `MembersMatchLog`, if a state shows its members. */
   readonly shownMembers: boolean;
@@ -33,6 +35,7 @@ export const SEARCH_DEMANDS: Demands = {
   following: true,
   lastEntry: true,
   presentLeader: true,
+  orders: DELIVERY_ORDERS,
   closingPhase: true,
   shownMembers: true,
   eachMinority: false,
@@ -54,7 +57,13 @@ export function limitToSchedule(demands: Demands, stored: Partial<Stored> = {}):
     // Release 0.9.0 added these two, and stores one flag for both.
     lastEntry: demands.lastEntry && stored.demandsLastEntry === true,
     presentLeader: demands.presentLeader && stored.demandsLastEntry === true,
+    orders: listStoredOrder(stored),
   };
+}
+
+/** The only order of delivery in which a saved phase takes the same course. */
+export function listStoredOrder({ order = "asSent" }: Partial<Stored>): readonly DeliveryOrder[] {
+  return [order];
 }
 
 /** The flags that give the replay of a stall the same demands, and so the same moves. */

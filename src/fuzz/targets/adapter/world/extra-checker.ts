@@ -7,6 +7,8 @@ import type { Stall } from "./stall-causes.ts";
 export interface AdvisedViolation extends Violation {
   /** How to correct it. */
   readonly advice?: string;
+  /** A name for `--allow` that takes fewer failures than the property. A stall has it in its cause. */
+  readonly narrowName?: string;
   /** Present if a demand of progress is missed. */
   readonly cause?: Stall;
 }

@@ -12,6 +12,8 @@ export class AdapterHost {
   readonly id: string;
   readonly serverIndex: number;
   isUp = true;
+  /** It votes and acknowledges, but neither leads nor applies. */
+  isWitness = false;
   state: Summary = NEW_SERVER;
   /** The last `disk` that it gave, which its next start gets; null before the first. */
   disk: unknown = null;

@@ -38,7 +38,8 @@ export class LogView {
     const ids = votes.map(({ id }) => id);
     const { voterSets } = this.#world.members.inUse(candidate);
     const isVoter = voterSets.some((voters) => voters.includes(candidate.id));
-    return candidate.isUp && isVoter && voterSets.every((voters) => isMajority(ids, voters));
+    const mayLead = candidate.isUp && isVoter && !candidate.isWitness;
+    return mayLead && voterSets.every((voters) => isMajority(ids, voters));
   }
 
   lacksCommitted(host: AdapterHost): boolean {

@@ -30,7 +30,6 @@ export class Members {
   /** In the order of the log. */
   readonly #committed: Configuration[];
   #lastCommitted: Configuration;
-  /** The highest commit index that any server has reported. */
   #commitIndex = 0;
   #hasSeenChange = false;
   #knowsLogs = true;
@@ -48,6 +47,11 @@ export class Members {
   /** The last configuration that any server has committed. */
   get committed(): Configuration {
     return this.#lastCommitted;
+  }
+
+  /** The highest commit index that any server has reported. */
+  get commitIndex(): number {
+    return this.#commitIndex;
   }
 
   /** All committed configurations, from the first one on. */
@@ -213,12 +217,13 @@ export class Members {
     return this.voterSetsOf(hosts).every((voters) => isMajority(names, voters));
   }
 
-  /** Whether one of these servers knows that it is a voter, and could get a quorum of their votes. */
+  /** Whether one of these servers may lead, knows that it is a voter, and could get a quorum of their votes. */
   hasElectable(hosts: readonly AdapterHost[]): boolean {
     return hosts.some((candidate) => {
       const { voterSets } = this.inUse(candidate);
       const votes = hosts.filter((voter) => this.#mayVoteFor(voter, candidate)).map(({ id }) => id);
       return (
+        !candidate.isWitness &&
         voterSets.some((voters) => voters.includes(candidate.id)) &&
         voterSets.every((voters) => isMajority(votes, voters))
       );

@@ -52,6 +52,8 @@ export interface MoveRecord {
   hasStopped?: boolean;
   /** Whether it is one of several events during one write of its server. */
   isInSlowWrite?: boolean;
+  /** What the adapter did wrong in it, if the checker may blame the Raft for that. */
+  slip?: string;
   output?: string;
   /** The call in the library's own words. */
   note?: string;

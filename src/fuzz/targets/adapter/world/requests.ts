@@ -57,7 +57,7 @@ export class ClientRequests {
       const request = this.#byId.get(answer.id);
       if (request === undefined) {
         throw new AdapterError(
-          `"answered" has the id "${excerpt(answer.id)}", which no request of this run had. Give the "id" of "propose" or "read", and forget waiting clients at "start".`,
+          `"answered" has the id "${excerpt(answer.id)}", which no request of this run had. Give the "id" of "propose", "read" or "change", and forget waiting clients at "start".`,
         );
       }
       if (request.answer?.index === undefined) request.answer = answer;

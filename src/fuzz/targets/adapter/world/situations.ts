@@ -60,6 +60,14 @@ export const SITUATIONS = {
     "appliesLater",
     "snapshots",
   ),
+  preVoteGranted: situation('a reply to a pre-vote with "voteGranted":true', "preVotes"),
+  preVoteWithOldLog: situation('a pre-vote with an outdated "lastLogTerm"', "preVotes"),
+  preVoteUnderLeader: situation("a pre-vote at a server that hears its leader", "stickyLeader"),
+  serverReturns: situation("a server that returns to a working leader", "stickyLeader"),
+  stalledLeader: situation("commands for a leader whose disk stalls", "stalledDisks"),
+  stalledFollowers: situation("commands while the disks of followers stall", "stalledDisks"),
+  changeAnswered: situation("an acknowledged change of members", "answersChanges"),
+  witnessDecides: situation("a phase without faults that needs a witness", "witnesses"),
 } as const;
 
 /**
@@ -68,6 +76,9 @@ export const SITUATIONS = {
  * leader has crashed, the report lists this situation as never reached.
  */
 export type Situation = keyof typeof SITUATIONS;
+
+/** By the first letter of the request's id. */
+const ANSWERS: Readonly<Record<string, Situation>> = { r: "readServed", m: "changeAnswered" };
 
 type Pending = Pick<AdapterHost, "pendingWrites" | "pendingApplies">;
 
@@ -152,7 +163,6 @@ export class SituationObserver {
   }
 
   /** Call it once the host has the state of the answer. */
-  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   afterMove(record: MoveRecord, before: Summary, pendingBefore: Pending): void {
     const { move, host } = record;
     const { state } = host;
@@ -187,8 +197,7 @@ export class SituationObserver {
     if (hasLed && state.commitIndex > before.commitIndex) this.#noteCommit(host, before);
     for (const { id, index } of record.answered ?? []) {
       if (index === undefined) continue;
-      // `ClientRequests` gives each read an id that begins with "r".
-      this.reached.add(id.startsWith("r") ? "readServed" : "commandAnswered");
+      this.reached.add(ANSWERS[id.charAt(0)] ?? "commandAnswered");
       this.#note("readServedByFollower", history.reads.has(id));
     }
   }

@@ -1,4 +1,5 @@
 /** A stall is a missed demand of progress. These are its causes, as data and in words. */
+import { counted } from "../../../../support/counted.ts";
 
 /**
  * What is missing when a demand of progress is missed. For example, after 40 election timeouts
@@ -6,7 +7,7 @@
  * "s2", applied: 3, committed: 5 }`. Code decides by the kind, and only a report reads the words.
  */
 export type Stall =
-  | { kind: "noLeader" }
+  | { kind: "noLeader"; way?: ElectionWay }
   | { kind: "leaderResigns" }
   | { kind: "quorumLosesLeader" }
   | { kind: "timersElapse" }
@@ -14,7 +15,11 @@ export type Stall =
   | { kind: "noCommit" }
   | { kind: "lastEntryNotCommitted"; leader: string }
   | { kind: "commitNotLearned"; server: string; leader: string }
-  | { kind: "notApplied"; server: string; applied: number; committed: number }
+  | { kind: "notApplied"; server: string; applied: number; committed: number; way?: CatchUpWay }
+  | { kind: "noCommitInSeries"; committed: number }
+  | { kind: "stalledLeader" | "stalledFollowers"; servers: string }
+  | { kind: "returnDeposes"; server: string; leader: string; term: number }
+  | { kind: "noAnswerToChange"; leader: string; change: string }
   | { kind: "noAnswer" }
   | { kind: "noReadAtLeader" }
   | { kind: "noReadAtFollower" }
@@ -29,8 +34,30 @@ export type Stall =
   | { kind: "transferToLearner"; leader: string; learner: string; command: string }
   | { kind: "endlessStorm"; deliveries: number };
 
+/** How the two basic demands are missed. Only the moves show that: `stall-ways.ts` reads them. */
+const WAYS_BY_DEMAND = {
+  LeaderIsElected: ["noCandidate", "votesNotCounted", "voteUnanswered", "votesRejected"],
+  FollowersCatchUp: [
+    "commitNotApplied",
+    "snapshotRepeats",
+    "entriesRejected",
+    "entriesIgnored",
+    "entriesNotSent",
+    "commitNotLearned",
+  ],
+} as const;
+
+export type ElectionWay = (typeof WAYS_BY_DEMAND.LeaderIsElected)[number];
+export type CatchUpWay = (typeof WAYS_BY_DEMAND.FollowersCatchUp)[number];
+
 /** The demands that separate bugs miss in separate ways. `--allow` takes each way by itself. */
-const KINDS_BY_DEMAND: Readonly<Record<string, readonly Stall["kind"][]>> = {
+const KINDS_BY_DEMAND: Readonly<
+  Record<string, readonly (Stall["kind"] | ElectionWay | CatchUpWay)[]>
+> = {
+  ...WAYS_BY_DEMAND,
+  CommandsCommit: ["noCommitInSeries"],
+  ClientsAreAnswered: ["noAnswerToChange"],
+  HealthyDisksCommit: ["stalledLeader", "stalledFollowers"],
   LastEntryCommits: ["lastEntryNotCommitted", "commitNotLearned"],
   ReadsAreServed: ["noReadAtLeader", "noReadAtFollower", "noReadAtLearner"],
   TransfersComplete: ["transferWithoutElection", "targetLoses", "transferElectsOther"],
@@ -43,7 +70,8 @@ export const NARROW_DEMANDS: readonly string[] = Object.entries(KINDS_BY_DEMAND)
 );
 
 /** The name of `NARROW_DEMANDS` for a stall; undefined if its demand has only its own name. */
-export function nameNarrowDemand(property: string, { kind }: Stall): string | undefined {
+export function nameNarrowDemand(property: string, stall: Stall): string | undefined {
+  const kind = ("way" in stall && stall.way) || stall.kind;
   return KINDS_BY_DEMAND[property]?.includes(kind) ? `${property}@${kind}` : undefined;
 }
 
@@ -71,6 +99,15 @@ export function describeStall(stall: Stall): string {
       return `${stall.server} has not learned that the last entry of the leader ${stall.leader} is committed. ${NO_COMMAND}`;
     case "notApplied":
       return `${stall.server} has applied only ${stall.applied} of ${stall.committed} committed entries`;
+    case "noCommitInSeries":
+      return `new commands are not committed. Before that, ${counted(stall.committed, "command")} in a row were. Look for a queue or a count that never gives a place back`;
+    case "stalledLeader":
+    case "stalledFollowers":
+      return `new commands are not committed while the writes of ${stall.servers} do not end. The other servers are a majority, and their disks work`;
+    case "returnDeposes":
+      return `${stall.server} begins a term after ${stall.term}, although a majority hears the leader ${stall.leader}. When it returns, it deposes that leader`;
+    case "noAnswerToChange":
+      return `${stall.leader} still leads, and has committed the change ${stall.change}, but does not acknowledge it`;
     case "noAnswer":
       return "commands are committed, but no client learns that";
     case "noReadAtLeader":

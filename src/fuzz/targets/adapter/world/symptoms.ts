@@ -6,6 +6,7 @@ const MIN_TIMES = 3;
 const MAX_DESCRIBED = 4;
 
 type Outcome =
+  | { kind: "ignoresVote" }
   | { kind: "rejectsVote" }
   | { kind: "getsSnapshot"; index: string }
   | { kind: "rejectsEntries"; previous: string }
@@ -33,7 +34,8 @@ export function findReplicationSymptom(records: readonly MoveRecord[]): Symptom 
   return listRepeated(fromLeader)[0] ?? null;
 }
 
-function listRepeated(records: readonly MoveRecord[]): readonly Symptom[] {
+/** The symptoms that repeat in these moves. A server that does not answer comes first. */
+export function listRepeated(records: readonly MoveRecord[]): readonly Symptom[] {
   const seen = new Map<string, { symptom: Symptom; times: number }>();
   for (const record of records) {
     const { host, received } = record;
@@ -44,13 +46,42 @@ function listRepeated(records: readonly MoveRecord[]): readonly Symptom[] {
     const key = JSON.stringify(symptom);
     seen.set(key, { symptom, times: (seen.get(key)?.times ?? 0) + 1 });
   }
-  return [...seen.values()].flatMap(({ symptom, times }) => (times >= MIN_TIMES ? symptom : []));
+  const repeated = [...seen.values()]
+    .flatMap(({ symptom, times }) => (times >= MIN_TIMES ? symptom : []))
+    .filter((symptom) => !isRefuted(symptom, records));
+  const isSilent = ({ kind }: Symptom) => Number(kind === "ignoresVote");
+  return repeated.sort((one, other) => isSilent(other) - isSilent(one));
+}
+
+/** A few rejections are only split votes. A reply may also leave in a later move than its request. */
+function isRefuted({ kind, server, from }: Symptom, records: readonly MoveRecord[]): boolean {
+  if (kind !== "rejectsVote" && kind !== "ignoresVote") return false;
+  const replies = records
+    .filter(({ host }) => host.id === server)
+    .flatMap(readVoteReplies)
+    .filter(({ to }) => to === from);
+  if (kind === "rejectsVote") return replies.some((each) => each.isGranted && !each.isPreVote);
+  // A server that hears a leader may ignore candidates.
+  return replies.length > 0 || records.some(({ state }) => state?.role === "Leader");
+}
+
+/** The replies to requests for a vote or a pre-vote that a move has sent. */
+export function readVoteReplies({ lines = [] }: MoveRecord) {
+  return lines.flatMap(({ sent, preVotes }) => [
+    ...sent
+      .filter(({ type }) => type === "RequestVoteResponse")
+      .map(({ to, voteGranted }) => ({ to, isGranted: voteGranted === true, isPreVote: false })),
+    ...(preVotes?.sent ?? []).flatMap((each) =>
+      each.kind === "reply" ? { to: each.peer, isGranted: each.isGranted, isPreVote: true } : [],
+    ),
+  ]);
 }
 
 function findOutcome({
   received,
   sent = [],
   state,
+  lines: [line] = [],
   pendingWrites = 0,
 }: MoveRecord): Outcome | null {
   if (received === undefined) return null;
@@ -60,6 +91,9 @@ function findOutcome({
   const fields = withNormalizedNames(received.logged);
   const { prevlogindex: previous, lastincludedindex: snapshot, leadercommit: commit } = fields;
   if (replies.some(({ votegranted }) => votegranted === false)) return { kind: "rejectsVote" };
+  const asksForVote =
+    line?.received?.type === "RequestVoteRequest" || line?.preVotes?.received?.kind === "request";
+  if (asksForVote && replies.length === 0) return { kind: "ignoresVote" };
   if (snapshot !== undefined) return { kind: "getsSnapshot", index: `${snapshot}` };
 
   // The remaining symptoms are those of an AppendEntries request.
@@ -78,6 +112,8 @@ function findOutcome({
 function describeSymptom(symptom: Symptom): string {
   const { server, from, message } = symptom;
   switch (symptom.kind) {
+    case "ignoresVote":
+      return `${server} does not answer the ${message} of ${from}.`;
     case "rejectsVote":
       return `${server} rejects the ${message} of ${from} again and again.`;
     case "getsSnapshot":

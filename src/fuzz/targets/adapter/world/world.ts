@@ -29,6 +29,8 @@ export class AdapterWorld extends ClusterRecord {
   healedAt: number | null = null;
   /** The kind of that phase, if it is the closing one. */
   closingPhase: ClosingPhase | null = null;
+  /** The fault that such a phase keeps up, as a sentence; null if it has none. */
+  lastingFault: string | null = null;
   /** Why progress could not be demanded in this run; null if it could. */
   progressExcuse: string | null = null;
   /** Each election against a working leader in a phase without faults, in words. */
@@ -148,7 +150,13 @@ export class AdapterWorld extends ClusterRecord {
         queue({ do: "snapshot", server });
         break;
       case "change":
-        queue({ do: "change", server, voters: names(move.voters), learners: names(move.learners) });
+        queue({
+          do: "change",
+          server,
+          voters: names(move.voters),
+          learners: names(move.learners),
+          ...(this.offers.answersChanges && { id: this.changes.newId() }),
+        });
         break;
       case "handover":
         queue({ do: "handover", server, to: `s${move.to + 1}` });
