@@ -17,6 +17,7 @@ export type {
   LoggedState,
   MessageInteger,
   OtherMessage,
+  PreVote,
 } from "./read/handlers/call.ts";
 export type { MessageType } from "./read/lenient/messages.ts";
 export type { ExplainedConjunct } from "./report/explain/diagnose.ts";

@@ -100,7 +100,7 @@ export class PreVoteWatch {
   constructor({
     voters,
     commitQuorum,
-  }: Pick<HandlerHeader, "voters"> & { commitQuorum?: number | undefined }) {
+  }: Pick<HandlerHeader, "voters"> & { commitQuorum?: number | null }) {
     this.#fixedVoters = commitQuorum ? null : voters;
   }
 

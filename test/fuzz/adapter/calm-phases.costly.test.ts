@@ -5,8 +5,8 @@ import type { DELIVERY_ORDERS } from "../../../src/fuzz/moves/schedule.ts";
 import { orderArrivals } from "../../../src/fuzz/targets/adapter/progress/delivery-order.ts";
 import type { Packet } from "../../../src/fuzz/targets/adapter/world/move-record.ts";
 import { Random } from "../../../src/support/random.ts";
-import { ELECTED, nameFailure, play, trip } from "./asking-raft.setup.ts";
 import { type AskingRaft, askingRaft, type Flaw } from "./asking-raft.ts";
+import { ELECTED, nameFailure, play, trip } from "./asking-replays.ts";
 
 const phase = {};
 

@@ -1,7 +1,7 @@
 /** Searches with the offers of asking-raft.ts. They reach each phase, and save what a replay needs. */
 import { expect, test } from "vitest";
-import { report } from "./asking-raft.setup.ts";
 import { askingRaft } from "./asking-raft.ts";
+import { report } from "./asking-replays.ts";
 
 const OFFERS = { preVotes: true, stickyLeader: true, writesLater: true, stalledDisks: true };
 

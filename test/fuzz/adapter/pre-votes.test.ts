@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type AdapterOffers, checkTraces } from "../../../src/check.ts";
 import { PRE_VOTE_RULES } from "../../../trace-check/index.ts";
-import { ELECTED, nameFailure, play, trip } from "./asking-raft.setup.ts";
 import { type AskingRaft, askingRaft, type Flaw } from "./asking-raft.ts";
+import { ELECTED, nameFailure, play, trip } from "./asking-replays.ts";
 
 const BOTH = { preVotes: true, stickyLeader: true };
 /** All three have the first entry. */
