@@ -11,7 +11,7 @@ const BOTH = { preVotes: true, stickyLeader: true };
 const SETTLED = `${ELECTED}; ${trip("s1", "s3", "AppendEntries")}`;
 const asks = (from: string, to: string) => `timeout ${from}; ${trip(from, to, "PreVote")}`;
 
-const CASES: readonly (readonly [Flaw, string, string, number?])[] = [
+const CASES: readonly [Flaw, string, string][] = [
   ["takes the term of a pre-vote", "HandleQuestion", asks("s1", "s2")],
   ["takes the term of the asker", "HandleQuestion@sendersTerm", `${ELECTED}; ${asks("s2", "s3")}`],
   [
@@ -25,7 +25,7 @@ const CASES: readonly (readonly [Flaw, string, string, number?])[] = [
     `timeout s3; ${asks("s1", "s2")}; deliver s1 to s2 RequestVoteRequest; ${asks("s2", "s1")};
       deliver s3 to s2 PreVoteRequest`,
   ],
-  ["needs one pre-vote", "MayCampaign", asks("s1", "s2"), 5],
+  ["needs one pre-vote", "MayCampaign", asks("s1", "s2")],
   ["grants as a leader", "LeaderRejects", `${SETTLED}; ${asks("s3", "s1")}`],
   ["grants as a follower", "FollowerRejects", `${SETTLED}; ${asks("s3", "s2")}`],
   [
@@ -36,7 +36,9 @@ const CASES: readonly (readonly [Flaw, string, string, number?])[] = [
   ],
 ];
 
-describe.each(CASES)("a Raft that %s", (flaw, name, moves, servers = 3) => {
+describe.each(CASES)("a Raft that %s", (flaw, name, moves) => {
+  // One pre-vote is a majority of three servers.
+  const servers = name === "MayCampaign" ? 5 : 3;
   const replay = { moves, dials: { servers } };
   const [rule = ""] = name.split("@");
 
