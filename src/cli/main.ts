@@ -13,12 +13,18 @@ const build = existsSync(buildFile) ? await import(buildFile.href) : null;
 if (usesCompiledSpec(command)) build?.renew("compiled spec");
 build?.renew("program");
 
-// The help needs the list of all commands, which the bundle lacks.
-const isCheck = command === "check" && !options.includes("--help") && !options.includes("-h");
-const BUNDLE = "../../check.cjs";
+// The help needs the list of all commands, which a bundle lacks.
+const isRun = !options.includes("--help") && !options.includes("-h");
+// Beside the start of TLC or of a proof, the loading of modules does not count.
+const isSearch = /--engine[ =]compiled/.test(options.join(" ")) && !options.includes("--accept");
+const locateBundle = (name: string) => `../../${name}.cjs`;
+const hasBundle = (name: "check" | "model"): boolean =>
+  build?.renewBundle(name) ?? existsSync(new URL(locateBundle(name), import.meta.url));
 try {
-  if (isCheck && (build?.renewCheckCommand() ?? existsSync(new URL(BUNDLE, import.meta.url)))) {
-    await require(BUNDLE).runCheck();
+  if (isRun && command === "check" && hasBundle(command)) {
+    await require(locateBundle(command)).runCheck();
+  } else if (isRun && command === "model" && isSearch && hasBundle(command)) {
+    await require(locateBundle(command)).runModel();
   } else {
     const { COMMANDS } = await import("./commands.ts");
     const { runProgram } = await import("./program.ts");

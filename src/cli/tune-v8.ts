@@ -37,6 +37,8 @@ export function tuneForSearch(): void {
   setFlagsFromString("--no-wasm-dynamic-tiering");
   setFlagsFromString("--no-wasm-tier-up");
   setFlagsFromString("--no-parallel-scavenge");
+  // The parser and the compiler are done before they would gain from the optimiser.
+  optimiseLater();
 }
 
 /** For several short jobs in one process. Most of their functions never repay the optimiser. */

@@ -9,16 +9,22 @@ import { findWhyStale, PRODUCTS, ROOT } from "../../tools/build/derived.mjs";
 
 export { describeProgram, findWhyStale } from "../../tools/build/derived.mjs";
 
-/** Whether `check` can run from its bundle. A clone that cannot be written may lack that. */
-export function renewCheckCommand() {
+/**
+ * Whether a command can run from its bundle. A clone that cannot be written may lack that.
+ * @param {"check" | "model"} command
+ */
+export function renewBundle(command) {
   try {
     accessSync(join(ROOT, "dist"), constants.W_OK);
   } catch {
-    return findWhyStale("check command") === null;
+    return findWhyStale(`${command} command`) === null;
   }
-  renew("check command");
+  renew(`${command} command`);
   return true;
 }
+
+/** The name by which a program asks that was built before a `git pull`. */
+export const renewCheckCommand = () => renewBundle("check");
 
 /**
  * Brings a product up to date. If that fails, it exits with a message.

@@ -36,7 +36,7 @@ const NO_SOURCE = /^\.|~$|^(node_modules|__pycache__|target|states)$/;
  * @property {RegExp} [writes] the sources that the build writes itself
  */
 
-/** @typedef {"compiled spec" | "program" | "check command" | "declarations" | "page" | "single file"} Product */
+/** @typedef {"compiled spec" | "program" | "check command" | "model command" | "declarations" | "page" | "single file"} Product */
 
 /** The folder of the compiled spec. It is not in git. */
 export const COMPILED_SPEC = "src/tla/engine/generated";
@@ -61,7 +61,13 @@ export const PRODUCTS = {
   "check command": {
     output: "dist/check.cjs",
     folders: [],
-    files: ["tools/build/bundle-check.mjs"],
+    files: ["tools/build/bundle-command.mjs"],
+    mayRead: SOURCES,
+  },
+  "model command": {
+    output: "dist/model.cjs",
+    folders: [],
+    files: ["tools/build/bundle-command.mjs"],
     mayRead: SOURCES,
   },
   declarations: {

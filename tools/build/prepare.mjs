@@ -49,7 +49,8 @@ const STEPS = {
     renewParserFiles(changed);
     compileProgram(changed);
   },
-  "check command": () => runScript("bundle-check.mjs"),
+  "check command": () => runScript("bundle-command.mjs", "check"),
+  "model command": () => runScript("bundle-command.mjs", "model"),
   declarations: compileDeclarations,
   page: () => runScript("page.mjs"),
   "single file": () => runScript("bundle.mjs"),
@@ -66,6 +67,7 @@ export function prepare() {
   whileLocked(stale, () => {
     build("single file");
     buildIfStale("check command");
+    buildIfStale("model command");
     buildIfStale("declarations");
   });
 }
@@ -121,8 +123,8 @@ function makeAndStamp(product) {
   install();
   const { output, mayRead, writes } = PRODUCTS[product];
   const before = existsSync(join(ROOT, output)) ? readStamp(product) : null;
-  // This bundle only saves time, so it is no news to the user.
-  if (product !== "check command")
+  // These bundles only save time, so they are no news to the user.
+  if (!product.endsWith(" command"))
     say(before ? `rebuilding the ${product}, because ${why}` : `building the ${product}`);
 
   const candidates = (mayRead ?? []).flatMap((folder) => listFiles(folder));
@@ -164,9 +166,10 @@ function renewParserFiles(changed) {
 /**
  * Runs a step in another process, because esbuild may not have been installed when this one started.
  * @param {string} name
+ * @param {string[]} words its arguments
  */
-function runScript(name) {
-  runTool([join(ROOT, "tools", "build", name)]);
+function runScript(name, ...words) {
+  runTool([join(ROOT, "tools", "build", name), ...words]);
 }
 
 function requireNode() {

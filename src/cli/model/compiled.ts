@@ -50,7 +50,7 @@ export async function* compiledVerdicts(
       if (!(error instanceof RefusedError)) throw error;
       const why = error.message;
       if (names.length > 0) {
-        const remedy = `Use TLC: lockstep model ${model.name}`;
+        const remedy = `TLC supports more of TLA+, so try: lockstep model ${model.name}`;
         throw badInput(`${model.name} is not run: ${why} ${remedy}`);
       }
       yield { name: model.name, why };

@@ -32,7 +32,8 @@ export interface Confirmation {
   readonly text: string;
 }
 
-interface Subject {
+/** The model whose result is confirmed. */
+export interface Subject {
   readonly custom: CustomModel;
   readonly build: TlcBuild;
   readSpec(): Promise<SpecTree>;
@@ -41,6 +42,11 @@ interface Subject {
 /** TLC may have missed infinitely many states, so the second search has a time limit. */
 const TIMES_AS_LONG = 10;
 const LEAST_SECONDS = 60;
+
+/** How long the compiled engine may take to repeat a search of TLC. */
+export function secondsToRepeat({ seconds }: SearchResult): number {
+  return Math.max(LEAST_SECONDS, TIMES_AS_LONG * seconds);
+}
 
 /**
  * Gives the compiled engine's result if it finds a violation. Otherwise it gives TLC's pass, with
@@ -55,9 +61,14 @@ export async function confirmPass(
     confirmed: Confirmation["confirmed"],
     text: string,
     warnings: readonly string[],
+    { labels }: Partial<TlcReport> = {},
   ): SearchResult => ({
     ...passed,
-    report: { ...passed.report, warnings: [...(passed.report.warnings ?? []), ...warnings] },
+    report: {
+      ...passed.report,
+      ...(labels && { labels }),
+      warnings: [...(passed.report.warnings ?? []), ...warnings],
+    },
     confirmation: { confirmed, text },
   });
   let warnOfAll = (): readonly string[] => [
@@ -80,11 +91,12 @@ export async function confirmPass(
       return giveUp("TLCGet differs between versions of TLC, and it follows the pinned one.");
 
     const { workers } = passed;
-    const timeoutSeconds = Math.max(LEAST_SECONDS, TIMES_AS_LONG * passed.seconds);
+    const timeoutSeconds = secondsToRepeat(passed);
     const search = (properties: readonly string[]) => {
       const compiled = compileModel({
         spec,
         configuration: { ...custom.configuration, properties },
+        namesInnerActions: true,
       });
       return endingAtSignal(() => exploreCompiled(compiled, { workers, timeoutSeconds }));
     };
@@ -123,14 +135,19 @@ export async function confirmPass(
       );
     if (report.isVacuous) {
       const text = "The compiled engine has repeated the search, and has found no fair behavior.";
-      const result = conclude("safety", text, []);
+      const result = conclude("safety", text, [], report);
       return { ...result, report: { ...result.report, isVacuous: true } };
     }
     if (whyNotLive === null)
-      return conclude("all", "The compiled engine confirms this pass.", report.warnings ?? []);
+      return conclude(
+        "all",
+        "The compiled engine confirms this pass.",
+        report.warnings ?? [],
+        report,
+      );
     const text = `The compiled engine confirms this pass, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`;
     const unchecked = listUnchecked(formulas, safety, liveness);
-    return conclude("safety", text, warnOfFaults(build, formulas, unchecked));
+    return conclude("safety", text, warnOfFaults(build, formulas, unchecked), report);
   } catch (error) {
     if (error instanceof RefusedError || error instanceof ParseError) return giveUp(error.message);
     if (error instanceof EnvironmentError) return giveUp("its memory ran out.");
@@ -174,7 +191,7 @@ function listUnchecked(
 }
 
 /** Whether the model uses a module from a jar, or one with a class. Its Java may differ from its text. */
-function mayRunJava(
+export function mayRunJava(
   { folder, libraries, unpacked }: CustomModel,
   used: readonly Argument[],
 ): boolean {

@@ -22,6 +22,7 @@ import {
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
 import { nameSteps, recordsStep } from "../../tla/model-check/custom/name-steps.ts";
+import { adviseOtherEngine, ONLY_JAVA } from "../../tla/model-check/custom/other-engine.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { parserErrorText } from "../../tla/model-check/error-text.ts";
 import { limitWorkers, ONE_WORKER, runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
@@ -34,6 +35,7 @@ import { readTlcBuild } from "../../tla/setup/tlc-build.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
 import { confirmPass, type SearchResult } from "./confirm.ts";
+import { confirmViolation } from "./confirm-violation.ts";
 import { locateChecker, whySany } from "./locate.ts";
 
 export type { SearchResult };
@@ -70,6 +72,8 @@ export async function searchCustomModel(
     if (allowed < workers) io.stderr(`${model.name}: ${ONE_WORKER}\n`);
     const run = { ...checker, ...custom, ...options, model };
     const searched = { ...(await timed(() => runWithJars(run, custom))), workers: allowed };
+    if (searched.report.result === "fail")
+      return await confirmViolation(searched, { custom, readSpec }, options);
     if (searched.report.result !== "pass" || options.isCompared) return searched;
     if (searched.seconds > LONG_SECONDS)
       io.stderr(
@@ -98,9 +102,9 @@ export async function searchCustomModel(
     }
     if (!(error instanceof RefusedError)) throw error;
     const files = quotedAll([...custom.files, ...custom.flags]);
-    throw badInput(
-      `the compiled engine does not take ${files}: ${error.message} Use TLC: npx lockstep model ${files}`,
-    );
+    const tlc = { command: `npx lockstep model ${files}`, isPinned: !io.env.TLA2TOOLS_JAR };
+    const advice = adviseOtherEngine(error.message, custom, tlc);
+    throw badInput(`the compiled engine does not take ${files}: ${error.message} ${advice}`);
   }
 }
 
@@ -167,16 +171,6 @@ async function runWithJars(run: Omit<TlcRun, "coverage">, custom: CustomModel): 
   return addWarnings(await runCountingActions(run), ...warnings);
 }
 
-/** The Community Modules whose text is only a placeholder. */
-const ONLY_JAVA: ReadonlySet<string> = new Set([
-  "CSV",
-  "IOUtils",
-  "Json",
-  "TLCExt",
-  "Statistics",
-  "GraphViz",
-]);
-
 /**
  * TLC ignores a configuration that starts with a byte order mark, so it gets a copy without one.
  */
@@ -190,8 +184,15 @@ async function runWithoutByteOrderMark(run: TlcRun): Promise<TlcReport> {
   });
 }
 
+/** The search and each part of its report need the model's tree, which is read only once. */
+const COMPILERS = new WeakMap<CustomModel, ModelCompiler>();
+
 function compilerOf(custom: CustomModel, io: CommandIo): ModelCompiler {
-  return new ModelCompiler((why) => locateChecker(io, whySany(why)), foldersOf(custom));
+  const compiler =
+    COMPILERS.get(custom) ??
+    new ModelCompiler((why) => locateChecker(io, whySany(why)), foldersOf(custom));
+  COMPILERS.set(custom, compiler);
+  return compiler;
 }
 
 function foldersOf({ folder, libraries }: CustomModel): readonly string[] {
@@ -250,6 +251,6 @@ export async function withAllActions(
     .treeOf(custom.model.module)
     .catch(() => null);
   return await endingAtSignal(() =>
-    withUntakenActions(report, tree, custom.configuration, megabytes),
+    withUntakenActions(report, tree, custom.configuration, megabytes, { isDeep: true }),
   );
 }

@@ -14,7 +14,7 @@ import {
   mustExpand,
   primesOperand,
 } from "./expansion.ts";
-import { formOf } from "./operators.ts";
+import type { InnerActions, Path } from "./inner-actions.ts";
 import { indent } from "./output.ts";
 import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
@@ -45,8 +45,9 @@ import type { ExpressionWriter } from "./writer.ts";
  * - "actions": the formula is one or more whole actions. Next starts so, and stays so through
  *   definitions, `\/`, and `\E` over a constant set.
  * - "part": the formula is inside one action, whose name `actionStart` has recorded already.
+ * - a path: the same for TLC, but the step still needs its label. See inner-actions.ts.
  */
-export type Extent = "actions" | "part";
+export type Extent = "actions" | "part" | Path;
 
 /** Writes statements that run `then` for each way in which a formula can be true. */
 export type WriteFormula = (
@@ -70,12 +71,8 @@ export class ActionCalls {
    * is then reported and waived by its name, and not by its parts.
    */
   hasWholeRules = false;
-  /** See `GenerateOptions`. */
-  namesInnerActions = false;
-  lists: readonly string[] = [];
-  readonly #innerActions = new Set<Argument>();
-  /** The definitions whose steps get the names of inner actions. Their own may count no step. */
-  readonly relations = new Set<string>();
+  /** Null unless steps get labels. */
+  inner: InnerActions | null = null;
   /** The definition whose body is being written. */
   #currentDefinition = "";
 
@@ -92,33 +89,31 @@ export class ActionCalls {
   }
 
   /**
-   * For `namesInnerActions`: notes the parts of a formula that name its steps. In a relation such as
-   * `Next`, those are the arms of an IF, and the only conjunct that changes variables. In any
-   * other action, it is a conjunct `Next`, as in `Surprise` of MCFirst.tla.
+   * Writes one whole action: the statements that record its name and its label, and then its body.
+   *
+   * @param write writes the body as a part
    */
-  noteInnerActions(formula: Application, context: Context, extent: Extent): void {
-    if (!this.namesInnerActions) return;
-    if (extent !== "actions" && !this.#innerActions.has(formula)) return;
-    if (!this.#currentDefinition.endsWith("Next")) {
-      this.#noteConjunctNext(formula);
-      return;
-    }
-    const changing = formula.operands.filter(
-      (each) =>
-        mayAssign(this.#writer.analysis, each, context) &&
-        !(each.kind === "apply" && formOf(each) === "unchanged"),
-    );
-    if (formOf(formula) === "and" && changing.length > 1) return;
-    for (const each of changing) this.#innerActions.add(each);
+  wholeAction(
+    formula: Application,
+    context: Context,
+    extent: Exclude<Extent, "part">,
+    write: () => string,
+  ): string {
+    const start = extent === "actions" ? [this.actionStart()] : [];
+    if (this.inner === null) return [...start, write()].join("\n");
+    const own = this.#pathOf(extent);
+    const label = this.inner.writeLabel(own);
+    return [...start, label, this.inner.withDelegates(formula, context, own, write)].join("\n");
   }
 
-  #noteConjunctNext(formula: Argument): void {
-    if (formula.kind !== "apply") return;
-    const { operator, operands } = formula;
-    if (formOf(formula) === "and") for (const each of operands) this.#noteConjunctNext(each);
-    if (operator.kind !== "definition") return;
-    if (this.#writer.analysis.definition(operator.id).name === "Next")
-      this.#innerActions.add(formula);
+  /** The statement that labels a step which no action inside the definition has taken, if it needs one. */
+  labelOf(extent: Extent): string[] {
+    if (this.inner === null || extent === "part") return [];
+    return [this.inner.writeLabel(this.#pathOf(extent))];
+  }
+
+  #pathOf(extent: Exclude<Extent, "part">): Path {
+    return [...(extent === "actions" ? [] : extent), this.#currentDefinition];
   }
 
   /** The statement that records which action starts. The enclosing definition gives the name. */
@@ -135,12 +130,24 @@ export class ActionCalls {
    * becomes a guard, an inlined body, or a call of a shared function that gets `then` as a
    * callback.
    */
-  write(id: Id, expression: Application, context: Context, outer: Extent, then: Then): string {
+  write(id: Id, expression: Application, context: Context, extent: Extent, then: Then): string {
+    const { inner } = this;
+    if (inner === null || context.isInitial)
+      return this.#writeCall(id, expression, context, extent, then);
+    const definition = this.#writer.analysis.definition(id);
+    const hasFirstName = extent === "part" || (extent !== "actions" && extent.length > 0);
+    const delegate = hasFirstName
+      ? inner.delegateOf(expression, definition, this.#currentDefinition)
+      : null;
+    if (extent === "part" && delegate === null) inner.noteHelper(definition);
+    const call = this.#writeCall(id, expression, context, delegate?.path ?? extent, then);
+    // The next arm of a choice may have no label of its own.
+    return delegate?.outer.length ? `${call}\n${inner.writeLabel(delegate.outer)}` : call;
+  }
+
+  #writeCall(id: Id, expression: Application, context: Context, extent: Extent, then: Then) {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
-    const isList = this.lists.includes(definition.name) && expression.place.module.startsWith("MC");
-    const extent = isList || this.#innerActions.has(expression) ? "actions" : outer;
-    if (extent !== outer) this.relations.add(this.#currentDefinition);
     const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
       this.#writeFormula(body, inner, extent, then);
@@ -182,10 +189,13 @@ export class ActionCalls {
     });
     const name = this.sharedFunction(definition, context, types, extent, ofTarget);
     this.#assigned.add(this.#assignedBy.get(name) ?? []);
-    const following = output.block(then);
-    // A continuation that only calls another one is replaced by that one.
-    const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
-    return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
+    const next = this.#writer.sites?.continuation(then) ?? closureOf(output.block(then));
+    return `${name}(${[...this.#statesOf(context), ...js, next].join(", ")});`;
+  }
+
+  /** The names of the states that a formula uses: the one before the step, and the generated one. */
+  #statesOf(context: Context): readonly string[] {
+    return context.isInitial || this.#writer.sites?.isCounting ? ["now"] : ["now", "after"];
   }
 
   /** Tests a call that cannot be inlined. It is unsupported if TLC may assign a variable in it. */
@@ -260,9 +270,10 @@ export class ActionCalls {
     const key = [
       "states",
       isInitial,
+      this.#writer.sites?.isCounting,
       definition.id,
       instance?.key,
-      extent,
+      JSON.stringify(extent),
       ...types.map(showType),
       ...ofTarget,
     ].join(":");
@@ -285,7 +296,7 @@ export class ActionCalls {
       );
       const { module, line } = definition.place;
       const comment = `/** ${definition.name}, module ${module}, line ${line}: makes states. */`;
-      const parameters = [...statesOf(context), ...names, "then"];
+      const parameters = [...this.#statesOf(context), ...names, "then"];
       return `${comment}\n${output.declaration(name, parameters, indent(body))}`;
     });
   }
@@ -370,7 +381,7 @@ export class ActionCalls {
   }
 }
 
-/** The names of the states that a formula uses: the one before the step, and the generated one. */
-function statesOf(context: Context): readonly string[] {
-  return context.isInitial ? ["now"] : ["now", "after"];
+/** Statements as a function. If they only call another one, it is that one. */
+function closureOf(statements: string): string {
+  return /^(\w+)\(\);$/.exec(statements)?.[1] ?? `() => {\n${indent(statements)}\n}`;
 }

@@ -128,15 +128,18 @@ export class Actions {
    * guard.
    */
   #builtin(expression: Application, context: Context, extent: Extent, then: Then): string {
-    const { operands } = expression;
-    const form = formOf(expression);
-    this.calls.noteInnerActions(expression, context, extent);
-    if (extent === "actions" && !context.isInitial && !BRANCHING.has(form)) {
+    if (extent !== "part" && !context.isInitial && !BRANCHING.has(formOf(expression))) {
       // A formula that does not branch any further is one action, as in TLC.
-      const start = this.calls.actionStart();
-      return `${start}\n${this.#builtin(expression, context, "part", then)}`;
+      const body = () => this.#form(expression, context, "part", then);
+      return this.calls.wholeAction(expression, context, extent, body);
     }
-    switch (form) {
+    const write = () => this.#form(expression, context, extent, then);
+    return this.calls.inner?.withDelegates(expression, context, null, write) ?? write();
+  }
+
+  #form(expression: Application, context: Context, extent: Extent, then: Then): string {
+    const { operands } = expression;
+    switch (formOf(expression)) {
       case "and":
         return this.conjunction(
           operands.map((expression) => ({ expression, context })),
@@ -163,7 +166,7 @@ export class Actions {
         return this.#branches(2, then, (next) => {
           const step = this.write(operandAt(expression, 0), context, extent, next);
           const stutter = this.#assignments.unchanged(operandAt(expression, 1), context, next);
-          return `${step}\n${stutter}`;
+          return [step, ...this.calls.labelOf(extent), stutter].join("\n");
         });
       case "angle": {
         // <<A>>_v excludes the steps that leave v unchanged.
@@ -196,8 +199,16 @@ export class Actions {
     const first = (next: Then) =>
       index > 0
         ? this.#writeLaterConjunct(expression, context, next)
-        : this.write(expression, context, "part", next);
+        : this.#writeConjunct(expression, context, next);
     return this.#assigned.conjunction(expression.place, first, rest);
+  }
+
+  /** Like `write`, for a conjunct that is met while some variable has no next value. */
+  #writeConjunct(operand: Argument, context: Context, then: Then): string {
+    const { analysis, sites } = this.#writer;
+    const split = (next: Then) => this.write(operand, context, "part", next);
+    if (sites === null || sites.isCounting || !analysis.hasBranches(operand)) return split(then);
+    return mayAssign(analysis, operand, context) ? split(then) : sites.eachWay(split, then);
   }
 
   /**
@@ -207,7 +218,8 @@ export class Actions {
    */
   #writeLaterConjunct(operand: Argument, context: Context, then: Then): string {
     const { analysis, sites } = this.#writer;
-    if (!this.#isExploring || !analysis.hasBranches(operand))
+    // A guard whose ways are counted began before the state was complete, and assigns nothing.
+    if (!this.#isExploring || sites?.isCounting || !analysis.hasBranches(operand))
       return this.write(operand, context, "part", then);
     // Which variables have values depends on the branches that the search took. So the code has the
     // conjunct in both forms, tested and split, and chooses one when it runs.
@@ -224,7 +236,7 @@ export class Actions {
       `  if (${isComplete}) {`,
       `    if (${truth}) ${call}`,
       "  } else {",
-      indent(indent(this.write(operand, context, "part", () => call))),
+      indent(indent(this.#writeConjunct(operand, context, () => call))),
       "  }",
       "}",
     ].join("\n");
@@ -312,16 +324,16 @@ export class Actions {
     // definition.
     const splitsActions =
       extent === "actions" &&
-      (this.calls.namesInnerActions ||
-        expression.bounds.every(
-          ({ domain }) => domain !== null && isRigid(this.#writer.analysis, domain, context),
-        ));
+      expression.bounds.every(
+        ({ domain }) => domain !== null && isRigid(this.#writer.analysis, domain, context),
+      );
     const startsAction = extent === "actions" && !splitsActions && !context.isInitial;
     const start = startsAction ? `${this.calls.actionStart()}\n` : "";
+    const hidden = this.calls.inner === null || context.isInitial ? "part" : [];
+    const ofBody = extent === "actions" && !splitsActions ? hidden : extent;
     // The loops are wrapped around the body from the innermost outwards. The body is written inside
     // `block`, so that each element gets new temporaries: see `Output.temporary`.
-    let write = () =>
-      this.#alternative(() => this.write(body, inner, splitsActions ? "actions" : "part", then));
+    let write = () => this.#alternative(() => this.write(body, inner, ofBody, then));
     for (const { name, domain } of [...loops].reverse()) {
       const within = write;
       write = () => {

@@ -1,5 +1,6 @@
 /** The assignments of cached code. `T` makes them, so that it can record and repeat them. */
 import { DIFFERENCE, EXCEPT, UNION } from "../engine/cache/changes.ts";
+import { RefusedError } from "../engine/errors.ts";
 import { atom, type Code, code } from "./code.ts";
 import type { Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
@@ -112,6 +113,8 @@ export class CachedAssignments {
 
   /** Runs `then` if `test` is true, and takes back what that has assigned. */
   #whileAssigned(test: string, then: Then): string {
+    if (this.#sites.isCounting)
+      throw new RefusedError("A guard of cached code assigns a variable.");
     const mark = this.#writer.output.fresh("mark");
     return [
       "{",

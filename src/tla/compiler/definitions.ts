@@ -20,11 +20,15 @@ interface References {
 
 export class Definitions {
   readonly spec: SpecTree;
+  /** The names of the spec's variables. */
+  readonly variables: readonly string[];
   readonly #overrides: ReadonlyMap<Id, Id>;
   readonly #roots: ReadonlySet<Id>;
   readonly #constants: ReadonlySet<Id>;
   readonly #alternatives: ReadonlyMap<Id, Id>;
   readonly #declarations = new Map<Id, ReadonlySet<Id>>();
+  readonly #primed = new Map<Argument, boolean>();
+  readonly #parameters = new Map<Argument, readonly Id[]>();
   #substitutes: ReadonlyMap<Id, readonly Expression[]> | null = null;
 
   /**
@@ -38,17 +42,13 @@ export class Definitions {
     alternatives: ReadonlyMap<Id, Id> = new Map(),
   ) {
     this.spec = spec;
+    this.variables = spec.rootDeclarations
+      .flatMap((id) => spec.declarations.get(id) ?? [])
+      .flatMap(({ kind, name }) => (kind === "variable" ? [name] : []));
     this.#roots = new Set(spec.rootDefinitions);
     this.#alternatives = alternatives;
     this.#overrides = overrides;
     this.#constants = constants;
-  }
-
-  /** The names of the spec's variables. */
-  get variables(): readonly string[] {
-    return this.spec.rootDeclarations
-      .flatMap((id) => this.spec.declarations.get(id) ?? [])
-      .flatMap(({ kind, name }) => (kind === "variable" ? [name] : []));
   }
 
   /** The definition with this id, or its override. An override has an `id` of its own. */
@@ -124,15 +124,22 @@ export class Definitions {
 
   /** Whether an expression has a prime, or an operator such as UNCHANGED, outside ENABLED. */
   hasPrime(expression: Argument): boolean {
-    return this.usesBuiltin(
-      expression,
-      ({ spansStates, form }) => spansStates && form !== "enabled",
-    );
+    const isPrimed =
+      this.#primed.get(expression) ??
+      this.usesBuiltin(expression, ({ spansStates, form }) => spansStates && form !== "enabled");
+    this.#primed.set(expression, isPrimed);
+    return isPrimed;
   }
 
   /** The parameters that an expression uses, directly or through a LET or a LAMBDA. */
-  parametersIn(expression: Argument, seen = new Set<Id>()): readonly Id[] {
-    return [...subexpressions(expression)].flatMap((each) => {
+  parametersIn(expression: Argument): readonly Id[] {
+    const found = this.#parameters.get(expression) ?? this.#findParameters(expression, new Set());
+    this.#parameters.set(expression, found);
+    return found;
+  }
+
+  #findParameters(expression: Argument, seen: Set<Id>): readonly Id[] {
+    return subexpressions(expression).flatMap((each) => {
       if (each.kind !== "apply" && each.kind !== "operator") return [];
       const { operator } = each;
       if (operator.kind === "parameter") return [operator.id];
@@ -140,7 +147,7 @@ export class Definitions {
       if (operator.kind !== "definition" || this.#roots.has(operator.id) || seen.has(operator.id))
         return [];
       seen.add(operator.id);
-      return this.parametersIn(this.definition(operator.id).body, seen);
+      return this.#findParameters(this.definition(operator.id).body, seen);
     });
   }
 

@@ -36,7 +36,8 @@ export function writeEnabled(
   if (sites !== null && freed.length > 0) return code("T.giveUp(now)", "boolean");
   const inner = { ...context, freed };
   const then: Then = () => (writeTest ? `if (${writeTest(inner)}) then();` : "then();");
-  const draft = output.draft(() => writeAction(action, inner, then));
+  const write = () => writeAction(action, inner, then);
+  const draft = output.draft(() => sites?.whileCounting(false, write) ?? write());
   const own = ["after", "then", "now"];
   const operands = draft.names.filter((name) => !own.includes(name));
   const name = output.global("enabled");

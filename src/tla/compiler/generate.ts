@@ -27,6 +27,7 @@ import type { TextAt } from "./conjuncts.ts";
 import { replaceConstantOperators } from "./constant-operators.ts";
 import { exported } from "./exports.ts";
 import { Expressions } from "./expressions.ts";
+import { InnerActions } from "./inner-actions.ts";
 import { ModelFields } from "./model-fields.ts";
 import { indent, Output } from "./output.ts";
 import { overridden, overriddenBy, requireConstantLevels } from "./overrides.ts";
@@ -70,9 +71,9 @@ export interface GenerateOptions {
    * Whether a named guard with disjuncts is one conjunct, which is reported and waived as a whole.
    */
   readonly hasWholeRules?: boolean | undefined;
-  /** Whether a step gets its action's name also where TLC calls it `Next`. */
+  /** Whether a step gets a label too, with its action where TLC says `Next`: see inner-actions.ts. */
   readonly namesInnerActions?: boolean;
-  /** With that: definitions whose actions get their own names, wherever a module MC… calls them. */
+  /** With that: definitions whose actions get their own labels, wherever a module MC… calls them. */
   readonly lists?: readonly string[];
   /** Whether plain code keeps the calls of actions in `R.openCalls`. */
   readonly recordsCalls?: boolean;
@@ -171,12 +172,16 @@ class Generator {
     // Without a next-state relation there is no search, so no count of states must match TLC's.
     const isExploring = configuration.specification !== null || configuration.next !== null;
     this.#actions = new Actions(this.#expressions, isExploring, options.textAt);
+    const inner = options.namesInnerActions
+      ? new InnerActions(this.#expressions, options.lists ?? [])
+      : null;
     if (isExploring && !hasShapes)
-      this.#expressions.writeAction = (action, context, then) =>
-        this.#actions.write(action, context, "part", then);
+      this.#expressions.writeAction = (action, context, then) => {
+        const write = () => this.#actions.write(action, context, "part", then);
+        return inner?.inTrial(write) ?? write();
+      };
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
-    this.#actions.calls.namesInnerActions = options.namesInnerActions === true;
-    this.#actions.calls.lists = options.lists ?? [];
+    this.#actions.calls.inner = inner;
     this.#actions.recordsCalls = options.recordsCalls === true;
     this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
       this.#definition(name),
@@ -282,7 +287,7 @@ class Generator {
     const overridden = this.#overriddenConstants.map(({ js, target }) =>
       this.#output.memoizedFunction(js, () => this.#expressions.value(target.body, TOP)),
     );
-    const { actions, relations } = this.#actions.calls;
+    const { actions, inner } = this.#actions.calls;
     const typed = this.#output.isTyped ? ": Value" : "";
     const blank = variables.map((name) => `${name}: R.UNASSIGNED`).join(", ");
     const copy = variables.map((name) => `${name}: from.${name}`).join(", ");
@@ -311,7 +316,8 @@ class Generator {
       "  copy,",
       ...Object.entries(parts).map(([name, js]) => `  ${name}: ${js},`),
       `  conjuncts: ${JSON.stringify(this.#actions.conjuncts.list)},`,
-      `  actions: ${JSON.stringify([...actions].filter((name) => !relations.has(name)))},`,
+      `  actions: ${JSON.stringify([...actions])},`,
+      ...(inner === null ? [] : [`  inner: ${inner.field},`]),
       `  places: ${JSON.stringify(this.#locations())},`,
       "};",
     ].join("\n");

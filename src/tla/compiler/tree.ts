@@ -101,11 +101,12 @@ export function definitionsByName(spec: SpecTree): ReadonlyMap<string, Definitio
 }
 
 /** An expression and all its descendants, including operator arguments, in source order. */
-export function* subexpressions(argument: Argument): Iterable<Argument> {
-  yield argument;
+export function subexpressions(argument: Argument, found: Argument[] = []): Argument[] {
+  found.push(argument);
   if (argument.kind === "instantiated")
-    for (const substitution of argument.substitutions) yield* subexpressions(substitution.argument);
-  for (const part of parts(argument)) yield* subexpressions(part);
+    for (const each of argument.substitutions) subexpressions(each.argument, found);
+  for (const part of parts(argument)) subexpressions(part, found);
+  return found;
 }
 
 /** The definitions that some formulas use, also through others. `replace` applies a `.cfg`. */

@@ -19,6 +19,7 @@ export interface VisitedBatch {
   readonly choices: readonly string[];
   /** How many states each action has generated. */
   readonly actions: ReadonlyMap<string, number>;
+  readonly labels: ReadonlyMap<string, number>;
 }
 
 /** Other threads, as a search sees them. */
@@ -65,6 +66,7 @@ export class BatchVisitor {
   visit(batch: PackedStates, seen: Int32Array): VisitedBatch | null {
     const visitor = this.#visitor;
     visitor.taken.fill(0);
+    visitor.labelled.fill(0);
     this.#seen = new Fingerprints(seen);
     if (this.#reported.count > MAX_REPORTED) this.#reported = new Fingerprints();
     this.#found = [];
@@ -87,6 +89,7 @@ export class BatchVisitor {
       edges: new Int32Array(this.#edges),
       choices: [...(ownChoices.places ?? [])],
       actions: visitor.actions,
+      labels: visitor.labels,
     };
   }
 

@@ -15,7 +15,7 @@ export function isEnabled<Next>(
   ...operands: unknown[]
 ): boolean {
   // A step that is only tried must not give its name to the one that is taken.
-  const taken = currentStep.action;
+  const { action: taken, label } = currentStep;
   let isFound = false;
   // Most actions have one step, and to let them end costs less than an exception.
   const then = (): void => {
@@ -29,5 +29,6 @@ export function isEnabled<Next>(
     if (!isFound) rethrowFromGuard(error);
   }
   currentStep.action = taken;
+  currentStep.label = label;
   return isFound;
 }

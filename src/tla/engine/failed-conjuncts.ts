@@ -4,8 +4,14 @@ import { enumerated } from "./set-operators.ts";
 import { isIn } from "./sets.ts";
 import type { Value } from "./values.ts";
 
-/** Compiled code writes the name of the action that it tries here. It is "" before the first. */
-export const currentStep = { action: "" };
+/**
+ * Compiled code writes the name of the action that it tries here. It is "" before the first. The
+ * label is that of ../compiler/inner-actions.ts.
+ */
+export const currentStep = { action: "", label: "" };
+
+/** It stands between the names of a label. No name has it. */
+export const LABEL_SEPARATOR = " ";
 
 /** A conjunct that was false: its index in the spec's `conjuncts`, and the values it compared. */
 export interface FailedConjunct {

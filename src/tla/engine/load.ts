@@ -65,7 +65,12 @@ export type WrittenValue =
  * all values of one model must come from one `ModelValues`.
  */
 export class ModelValues {
-  readonly #byName = new Map<string, ModelValue>();
+  readonly #byName: Map<string, ModelValue>;
+
+  /** @param known those of a model that is loaded already */
+  constructor(known: readonly ModelValue[] = []) {
+    this.#byName = new Map(known.map((value) => [value.name, value]));
+  }
 
   get all(): readonly ModelValue[] {
     return [...this.#byName.values()];

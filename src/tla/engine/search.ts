@@ -29,8 +29,8 @@ export type { Loop, TakenStep };
 export interface ExploreOptions {
   /** It may throw, to end the search. */
   readonly onProgress?: (progress: Progress) => void;
-  /** Gets the count of each action whenever progress is due. It may throw too. */
-  readonly onActions?: (actions: ReadonlyMap<string, number>) => void;
+  /** Gets the count of each label whenever progress is due. It may throw too. */
+  readonly onLabels?: (labels: ReadonlyMap<string, number>) => void;
   readonly helpers?: Helpers | undefined;
   /** Allows a CHOOSE for which TLC's witness is not known, and gets the location of each. */
   readonly ownChoices?: Set<string>;
@@ -66,6 +66,8 @@ export interface Exploration extends Progress {
   readonly countsAsTlc: boolean;
   /** How often each action of the next-state relation generated a state, including zeros. */
   readonly actions: ReadonlyMap<string, number>;
+  /** How many states have had each label: see ../compiler/inner-actions.ts. */
+  readonly labels: ReadonlyMap<string, number>;
 }
 
 interface Found extends Omit<Violation, "trace"> {
@@ -145,6 +147,7 @@ class Search {
       ...(isVacuous && { isVacuous }),
       countsAsTlc,
       actions: this.#visitor.actions,
+      labels: this.#visitor.labels,
     };
   }
 
@@ -231,7 +234,7 @@ class Search {
     const visitor = this.#visitor;
     if (isDue || visitor.generated >= this.#reported + PROGRESS_EVERY.generated) {
       this.#reported = visitor.generated;
-      this.#options.onActions?.(visitor.actions);
+      this.#options.onLabels?.(visitor.labels);
       this.#options.onProgress?.(this.#progress());
     }
     if (!visitor.needsTidying) return;
@@ -273,7 +276,7 @@ class Search {
   }
 
   /** Adds the states that a helper has found, as if this thread had visited the batch. */
-  #merge({ states, found, edges, actions, choices }: VisitedBatch): null {
+  #merge({ states, found, edges, actions, labels, choices }: VisitedBatch): null {
     for (const place of choices) ownChoices.places?.add(place);
     const vectors = unpack(this.#visitor.numbering, states);
     const width = this.#model.variables.length;
@@ -287,6 +290,7 @@ class Search {
       }
     }
     for (const [action, count] of actions) this.#visitor.count(action, count);
+    for (const [label, count] of labels) this.#visitor.countLabel(label, count);
     this.#betweenStates(true);
     return null;
   }

@@ -102,6 +102,12 @@ export interface CompiledSpec {
   readonly conjuncts: readonly Conjunct[];
   /** The definitions that are the actions of the next-state relation. */
   readonly actions: readonly string[];
+  /** Present if its steps have labels: see ../compiler/inner-actions.ts. */
+  readonly inner?: {
+    readonly labels: readonly string[];
+    /** The definitions that some steps call without a label. */
+    readonly helpers: readonly string[];
+  };
   /**
    * The locations of the actions, and of what the configuration names: "module M, line L, column
    * C".

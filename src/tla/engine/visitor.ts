@@ -63,6 +63,8 @@ export class Visitor {
   generated = 0;
   /** How many states each action has generated, by its number in `step`. */
   readonly taken: number[] = [];
+  /** The same for each label. */
+  readonly labelled: number[] = [];
   /** What the plain code is evaluating, as a key of `places`. */
   evaluating = "";
   readonly #model: Model;
@@ -86,18 +88,31 @@ export class Visitor {
     this.#identity = new StateIdentity(model, this.numbering);
     this.#hasConstraints = model.constraints.length + model.actionConstraints.length > 0;
     for (const action of model.actions) this.count(action, 0);
+    // Cached code gives the first label to a step that gets none.
+    this.countLabel("", 0);
   }
 
   /** Counts states that an action has generated. */
   count(action: string, states: number): void {
-    const number = this.step.numberOfAction(action);
+    const number = this.step.actions.numberOf(action);
     this.taken[number] = (this.taken[number] ?? 0) + states;
     this.generated += states;
   }
 
+  countLabel(label: string, states: number): void {
+    const number = this.step.labels.numberOf(label);
+    this.labelled[number] = (this.labelled[number] ?? 0) + states;
+  }
+
+  /** How many states have had each label. */
+  get labels(): Map<string, number> {
+    const all = this.step.labels.list.map((name, i) => [name, this.labelled[i] ?? 0] as const);
+    return new Map(all.filter(([name, count]) => name !== "" && count > 0));
+  }
+
   /** How many states each action has generated. */
   get actions(): Map<string, number> {
-    return new Map(this.step.actions.map((name, number) => [name, this.taken[number] ?? 0]));
+    return new Map(this.step.actions.list.map((name, number) => [name, this.taken[number] ?? 0]));
   }
 
   get #valueBytes(): number {
@@ -159,7 +174,7 @@ export class Visitor {
     const failure = this.#generateCached() ? null : this.#generatePlain();
     const { successors, end } = step;
     const { hasLazySets } = this.numbering;
-    for (let from = 0, choice = 0; from < end; from += width + 1, choice++) {
+    for (let from = 0, choice = 0; from < end; from += width + 2, choice++) {
       let isSame = true;
       for (let i = 0; i < width; i++) {
         const number = successors[from + i] as number;
@@ -168,8 +183,10 @@ export class Visitor {
       }
       const action = successors[from + width] as number;
       this.taken[action] = (this.taken[action] ?? 0) + 1;
+      const label = successors[from + width + 1] as number;
+      this.labelled[label] = (this.labelled[label] ?? 0) + 1;
       this.generated++;
-      this.evaluating = step.actions[action] as string;
+      this.evaluating = step.actions.list[action] as string;
       const fault = this.#check(choice, isSame);
       if (fault !== null) return fault;
     }
@@ -204,10 +221,12 @@ export class Visitor {
     const { step } = this;
     step.end = 0;
     currentStep.action = "";
+    currentStep.label = "";
     try {
       this.#model.next?.(this.#stateOf(step.now), this.#model.blank(), (generated) => {
         this.#number(this.#complete(generated));
-        step.addSuccessor(step.numberOfAction(currentStep.action));
+        const { action, label } = currentStep;
+        step.addSuccessor(step.actions.numberOf(action), step.labels.numberOf(label));
       });
       return null;
     } catch (error) {
@@ -298,7 +317,7 @@ export class Visitor {
   setSuccessor(choice: number): void {
     const failure = this.step.end > 0 || this.#generateCached() ? null : this.#generatePlain();
     if (failure !== null) throw failure.error;
-    this.setAfter(this.step.successors, choice * (this.step.width + 1));
+    this.setAfter(this.step.successors, choice * (this.step.width + 2));
   }
 
   /** @param position that of the atom in `listAtoms` */

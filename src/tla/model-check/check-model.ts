@@ -2,6 +2,8 @@
 
 import type { Environment } from "../../support/environment.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
+import type { Configuration } from "../compiler/configuration.ts";
+import type { SpecTree } from "../compiler/tree.ts";
 import { readTree } from "../parser/in-node.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
@@ -11,6 +13,7 @@ import { hasCountedActions, withUntakenActions } from "./compiled/with-untaken.t
 import { completeForEdits } from "./for-edits.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { isNamedNext, nameActions } from "./name-actions.ts";
+import { describeWrong, recheck, withLastState } from "./recheck.ts";
 import { limitWorkers, runTlc, type TlcRun } from "./run-tlc.ts";
 import type { TlcReport } from "./tlc-report.ts";
 import { type ModelVerdict, readConfiguration, verdictOnModel } from "./verdict.ts";
@@ -72,12 +75,28 @@ export async function withActionNames(
   const tree = await readTree(model.module, [folder, ...specFolders()]).catch(() => null);
   const configuration = readConfiguration(model, folder);
   if (callsSpec)
-    return await endingAtSignal(() => completeForEdits(report, model, tree, configuration));
+    return await endingAtSignal(() =>
+      completeForEdits(rechecked(report, tree, configuration), model, tree, configuration),
+    );
   if (report.result === "pass")
     return await endingAtSignal(() => withUntakenActions(report, tree, configuration));
   if (tree === null) return report;
   const counterexample = nameActions(report.counterexample, tree, configuration);
   return { ...report, counterexample };
+}
+
+/** The manifest has no result for an edited spec, so it cannot show that TLC's violation is wrong. */
+function rechecked(
+  report: TlcReport,
+  tree: SpecTree | null,
+  configuration: Configuration,
+): TlcReport {
+  if (report.result !== "fail" || tree === null) return report;
+  const finding = recheck(report, tree, configuration);
+  if (finding.kind === "incomplete") return withLastState(report, finding.last);
+  if (finding.kind !== "wrong") return report;
+  const problem = `${describeWrong(report, finding.why)} Run the model with --engine compiled.`;
+  return { ...report, result: "error", violated: null, counterexample: [], problem };
 }
 
 /**

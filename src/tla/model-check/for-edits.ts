@@ -43,8 +43,12 @@ export function completeForEdits(
   }
   // A new action may need three servers, so a companion need not take it.
   if (model.actionsCountedBy !== undefined || model.simulate !== undefined) return report;
+  const lists = tree === null ? [] : listsOf(tree);
+  return searchForUntaken(report, tree, configuration, megabytes, { lists });
+}
+
+/** The lists with which the labels of a model for edits are compiled: see `GenerateOptions`. */
+export function listsOf(tree: SpecTree): readonly string[] {
   // A calm step calls an action of RaftComplete directly, and that must count for the action too.
-  const defined = tree === null ? [] : [...definitionsByName(tree).keys()];
-  const lists = [...LISTS, ...defined.filter((name) => /^Do[A-Z]/.test(name))];
-  return searchForUntaken(report, tree, configuration, megabytes, lists);
+  return [...LISTS, ...[...definitionsByName(tree).keys()].filter((name) => /^Do[A-Z]/.test(name))];
 }

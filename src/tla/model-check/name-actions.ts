@@ -7,7 +7,7 @@ import type { Configuration } from "../compiler/configuration.ts";
 import { generate } from "../compiler/generate.ts";
 import { formOf } from "../compiler/operators.ts";
 import { type Argument, definitionsByName, operandAt, type SpecTree } from "../compiler/tree.ts";
-import { currentStep } from "../engine/failed-conjuncts.ts";
+import { currentStep, LABEL_SEPARATOR } from "../engine/failed-conjuncts.ts";
 import { constantsOf, loadSpec, ModelValues } from "../engine/load.ts";
 import { parseState } from "../engine/printed-value.ts";
 import { engineValueOf } from "../engine/read-value.ts";
@@ -77,7 +77,8 @@ function findAction(spec: CompiledSpec, before: State, after: State): string | u
   let action: string | undefined;
   spec.next?.(before, spec.blank(), (next) => {
     const isSame = (name: string) => equal(next[name] as Value, after[name] as Value);
-    if (action === undefined && spec.variables.every(isSame)) action = currentStep.action;
+    if (action === undefined && spec.variables.every(isSame))
+      action = currentStep.label.split(LABEL_SEPARATOR)[0];
   });
   return action || undefined;
 }

@@ -1,6 +1,7 @@
 /** Collects TLC's messages into the report of one run. */
 import { parserErrorText, plainErrorText } from "./error-text.ts";
 import { TLC_CODE, type TlcMessage, TlcMessageReader } from "./tlc-messages.ts";
+import type { CountedLabels } from "./untaken-actions.ts";
 
 /** A state of a counterexample, as TLC prints it. */
 export interface PrintedState {
@@ -51,6 +52,8 @@ export interface TlcReport {
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
   readonly depth: number | null;
+  /** Present if the compiled engine has made the whole search, and has told the inner actions apart. */
+  readonly labels?: CountedLabels;
   /** Present if the actions inside a counted one could not be told apart. */
   readonly mayHideActions?: true;
   /** Present if liveness holds only because no behavior is fair. TLC does not notice that. */

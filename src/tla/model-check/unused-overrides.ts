@@ -10,6 +10,9 @@ import { FAIRNESS, skipOperands } from "./operands.ts";
 export function findUnusedOverrides(check: Check, config: string): Unchecked {
   const { root, modules, overrides = [], constants } = check;
   const uses = new Uses(modules);
+  const valued = uses.find(root, [...(constants?.keys() ?? [])]);
+  if (overrides.length === 0 && valued.length === 0) return { problems: [], warnings: [] };
+
   const used = listUsed(check, uses);
   const evaluated = listUsed(check, uses, skipOperands(FAIRNESS, modules, uses));
   const taken = listUsed(check, uses, skipOperands([...FAIRNESS, "ENABLED"], modules, uses));
@@ -40,7 +43,7 @@ export function findUnusedOverrides(check: Check, config: string): Unchecked {
       );
   }
   // `Rule = TRUE` replaces a definition too. But an unused `Nil = Nil` is common, and harmless.
-  for (const unit of uses.find(root, [...(constants?.keys() ?? [])])) {
+  for (const unit of valued) {
     if (isIgnored(unit) && isOurActionOrRule(unit, check, uses))
       problems.push(describe(`The value of ${unit.name}`, unit));
   }

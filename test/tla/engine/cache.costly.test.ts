@@ -37,6 +37,30 @@ const RAISE = String.raw`\E i \in 1..2 : x' = [x EXCEPT ![i].a = (@ + 1) % 3] /\
 
 const CASES: readonly CacheCase[] = [
   {
+    name: "a guard is true in several ways, whose number depends on the state",
+    step: String.raw`Ready(y) /\ (\A i \in 1..2 : \E k \in 0..2 : k >= x[i].a) /\ ${RAISE}`,
+    more: String.raw`Ready(n) == (n > 0 \/ z > 0 \/ n = z) /\ \E k \in 0..n : k <= z`,
+  },
+  {
+    name: "a guard with alternatives has an ENABLED",
+    step: String.raw`(y = 0 \/ ENABLED Try) /\ ${RAISE}`,
+    more: String.raw`Try == (z = 1 \/ y = z) /\ y' = z`,
+  },
+  {
+    name: "what follows a call depends on a bound name and on the state",
+    step: String.raw`\E n \in 0..1 : Raise /\ y' = (y + n + z) % 3`,
+    more: String.raw`Raise == \E i \in 1..2 : x' = [x EXCEPT ![i].a = (@ + 1) % 3]`,
+  },
+  {
+    name: "one action is followed by two different ones",
+    step: String.raw`((Raise /\ ${Y}) \/ (Raise /\ z = 1 /\ y' = 0))`,
+    more: String.raw`Raise == \E i \in 1..2 : x' = [x EXCEPT ![i].a = (@ + 1) % 3]`,
+  },
+  {
+    name: "a whole variable determines only a part of a later test",
+    step: String.raw`(\A i \in DOMAIN x : x[i].a < 2 \/ x[i].b + z # 1) /\ ${RAISE}`,
+  },
+  {
     name: "two clauses of an EXCEPT change one element",
     step: String.raw`\E i, j \in 1..2 : x' = [x EXCEPT ![i].a = (@ + 1) % 4, ![j].a = (2 * @ + z) % 4] /\ ${Y}`,
   },
@@ -189,7 +213,7 @@ describe("the cached code agrees with the plain code", () => {
       try {
         const spec = resolveSpec(parser, "Root", (name) => files[`${name}.tla`]);
         const configuration = parseConfiguration(files["Root.cfg"] ?? "");
-        const model = compileModel({ spec, configuration });
+        const model = compileModel({ spec, configuration, namesInnerActions: true });
         exploreEachWay(model);
         const { plain, explored } = unanswered(model);
         all.plain += plain;
@@ -218,7 +242,7 @@ Inv == ENABLED (s' = s \cup {1} /\ n' = n)
     "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE",
   );
 
-  const model = compileModel({ spec, configuration });
+  const model = compileModel({ spec, configuration, namesInnerActions: true });
 
   expect(() => exploreEachWay(model)).toThrow(/^A set was expected, but found 7/);
 });

@@ -2,8 +2,8 @@
  * The `T` of cached code (src/tla/compiler/sites.ts). Such code reads and assigns variables only
  * through this object, so a recording has everything on which a site's result depends.
  *
- * A site is cached only if each operand has a number. A function, or a lazy set, may read the state
- * when it is used. With such an operand the site runs as a part of its caller, which made it.
+ * A site is cached only if each operand has a word: see calls.ts. Otherwise it runs as a part of its
+ * caller, which has made that operand.
  */
 
 import { equal } from "../compare.ts";
@@ -13,9 +13,10 @@ import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
 import { enumerated } from "../set-operators.ts";
 import type { Value } from "../values.ts";
+import { Calls, type Continuation } from "./calls.ts";
 import { changed, EXCEPT, overlaps } from "./changes.ts";
 import { NotCached } from "./not-cached.ts";
-import { IS_SAME, READS, READS_AFTER, READS_NOTHING, READS_NOW, VARIABLE } from "./queries.ts";
+import { IS_SAME, READS, READS_NOTHING, VARIABLE } from "./queries.ts";
 import type { Recording } from "./recording.ts";
 import { type Capacity, Replay } from "./replay.ts";
 import { Site, type SiteCode } from "./site.ts";
@@ -32,13 +33,6 @@ import {
 } from "./trees.ts";
 import { KEPT, Trial } from "./trial.ts";
 
-// The operands of a site that are not values.
-const NOW = -READS_NOW;
-const AFTER = -READS_AFTER;
-const THEN = -3;
-/** A definition of a LET that is not evaluated yet. */
-const NOTHING = -4;
-
 export class Cache {
   readonly replay: Replay;
   readonly #coarseMisses: number;
@@ -49,7 +43,7 @@ export class Cache {
   readonly #recording: Recording;
   /** The variables that running code has assigned, in order. */
   readonly #assigned: number[] = [];
-  readonly #row: number[] = [];
+  readonly #calls: Calls;
   /** The innermost ENABLED that is running. It takes all assignments. */
   #trial: Trial | null = null;
   readonly #outermostTrial: Trial;
@@ -61,8 +55,15 @@ export class Cache {
     this.#outermostTrial = new Trial(step.now);
     this.#after = step.after;
     this.#numbering = numbering;
-    this.replay = new Replay(step, numbering, capacity, (word) => this.#operandOf(word));
+    this.replay = new Replay(step, numbering, capacity, (word) => this.#calls.operandOf(word));
+    this.#calls = new Calls(step, numbering, this.replay.queries, this.emit);
     this.#recording = this.replay.recording;
+  }
+
+  /** Forgets all that is cached. No site may be running. */
+  restart(): void {
+    this.replay.restart();
+    this.#calls.restart();
   }
 
   /** Call it after the code has thrown. */
@@ -79,31 +80,12 @@ export class Cache {
 
   /** The query for a call of a site, or `NONE` if an operand has no number. */
   queryOf(site: Site, operands: readonly unknown[]): number {
-    const row = this.#row;
-    let reads = READS_NOTHING;
-    row[0] = site.number;
-    for (let i = 0; i < operands.length; i++) {
-      const word = this.#wordOf(operands[i]);
-      if (word === NONE) return NONE;
-      if (word === NOW || word === AFTER) reads = Math.max(reads, -word);
-      row[i + 1] = word;
-    }
-    return this.replay.queries.ofSite(row, operands.length + 1, reads);
+    return this.#calls.queryOf(site, operands, this.#trial?.after ?? null);
   }
 
-  #wordOf(operand: unknown): number {
-    if (operand === this.#now) return NOW;
-    if (operand === this.#after) return AFTER;
-    if (this.#trial !== null && operand === this.#trial.after) return NONE;
-    if (typeof operand === "function") return operand === this.emit ? THEN : NONE;
-    return operand === undefined ? NOTHING : this.#numbering.numberOf(operand as Value);
-  }
-
-  #operandOf(word: number): unknown {
-    if (word > 0) return this.#numbering.valueOf(word);
-    if (word === NOW) return this.#now;
-    if (word === AFTER) return this.#after;
-    return word === THEN ? this.emit : undefined;
+  /** The rest of an action, as an operand. The site itself has no tree. */
+  continuation(site: Site, operands: never[]): Continuation {
+    return this.#calls.continuation(site, operands, this.queryOf(site, operands));
   }
 
   /** Whether the caller is to run the site's code itself. */
@@ -121,9 +103,15 @@ export class Cache {
     if (query !== NONE && this.replay.isKnown(query)) site.hits++;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number === NONE) return site.code(...operands) as Value;
-    if (this.replay.queries.records[query + READS] !== READS_NOTHING)
-      this.#recording.test(query, number);
+    if (this.replay.queries.records[query + READS] !== READS_NOTHING) this.#test(query, number);
     return this.#numbering.valueOf(number);
+  }
+
+  /** Records the value of a query, unless the recording's whole variables determine it. */
+  #test(query: number, number: number): void {
+    const recording = this.#recording;
+    if (recording.isOn && !(recording.hasWhole && this.replay.isDetermined(query)))
+      recording.test(query, number);
   }
 
   /** `ENABLED action`, in the state `now`. */
@@ -169,7 +157,7 @@ export class Cache {
     const query = isFine ? this.#pathQuery(state, variable, keys) : NONE;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number !== NONE) {
-      this.#recording.test(query, number);
+      this.#test(query, number);
       return this.#numbering.valueOf(number);
     }
     let value = this.read(state, variable);
@@ -226,8 +214,8 @@ export class Cache {
   }
 
   /**
-   * Runs a part of an action. It is cached only if nothing is assigned yet. Its operands show that
-   * nothing follows it either: no other function than `emit` is taken as one.
+   * Runs a part of an action. It is cached only if nothing is assigned yet. Its recording also has
+   * all that follows it in the action.
    */
   generate(site: Site, operands: never[]): void {
     const query = this.#assigned.length === 0 ? this.queryOf(site, operands) : NONE;
@@ -255,11 +243,21 @@ export class Cache {
   #generatePart(query: number): void {
     if (this.replay.isNeverEnabled(query)) return;
     this.replay.generate(query);
-    if (!this.replay.isNeverEnabled(query)) this.#recording.add(PART, query);
+    if (!this.replay.isNeverEnabled(query)) this.#recording.addLabelled(PART, query);
   }
 
   numberOfAction(name: string): number {
-    return this.#step.numberOfAction(name);
+    return this.#step.actions.numberOf(name);
+  }
+
+  numberOfLabel(label: string): number {
+    return this.#step.labels.numberOf(label);
+  }
+
+  label(label: number): void {
+    if (this.#trial !== null) return;
+    this.replay.label = label;
+    this.#recording.label = label;
   }
 
   start(action: number): void {
@@ -275,8 +273,8 @@ export class Cache {
 
   readonly emit = (): void => {
     if (!this.isComplete()) throw new NotCached();
-    this.#step.addSuccessor(this.replay.action);
-    this.#recording.add(EMIT, 0);
+    this.#step.addSuccessor(this.replay.action, this.replay.label);
+    this.#recording.addLabelled(EMIT, 0);
   };
 
   /** The next value of a variable, if it has one. */

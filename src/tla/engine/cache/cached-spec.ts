@@ -60,7 +60,7 @@ export class CachedSpec {
   /** Forgets all that is cached. Call it when the numbering has restarted. */
   restart(): void {
     const { now, after } = this.#step;
-    this.#replay.restart();
+    this.#cache.restart();
     this.#atomQueries = [];
     this.#queries = this.#sites.map((site) => this.#cache.queryOf(site, [now, after]));
   }

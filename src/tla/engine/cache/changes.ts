@@ -40,7 +40,7 @@ function withClause(target: Value, [key, ...rest]: readonly Value[]): Value {
 }
 
 /** How many results are remembered. They should fit in the processor's cache. */
-const REMEMBERED = 1 << 14;
+const REMEMBERED = 1 << 16;
 
 /** Applies changes to numbered values. */
 export class Changes {
@@ -77,24 +77,33 @@ export class Changes {
     const parts = numbering.valueOf(change) as FunctionValue;
     if (parts.values[0] !== EXCEPT)
       return numbering.numberOfAssigned(changed(numbering.valueOf(value), parts));
+    // The row of a tuple has its domain, and then its elements.
+    const { words, starts } = numbering.rows;
     let result = value;
-    for (let i = 1; i < parts.domain.size; i++)
-      result = this.#withClause(result, (parts.values[i] as FunctionValue).list(), 0);
+    for (let at = (starts[change] as number) + 2; at < (starts[change + 1] as number); at++) {
+      const clause = words[at] as number;
+      const last = (starts[clause + 1] as number) - 1;
+      result = this.#withClause(result, (starts[clause] as number) + 1, last);
+    }
     return result;
   }
 
-  /** `withClause` on rows, from the key at `depth` on. It builds no function. */
-  #withClause(target: number, clause: readonly Value[], depth: number): number {
+  /**
+   * `withClause` on rows. It builds no function.
+   *
+   * @param at where the number of the next key is, among the words of the rows
+   * @param last where that of the new element is
+   */
+  #withClause(target: number, at: number, last: number): number {
     const numbering = this.#numbering;
-    const key = clause[depth] as Value;
-    if (depth === clause.length - 1) return numbering.numberOf(key);
     const { words, starts } = numbering.rows;
+    if (at === last) return words[at] as number;
     const start = starts[target] as number;
     const domain = words[start] as number;
-    const index = domain > 0 ? numbering.domainOf(domain).position(key) : -1;
+    const index = domain > 0 ? numbering.positionOf(domain, words[at] as number) : -1;
     if (index < 0) throw new NotCached();
     const old = words[start + 1 + index] as number;
-    const part = this.#withClause(old, clause, depth + 1);
+    const part = this.#withClause(old, at + 1, last);
     if (part === old) return target;
     const row = this.#row;
     const length = (starts[target + 1] as number) - start;

@@ -1,11 +1,15 @@
 /** The recordings of the sites that are running, the innermost last. trees.ts has their form. */
-import { KEEP, operation, UNASSIGN, UNASSIGN_ALL } from "./trees.ts";
+import { VARIABLE } from "./queries.ts";
+import { KEEP, LABEL, operation, UNASSIGN, UNASSIGN_ALL } from "./trees.ts";
 
 /** How many variables one `KEEP` can name. */
 const KEPT_AT_ONCE = 30;
 
 /** How far back a repeated test is looked for. */
 const RECENT_TESTS = 24;
+
+/** In place of a label that waits for its entry. */
+export const NO_LABEL = -1;
 
 export class Recording {
   /** Whether the innermost site is being recorded. If not, nothing is added. */
@@ -17,6 +21,13 @@ export class Recording {
   end = 0;
   /** Where the entries begin that follow the last operation of the innermost recording. */
   testsFrom = 0;
+  /**
+   * The label that gets an entry before the next state or part. An action that is not enabled needs
+   * none, and so its tree stays short.
+   */
+  label = NO_LABEL;
+  /** Whether a test since `testsFrom` may be that of a whole variable. */
+  hasWhole = false;
   /** Where the last `KEEP` ends, while nothing follows it. */
   #endOfKeep = -1;
 
@@ -28,12 +39,25 @@ export class Recording {
     if (word < 0) this.testsFrom = this.end;
   }
 
+  /** Adds an operation that generates states. */
+  addLabelled(word: number, operand: number): void {
+    if (this.label !== NO_LABEL) this.add(LABEL, this.label);
+    this.label = NO_LABEL;
+    this.add(word, operand);
+  }
+
   /** Notes the value of a query, unless that was done a moment ago. */
   test(query: number, value: number): void {
-    if (!this.isOn) return;
-    const first = Math.max(this.testsFrom, this.end - 2 * RECENT_TESTS);
-    for (let at = this.end - 2; at >= first; at -= 2) if (this.words[at] === query) return;
+    if (!this.isOn || this.hasTested(query)) return;
     this.add(query, value);
+    if ((query & 3) === VARIABLE) this.hasWhole = true;
+  }
+
+  /** Whether the query was tested a moment ago, and no operation has followed. */
+  hasTested(query: number): boolean {
+    const first = Math.max(this.testsFrom, this.end - 2 * RECENT_TESTS);
+    for (let at = this.end - 2; at >= first; at -= 2) if (this.words[at] === query) return true;
+    return false;
   }
 
   /** Notes that a variable keeps its value. Several in a row become one entry. */

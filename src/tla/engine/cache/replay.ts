@@ -8,7 +8,7 @@ import type { Step } from "../numbered/step.ts";
 import { Changes } from "./changes.ts";
 import { NotCached } from "./not-cached.ts";
 import * as Q from "./queries.ts";
-import { Recording } from "./recording.ts";
+import { NO_LABEL, Recording } from "./recording.ts";
 import type { Site } from "./site.ts";
 import * as Tree from "./trees.ts";
 
@@ -16,7 +16,7 @@ import * as Tree from "./trees.ts";
 const { ELEMENT, SITE, VARIABLE, READS_AFTER, READS_NOW } = Q;
 const { LAST_DOMAIN, LAST_POSITION, LAST_WHOLE, READS, ROOT, SITE_NUMBER, TIME, VALUE, WHOLE } = Q;
 const { ASSIGN, ASSIGN_BY_QUERY, EMIT, END, KEEP, PART, RESULT, START, UNASSIGN, UNKNOWN } = Tree;
-const { CHANGE, CHANGE_BY_QUERY, branch, kindOf, variableOf } = Tree;
+const { CHANGE, CHANGE_BY_QUERY, LABEL, branch, kindOf, variableOf } = Tree;
 
 /** How much a cache may hold before it starts again, or changes its form. */
 export interface Capacity {
@@ -37,6 +37,8 @@ export class Replay {
   readonly sites: Site[] = [];
   /** The action that has started last. */
   action = 0;
+  /** The label of the next state. A part of an action leaves it as it has found it. */
+  label = 0;
   /** Whether a site has thrown. The code around it may have caught that, and recorded too little. */
   hasFailed = false;
   /** Whether trees may ask for a site that has since had a value without a number. */
@@ -113,11 +115,38 @@ export class Replay {
     return kind === ELEMENT ? this.#element(query) : this.#isSame(query >> 2);
   }
 
+  /**
+   * Whether the value of a query follows from the whole variables that the running code has just read.
+   * A test of it would then always have the same result.
+   */
+  isDetermined(query: number): boolean {
+    const kind = query & 3;
+    if (kind === VARIABLE) return this.recording.hasTested(query);
+    if (kind === ELEMENT) return this.isDetermined(this.#records[query + WHOLE] as number);
+    if (kind !== SITE) return false;
+    const entries = this.#entries;
+    let position = this.#records[query + ROOT] as number;
+    while (position > UNKNOWN && entries[position] !== RESULT) {
+      if (!this.isDetermined(entries[position] as number)) return false;
+      position = this.#test(position);
+    }
+    return position !== UNKNOWN;
+  }
+
   /** Even a value's comparison with itself may fail, if it has a lazy part. */
   #isSame(variable: number): number {
     const { now, after } = this.#step;
     const isSame = now[variable] === after[variable] && this.#numbering.lazyValues.length === 0;
     return isSame ? TRUE : FALSE;
+  }
+
+  /** An element of a variable that has not changed since it was last read. Otherwise `NONE`. */
+  #knownElement(query: number): number {
+    const records = this.#records;
+    const source = records[query + WHOLE] as number;
+    const isSame =
+      (source & 3) === VARIABLE && this.#both[source >> 2] === records[query + LAST_WHOLE];
+    return isSame ? (records[query + VALUE] as number) : NONE;
   }
 
   #element(query: number): number {
@@ -139,8 +168,8 @@ export class Replay {
   }
 
   #locate(query: number, domain: number): void {
-    const key = this.#numbering.valueOf(this.queries.operand(query, 1));
-    this.#records[query + LAST_POSITION] = this.#numbering.domainOf(domain).position(key);
+    const key = this.queries.operand(query, 1);
+    this.#records[query + LAST_POSITION] = this.#numbering.positionOf(domain, key);
     this.#records[query + LAST_DOMAIN] = domain;
   }
 
@@ -167,9 +196,14 @@ export class Replay {
   #test(position: number): number {
     const entries = this.#entries;
     const query = entries[position] as number;
-    // `valueOf` is recursive, so V8 does not inline its commonest case.
-    const value =
-      (query & 3) === VARIABLE ? (this.#both[query >> 2] as number) : this.valueOf(query);
+    // `valueOf` is recursive, so V8 does not inline its common cases.
+    const kind = query & 3;
+    let value: number;
+    if (kind === VARIABLE) value = this.#both[query >> 2] as number;
+    else if (kind === ELEMENT) value = this.#knownElement(query) || this.#element(query);
+    else if (kind !== SITE) value = this.#isSame(query >> 2);
+    else if (this.isKnown(query)) value = this.#records[query + VALUE] as number;
+    else value = this.#valueOfSite(query);
     const own = entries[position + 1] as number;
     if (own < 0) return value === NONE ? UNKNOWN : branch(entries, -own, value);
     return value === own ? position + 2 : UNKNOWN;
@@ -188,7 +222,7 @@ export class Replay {
     const entries = this.#entries;
     const site = this.sites[this.#records[query + SITE_NUMBER] as number] as Site;
     const { end } = step;
-    const { action } = this;
+    const { action, label } = this;
     let position = site.pause > 0 ? UNKNOWN : (this.#records[query + ROOT] as number);
     let hasAssigned = false;
     while (position !== UNKNOWN) {
@@ -200,11 +234,13 @@ export class Replay {
       const operand = entries[position + 1] as number;
       if (word === END) {
         site.hits++;
+        this.label = label;
         return;
       }
       if (word === START) this.action = operand;
       else if (word === PART) this.generate(operand);
-      else if (word === EMIT) step.addSuccessor(this.action);
+      else if (word === EMIT) step.addSuccessor(this.action, this.label);
+      else if (word === LABEL) this.label = operand;
       else {
         this.#change(word, operand);
         hasAssigned = true;
@@ -214,8 +250,10 @@ export class Replay {
     // The code starts from the beginning, so what the tree has done so far is taken back.
     step.end = end;
     this.action = action;
+    this.label = label;
     if (hasAssigned) this.#change(Tree.UNASSIGN_ALL, 0);
     this.#run(query, site, END);
+    this.label = label;
   }
 
   /** Does an operation that changes the next state. */
@@ -239,8 +277,10 @@ export class Replay {
         after[variable] = this.changes.applied(now[variable] as number, this.valueOf(operand));
         break;
       case KEEP:
-        for (let bits = operand, at = variable; bits !== 0; bits >>>= 1, at++)
-          if ((bits & 1) !== 0) after[at] = now[at] as number;
+        for (let bits = operand; bits !== 0; bits &= bits - 1) {
+          const at = variable + 31 - Math.clz32(bits & -bits);
+          after[at] = now[at] as number;
+        }
         break;
       case UNASSIGN:
         after[operand] = NONE;
@@ -257,7 +297,9 @@ export class Replay {
     const operands = new Array<never>(queries.operandCount(query));
     for (let i = 0; i < operands.length; i++)
       operands[i] = this.#operandOf(queries.operand(query, i)) as never;
-    const { isOn: wasOn, isCoarse: wasCoarse, end: from, testsFrom } = recording;
+    const { isOn: wasOn, isCoarse: wasCoarse, end: from, testsFrom, label, hasWhole } = recording;
+    recording.hasWhole = false;
+    recording.label = NO_LABEL;
     recording.testsFrom = from;
     const isRecorded = site.pause === 0;
     if (!isRecorded) site.pause--;
@@ -284,6 +326,8 @@ export class Replay {
       recording.isCoarse = wasCoarse;
       recording.end = from;
       recording.testsFrom = testsFrom;
+      recording.label = label;
+      recording.hasWhole = hasWhole;
     }
   }
 }

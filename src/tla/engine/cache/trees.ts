@@ -35,6 +35,8 @@ export const CHANGE = -10;
 export const CHANGE_BY_QUERY = -11;
 /** Some variables keep their values: each bit stands for one, counted from the variable on. */
 export const KEEP = -12;
+/** The next states get the label with this number, up to the end of the part. */
+export const LABEL = -13;
 
 /** The first word of an operation on a variable. */
 export function operation(kind: number, variable: number): number {

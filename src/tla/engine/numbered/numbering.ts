@@ -35,6 +35,9 @@ export const TRUE = 2;
 /** The numbers of the integers below this are found without hashing. */
 const SMALL = 1 << 12;
 
+/** Among so many keys, a number is found sooner than a value. */
+const FEW_KEYS = 64;
+
 /** Which lazy values get a number: none, the sets that can be listed, or all. */
 type Takes = "none" | "sets" | "all";
 
@@ -110,6 +113,17 @@ export class Numbering {
   /** The domain that has a number. */
   domainOf(number: number): Domain {
     return this.valueOf(number) as unknown as Domain;
+  }
+
+  /** The position of a key in a domain, or -1. Both are given by their numbers. */
+  positionOf(domain: number, key: number): number {
+    const { words, starts } = this.rows;
+    const first = (starts[domain] as number) + 1;
+    const end = starts[domain + 1] as number;
+    if (end - first <= FEW_KEYS)
+      for (let at = first; at < end; at++) if (words[at] === key) return at - first;
+    // An equal key may have another number.
+    return this.domainOf(domain).position(this.valueOf(key));
   }
 
   /** @param top where the free part of the stack begins */

@@ -4,13 +4,12 @@ import type { SpecTree } from "../../compiler/tree.ts";
 import { EvaluationError } from "../../engine/errors.ts";
 import type { LoadedModel } from "../../engine/load.ts";
 import { explore, type Progress, type Violation } from "../../engine/search.ts";
-import { show } from "../../engine/show.ts";
-import type { CompiledSpec, State } from "../../engine/spec.ts";
-import type { Value } from "../../engine/values.ts";
+import type { CompiledSpec } from "../../engine/spec.ts";
 import { walk } from "../../engine/walk.ts";
 import { completeForEdits } from "../for-edits.ts";
 import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import { nameActions } from "../name-actions.ts";
+import { stateText } from "../state-text.ts";
 import { listWarnings } from "../texts/warnings.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { type ModelVerdict, readConfiguration, verdictOnModel } from "../verdict.ts";
@@ -139,6 +138,7 @@ export function exploreCompiled(
       warnings: listWarnings(spec, found, ownChoices),
       // A search that has stopped early has counted only a part of the steps.
       actions: violation === null ? found.actions : new Map(),
+      ...(violation === null && spec.inner && { labels: { ...spec.inner, counts: found.labels } }),
     };
   } catch (error) {
     if (!(error instanceof SearchTimeout)) throw memory.explained(error);
@@ -176,13 +176,6 @@ function printedStates(violation: Violation | null): readonly PrintedState[] {
   if (action === null)
     return [...states, { number: trace.length + 1, action, text: "", ending: "stuttering" }];
   return [...states, { number: start + 1, action, text: "", ending: "loop" }];
-}
-
-/** A state as TLC prints it. */
-function stateText(state: State): string {
-  return Object.entries(state)
-    .map(([name, value]) => `/\\ ${name} = ${show(value as Value)}`)
-    .join("\n");
 }
 
 /** Explores random behaviors, each with its own seed, until one violates a property. */

@@ -15,10 +15,14 @@ const BYTES_TO_GROW = 24;
 /** The part of the heap's limit that only new objects may use. */
 const YOUNG_BYTES = 48 * MEGABYTE;
 
+/** To ask the system takes as long as a hundred states do. */
+const MILLISECONDS_A_CHECK = 10;
+
 /** Watches the memory of one search. */
 export class MemoryWatch {
   readonly #limit: number;
   readonly #hasLiveness: boolean;
+  #nextCheck = 0;
   #last: Progress = { distinctStates: 0, generatedStates: 0, depth: 0, queue: 0 };
 
   /** @param megabytes the most that the process may take. By default, most of the machine's. */
@@ -31,6 +35,9 @@ export class MemoryWatch {
   /** @throws EnvironmentError if too little memory is left */
   check(progress: Progress): void {
     this.#last = progress;
+    const now = performance.now();
+    if (now < this.#nextCheck) return;
+    this.#nextCheck = now + MILLISECONDS_A_CHECK;
     if (process.memoryUsage.rss() + BYTES_TO_GROW * progress.distinctStates > this.#limit)
       throw this.#error(`It may take ${Math.round(this.#limit / MEGABYTE)} MB: see --memory.`);
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();

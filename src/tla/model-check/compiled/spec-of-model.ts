@@ -10,6 +10,7 @@ import { readTree } from "../../parser/in-node.ts";
 import { MissingModuleError, MistakeError, UnreadError } from "../../parser/mistake.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
+import { listsOf } from "../for-edits.ts";
 import type { Model } from "../manifest.ts";
 import { parseModule } from "./with-sany.ts";
 
@@ -30,11 +31,17 @@ export class ModelCompiler {
    *
    * @throws RefusedError with the name and location of a construct that the engine does not support
    */
-  async compile({ module, config }: Pick<Model, "module" | "config">): Promise<LoadedModel> {
+  async compile({
+    module,
+    config,
+    isForEdits,
+  }: Pick<Model, "module" | "config" | "isForEdits">): Promise<LoadedModel> {
     const configuration = parseConfiguration(
       await readFile(specFile(config, this.#folders), "utf8"),
     );
-    return compileModel({ spec: await this.treeOf(module), configuration });
+    const spec = await this.treeOf(module);
+    const lists = isForEdits ? listsOf(spec) : [];
+    return compileModel({ spec, configuration, namesInnerActions: true, lists });
   }
 
   /** A root module as SANY resolves it. */

@@ -3,7 +3,7 @@ import type { Configuration } from "../../compiler/configuration.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import type { Progress } from "../../engine/search.ts";
 import type { TlcReport } from "../tlc-report.ts";
-import { addUntakenActions } from "../untaken-actions.ts";
+import { addUntakenActions, type Scope, searchUntakenActions } from "../untaken-actions.ts";
 import { MemoryWatch } from "./memory.ts";
 
 /** TLC may have missed infinitely many states, so the second search may only be so much larger. */
@@ -20,25 +20,27 @@ export function withUntakenActions(
   tree: SpecTree | null,
   configuration: Configuration,
   megabytes?: number,
+  scope: Scope = {},
 ): TlcReport {
   return hasCountedActions(report)
-    ? searchForUntaken(report, tree, configuration, megabytes)
+    ? searchForUntaken(report, tree, configuration, megabytes, scope)
     : report;
 }
 
 /**
  * The same for any pass of an exhaustive search, also if it has counted no actions.
- *
- * @param lists see `GenerateOptions`
+ * Only a report without labels needs a second search.
  */
 export function searchForUntaken(
   report: TlcReport,
   tree: SpecTree | null,
   configuration: Configuration,
   megabytes?: number,
-  lists: readonly string[] = [],
+  scope: Scope = {},
 ): TlcReport {
   if (tree === null) return { ...report, mayHideActions: true };
+  if (report.labels !== undefined)
+    return { ...report, actions: addUntakenActions(report.actions, report.labels, tree, scope) };
 
   const memory = new MemoryWatch(megabytes, { hasLiveness: false });
   const onProgress = (progress: Progress) => {
@@ -49,7 +51,7 @@ export function searchForUntaken(
   try {
     return {
       ...report,
-      actions: addUntakenActions(report, tree, configuration, { onProgress, lists }),
+      actions: searchUntakenActions(report, tree, configuration, { onProgress, ...scope }),
     };
   } catch {
     // The result of the first search stands, and may have taken hours.

@@ -1,5 +1,6 @@
 /** What to do about a model that an engine could not check. */
 import { basename } from "node:path";
+import type { Configuration } from "../../compiler/configuration.ts";
 import { readModules } from "../../setup/read-modules.ts";
 import { readDefinitions } from "./definitions.ts";
 import type { CustomModel } from "./types.ts";
@@ -42,19 +43,22 @@ function locationOf(custom: CustomModel, name: string): string {
     : `${name}, ${basename(definition.file)}, line ${definition.line}`;
 }
 
+/** The keywords in a configuration that only a later TLC may know. */
+export function listLaterKeywords({ alias, postcondition, onlyForTlc }: Configuration): string[] {
+  return [
+    ...(alias ? ["ALIAS"] : []),
+    ...(postcondition ? ["POSTCONDITION"] : []),
+    // A section of a later TLC is noted as `KEYWORD (line …)`. The other entries are constants.
+    ...onlyForTlc.flatMap((each) => /^([A-Z_]+) \(line/.exec(each)?.[1] ?? []),
+  ];
+}
+
 /** Advice for an engine's error. Null if the error needs none. */
 export function adviceOn(problem: string, custom: CustomModel): string | null {
-  const { alias, postcondition, onlyForTlc } = custom.configuration;
-  // The keywords in the configuration that only a later TLC may know.
-  const keywords = [
-    alias && "ALIAS",
-    postcondition && "POSTCONDITION",
-    // A section of a later TLC is noted as `KEYWORD (line …)`. The other entries are constants.
-    ...onlyForTlc.map((each) => /^([A-Z_]+) \(line/.exec(each)?.[1]),
-  ].filter(Boolean);
+  const keywords = listLaterKeywords(custom.configuration);
   // TLC may fail at the unknown keyword, or take it for a name that the spec does not define.
   const isAboutKeyword =
-    /expecting/.test(problem) || keywords.some((each) => problem.includes(`${each}`));
+    /expecting/.test(problem) || keywords.some((each) => problem.includes(each));
   if (keywords.length > 0 && /configuration file/.test(problem) && isAboutKeyword) {
     return `This TLC lacks the keyword ${keywords.join(" or ")}. Remove it, or set TLA2TOOLS_JAR to the path of a later tla2tools.jar.`;
   }

@@ -133,15 +133,18 @@ function search(
   };
   const values = texts.shown === undefined ? [] : [texts.shown];
   const tree = resolveSpec(parser, texts.root, textOf);
-  const spec = compileModel({ spec: tree, configuration, values }, loaded);
-  const { violation, actions, countsAsTlc, isVacuous, ...counts } = explore(spec, { onProgress });
+  const { namesInnerActions = false } = texts;
+  const spec = compileModel({ spec: tree, configuration, values, namesInnerActions }, loaded);
+  const { violation, actions, labels, countsAsTlc, isVacuous, ...counts } = explore(spec, {
+    onProgress,
+  });
   if (violation === null) {
     // Without a state, every property would hold.
     if (counts.distinctStates === 0)
       return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
     if (isVacuous) return failure("evaluation", NO_FAIR_BEHAVIOR, texts);
-    const all = texts.namesInnerActions
-      ? addUntakenActions({ actions, ...counts }, tree, configuration)
+    const all = spec.inner
+      ? addUntakenActions(actions, { ...spec.inner, counts: labels }, tree, { isDeep: true })
       : actions;
     const neverTaken = [...all].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
     const checked = [...configuration.invariants, ...configuration.properties];

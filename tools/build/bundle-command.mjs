@@ -1,9 +1,9 @@
-// Makes dist/check.cjs: `lockstep check` as one script, for a clone and for the package. Node needs
-// longer to load its hundreds of modules than the command needs for a short trace.
+// Makes dist/check.cjs or dist/model.cjs: one command as one script, for a clone and for the package.
+// Node needs longer to load its hundreds of modules than it needs for a short trace or a small model.
 // @ts-check
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { build } from "esbuild";
+import { build, transformSync } from "esbuild";
 import { PRODUCTS, ROOT, reportReadFiles } from "./derived.mjs";
 
 /**
@@ -15,7 +15,11 @@ const WITH_OWN_ADDRESS = /[\\/](environment|up-to-date|threads|quoted|program)\.
 /** @type {import("esbuild").Plugin} */
 const adaptModules = {
   name: "adapt-modules",
-  setup({ onLoad }) {
+  setup({ onLoad, onResolve }) {
+    // main.ts does not give `model --accept` to the bundle. With it, each module would load on demand.
+    onResolve({ filter: /^\.\/accept\.ts$/ }, ({ kind }) =>
+      kind === "dynamic-import" ? { path: "./src/cli/model/accept.js", external: true } : null,
+    );
     onLoad({ filter: WITH_OWN_ADDRESS }, ({ path }) => {
       const built = relative(ROOT, path).replaceAll(sep, "/").replace(/ts$/, "js");
       const source = readFileSync(path, "utf8");
@@ -27,9 +31,11 @@ const adaptModules = {
   },
 };
 
+const command = process.argv[2] === "model" ? "model" : "check";
+
 const { outputFiles, metafile } = await build({
   absWorkingDir: ROOT,
-  entryPoints: ["src/cli/only-check.ts"],
+  entryPoints: [`src/cli/only-${command}.ts`],
   bundle: true,
   write: false,
   metafile: true,
@@ -37,19 +43,21 @@ const { outputFiles, metafile } = await build({
   target: "node20.19",
   format: "cjs",
   packages: "external",
-  // The names stay, for stack traces and profiles.
-  minifyWhitespace: true,
-  lineLimit: 500,
   logLevel: "warning",
   logOverride: { "empty-import-meta": "error" },
   plugins: [adaptModules],
 });
 
-const code = outputFiles[0]?.text ?? "";
+// esbuild turns each constant of a module into a `var`, which V8 loads anew at each use. A `let` that
+// never changes is built into the machine code, and the engine's inner loops need that.
+const bundled = outputFiles[0]?.text ?? "";
+const declared = command === "model" ? bundled.replace(/^var /gm, "let ") : bundled;
+// The names stay, for stack traces and profiles.
+const { code } = transformSync(declared, { minifyWhitespace: true, lineLimit: 500 });
 // Any other import copies the fields of its module. A module that loads on demand has none to copy.
 if (code.includes("__toESM(")) throw new Error("Import from Node and from packages only by name.");
 
-const text = `// Made by tools/build/bundle-check.mjs.
+const text = `// Made by tools/build/bundle-command.mjs.
 "use strict";
 const locateInDist = (path) => new URL(path, require("node:url").pathToFileURL(__filename)).href;
 
@@ -70,7 +78,7 @@ ${code}})(loadOnDemand);
 `;
 
 // A test may be running the old file.
-const file = join(ROOT, PRODUCTS["check command"].output);
+const file = join(ROOT, PRODUCTS[`${command} command`].output);
 writeFileSync(`${file}.${process.pid}`, text);
 renameSync(`${file}.${process.pid}`, file);
 reportReadFiles(Object.keys(metafile.inputs));
