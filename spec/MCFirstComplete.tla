@@ -317,6 +317,10 @@ WatchedSpec == FirstInit /\ [][WatchedNext]_<<completeVars, left, waiting, lates
 \* For CalmStepIsAllowed, if CompleteNext has changed by more than a new action.
 NextAllowsStep == IF CompleteNext THEN TRUE ELSE FALSE
 
+\* For ExchangesNothing, with the property SnapshotGrows.  A message that SendAndForget drops
+\* would look as if a server had received it.
+SendsNoMessage(s) == \A m \in messages' \ messages : m.from # s
+
 \* Each module also lists its actions by itself, and RaftReads has AnswerRead for fixed members.
 \* After an edit there, write a line such as CONSTANT MoreOfReads <- StepOfReads.  A module's
 \* steps of Raft are taken only while the features that it lacks are not in use.

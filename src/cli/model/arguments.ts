@@ -41,6 +41,8 @@ export const COMMON_OPTIONS = {
   "only-harm": `check only the safety properties of the paper's Figure 3. Leave out stricter
     ones, such as MatchIndexIsTrue, which a safe design may break`,
   "allow PROPERTY...": "leave out just this stricter property. First prints the ones to name",
+  "random-steps N": `for First and its companions: the steps of the random behaviors that look for
+    harm beyond the budgets; 0 takes none (200000)`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads work (one a core; TLC has one for a model of your own, and for a
     model whose count of states depends on the workers)`,
@@ -59,7 +61,7 @@ export const COMMON_OPTIONS = {
   list: "list the models, and run none",
   json: `one JSON document: models[] of name, expected, result, violated, distinctStates,
     generatedStates, depth, seconds, ok; of the compiled engine also leftOut[] of name, why;
-    of First also answer, broken[] and unchecked[]`,
+    of First also answer, broken[], unchecked[] and random`,
 };
 
 export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
@@ -93,6 +95,10 @@ export function parseModelArguments(args: readonly string[]) {
     requireNone([...LONG_RUN_OPTIONS, "list", "new"], `does not go with --${name}`);
     if (positionals.length === 0) throw badInput(`--${name} needs a model, such as First.`);
   }
+  if (positionals.length !== 1 || !/^First\w*$/.test(positionals[0] ?? ""))
+    requireNone(["random-steps"], "needs the model First, or one of its companions");
+  if (values["random-steps"] !== undefined)
+    requireNone([...LONG_RUN_OPTIONS, "list"], "does not go with --random-steps");
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
     requireNone(["size", "list", ...LONG_RUN_OPTIONS, "new"], "does not go with a model's file");
@@ -136,6 +142,8 @@ export function parseModelArguments(args: readonly string[]) {
     looksOnlyForHarm: values["only-harm"] === true,
     /** The stricter properties that are not checked. */
     allowed: values.allow ?? [],
+    /** The bound of the random behaviors of a model for edits. */
+    randomSteps: integerOption("--random-steps", values["random-steps"], 0, 1_000_000_000),
     ...expectationOf(values.expect ?? []),
     /** Folders and jars with modules. */
     libraries: values.library ?? [],

@@ -23,10 +23,20 @@ function isUnedited({ edited, ignored }: SpecEdits): boolean {
 /** How an error begins if the spec cannot be evaluated. Its class does not cross threads. */
 export const SPEC_HAS_NO_VALUE = "the compiled spec has no value";
 
+/** How a new constant of the spec gets a value in all models and all checks of traces at once. */
+export function adviseOnConstant(name: string): string {
+  return `In place of CONSTANT ${name}, write a definition with its value: ${name} == …. A .cfg can still replace it. See docs/change-the-spec.md#a-new-constant.`;
+}
+
 /** One line that names the edits, if the error is from evaluating an edited spec. Otherwise null. */
 export function blameEdits(error: unknown): string | null {
-  if (SPEC_EDITS.edited.length === 0 || !(error instanceof Error)) return null;
+  if (!(error instanceof Error)) return null;
   if (error.name !== "EvaluationError" && !error.message.startsWith(SPEC_HAS_NO_VALUE)) return null;
+  // A declaration is not among the edits, and `model` reads the spec without a build.
+  const [, constant] = /constant parameter (\w+) is not assigned/.exec(error.message) ?? [];
+  if (constant !== undefined)
+    return `The constant ${constant} of the spec has no value. ${adviseOnConstant(constant)}`;
+  if (SPEC_EDITS.edited.length === 0) return null;
 
   const problem = error.message.replaceAll("\n", " ").replace(/\.$/, "");
   return `${problem}. Correct or undo your edit of the spec: ${SPEC_EDITS.edited.join("; ")}.`;

@@ -50,7 +50,8 @@ function listHidden(
 ): readonly string[] {
   const ofStep = describesSteps(variables) ? STEP_VARIABLES : [];
   if (call === undefined && ofStep.length === 0) return [];
-  return [...ofStep, ...(findSchedule(variables) ?? [])];
+  // A behavior of MCRandomCalm.tla counts its steps in randomMove.
+  return [...ofStep, ...(findSchedule(variables) ?? []), "randomMove"];
 }
 
 /** MCFirstComplete.tla counts down the halves of its opening. */

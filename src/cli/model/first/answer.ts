@@ -1,7 +1,12 @@
 /** The one answer of `lockstep model First`, and its text. */
 import { showSteps } from "../../../tla/model-check/counterexample.ts";
 import { HARM, STRONG_SIGNS } from "../../../tla/model-check/first/properties.ts";
+import {
+  RANDOM_STEPS,
+  type RandomCoverage,
+} from "../../../tla/model-check/first/random/random-search.ts";
 import { SITUATIONS } from "../../../tla/model-check/first/situations.ts";
+import { counted, withCommas } from "../../progress.ts";
 import type { UncheckedEdit } from "./other-checks.ts";
 import type { Run } from "./search.ts";
 
@@ -41,12 +46,15 @@ function listIncomplete(runs: readonly Run[]): string[] {
 }
 
 interface Context {
-  /** The command that was run, without `--allow`. */
+  /** The command that was run, without `--allow` and `--random-steps`. */
   readonly command: string;
   /** The properties of `--allow`. */
   readonly allowed: readonly string[];
   /** What to say after `holds`. */
   readonly limits: readonly string[];
+  readonly coverage: RandomCoverage;
+  /** The value of `--random-steps`. */
+  readonly randomSteps: number | undefined;
 }
 
 /** The lines after the verdicts of the models. */
@@ -66,10 +74,14 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
     case "no-harm-found":
       return [...showSigns(runs), ...adviseAllow(runs, context)];
     case "holds": {
-      const { allowed, limits } = context;
+      const { allowed, limits, coverage } = context;
       const except =
         allowed.length === 0 ? "" : ` Allowed, and not checked: ${allowed.join(", ")}.`;
-      return [`ALL HOLDS  Nothing is violated within the bounds.${except}`, ...limits];
+      return [
+        `ALL HOLDS  Nothing is violated within the bounds.${except}`,
+        ...describeCoverage(coverage),
+        ...limits,
+      ];
     }
   }
 }
@@ -87,30 +99,40 @@ function showSigns(runs: readonly Run[]): string[] {
   });
 }
 
-function adviseAllow(runs: readonly Run[], { command, allowed }: Context): string[] {
+/** What was searched beyond the budgets of the models. */
+function describeCoverage({ behaviors, eventful, steps, servers, gaps }: RandomCoverage): string[] {
+  const sizes = servers
+    .toSorted()
+    .join(", ")
+    .replace(/, (?=\d+$)/, " and ");
+  const searched =
+    behaviors === 0
+      ? "No random behavior has searched beyond the budgets of the models."
+      : `Beyond the budgets, ${counted(behaviors, "random behavior")} of ${sizes} servers took ${counted(steps, "step")}. ` +
+        `${withCommas(eventful)} of them had a commit and several leaders.`;
+  return [searched, ...gaps].map((line) => `  ${line}`);
+}
+
+function adviseAllow(runs: readonly Run[], context: Context): string[] {
+  const { command, allowed, coverage, randomSteps } = context;
   const broken = listBroken(runs);
   const options = [...allowed, ...broken].map((name) => `--allow ${name}`);
+  if (randomSteps !== undefined) options.push(`--random-steps ${randomSteps}`);
+  const longer = 10 * Math.max(randomSteps ?? 0, RANDOM_STEPS);
   return [
     `NO HARM FOUND  But these stricter properties no longer hold: ${broken.join(", ")}.`,
-    ...weighSigns(runs),
+    ...describeCoverage(coverage),
+    `  ${weighSigns(broken)} To search longer, add --random-steps ${longer}.`,
     "  Read the steps above. If your design means to allow them, accept just these properties:",
     `    ${command} ${options.join(" ")}`,
   ];
 }
 
-function weighSigns(runs: readonly Run[]): string[] {
-  const strong = runs.filter(({ broken }) => STRONG_SIGNS.includes(broken ?? ""));
-  const [first] = strong;
-  if (first === undefined)
-    return [
-      "  A safe design may break them. So may a mistake whose harm needs more steps than the budgets allow.",
-    ];
-  // The longer models have no budgets.
-  const module = first.model.module.startsWith("MCFirst") ? first.model.module : "MCFirstComplete";
-  return [
-    `  A violation of ${listBroken(strong).join(" or ")} nearly always means a mistake, whose harm needs a longer run.`,
-    `  To look for it, raise the timeouts of the budgets in spec/${module}.tla, and then the replications. Some harm needs five servers.`,
-  ];
+function weighSigns(broken: readonly string[]): string {
+  const strong = broken.filter((name) => STRONG_SIGNS.includes(name));
+  return strong.length === 0
+    ? "A safe design may break these properties. So may a mistake whose harm is rare."
+    : `A violation of ${strong.join(" or ")} nearly always means a mistake, whose harm is rare.`;
 }
 
 /** What to do about a search that has no result, or has missed a situation. */

@@ -2,8 +2,15 @@
 import { withScratchFolder } from "../../../support/scratch.ts";
 import { showUnit } from "../../../tla/edits/unchecked.ts";
 import { RefusedError } from "../../../tla/engine/errors.ts";
+import { adviseOnConstant } from "../../../tla/engine/unproved.ts";
+import { findUnassigned } from "../../../tla/model-check/first/constants.ts";
 import { listEditedModels } from "../../../tla/model-check/first/model-edits.ts";
 import { type Plan, planFirst } from "../../../tla/model-check/first/plan.ts";
+import {
+  RANDOM_STEPS,
+  type RandomCoverage,
+  RandomSearch,
+} from "../../../tla/model-check/first/random/random-search.ts";
 import { readSpecEdits, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model, readManifest } from "../../../tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../tla/model-check/verdict.ts";
@@ -36,14 +43,23 @@ export async function checkEdits(
     options,
     models.map((model) => ({ model, folder: folderOf(model) })),
   );
+  requireValues(models, edits);
   announce(models, edits, io);
 
   const runs: Run[] = [];
-  await withScratchFolder("lockstep-first-", async (scratch) => {
-    for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check })) {
+  const coverage: RandomCoverage = await withScratchFolder("lockstep-first-", async (scratch) => {
+    const random = new RandomSearch(plan.runs, {
+      folders: edits.folders,
+      randomSteps: options.randomSteps ?? RANDOM_STEPS,
+      announce: (line) => io.stderr(`${line}\n`),
+      scratch,
+      check,
+    });
+    for await (const run of searchInTurn(plan.runs, { edits, allowed, scratch, check, random })) {
       runs.push(run);
       if (!options.json) io.stdout(describeRun(run, runs, models.length === 1, io));
     }
+    return random.coverage;
   });
 
   const findings = { runs, unchecked: findOtherChecks(plan, edits), leftOut: plan.leftOut };
@@ -61,14 +77,16 @@ export async function checkEdits(
         broken: listBroken(runs),
         unchecked,
         unreached,
+        random: coverage,
       }),
     );
   } else {
     const engine = options.engine === "compiled" ? " --engine compiled" : "";
     const onlyHarm = options.looksOnlyForHarm ? " --only-harm" : "";
     const command = `npx lockstep model ${named.name}${engine}${onlyHarm}`;
+    const { allowed, randomSteps } = options;
     const limits = describeLimits(models, edits, engine);
-    const lines = describeAnswer(findings, { command, allowed: options.allowed, limits });
+    const lines = describeAnswer(findings, { command, allowed, limits, coverage, randomSteps });
     io.stdout(`${lines.join("\n")}\n`);
   }
   if (answer === "holds" && options.looksOnlyForHarm) io.stderr(NO_HARM_FOUND);
@@ -82,6 +100,16 @@ function readEdits(): SpecEdits {
   } catch (error) {
     throw error instanceof RefusedError ? badInput(error.message) : error;
   }
+}
+
+/** @throws CommandError if a `.cfg` lacks a constant that the user has added to the spec */
+function requireValues(models: readonly Model[], { folders }: SpecEdits): void {
+  const lines = [...findUnassigned(models, folders)].flatMap(([name, configs]) => [
+    `The constant ${name} has no value. Give it one in one of two ways:`,
+    `  For every command: ${adviseOnConstant(name)}`,
+    `  For these models only: add the line CONSTANT ${name} = … to ${[...configs].join(", ")}.`,
+  ]);
+  if (lines.length > 0) throw badInput(lines.join("\n"));
 }
 
 /** Each of these models says by itself which edits it ignores. */
@@ -112,9 +140,12 @@ function describeRun(run: Run, runs: readonly Run[], isOnly: boolean, io: Comman
     return lacksSome ? text.replace(EVERY_PROPERTY_HOLDS, "the other properties hold") : text;
   }
   const result = verdict.result === "error" ? "has no value" : "is violated";
+  const next = run.isRandom
+    ? "No random behavior has ended in harm."
+    : "The search goes on from there, and then begins again without it.";
   return (
     `${mark(io, false)} ${model.name}: ${broken} ${result}${countsText(verdict)}, ${duration(verdict.seconds)}\n` +
-    "  That is an early sign, and no harm yet. The search goes on from there, and then begins again without it.\n"
+    `  That is an early sign, and no harm yet. ${next}\n`
   );
 }
 

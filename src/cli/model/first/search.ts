@@ -1,8 +1,11 @@
-/** Runs the planned models in turn. After an early sign, it goes on to look for harm. */
+/** Runs the planned models in turn. Random behaviors look for harm after an early sign, and at the end. */
 import { sortUntaken } from "../../../tla/model-check/first/needless-actions.ts";
-import { continueFrom, joinSteps } from "../../../tla/model-check/first/onward.ts";
 import type { Planned } from "../../../tla/model-check/first/plan.ts";
-import { HARM, isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import { isStricter, reconfigure } from "../../../tla/model-check/first/properties.ts";
+import type {
+  Confirmation,
+  RandomSearch,
+} from "../../../tla/model-check/first/random/random-search.ts";
 import { hasSituations, isSituation } from "../../../tla/model-check/first/situations.ts";
 import type { SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
 import { folderOf, type Model } from "../../../tla/model-check/manifest.ts";
@@ -22,6 +25,8 @@ export interface Run {
   readonly needless: readonly string[];
   /** The situations that the model is there for, and no longer reaches. */
   readonly unreached: readonly string[];
+  /** Present if it is one behavior that the random search has found. No run repeats it. */
+  readonly isRandom?: true;
 }
 
 interface SearchOptions {
@@ -31,6 +36,7 @@ interface SearchOptions {
   /** A folder for the copies of each `.cfg`. */
   readonly scratch: string;
   readonly check: (model: Model) => Promise<ModelVerdict>;
+  readonly random: RandomSearch;
 }
 
 /**
@@ -39,7 +45,7 @@ interface SearchOptions {
  */
 export async function* searchInTurn(
   planned: readonly Planned[],
-  { edits, allowed, scratch, check }: SearchOptions,
+  { edits, allowed, scratch, check, random }: SearchOptions,
 ): AsyncGenerator<Run> {
   const dropped = [...allowed];
   for (const { model: given, added } of withFurtherSearch(planned, dropped)) {
@@ -61,27 +67,22 @@ export async function* searchInTurn(
       };
       if (found.result === "pass") break;
       if (broken === null) return;
-      const harm = await searchOnward(model, found, { scratch, check });
-      if (harm !== null) return yield harm;
+      const harm =
+        (await random.findHarmAfter({ model: given, added }, found)) ?? (await random.findHarm());
+      if (harm !== null) return yield toRun(harm);
       dropped.push(broken);
     }
   }
+  const harm = await random.findHarm();
+  if (harm !== null) return yield toRun(harm);
+  for await (const other of random.confirmOthers(dropped)) yield toRun(other);
 }
 
-/** Goes on from the state of an early sign. Null unless that ends in harm. */
-async function searchOnward(
-  signed: Model,
-  { result, lastState, counterexample }: ModelVerdict,
-  { scratch, check }: Pick<SearchOptions, "scratch" | "check">,
-): Promise<Run | null> {
-  if (result !== "fail" || lastState === undefined) return null;
-  const model = continueFrom(signed, lastState, scratch);
-  if (model === null) return null;
-
-  const found = await check(model);
-  if (!HARM.includes(found.violated ?? "")) return null;
-  const verdict = { ...found, counterexample: joinSteps(counterexample, found.counterexample) };
-  return { model, verdict, broken: null, needless: [], unreached: [] };
+/** A behavior of the random search, as the chosen engine has checked it. */
+function toRun({ model, verdict }: Confirmation): Run {
+  const { violated } = verdict;
+  const broken = violated !== null && isStricter(violated) ? violated : null;
+  return { model, verdict, broken, needless: [], unreached: [], isRandom: true };
 }
 
 /** The planned models. If a property has been dropped by then, FirstComplete goes a timeout further. */

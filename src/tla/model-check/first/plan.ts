@@ -57,11 +57,14 @@ const OF_EXTENSIONS: Family = {
     "INVARIANT SnapshotsTypeOK",
     "INVARIANT ReadsTypeOK",
     "INVARIANT NewMessagesTypeOK",
-    "PROPERTY SnapshotGrows",
+    "PROPERTY SnapshotGrows CONSTANT ExchangesNothing <- SendsNoMessage",
   ],
   // With changing members, RaftComplete takes a copy of this action.
   dormant: { "RaftReads.AnswerRead": STEPS_OF_READS },
 };
+
+/** A test tries each of their lines on the unedited spec. */
+export const FAMILIES: readonly Family[] = [OF_RAFT, OF_EXTENSIONS];
 
 interface LongerModel {
   readonly name: string;

@@ -1,0 +1,140 @@
+/** Takes random behaviors of one cluster, until one ends in harm or the steps are spent. */
+import { Random } from "../../../../support/random.ts";
+import { EvaluationError } from "../../../engine/errors.ts";
+import { asFunction } from "../../../engine/functions.ts";
+import { Cardinality } from "../../../engine/sets.ts";
+import type { CompiledSpec, State, StepPredicate } from "../../../engine/spec.ts";
+import type { Value } from "../../../engine/values.ts";
+import { HARM } from "../properties.ts";
+import { Behavior, type Past } from "./behavior.ts";
+import type { LoadedCluster } from "./cluster.ts";
+import { drawMix } from "./mix.ts";
+
+export interface Roamed {
+  readonly behaviors: number;
+  /** Those that have committed an entry, and have had at least two leaders. */
+  readonly eventful: number;
+  readonly steps: number;
+  /** For each violated property, the shortest behavior that violates it. At most one is harm. */
+  readonly violations: ReadonlyMap<string, Past>;
+  /** The first behavior in which an expression had no value. */
+  readonly error: { readonly past: Past; readonly message: string } | null;
+}
+
+/** The initiatives of a behavior. One that goes on from an early sign takes half as many. */
+const INITIATIVES = 48;
+
+/** So many behaviors are kept for each early sign. */
+const SAMPLE = 100;
+
+/** An edit may leave no move enabled. A behavior uses up at least so many steps of the bound. */
+const LEAST_COST = 20;
+
+/** The invariants and the properties of steps, in one form. */
+export function listProperties(spec: CompiledSpec): StepPredicate[] {
+  const invariants = spec.invariants.map((each) => ({
+    name: each.name,
+    holds: (_: State, next: State) => each.holds(next),
+  }));
+  return [...invariants, ...spec.stepProperties];
+}
+
+/** The same cluster, origins and bound give the same result. */
+export function roam(cluster: LoadedCluster, origins: readonly State[], bound: number): Roamed {
+  const search = new Search(cluster, origins);
+  while (search.cost < bound && !search.hasFoundHarm) search.addBehavior();
+  return search;
+}
+
+class Search implements Roamed {
+  behaviors = 0;
+  eventful = 0;
+  steps = 0;
+  cost = 0;
+  hasFoundHarm = false;
+  error: Roamed["error"] = null;
+  readonly violations = new Map<string, Past>();
+  readonly #cluster: LoadedCluster;
+  readonly #origins: readonly State[];
+  readonly #random: Random;
+  /** For each early sign, a fair sample of the behaviors up to it, and how many there were. */
+  readonly #signs = new Map<string, { sample: Past[]; seen: number }>();
+
+  constructor(cluster: LoadedCluster, origins: readonly State[]) {
+    this.#cluster = cluster;
+    this.#origins = origins;
+    this.#random = new Random(cluster.size);
+  }
+
+  /** Half of the behaviors go on from an early sign, once there is one. */
+  addBehavior(): void {
+    const { spec, hasExtensions } = this.#cluster;
+    const random = this.#random;
+    const continues = this.#signs.size > 0 && random.happens(500);
+    const past = continues
+      ? random.pick(random.pick([...this.#signs.values()]).sample)
+      : { origin: random.pick(this.#origins), steps: [], delayed: [] };
+    const behavior = new Behavior(spec, past, drawMix(random, hasExtensions), random);
+    const isShort = continues || Cardinality(past.origin.messages as Value) > 0;
+    const broken = new Set<string>();
+    try {
+      for (let left = INITIATIVES / (isShort ? 2 : 1); left > 0 && !this.hasFoundHarm; left--) {
+        const known = behavior.steps.length;
+        behavior.advance();
+        if (behavior.steps.length > known) this.#check(behavior, known, broken, continues);
+      }
+    } catch (error) {
+      if (!(error instanceof EvaluationError)) throw error;
+      this.error ??= { past: behavior, message: error.message };
+    }
+
+    const { elections, committed } = behavior.state;
+    if (Cardinality(elections as Value) > 1 && asFunction(committed as Value).list().length > 0)
+      this.eventful++;
+    this.behaviors++;
+    this.steps += behavior.steps.length - past.steps.length;
+    this.cost += Math.max(LEAST_COST, behavior.steps.length - past.steps.length);
+  }
+
+  /** Invariants cost more than steps do, so they are checked only when all is quiet again. */
+  #check(behavior: Behavior, known: number, broken: Set<string>, continues: boolean): void {
+    const { spec } = this.#cluster;
+    const { steps, origin, state } = behavior;
+    const test = (name: string, holds: () => boolean) => {
+      if (this.hasFoundHarm || broken.has(name) || holdsOrIsNoSign(name, holds)) return;
+      broken.add(name);
+      this.#note(name, { origin, steps: [...steps], delayed: [...behavior.delayed] }, continues);
+    };
+    for (const each of spec.invariants) test(each.name, () => each.holds(state));
+    for (const each of spec.stepProperties) {
+      test(each.name, () =>
+        steps
+          .slice(known)
+          .every((step, at) => each.holds(steps[known + at - 1]?.state ?? origin, step.state)),
+      );
+    }
+  }
+
+  #note(name: string, past: Past, continues: boolean): void {
+    if (past.steps.length < (this.violations.get(name)?.steps.length ?? Infinity))
+      this.violations.set(name, past);
+    this.hasFoundHarm = HARM.includes(name);
+    // Otherwise the behaviors would grow without end.
+    if (continues) return;
+    const sign = this.#signs.get(name) ?? { sample: [], seen: 0 };
+    const place = sign.seen < SAMPLE ? sign.seen : this.#random.below(sign.seen + 1);
+    if (place < SAMPLE) sign.sample[place] = past;
+    sign.seen++;
+    this.#signs.set(name, sign);
+  }
+}
+
+/** An early sign that has no value in the edited spec must not end the search for harm. */
+function holdsOrIsNoSign(name: string, holds: () => boolean): boolean {
+  try {
+    return holds();
+  } catch (error) {
+    if (HARM.includes(name) || !(error instanceof EvaluationError)) throw error;
+    return true;
+  }
+}
