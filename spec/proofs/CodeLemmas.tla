@@ -6,8 +6,13 @@
 (***************************************************************************)
 EXTENDS RaftCompleteProof, Code
 
+\* The types that the spec declares for a message.  Code.tla has those of the other extensions.
+HasDeclaredTypes(m) ==
+  /\ m.type \in RaftMessageTypes => MessageTypeOK(m)
+  /\ m.type \in {ConfirmLeadershipRequest, ConfirmLeadershipResponse} => ReadMessageTypeOK(m)
+
 FactsOfServers  == \A s \in Server : ServerFacts(s)
-FactsOfMessages == \A m \in messages : MessageFacts(m)
+FactsOfMessages == \A m \in messages : MessageFacts(m) /\ HasDeclaredTypes(m)
 FactsOfReads    == \A s \in Server : \A read \in reads[s] : ReadFacts(s, read)
 
 ReadsAreBehind == \A s \in Server : \A read \in reads[s] : read.index <= read.committedBefore

@@ -125,8 +125,10 @@ function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: 
   const repeated = REPEATED_FLAGS.map((flag) =>
     flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`,
   ).join("");
-  const lines = (verdict: string, more: string) => (outcome: Parameters<typeof claimOf>[0]) => [
+  type Lost = Parameters<typeof claimOf>[0] & { readonly source?: string };
+  const lines = (verdict: string, more: string) => (outcome: Lost) => [
     `${styled(io, "red", verdict)}  ${claimOf(outcome)}`,
+    ...(outcome.source === undefined ? [] : [`  ${outcome.source}`]),
     `  To repeat: lockstep prove ${quoted(name)}${repeated}${more} --only ${quoted(`${outcome.lemma}:${outcome.action}`)}`,
   ];
   return [

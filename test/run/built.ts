@@ -10,6 +10,7 @@ import type { TestProject } from "vitest/node";
 import { renew } from "../../src/support/renew.mjs";
 import { PRODUCTS, type Product } from "../../tools/build/derived.mjs";
 import { prepare, ROOT, say } from "../../tools/build/prepare.mjs";
+import { describeEditedSpec, listChangedModules } from "./edited-spec.ts";
 
 const SOURCE = /^(src|trace-check|tools)\/.*\.ts$/;
 
@@ -32,6 +33,11 @@ export default async function setUp(project: TestProject): Promise<void> {
   project.onTestsRerun(prepare);
   // The commands that the tests start inherit this, and do not look at the sources again.
   for (const product of Object.keys(PRODUCTS) as Product[]) renew(product);
+  const unproved: typeof import("../../src/tla/engine/unproved.ts") = await import(
+    pathToFileURL(join(ROOT, "dist", "src", "tla", "engine", "unproved.js")).href
+  );
+  const note = describeEditedSpec(listChangedModules(), unproved.IS_SPEC_PROVED);
+  if (note !== null) say(note);
   const z3: typeof import("../../src/tla/setup/z3.ts") = await import(
     pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "z3.js")).href
   );

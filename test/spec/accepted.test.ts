@@ -37,6 +37,28 @@ test.each([
   expect(findSpecEdits(folder).edited).toEqual([expect.stringMatching(name)]);
 });
 
+const tla = String.raw;
+const VOTE_TYPES = tla`m.lastLogIndex \in Nat /\ m.lastLogTerm \in 0 .. m.term`;
+const NEW_ITEM = tla`
+            /\ m.priority \in Nat`;
+
+test.each([
+  [VOTE_TYPES, tla`/\ ${VOTE_TYPES}${NEW_ITEM}`, false],
+  [VOTE_TYPES, tla`/\ ${VOTE_TYPES.replace(" /", "\n            /")}${NEW_ITEM}`, false],
+  [
+    tla`THEN m.matchIndex \in Nat`,
+    tla`THEN /\ m.matchIndex \in Nat
+                              /\ m.priority \in Nat`,
+    false,
+  ],
+  [VOTE_TYPES, tla`/\ m.lastLogIndex \in Nat${NEW_ITEM}`, true],
+  [VOTE_TYPES, tla`/\ ${VOTE_TYPES}${NEW_ITEM.replace("/\\", "\\/")}`, true],
+])("the types %s as the list %j need trust: %s", (find, list, needsTrust) => {
+  edit("Raft", find, list);
+
+  expect(reviewEdits(folder).uncovered.length > 0).toBe(needsTrust);
+});
+
 test("a comment is no edit", () => {
   edit("Raft", /^={4,}/m, "\\* A comment\n$&");
   expect(findSpecEdits(folder)).toEqual({ edited: [], ignored: [] });

@@ -10,7 +10,7 @@ import { sampled, thinned } from "../sample.ts";
 import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
-const OF_FIRST = README.match(/^java .*/gm) ?? [];
+const OF_FIRST = README.match(/^java .* MCFirst\w*$/gm) ?? [];
 const OF_SPEC = "java -cp tla2tools.jar tlc2.TLC MCSpec";
 
 function makeFolder(): string {
@@ -37,6 +37,24 @@ test("TLC checks Spec from the folder spec, so its assumptions can be met", asyn
   expect(await runJava(OF_SPEC, copySpec())).toMatch(
     /No error has been found[\s\S]* 5579 distinct/,
   );
+});
+
+test("TLC shows Figure 8 by the names of Raft's actions, and only without its rule", async () => {
+  const folder = copySpec();
+  const [command = ""] = README.match(/^java .* MCFigureEight$/m) ?? [];
+
+  const output = await runJava(command, folder);
+
+  expect(output).toContain("Invariant LeaderCompleteness is violated");
+  const steps = [...output.matchAll(/^State \d+: <(\w+) line .* of module (\w+)>/gm)];
+  expect(new Set(steps.map(([, , module]) => module))).toEqual(new Set(["Raft"]));
+  expect(steps.map(([, action]) => action).join()).toMatch(
+    /(BecomeLeader.*){3}HandleAppendEntriesRequest.*AdvanceCommitIndex/,
+  );
+
+  const config = join(folder, "MCFigureEight.cfg");
+  writeFileSync(config, readFileSync(config, "utf8").replace(/.*EntryIsOfThisTerm.*/, ""));
+  expect(await runJava(command, folder)).toContain("No error has been found");
 });
 
 sampled<string>(OF_FIRST, (command) => command.endsWith("MCFirstFour"))(

@@ -86,6 +86,12 @@ const STEPS = [
     env: { LOCKSTEP_MEASURE: "1" },
   },
   {
+    does: "record the examples of step traces",
+    after: /^spec\/Raft(Snapshots|Reads|Leadership|Membership|Complete)?\.tla$/,
+    run: `${VITEST} trace/examples.test`,
+    env: { LOCKSTEP_WRITE_EXAMPLES: "1" },
+  },
+  {
     does: "write the verdicts of the stored traces",
     after: /^(trace-check|src\/trace)\/.*\.ts$|^spec\/.*\.tla$|\.ndjson(\.gz)?$|\/verdicts\.tsv$/,
     // One at a time, because both files write the table.

@@ -149,6 +149,7 @@ async function runProof(file: string, io: CommandIo): Promise<boolean> {
   if (first === undefined) return true;
   io.stdout(
     `NOT PROVED  ${claimOf(first)}\n` +
+      (first.source === undefined ? "" : `  ${first.source}\n`) +
       "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/own-proofs.md).\n" +
       `  To repeat: lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}\n`,
   );

@@ -24,7 +24,8 @@ const NEXT_STEPS = [
   ["  npx lockstep explore", "watch Raft in your browser"],
   ["  npx lockstep fuzz --forget VoteIsFree", "remove a rule, and see what breaks"],
   ["  npx lockstep model First", "test your edit of spec/Raft.tla"],
-  ["  docs/change-the-spec.md", "try an idea of your own"],
+  ["  npx lockstep prove Code", "after an edit of src/core, prove all of it"],
+  ["  docs/change-the-spec.md", "try an idea, and prepare real servers for it"],
   ["  docs/your-own-raft.md", "check your own Raft"],
 ];
 
@@ -149,6 +150,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   for (const problem of result.proof?.unchecked ?? []) add(`the proof: ${problem}`);
   for (const outcome of result.proof?.notProved ?? []) {
     add(`not proved: ${claimOf(outcome)}`);
+    if (outcome.source !== undefined) lines.push(`  ${outcome.source}`);
     lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);
   }
   const flagsToRepeat = "";

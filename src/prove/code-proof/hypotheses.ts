@@ -1,6 +1,6 @@
 /** What the proofs of actions and of steps assume of a server, its messages and its reads. */
 import type { State } from "../prover/states.ts";
-import { canonical, conjuncts } from "../prover/terms.ts";
+import { canonical, conjuncts, string } from "../prover/terms.ts";
 import * as V from "../prover/values.ts";
 import { and, eq, implies, type Term, TRUE } from "./logic.ts";
 import { assume, cases, demand, run } from "./machine.ts";
@@ -53,8 +53,19 @@ export function isDelivered(spec: Spec, { received }: SpecArguments, state: Stat
     .flatMap(({ ofCode, ofSpec }) => [
       spec.holds("MessageFacts", [ofSpec], state),
       spec.holds("CarriesMembers", [ofCode, ofSpec]),
+      ...listTypesOfNewFields(spec, ofSpec),
     ])
     .flatMap(conjuncts);
+}
+
+/** The declared types of a message that an edit has given a field. Our own fields need fewer facts. */
+function listTypesOfNewFields(spec: Spec, message: V.Value): Term[] {
+  return spec.typesWithNewFields.map((type) =>
+    implies(
+      V.equal(field(message, "type"), string(type)),
+      spec.holds("HasDeclaredTypes", [message]),
+    ),
+  );
 }
 
 /** That each message is for SELF, and that each read is of the server's present state. */

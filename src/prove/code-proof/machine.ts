@@ -65,8 +65,8 @@ export function unsupported(what: string): never {
 }
 
 /** Demands a proof that `goal` holds here. */
-export function demand(name: string, goal: Term): void {
-  addObligation(goal, { name, isRefusal: false });
+export function demand(name: string, goal: Term, listParts?: Obligation["listParts"]): void {
+  addObligation(goal, { name, isRefusal: false, listParts });
 }
 
 /** This code is supported only where the condition holds. So that must be proved. */
@@ -80,11 +80,15 @@ export function unsupportedUnless(condition: Term, what: string): void {
  */
 function addObligation(
   goal: Term,
-  { name, isRefusal }: Pick<Obligation, "name" | "isRefusal">,
+  { name, isRefusal, listParts }: Pick<Obligation, "name" | "isRefusal" | "listParts">,
 ): void {
   const { place, given, paths } = run;
   const claim = goal === FALSE ? not(paths) : implies(paths, goal);
-  if (claim !== TRUE) run.obligations.push({ name, place, isRefusal, given, goal: claim });
+  if (claim === TRUE) return;
+  const parts = listParts && {
+    listParts: () => listParts().map((part) => ({ ...part, goal: implies(paths, part.goal) })),
+  };
+  run.obligations.push({ name, place, isRefusal, given, goal: claim, ...parts });
 }
 
 /** Demands a proof that the condition is false here. The execution goes on as if it were proved. */

@@ -14,6 +14,8 @@ export interface Obligation {
   readonly isRefusal: boolean;
   readonly given: readonly Term[];
   readonly goal: Term;
+  /** Parts of the goal. If it is lost, the first part that is lost too gives it a better name. */
+  readonly listParts?: (() => { name: string; goal: Term }[]) | undefined;
 }
 
 /** The sets of servers in a configuration, and whether it has `left`. */

@@ -1,6 +1,7 @@
 /** Compares one step of the code with the branches of the spec's action. */
 
 import type { Branch } from "../prover/branches.ts";
+import { locateNeeds } from "../prover/definedness.ts";
 import type { State } from "../prover/states.ts";
 import * as V from "../prover/values.ts";
 import { demandNew, keyOf } from "./hypotheses.ts";
@@ -48,7 +49,7 @@ export function compare(
   // The paths that return, with each open choice of the spec made as the code has made it.
   const taken = and(returns, ...branches.map(witness));
   const isEnabled = or(...branches.map(({ guard }) => guard));
-  demand("the spec's action has a value", and(...branches.flatMap(({ needs }) => needs)));
+  demandValues(spec, args, branches);
   demand("it returns only if the spec's action is enabled", implies(taken, isEnabled));
   demand("it refuses only if the spec's action is disabled", implies(notEnabled, not(isEnabled)));
   demand(
@@ -92,6 +93,18 @@ export function compare(
   for (const { goal, guards } of shared.values()) {
     demandNew([goal], guards.length === branches.length ? taken : and(taken, or(...guards)));
   }
+}
+
+/** The spec may read its log at any field of a message, if the field's declared type allows that. */
+function demandValues(spec: Spec, { received }: SpecArguments, branches: readonly Branch[]): void {
+  const needs = branches.flatMap((branch) => branch.needs);
+  const types = and(...received.map(({ ofSpec }) => spec.holds("HasDeclaredTypes", [ofSpec])));
+  demand("the spec's action has a value", implies(types, and(...needs)), () =>
+    locateNeeds(needs).map(({ where, condition }) => ({
+      name: `the spec's action has a value in ${where}`,
+      goal: implies(types, condition),
+    })),
+  );
 }
 
 /** The conjuncts of Represents. One of them is too hard for z3 without two steps before it. */

@@ -186,6 +186,11 @@ export async function lostOf(
     }
     return true;
   };
+  const withBestName = async (each: Obligation) => {
+    for (const { name, goal } of each.listParts?.() ?? [])
+      if (!(await ask([each], [goal], AT_ONCE))) return { ...each, name };
+    return each;
+  };
   const open = group.filter((each) => !proved?.has(digestOf(each)));
   // A question has a cost of its own, so obligations go together while that succeeds.
   const prove = async (some: readonly Obligation[], way: Way): Promise<void> => {
@@ -194,7 +199,7 @@ export async function lostOf(
     const goals = some.map(({ goal }) => goal);
     if (await (second === undefined ? provesAlone(first) : ask(some, goals, way))) {
       for (const each of some) proved?.add(digestOf(each));
-    } else if (second === undefined) lost.push(first);
+    } else if (second === undefined) lost.push(await withBestName(first));
     else for (const part of partsOf(some)) await prove(part, TOGETHER);
   };
   const length = open.reduce((sum, { goal }) => sum + goal.text.length, 0);

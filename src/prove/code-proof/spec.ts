@@ -1,6 +1,8 @@
 /** Code.tla with the unchanged spec, through the prover's own translation. */
 import type { DeclaredVariable } from "../../tla/declared/declarations.ts";
 import { type Branch, branchesOfAction, enabled } from "../prover/branches.ts";
+import { listNewFields } from "../prover/declared.ts";
+import { outlineOf } from "../prover/outline.ts";
 import { anyValue } from "../prover/shapes.ts";
 import type { State } from "../prover/states.ts";
 import {
@@ -71,6 +73,7 @@ export class Spec {
   /** Steps ask for the same conjuncts again and again, and `Represents` is long. */
   readonly #conjuncts = new Map<string, readonly Conjunct[]>();
   readonly #states = new Map<string, State>();
+  #typesWithNewFields: readonly string[] | undefined;
   /** The ASSUMEs of the spec. */
   readonly assumptions: readonly Term[];
   readonly newVariables: readonly DeclaredVariable[];
@@ -128,6 +131,14 @@ export class Spec {
     for (const each of inner ? [inner] : [...operands(expr), ...domains]) {
       this.#requireNoReadsOfNetwork(each);
     }
+  }
+
+  /** The types of the messages that an edit has given a new field. The unedited spec has none. */
+  get typesWithNewFields(): readonly string[] {
+    this.#typesWithNewFields ??= listNewFields(this.#translator, outlineOf(this.syntax).types).map(
+      ({ message }) => message.type,
+    );
+    return [...new Set(this.#typesWithNewFields)];
   }
 
   /** The names of the spec's actions. */

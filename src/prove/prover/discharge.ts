@@ -29,6 +29,8 @@ export interface ObligationOutcome extends Pick<Obligation, "lemma" | "action" |
   readonly steps: number;
   /** The goal at which z3 gave up, in SMT-LIB. */
   readonly goal?: string;
+  /** Of a lost obligation: where its lemma is, or the expression that may have no value. */
+  readonly source?: string;
   /** Whether cvc5 has proved it too. Absent if cvc5 was not asked. */
   readonly isConfirmed?: boolean;
 }
@@ -70,11 +72,11 @@ export async function discharge(
 
 /** Tries all goals at once, which is mostly enough, and then each goal alone. */
 async function attempt(
-  { given, goals }: Obligation,
+  { given, goals, listNeeds }: Obligation,
   script: string,
   solver: Solver,
   { seed = 0, attempts = DEFAULT_ATTEMPTS, cache }: DischargeOptions,
-): Promise<Pick<ObligationOutcome, "provedBy" | "steps" | "goal">> {
+): Promise<Pick<ObligationOutcome, "provedBy" | "steps" | "goal" | "source">> {
   let steps = 0;
   if (goals.length === 0) return { provedBy: "text", steps };
   if (cache?.has(digest(script))) return { provedBy: "cache", steps };
@@ -89,7 +91,12 @@ async function attempt(
   if (goals.length > 1 && (await refutes(script, 1))) return { provedBy: "z3", steps };
   for (const goal of goals) {
     if (await refutes(scriptOf(given, [goal]), attempts)) continue;
-    return { provedBy: null, steps, goal: goal.text };
+    const lost = { provedBy: null, steps, goal: goal.text };
+    for (const { where, condition } of listNeeds?.() ?? []) {
+      if (await refutes(scriptOf(given, [condition]), 1)) continue;
+      return { ...lost, source: `An expression may have no value in ${where}.` };
+    }
+    return lost;
   }
   return { provedBy: "z3", steps };
 }

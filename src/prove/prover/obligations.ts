@@ -1,7 +1,7 @@
 /** The obligations of a proof. If all of them hold, each claim holds in every behavior of the spec. */
 import { type Branch, branchesOf } from "./branches.ts";
 import { FIELDS_CLAIM, haveFields, listNewFields } from "./declared.ts";
-import { withNeeds } from "./definedness.ts";
+import { type LocatedNeed, locateNeeds, withNeeds } from "./definedness.ts";
 import { DEFINED, FOLLOWS } from "./kinds.ts";
 import { INDUCTION, type Outline, WITNESSES } from "./outline.ts";
 import { progressClaims } from "./progress.ts";
@@ -33,6 +33,8 @@ export interface Obligation {
   readonly given: readonly Term[];
   /** Without those that are given word for word. */
   readonly goals: readonly Term[];
+  /** If it claims that the expressions of an action have values: that claim, line by line. */
+  readonly listNeeds?: () => LocatedNeed[];
 }
 
 /** Makes the obligations one by one. `only` selects them by "LEMMA:ACTION". */
@@ -105,7 +107,9 @@ export function* obligationsOf(
     branchesOf(translator, "ProofNext"),
     (each) => each.action,
   )) {
-    yield* oblige(DEFINED, action, using(), and(...branches.flatMap(({ needs }) => needs)));
+    const needs = branches.flatMap((branch) => branch.needs);
+    for (const each of oblige(DEFINED, action, using(), and(...needs)))
+      yield { ...each, listNeeds: () => locateNeeds(needs) };
     for (const name of [...invariant, ...steps]) {
       if (!only.test(`${name}:${action}`)) continue;
       // A claim of the invariant has a value in each state that has the types, so also in the next

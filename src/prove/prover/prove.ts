@@ -90,10 +90,20 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
     obligations: outcomes.length,
     provedByZ3: provedBy("z3").length,
     cached: provedBy("cache").length,
-    notProved: provedBy(null),
+    notProved: provedBy(null).map((each) => ({ ...locateLemma(syntax, each.lemma), ...each })),
     steps: outcomes.reduce((sum, each) => sum + each.steps, 0),
     ...(cvc5 !== undefined && { recheck: await recheck(syntax, selected, outcomes, cvc5) }),
   };
+}
+
+/** Where a user reads a lemma, and gives it a new hint. */
+function locateLemma({ byName }: Syntax, lemma: string): { source?: string } {
+  const sentences = [lemma, `${lemma}By`, `${lemma}AlsoBy`].flatMap((name) => {
+    const place = byName.get(name)?.place;
+    const subject = name === lemma ? `${name} is` : `Its hints, ${name}, are`;
+    return place === undefined ? [] : `${subject} in ${place.module}.tla, line ${place.line}.`;
+  });
+  return sentences.length === 0 ? {} : { source: sentences.join(" ") };
 }
 
 /**

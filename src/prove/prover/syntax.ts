@@ -36,13 +36,19 @@ export function invalid(problem: string, place: SourceLocation): never {
   throw new RefusedError(`${problem} (${showLocation(place)}).`);
 }
 
+/** The expressions that are being translated. Each is a part of the one before, or is called by it. */
+export const openLocations: SourceLocation[] = [];
+
 /** Runs a translation, and reports an unsupported construct with this location. */
 export function withLocation<T>(place: SourceLocation, run: () => T): T {
+  openLocations.push(place);
   try {
     return run();
   } catch (error) {
     if (error instanceof Uncovered) invalid(`The prover does not cover ${error.message}`, place);
     throw error;
+  } finally {
+    openLocations.pop();
   }
 }
 

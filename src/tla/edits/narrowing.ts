@@ -113,7 +113,46 @@ export function gainsOnlyValues(tokens: Span, digest: string, variables: readonl
 }
 
 /** Whether a type invariant had this digest before it got more types. */
-export function isNarrowedType(tokens: Span, digest: string): boolean {
-  const spans = [...listConjuncts(tokens), ...listFieldTypes(tokens)];
-  return hasDigestWithout(tokens, spans, digest, MAX_ADDED);
+export function isNarrowedType(written: Span, digest: string): boolean {
+  return listLayouts(written, 0, MAX_LISTS).some((tokens) => {
+    const spans = [...listConjuncts(tokens), ...listFieldTypes(tokens)];
+    return hasDigestWithout(tokens, spans, digest, MAX_ADDED);
+  });
+}
+
+/** An edit may turn so many lines of types into lists. */
+const MAX_LISTS = 2;
+
+/** Further right than any line begins. */
+const FAR_RIGHT = 10_000;
+
+/** The text, and the same with some of its lists of types on one line each. All mean the same. */
+function listLayouts(tokens: Span, from: number, most: number): Span[] {
+  if (most === 0) return [tokens];
+  const joined = tokens.flatMap((_, start) =>
+    start < from ? [] : joinTypes(tokens, start).flatMap((it) => listLayouts(it, start, most - 1)),
+  );
+  return [tokens, ...joined];
+}
+
+/**
+ * The text with the list that begins at `start` on one line: on the line before, or on its own.
+ * Empty unless that list has only types of fields, and is a whole arm of a CASE or an IF.
+ */
+function joinTypes(tokens: Span, start: number): Span[] {
+  const [before, bullet] = [tokens[start - 1], tokens[start]];
+  if (bullet?.text !== AND || before === undefined) return [];
+  if (![">", "THEN", "ELSE"].includes(before.text)) return [];
+  const after = tokens.findIndex(({ text }, at) => at > start && (text === "[" || text === "ELSE"));
+  const end = after < 0 ? tokens.length : after;
+  const list = tokens.slice(start + 1, end);
+  const types = spell(list).split(` ${AND} `);
+  if (list.some(({ column }) => column < bullet.column)) return [];
+  if (!types.every((type) => FIELD_TYPE.test(type))) return [];
+
+  return [before.line, before.line + 0.5].map((line) => [
+    ...tokens.slice(0, start),
+    ...list.map(({ text }, at) => ({ text, line, column: at === 0 ? bullet.column : FAR_RIGHT })),
+    ...tokens.slice(end),
+  ]);
 }

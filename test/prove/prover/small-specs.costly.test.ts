@@ -226,7 +226,7 @@ describe("lockstep prove", () => {
     const { exitCode, stdout } = await run(writeProof(), "--forget", "HasRoom");
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(
-      /NOT PROVED {2}Push keeps IsBounded\n.* --forget HasRoom --only IsBounded:Push/,
+      /NOT PROVED {2}Push keeps IsBounded\n {2}IsBounded is in \w+\.tla, line \d+\..*\n.* --forget HasRoom --only IsBounded:Push/,
     );
     expect(stdout).not.toMatch(/counterexample|proves:/i);
   });

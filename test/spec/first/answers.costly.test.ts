@@ -1,5 +1,6 @@
 /** The answers of `lockstep model First`, and its models of the extensions. Small budgets keep it quick. */
 import { beforeEach, expect, test } from "vitest";
+import { RANDOM_STEPS } from "../../../src/tla/model-check/first/random/random-search.ts";
 import { COMPILED, useEditedClone } from "./edited-clone.ts";
 import { REMOVED_RULES } from "./removed-rules.ts";
 import { SAFE_VARIANTS } from "./safe-variants.ts";
@@ -7,7 +8,8 @@ import { addVariable, before, define, extend, type SpecEdit, swap, within } from
 
 const tla = String.raw;
 const { edit, editSpec, renewDigests, lockstep } = useEditedClone();
-const runFirst = (options = "") => lockstep(`model First ${COMPILED}${options}`);
+const runFirst = (options = "", randomSteps = 0) =>
+  lockstep(`model First ${COMPILED} --random-steps ${randomSteps}${options}`);
 const variant = (name: string) => SAFE_VARIANTS[name] as SpecEdit;
 
 beforeEach(() => {
@@ -34,7 +36,7 @@ test("a safe design that breaks an early sign passes by the printed option", asy
   expect(stdout).toContain("The steps that violate CommittedOnMajority in FirstFour:");
   expect(stdout).toMatch(/FirstFive: the other properties hold[\s\S]*^NO HARM FOUND/m);
   expect(exitCode).toBe(1);
-  const [, option] = /--engine compiled( --allow .*)/.exec(stdout) ?? [];
+  const [, option] = /--engine compiled( --allow .*) --random-steps 0$/m.exec(stdout) ?? [];
   expect(option).toBe(" --allow CommittedOnMajority");
   expect(await runFirst(option)).toMatchObject({ exitCode: 0 });
 });
@@ -50,6 +52,27 @@ test("that option hides no harm", async () => {
 
 test.each(["ElectionSafety", "IdealRunCommits", "TermGrow"])("--allow rejects %s", async (name) => {
   expect(await runFirst(` --allow ${name}`)).toMatchObject({ exitCode: 2 });
+});
+
+test("a new constant gets advice before any search", async () => {
+  editSpec({ Raft: [swap("ASSUME ServersAreFinite", "CONSTANT Batch\nASSUME ServersAreFinite")] });
+  edit("spec/MCFirst.cfg", /$/, "CONSTANT Batch = 2\n");
+
+  const { exitCode, stderr } = await runFirst();
+
+  expect(stderr).toMatch(/Batch == .*CONSTANT Batch = … to MCFirstFour.cfg, MCFirstFive.cfg\./s);
+  expect(exitCode).toBe(2);
+});
+
+test("SnapshotGrows accuses no restart that keeps the commit index", async () => {
+  editSpec({
+    RaftSnapshots: [
+      swap("[commitIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]", "commitIndex"),
+      swap("commitIndex'[s] = snapshotIndex[s]", "commitIndex'[s] = commitIndex[s]"),
+    ],
+  });
+
+  expect((await runFirst()).stdout).toMatch(/^ALL HOLDS/m);
 });
 
 test("a new variable is a part of each state, with each number of servers", async () => {
@@ -78,12 +101,12 @@ test("an action that the edit has made needless is a note", async () => {
 test("after an early sign, the command finds the harm, and folds the opening", async () => {
   editSpec(REMOVED_RULES.MayCompact as SpecEdit);
 
-  const { exitCode, stdout, stderr } = await runFirst();
+  const { exitCode, stdout, stderr } = await runFirst("", RANDOM_STEPS);
 
   expect(stderr).toContain("Models: FirstComplete, FirstCompleteFour, Complete\n");
   expect(stdout).toMatch(/SnapshotIsApplied is violated[\s\S]*^UNSAFE .*StateMachineSafety/m);
   expect(stdout).toMatch(/^ {3}2 {2}to \d+: the opening/m);
-  expect(stdout).toMatch(/HandleInstallSnapshotRequest\(server = s\d, message = .*, in Deliver/);
+  expect(stdout).toMatch(/HandleInstallSnapshotRequest\(server = s\d, message = /);
   expect(stdout).not.toMatch(/waiting|latest/);
   expect(exitCode).toBe(1);
 });
@@ -132,8 +155,10 @@ test("a property that nearly always means a mistake gets a warning before its op
 
   const { stdout } = await runFirst();
 
-  expect(stdout).toMatch(/^NO HARM FOUND .*\n.*LogTermsGrow nearly always means a mistake/m);
-  expect(stdout).toMatch(/raise the timeouts .* spec\/MCFirstComplete.tla[\s\S]*--allow/);
+  expect(stdout).toMatch(
+    /^NO HARM FOUND .*\n {2}No random behavior .*\n.*LogTermsGrow nearly always means a mistake/m,
+  );
+  expect(stdout).toMatch(/To search longer, add --random-steps 2000000[\s\S]*--allow/);
 });
 
 test.each(["compiled", "tlc"])(
@@ -149,7 +174,7 @@ test.each(["compiled", "tlc"])(
     });
 
     const { exitCode, stdout } = await lockstep(
-      `model FirstComplete --engine ${engine} --workers 1`,
+      `model FirstComplete --engine ${engine} --workers 1 --random-steps 0`,
     );
 
     expect(stdout).toMatch(/^NO VERDICT/m);
@@ -255,4 +280,42 @@ test.each(["compiled", "tlc"])("the search goes on from an early sign: %s", asyn
   const numbers = [...stdout.matchAll(/^ +(\d+) {2}[A-Z]/gm)].map(([, number]) => Number(number));
   expect(numbers).toEqual(numbers.map((_, at) => at + 1));
   expect(stdout).toMatch(/AdvanceCommitIndex[\s\S]*Timeout/);
+});
+
+/** The budgets of this file have one election, so only a random behavior can see these. */
+const ANY_TERM = define("EntryIsOfThisTerm", "EntryIsOfThisTerm(s, index) == TRUE");
+
+test("harm without an early sign is found, shrunk, and the same each time", async () => {
+  editSpec({ Raft: [ANY_TERM] });
+  const search = async () => JSON.parse((await runFirst(" --json", RANDOM_STEPS)).stdout);
+
+  const [first, second] = [await search(), await search()];
+
+  const { name, violated, counterexample } = first.models.at(-1);
+  expect([first.answer, name, violated]).toEqual([
+    "unsafe",
+    "Random behaviors of 3 servers",
+    "LeaderCompleteness",
+  ]);
+  expect(counterexample.length).toBeLessThan(35);
+  expect(second.models.at(-1).counterexample).toEqual(counterexample);
+  expect(second.random).toEqual(first.random);
+});
+
+test("steps that Next does not have accuse nobody", async () => {
+  const hasty = tla`  \/ Cardinality(elections) = 2 /\ role[s] = Candidate /\ Lead(s)`;
+  editSpec({ MCFirst: [extend("Reaction", hasty)] });
+
+  const { stdout } = await runFirst("", RANDOM_STEPS);
+
+  expect(stdout).toMatch(/does not allow its steps[\s\S]*^NO VERDICT/m);
+});
+
+test("an early sign that only a random behavior has is reported, with what was searched", async () => {
+  editSpec(variant("an entry on all servers is committed"));
+
+  const { stdout } = await runFirst("", 20_000);
+
+  expect(stdout).toMatch(/^The steps that violate OnlyOwnTermIsCounted in Random behaviors/m);
+  expect(stdout).toMatch(/^NO HARM FOUND .*\n.* of 3, 4 and 5 servers took 20,\d{3} steps/m);
 });

@@ -2,8 +2,11 @@
 import { beforeEach, expect, test } from "vitest";
 import { useCopiedClone } from "../../tools/copied-clone.ts";
 
+const CALM = " --random-steps 0";
+
 const { edit, lockstep } = useCopiedClone();
-const runModel = (name: string) => lockstep(`model ${name} --engine compiled --workers 1`);
+const runModel = (name: string) =>
+  lockstep(`model ${name} --engine compiled --workers 1${name.startsWith("First") ? CALM : ""}`);
 
 beforeEach(() => {
   edit("spec/MCFirst.tla", /^Budgets ==\n(?: .*\n)+/m, "Budgets == {Budget(1, 1, 1, 1)}\n");
@@ -59,16 +62,18 @@ test.each(["compiled", "tlc"])(
       '"companions": []',
     );
 
-    const { exitCode, stdout } = await lockstep(`model First --engine ${engine} --workers 1`);
+    const { exitCode, stdout } = await lockstep(
+      `model First --engine ${engine} --workers 1${CALM}`,
+    );
 
     expect(stdout).toContain("LastAppliedGrows is violated");
     expect(stdout).toContain("BecomeLeader(server = s1), in React\n");
     expect(stdout).toContain("  Mine(server = s1), in Surprise\n");
     expect(stdout).not.toContain("inFlight");
-    expect(stdout).toContain("--allow LastAppliedGrows\n");
+    expect(stdout).toContain("--allow LastAppliedGrows --random-steps 0\n");
     expect(exitCode).toBe(1);
 
-    const harm = await lockstep(`model First --engine ${engine} --only-harm`);
+    const harm = await lockstep(`model First --engine ${engine} --only-harm${CALM}`);
     expect(harm.stdout).toMatch(
       /Checked: ElectionSafety.*IdealRunCommits, NoTermIsWonTwice, LeaderAppendOnly, IdealRunIsOfNext\n/,
     );
