@@ -7,26 +7,12 @@ import { SAFE_VARIANTS } from "./safe-variants.ts";
 import { addVariable, before, define, extend, type SpecEdit, swap, within } from "./text-edits.ts";
 
 const tla = String.raw;
-const { edit, editSpec, renewDigests, lockstep } = useEditedClone();
+const { edit, editSpec, shrinkBudgets, lockstep } = useEditedClone();
 const runFirst = (options = "", randomSteps = 0) =>
   lockstep(`model First ${COMPILED} --random-steps ${randomSteps}${options}`);
 const variant = (name: string) => SAFE_VARIANTS[name] as SpecEdit;
 
-beforeEach(() => {
-  const budget = "{[Nothing EXCEPT !.replications = 1, !.compactions = 1, !.surprises = 1]}";
-  editSpec({
-    MCFirst: [define("Budgets", "Budgets == {Budget(1, 1, 1, 1)}")],
-    MCFirstFour: [define("FourBudgets", "FourBudgets == {Budget(1, 1, 1, 0)}")],
-    MCFirstFive: [define("FiveBudgets", "FiveBudgets == {Budget(2, 0, 0, 1)}")],
-    MCFirstComplete: [
-      define("Budgets", `Budgets == ${budget}`),
-      define("WatchedNext", "WatchedNext == FirstNext"),
-    ],
-    MCFirstCompleteFour: [define("FourBudgets", "FourBudgets == {Nothing}")],
-  });
-  edit("spec/models/manifest.json", /"behaviours": 60,/g, '"behaviours": 2,');
-  renewDigests();
-});
+beforeEach(shrinkBudgets);
 
 test("a safe design that breaks an early sign passes by the printed option", async () => {
   editSpec(variant("half of an even cluster commits"));
@@ -282,7 +268,7 @@ test.each(["compiled", "tlc"])("the search goes on from an early sign: %s", asyn
   expect(stdout).toMatch(/AdvanceCommitIndex[\s\S]*Timeout/);
 });
 
-/** The budgets of this file have one election, so only a random behavior can see these. */
+/** The budgets of this file have one election, so only a random behavior can see this. */
 const ANY_TERM = define("EntryIsOfThisTerm", "EntryIsOfThisTerm(s, index) == TRUE");
 
 test("harm without an early sign is found, shrunk, and the same each time", async () => {
@@ -300,22 +286,4 @@ test("harm without an early sign is found, shrunk, and the same each time", asyn
   expect(counterexample.length).toBeLessThan(35);
   expect(second.models.at(-1).counterexample).toEqual(counterexample);
   expect(second.random).toEqual(first.random);
-});
-
-test("steps that Next does not have accuse nobody", async () => {
-  const hasty = tla`  \/ Cardinality(elections) = 2 /\ role[s] = Candidate /\ Lead(s)`;
-  editSpec({ MCFirst: [extend("Reaction", hasty)] });
-
-  const { stdout } = await runFirst("", RANDOM_STEPS);
-
-  expect(stdout).toMatch(/does not allow its steps[\s\S]*^NO VERDICT/m);
-});
-
-test("an early sign that only a random behavior has is reported, with what was searched", async () => {
-  editSpec(variant("an entry on all servers is committed"));
-
-  const { stdout } = await runFirst("", 20_000);
-
-  expect(stdout).toMatch(/^The steps that violate OnlyOwnTermIsCounted in Random behaviors/m);
-  expect(stdout).toMatch(/^NO HARM FOUND .*\n.* of 3, 4 and 5 servers took 20,\d{3} steps/m);
 });

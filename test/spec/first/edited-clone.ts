@@ -5,7 +5,7 @@ import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.t
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { useCopiedClone } from "../../tools/copied-clone.ts";
-import { applyAll, type SpecEdit } from "./text-edits.ts";
+import { applyAll, define, type SpecEdit } from "./text-edits.ts";
 
 export const COMPILED = "--engine compiled --workers 1";
 
@@ -26,9 +26,25 @@ export function useEditedClone() {
         clone.edit("spec/models/manifest.json", model.digest, digestOwnFiles(model, folders));
     }
   };
+  /** The models then take a second each, and have hardly more than one election. */
+  const shrinkBudgets = (): void => {
+    const budget = "{[Nothing EXCEPT !.replications = 1, !.compactions = 1, !.surprises = 1]}";
+    editSpec({
+      MCFirst: [define("Budgets", "Budgets == {Budget(1, 1, 1, 1)}")],
+      MCFirstFour: [define("FourBudgets", "FourBudgets == {Budget(1, 1, 1, 0)}")],
+      MCFirstFive: [define("FiveBudgets", "FiveBudgets == {Budget(2, 0, 0, 1)}")],
+      MCFirstComplete: [
+        define("Budgets", `Budgets == ${budget}`),
+        define("WatchedNext", "WatchedNext == FirstNext"),
+      ],
+      MCFirstCompleteFour: [define("FourBudgets", "FourBudgets == {Nothing}")],
+    });
+    clone.edit("spec/models/manifest.json", /"behaviours": 60,/g, '"behaviours": 2,');
+    renewDigests();
+  };
   const answerFirst = async (edit: SpecEdit): Promise<{ answer: Answer; broken: string[] }> => {
     editSpec(edit);
     return JSON.parse((await clone.lockstep(`model First ${COMPILED} --json`)).stdout);
   };
-  return { ...clone, editSpec, renewDigests, answerFirst };
+  return { ...clone, editSpec, renewDigests, shrinkBudgets, answerFirst };
 }

@@ -21,7 +21,7 @@ import { type Found, writeFoundModel } from "./found-model.ts";
 import { listProperties, type Roamed, roam } from "./roam.ts";
 import { shrink } from "./shrink.ts";
 
-/** @limit the steps of all random behaviors from the first state in `model First`, unless `--random-steps` is given */
+/** The steps of all behaviors from the first state, unless `--random-steps` is given. */
 export const RANDOM_STEPS = 200_000;
 
 /** The search from one early sign gets this share of the steps. */
