@@ -53,6 +53,23 @@ test("docs/findings.md leads to each finding that loses safety", () => {
     expect(overview).toContain(`findings/README.md#${anchorOf(title)})`);
 });
 
+test("each workaround has a row in docs/findings.md, and each row a workaround", () => {
+  const folders = ["etcd-raft/adapter", "dragonboat", "raft-rs/src", "hashicorp-raft"];
+  const code = folders.flatMap((folder) =>
+    readdirSync(join(import.meta.dirname, folder))
+      .filter((name) => /\.(go|rs)$/.test(name))
+      .map((name) => readDocument(`test/peers/${folder}/${name}`)),
+  );
+  const listNames = (text: string, pattern: RegExp) =>
+    [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
+  const [, table = ""] = readDocument("docs/findings.md").split(
+    /^## What our adapters.*|^These settings/m,
+  );
+  const names = listNames(code.join(), /(?:[aA]voids\(|\*expose == )"([^"]+)"/g);
+  expect(names.length).toBeGreaterThan(10);
+  expect(listNames(table, /^\| `([^`]+)`/gm)).toEqual(names);
+});
+
 test("the page links to each report", () => {
   for (const library of LIBRARIES)
     for (const name of reportsOf(library)) expect(PAGE).toContain(`(${library}/${name})`);

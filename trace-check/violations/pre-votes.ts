@@ -60,12 +60,16 @@ class Voter {
   lastTerm: number | undefined;
   /** The latest term of another message. It may handle that message in a later call. */
   heardTerm = 0;
-  /** Who has granted it a pre-vote in its term; null if it has not asked in that term. */
-  granters: Set<string> | null = null;
+  /** Who has granted it a pre-vote since its last election. It may count one from any round. */
+  readonly granters = new Set<string>();
+  /** False until a line shows a request. A trace may begin after the first grants. */
+  hasAsked = false;
   open: OpenRequest[] = [];
 
   takeState({ state, received }: Pick<Call, "state" | "received">): void {
-    if (state.currentTerm !== this.term) this.granters = null;
+    const campaigns =
+      state.role === "Candidate" && (state.currentTerm ?? 0) > (this.term ?? Infinity);
+    if (campaigns) this.granters.clear();
     // A line that lacks a value does not show that the value has stayed.
     this.term = state.currentTerm;
     this.vote = state.votedFor;
@@ -147,7 +151,7 @@ export class PreVoteWatch {
       ];
       broken.push(...findChange(voter, call, received));
     } else if (received !== undefined) {
-      if (received.isGranted) voter.granters?.add(received.peer);
+      if (received.isGranted) voter.granters.add(received.peer);
       broken.push(...this.#findEarlyElection(voter, call, known));
     }
 
@@ -159,14 +163,14 @@ export class PreVoteWatch {
     }
     for (const message of sent) {
       if (message.kind === "reply") broken.push(...closeRequest(voter, message));
-      else voter.granters ??= new Set([call.server]);
+      else voter.hasAsked = true;
     }
     return broken;
   }
 
   /** Only an election that begins at a reply counts. Any other may be due to a transfer. */
   #findEarlyElection(voter: Voter, { server, state }: Call, known: PreVoteCircumstances) {
-    const { term, granters } = voter;
+    const { term, hasAsked } = voter;
     const campaigns = state.role === "Candidate" && state.votedFor === server;
     if (!campaigns || term === undefined || state.currentTerm !== term + 1) return NONE;
 
@@ -176,8 +180,9 @@ export class PreVoteWatch {
       return [{ rule: "PreVotesUnderLeader", text } as const];
     }
     const mayElect = known.mayElect ?? ((all: readonly string[]) => this.#isMajority(all));
-    if (granters === null || mayElect([...granters])) return NONE;
-    const text = `${begins} with only the pre-votes of ${[...granters].sort().join(", ")}`;
+    const granters = [server, ...voter.granters].sort();
+    if (!hasAsked || mayElect(granters)) return NONE;
+    const text = `${begins} with only the pre-votes of ${granters.join(", ")}`;
     return [{ rule: "MayCampaign", text } as const];
   }
 

@@ -5,6 +5,7 @@ import type { AdapterAnswer, AdapterOffers, AdapterRequest } from "../../../src/
 export type Flaw =
   | "takes the term of a pre-vote"
   | "takes the term of the asker"
+  | "forgets its vote at a pre-vote"
   | "does not compare logs"
   | "grants stale pre-votes"
   | "needs one pre-vote"
@@ -317,6 +318,7 @@ class Server {
     if (m.term > this.#term && this.#has("takes the term of a pre-vote")) this.#follow(m.term);
     if (m.term - 1 > this.#term && this.#has("takes the term of the asker"))
       this.#follow(m.term - 1);
+    if (this.#has("forgets its vote at a pre-vote")) this.#vote = null;
     this.#send(m.from, { type: "PreVoteResponse", voteGranted }, voteGranted ? m.term : this.#term);
   }
 

@@ -68,6 +68,12 @@ test("each rule has the name of a definition of the specification", () => {
   for (const rule of Object.keys(PRE_VOTE_RULES)) expect(spec).toContain(`\n${rule}(s`);
 });
 
+test("a pre-vote that clears a vote fails", async () => {
+  const raft = askingRaft("forgets its vote at a pre-vote", BOTH);
+  const [failure] = (await play(raft, { moves: `${SETTLED}; ${asks("s3", "s2")}` })).failures;
+  expect(failure?.moves.at(-1)?.move).toMatch(/^deliver s3 to s2 PreVoteRequest/);
+});
+
 test("the name of a harmless design still fails the bug beside it", async () => {
   const raft = askingRaft("takes the term of a pre-vote", BOTH);
   const allow = ["HandleQuestion@sendersTerm"];

@@ -20,9 +20,13 @@ type disk struct {
 
 func (s *server) openDisk() {
 	if s.Disk == nil {
-		first := pb.Membership{Addresses: map[uint64]string{}}
+		first := pb.Membership{Addresses: map[uint64]string{}, Witnesses: map[uint64]string{}}
 		for _, id := range s.FirstVoters {
-			first.Addresses[id] = ""
+			if id == host.Witness {
+				first.Witnesses[id] = ""
+			} else {
+				first.Addresses[id] = ""
+			}
 		}
 		s.Disk = &disk{base: pb.Snapshot{Membership: first}}
 	}
@@ -64,6 +68,10 @@ func (s *server) restore(from pb.Snapshot) {
 }
 
 func idsOf(members map[uint64]string) []uint64 { return slices.Sorted(maps.Keys(members)) }
+
+func votersOf(members pb.Membership) []uint64 {
+	return slices.Concat(idsOf(members.Addresses), idsOf(members.Witnesses))
+}
 
 // storage is the disk as the core reads it. The core calls no other method of ILogDB.
 type storage struct {

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"flag"
+
 	"github.com/lni/dragonboat/v4/config"
 	"github.com/lni/dragonboat/v4/internal/raft"
 	"github.com/lni/dragonboat/v4/logger"
@@ -33,6 +35,7 @@ func (coverageLogger) SetLevel(logger.LogLevel) {}
 
 func main() {
 	logger.SetLoggerFactory(func(string) logger.ILogger { return coverageLogger{} })
+	flag.Uint64Var(&host.Witness, "witness", 0, "the number of a server that is a witness, such as 3")
 	host.Serve(start, "slowClock", "preVotes")
 }
 
@@ -47,7 +50,7 @@ func start(h *host.Host) host.Server {
 	s.peer = raft.Launch(config.Config{
 		ShardID: 1, ReplicaID: h.ID, ElectionRTT: host.ElectionTicks, HeartbeatRTT: 1,
 		PreVote: preVote, CheckQuorum: checkQuorum,
-		IsNonVoting: !isVoter && s.joinsAsLearner(h.ID),
+		IsNonVoting: !isVoter && s.joinsAsLearner(h.ID), IsWitness: s.isWitness(),
 	}, storage{disk: s.disk}, nil, nil, false, false)
 	s.peer.NotifyRaftLastApplied(h.Machine.Index)
 	s.role = host.Private[raft.State](&s.peer, "raft", "state")
@@ -98,19 +101,34 @@ func (s *server) mustAnswerOldLeader(m pb.Message) bool {
 	return isOldLeader && !(isVoter && knowsLeader) && host.Avoids("old-leader-ignored")
 }
 
+// dragonboat's engine gives a witness no request of a client.
+func (s *server) isWitness() bool { return s.ID == host.Witness }
+
 func (s *server) Propose(command string) bool {
+	if s.isWitness() {
+		return false
+	}
 	check(s.core().ProposeEntries([]pb.Entry{{Cmd: []byte(command)}}))
 	return true
 }
 
 // Read gives each attempt a context of its own, as dragonboat does.
 func (s *server) Read(id string) {
+	if s.isWitness() {
+		s.RejectRead(id)
+		return
+	}
 	context := pb.SystemCtx{Low: uint64(len(s.reads) + 1), High: s.disk.starts<<8 | s.ID}
 	s.reads[context] = id
 	check(s.core().ReadIndex(context))
 }
 
-func (s *server) Handover(to uint64)           { check(s.core().RequestLeaderTransfer(to)) }
+func (s *server) Handover(to uint64) {
+	if !s.isWitness() {
+		check(s.core().RequestLeaderTransfer(to))
+	}
+}
+
 func (s *server) SetElectionTimeout(ticks int) { *s.electionTimeout = uint64(ticks) }
 
 // Process handles one Update.
@@ -128,7 +146,7 @@ func (s *server) Process() bool {
 		s.applyLater(update)
 	}
 	// A single voter has already committed the entries that it sends, and a crash can still lose them.
-	sendsFirst := len(s.members.Addresses) > 1 || !host.Avoids("single-voter-sends-first")
+	sendsFirst := len(votersOf(s.members)) > 1 || !host.Avoids("single-voter-sends-first")
 	isEarly := func(m pb.Message) bool { return m.Type == pb.Replicate && sendsFirst }
 	s.send(update.Messages, isEarly)
 	for _, read := range update.ReadyToReads {

@@ -10,7 +10,7 @@ import (
 
 // joinsAsLearner says how a spare server was started. dragonboat needs to know that at the start.
 func (s *server) joinsAsLearner(id uint64) bool {
-	return !slices.Contains(s.FirstVoters, id) && !s.OneIn(3, "joins as a voter", id)
+	return id != host.Witness && !slices.Contains(s.FirstVoters, id) && !s.OneIn(3, "joins as a voter", id)
 }
 
 // Change proposes one step towards the wanted members. dragonboat has no joint phase, cannot make a
@@ -18,7 +18,7 @@ func (s *server) joinsAsLearner(id uint64) bool {
 func (s *server) Change(voters, learners []uint64) {
 	core := s.core()
 	for id := uint64(1); id <= 9; id++ {
-		_, isVoter := s.members.Addresses[id]
+		isVoter := slices.Contains(votersOf(s.members), id)
 		_, isLearner := s.members.NonVotings[id]
 		isWanted := slices.Contains(voters, id) || slices.Contains(learners, id)
 		change := pb.ConfigChange{ReplicaID: id}
@@ -27,9 +27,11 @@ func (s *server) Change(voters, learners []uint64) {
 			continue
 		case isWanted && !isVoter && !isLearner && s.joinsAsLearner(id):
 			change.Type = pb.AddNonVoting
+		case slices.Contains(voters, id) && !isVoter && id == host.Witness:
+			change.Type = pb.AddWitness
 		case slices.Contains(voters, id) && !isVoter:
 			change.Type = pb.AddNode
-		case !isWanted && (isLearner || isVoter && len(s.members.Addresses) > 1):
+		case !isWanted && (isLearner || isVoter && (id == host.Witness || len(s.members.Addresses) > 1)):
 			change.Type = pb.RemoveNode
 		default:
 			continue
@@ -54,11 +56,16 @@ func changed(old pb.Membership, change pb.ConfigChange) pb.Membership {
 	members := pb.Membership{Addresses: map[uint64]string{}, NonVotings: map[uint64]string{}, Removed: map[uint64]bool{}}
 	maps.Copy(members.Addresses, old.Addresses)
 	maps.Copy(members.NonVotings, old.NonVotings)
+	members.Witnesses = map[uint64]string{}
+	maps.Copy(members.Witnesses, old.Witnesses)
 	maps.Copy(members.Removed, old.Removed)
 	id := change.ReplicaID
 	delete(members.Addresses, id)
 	delete(members.NonVotings, id)
+	delete(members.Witnesses, id)
 	switch change.Type {
+	case pb.AddWitness:
+		members.Witnesses[id] = ""
 	case pb.AddNode:
 		members.Addresses[id] = ""
 	case pb.AddNonVoting:
@@ -80,7 +87,7 @@ func (s *server) applyChange(e pb.Entry) {
 	// Nobody confirms the pending reads of a voter that is left alone, and while they are pending its
 	// learners get no heartbeats. So it confirms them itself.
 	pending := *host.Private[[]pb.SystemCtx](&s.peer, "raft", "readIndex", "queue")
-	if len(s.members.Addresses) == 1 && host.Avoids("pending-read-starves-learners") {
+	if len(votersOf(s.members)) == 1 && host.Avoids("pending-read-starves-learners") {
 		for _, read := range slices.Clone(pending) {
 			check(s.peer.Handle(pb.Message{Type: pb.HeartbeatResp, From: s.ID, Hint: read.Low, HintHigh: read.High}))
 		}

@@ -8,11 +8,12 @@ import (
 )
 
 func showMembers(members pb.Membership) host.Members {
-	return host.NewMembers(idsOf(members.Addresses), idsOf(members.NonVotings), nil)
+	return host.NewMembers(votersOf(members), idsOf(members.NonVotings), nil)
 }
 
 func (s *server) Members() (inUse, ofSnapshot host.Members) {
 	voters, learners := host.PrivateIDs(&s.peer, "raft", "remotes"), host.PrivateIDs(&s.peer, "raft", "nonVotings")
+	voters = append(voters, host.PrivateIDs(&s.peer, "raft", "witnesses")...)
 	return host.NewMembers(voters, learners, nil), showMembers(s.disk.base.Membership)
 }
 

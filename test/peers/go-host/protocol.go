@@ -24,6 +24,9 @@ var (
 	lease   = flag.Bool("lease", false, "serve reads by the leader's lease, if the library can")
 )
 
+// Witness is the server that stores no commands, or 0. An adapter sets it before the first start.
+var Witness uint64
+
 func offers(name string) bool { return !slices.Contains(strings.Split(*without, ","), name) }
 
 // Avoids reports whether the adapter works around a known fault of its library.
@@ -154,6 +157,9 @@ func allOffers(promises []string) map[string]any {
 	}
 	for _, name := range slices.Concat(moreOffers, promises) {
 		all[name] = needs[name] == "" || offers(needs[name])
+	}
+	if Witness != 0 {
+		all["witnesses"] = []string{Name(Witness)}
 	}
 	if *lease {
 		all["reads"] = "lease"

@@ -24,6 +24,7 @@ var (
 	wire   = flag.Bool("wire", false, "let the library's goroutines run freely, and log a wire trace")
 	suite  = flag.Bool("suite", false, "as -wire, but on the real clock, and recorded as the tests of a suite are")
 	churn  = flag.Bool("churn", false, "with -suite: change the members in every second run, and not in every tenth")
+	expose = flag.String("expose", "", "failed-truncation: let the write after each truncation of a log fail")
 	script = flag.String("script", "", "nonvoter or nonvoter-control: follow that script in place of random crashes and partitions")
 )
 

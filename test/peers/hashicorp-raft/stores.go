@@ -3,16 +3,22 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
 
 // logStore may have gaps, like a store on disk. The library's store in memory loses its bounds at a gap.
-type logStore struct{ entries sync.Map }
+type logStore struct {
+	entries sync.Map
+	// Whether the last change has removed the end of the log.
+	isTruncated atomic.Bool
+}
 
 func (s *logStore) bounds() (first, last uint64) {
 	for key := range s.entries.Range {
@@ -27,6 +33,9 @@ func (s *logStore) LastIndex() (uint64, error)     { _, last := s.bounds(); retu
 func (s *logStore) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
 
 func (s *logStore) StoreLogs(entries []*raft.Log) error {
+	if s.isTruncated.Swap(false) && *expose == "failed-truncation" {
+		return errors.New("no space left on device")
+	}
 	for _, entry := range entries {
 		s.entries.Store(entry.Index, *entry)
 	}
@@ -43,6 +52,8 @@ func (s *logStore) GetLog(index uint64, entry *raft.Log) error {
 }
 
 func (s *logStore) DeleteRange(first, last uint64) error {
+	oldest, newest := s.bounds()
+	s.isTruncated.Store(first > oldest && last >= newest)
 	for index := first; index <= last; index++ {
 		s.entries.Delete(index)
 	}

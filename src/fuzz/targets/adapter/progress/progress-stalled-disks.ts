@@ -12,8 +12,8 @@ import { awaitSteadyLeader } from "./steady-leader.ts";
 
 export const HEALTHY_DISKS_COMMIT = "HealthyDisksCommit";
 
-/** The first command may get through before a stalled server waits for its write. */
-const COMMANDS = 3;
+/** The first commands may get through before a window or a queue is full. */
+const COMMANDS = 10;
 
 /** Each command has the whole time of a phase. */
 export async function expectCommitsWithStalledDisks(

@@ -48,6 +48,20 @@ interface Contact {
   ticks: number;
 }
 
+/** An answer may leave out what has not changed. */
+function completeState({ state, lastEntry }: AdapterHost, shown: Call["state"]): Call["state"] {
+  const role = state.isPreCandidate ? "Follower" : (state.role as Call["state"]["role"]);
+  const hasLog = shown.log !== undefined || shown.lastLogIndex !== undefined;
+  return {
+    ...shown,
+    currentTerm: state.term,
+    role,
+    // Only the checker knows all ways to write a vote for nobody.
+    ...(state.vote === null && shown.votedFor === undefined && { votedFor: null }),
+    ...(!hasLog && { lastLogIndex: lastEntry?.index, lastLogTerm: lastEntry?.term }),
+  };
+}
+
 /** Watches one run. */
 export class PreVoteRules {
   readonly #cluster: WatchedCluster;
@@ -67,8 +81,7 @@ export class PreVoteRules {
     // The trace holds back the lines of the first starts.
     if (!this.#hasBegun && records.length > hosts.length) {
       this.#hasBegun = true;
-      for (const { id, state } of hosts)
-        this.#watch.begin(id, { currentTerm: state.term, votedFor: state.vote });
+      for (const each of hosts) this.#watch.begin(each.id, completeState(each, {}));
     }
     if (call?.do === "handover" || call?.do === "stop" || TRANSFER.test(received?.type ?? ""))
       this.#transferTerm = Math.max(...hosts.map(({ state }) => state.term));
@@ -91,7 +104,7 @@ export class PreVoteRules {
     // The contact before the call counts, because an election ends it.
     const heardLeader = this.#findHeardLeader(host, line);
     const sendersTerm = (received && records[received.sentIn]?.state?.term) ?? Infinity;
-    const broken = this.#watch.take(line, shift, {
+    const broken = this.#watch.take({ ...line, state: completeState(host, line.state) }, shift, {
       heardLeader,
       mayBeForced: sendersTerm <= this.#transferTerm || !this.#hasSettledMembers(host),
       isWriting: host.pendingWrites > 0 || host.mayStop,

@@ -9,9 +9,11 @@ use std::collections::{BTreeMap, VecDeque};
 use MessageType::*;
 
 mod campaign_during_snapshot;
+mod early_read_dropped;
 mod lease_read;
 mod old_leader_ignored;
 mod priorities;
+mod removed_leader;
 mod repeated_read;
 mod requested_snapshot;
 mod single_voter_campaigns_early;

@@ -29,3 +29,26 @@ fn elects_nobody() {
         "HARM: a connected majority has no leader after 5,000 ticks"
     );
 }
+
+/// n1 hands over to n3, whose log is as long as those of the others.
+fn transfer(priority_of_others: i64) {
+    let mut c = Cluster::new(plain(), &[1, 2, 3], &[]);
+    c.rn(1).campaign().unwrap();
+    c.run(all);
+    for id in [1, 2] {
+        c.rn(id).set_priority(priority_of_others);
+    }
+    c.rn(1).transfer_leader(3);
+    c.run(all);
+    assert!(c.rn(3).raft.state == StateRole::Leader, "HARM: the target of a transfer has lost its election");
+}
+
+#[test]
+fn rejects_the_target_of_a_transfer() {
+    transfer(1)
+}
+
+#[test]
+fn control_transfer_with_equal_priorities() {
+    transfer(0)
+}
