@@ -10,7 +10,9 @@ const IS_PRE_VOTE = "isPlanted && m.GetType() == pb.MsgPreVote";
 export const ETCD_PRE_VOTE_PLANTS: readonly Patch[] = [
   {
     name: "HandleQuestion",
-    ...after(RAFT, "\t\tcase m.GetType() == pb.MsgPreVote", " && !isPlanted /* term */"),
+    file: RAFT,
+    text: "case m.GetType() == pb.MsgPreVote:",
+    replacement: "case m.GetType() == pb.MsgPreVote && !isPlanted:",
   },
   {
     name: "LogCouldWin",
@@ -50,7 +52,7 @@ export const ETCD_PRE_VOTE_PLANTS: readonly Patch[] = [
   },
   {
     name: "IsAnswered",
-    ...after(RAFT, "} else if m.GetType() == pb.MsgPreVote", " && !isPlanted /* answer */"),
+    ...after(RAFT, "} else if m.GetType() == pb.MsgPreVote", " && !isPlanted"),
   },
   {
     name: "LearnsTerm",

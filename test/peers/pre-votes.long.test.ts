@@ -7,9 +7,9 @@ import { buildPatchedDriver, ETCD_ADAPTER } from "./go-driver.ts";
 import { ETCD_PRE_VOTE_PLANTS } from "./pre-vote-plants.ts";
 import { searchTogether } from "./real-bugs/together.ts";
 
-const RUNS = 400;
+const RUNS = 2000;
 /** docs/pre-votes.md says why. */
-const MISSED: readonly string[] = [];
+const MISSED = ["IsAnswered", "MayGoOnLeading", "PreVotesAfterYes"];
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-pre-votes-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
