@@ -25,7 +25,7 @@ export const SPEC_HAS_NO_VALUE = "the compiled spec has no value";
 
 /** How a new constant of the spec gets a value in all models and all checks of traces at once. */
 export function adviseOnConstant(name: string): string {
-  return `In place of CONSTANT ${name}, write a definition with its value: ${name} == …. A .cfg can still replace it. See docs/change-the-spec.md#a-new-constant.`;
+  return `If it is no set of servers, write a definition with its value in place of the CONSTANT: ${name} == …. See docs/change-the-spec.md#a-new-constant.`;
 }
 
 /** One line that names the edits, if the error is from evaluating an edited spec. Otherwise null. */

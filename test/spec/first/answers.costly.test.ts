@@ -46,7 +46,7 @@ test("a new constant gets advice before any search", async () => {
 
   const { exitCode, stderr } = await runFirst();
 
-  expect(stderr).toMatch(/Batch == .*CONSTANT Batch = … to MCFirstFour.cfg, MCFirstFive.cfg\./s);
+  expect(stderr).toMatch(/CONSTANT Batch = … to MCFirstFour.cfg, MCFirstFive.cfg\..*Batch == /s);
   expect(exitCode).toBe(2);
 });
 

@@ -106,8 +106,8 @@ function readEdits(): SpecEdits {
 function requireValues(models: readonly Model[], { folders }: SpecEdits): void {
   const lines = [...findUnassigned(models, folders)].flatMap(([name, configs]) => [
     `The constant ${name} has no value. Give it one in one of two ways:`,
-    `  For every command: ${adviseOnConstant(name)}`,
     `  For these models only: add the line CONSTANT ${name} = … to ${[...configs].join(", ")}.`,
+    `  For every command: ${adviseOnConstant(name)}`,
   ]);
   if (lines.length > 0) throw badInput(lines.join("\n"));
 }
