@@ -381,7 +381,14 @@ test("a pass names the offers that are lacking, and the situations that never oc
   const counter = new ReachCounter(world.offers);
   counter.add(world);
   const { lacks, situations } = counter.result();
-  expect(lacks).toEqual(["snapshots", "stop"]);
+  expect(lacks).toEqual([
+    "snapshots",
+    "stop",
+    "preVotes",
+    "stalledDisks",
+    "answersChanges",
+    "witnesses",
+  ]);
   expect(situations).toMatchObject({ leaderCrash: 1, secondLeader: 0, readAtOldLeader: 0 });
   expect(situations).not.toHaveProperty("snapshotDuringChange");
 });

@@ -20,7 +20,7 @@ export type Offer = Exclude<keyof AdapterOffers, "electionTicks" | "commitQuorum
 
 const BOOLEANS = [true, false];
 
-/** Each offer, with its values and with what it adds to the runs. */
+/** Each offer, with its values and with what it adds to the runs. That of `witnesses` is an example. */
 export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: string }>> = {
   snapshots: { values: BOOLEANS, adds: "snapshots" },
   members: { values: ["append", "apply"], adds: "changes of members" },
@@ -40,7 +40,7 @@ export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: 
   stickyLeader: { values: BOOLEANS, adds: "a server that returns, and must depose nobody" },
   stalledDisks: { values: BOOLEANS, adds: "commits while the disks of a minority stall" },
   answersChanges: { values: BOOLEANS, adds: "answers to changes of members" },
-  witnesses: { values: [], adds: "witnesses" },
+  witnesses: { values: [["s3"]], adds: "witnesses" },
 };
 
 /** The offers that only extend another one. */
