@@ -139,7 +139,7 @@ public final class FaultyNetwork implements AutoCloseable {
   public final class Endpoint {
     private final String server;
     private final RaftTrace.Wire.Life life;
-    private volatile boolean isStopped;
+    private volatile boolean isStopped, isCutOff;
 
     private Endpoint(String server, RaftTrace.Wire.Life life) {
       this.server = server;
@@ -148,12 +148,17 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Cuts the server off, as in a crash. Its threads may go on, but nobody hears them. */
     public void stop() {
-      isStopped = true;
+      isStopped = isCutOff = true;
+    }
+
+    /** Cuts off a server that shuts down in order. It may still apply commands, and keep them in a snapshot. */
+    void cutOff() {
+      isCutOff = true;
     }
 
     /** Logs a command that the state machine gets, in the same form as in its entry. */
     public void applied(long index, Object command) {
-      if (log(() -> life.applied(index, command)) && director != null) director.noteApplied(index);
+      if (logUnless(isStopped, () -> life.applied(index, command)) && director != null) director.noteApplied(index);
     }
 
     /** Logs a digest of the state machine after this index. Equal states need equal digests. */
@@ -219,7 +224,7 @@ public final class FaultyNetwork implements AutoCloseable {
           Map<String, Object> marks = isPreVote ? Map.of("id", id, "preVote", true) : Map.of("id", id);
           receiver.post(server, describe.apply(reply), marks, giveUp, (caller, loggedReply) -> onReply.accept(reply, loggedReply));
         } catch (Exception error) {
-          if (director != null && error instanceof RuntimeException && !receiver.isStopped) {
+          if (director != null && error instanceof RuntimeException && !receiver.isCutOff) {
             director.noteError(receiver.server, (RuntimeException) error);
           }
           onError.accept(error);
@@ -241,8 +246,12 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     private boolean log(BooleanSupplier write) {
+      return logUnless(isCutOff, write);
+    }
+
+    private boolean logUnless(boolean isSilent, BooleanSupplier write) {
       try {
-        return !isStopped && write.getAsBoolean();
+        return !isSilent && write.getAsBoolean();
       } catch (RuntimeException error) {
         remember(error);
         throw error;

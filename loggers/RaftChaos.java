@@ -130,16 +130,19 @@ public final class RaftChaos {
     Path traces = Files.createDirectories(Path.of(readVariable("LOCKSTEP_TRACES", "traces")).toAbsolutePath());
     Path folder = Files.createTempDirectory(traces, "chaos-");
 
-    int commits = 0, redSeed = first;
+    int commits = 0, redSeed = first, count = last - first + 1;
+    boolean hasNetwork = false, hasStorage = false;
     Throwable error = null;
     for (int seed = first; seed <= last && error == null; seed++) {
       Run run = new Run(this, folder, seed);
       error = run.play(play);
       if (error != null) redSeed = seed;
       if (run.plan.hasCommitted) commits++;
+      hasNetwork |= run.plan.hasNetwork;
+      hasStorage |= run.plan.hasStorage;
     }
     String problem = error != null ? "The run with seed " + redSeed + " had an error: " + error + "\n"
-        : commits == 0 ? "No run committed after the healing. Log the applied commands, and let a wait be long enough.\n" : "";
+        : describeIdleness(commits, count, hasNetwork);
 
     command.addAll(check);
     command.add(folder.toString());
@@ -155,14 +158,26 @@ public final class RaftChaos {
     if (!holds && error == null && named.find()) redSeed = Integer.parseInt(named.group(1));
     if (!holds || !problem.isEmpty()) {
       throw new AssertionError("The chaos test failed.\n" + problem + report + "\nThe traces and their steps are in " + folder
+          + "\nA seed fixes the plan, but not the threads, so a failure may need several tries."
           + "\nTo run this seed again: LOCKSTEP_SEEDS=" + redSeed + " " + describeCommand(), error);
     }
-    System.out.println(report + "chaos: " + commits + " of " + (last - first + 1) + " runs committed after the healing");
+    System.out.println(report + "chaos: " + commits + " of " + count + " runs committed after the healing");
+    if (isOrdered) System.out.println("chaos: no message was repeated or overtaken, because the links are ordered");
+    if (!hasStorage) System.out.println("chaos: no write could fail, because nothing calls beforeWrite");
     if (!readVariable("LOCKSTEP_TRACES", "").isEmpty()) return;
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.collect(Collectors.toList())) Files.delete(file);
     }
     Files.delete(folder);
+  }
+
+  /** Why a pass would say too little. Empty if it would not. */
+  private static String describeIdleness(int commits, int count, boolean hasNetwork) {
+    if (commits == 0) return "No run committed after the healing. Log the applied commands, and let a wait be long enough.\n";
+    if (4L * commits < count) {
+      return "Only " + commits + " of " + count + " runs committed after the healing. Your Raft may get stuck, or a wait is too short for this machine.\n";
+    }
+    return hasNetwork ? "" : "No message has met the network's faults. Send each one with the endpoint that run.network.start gives.\n";
   }
 
   private static String readVariable(String name, String otherwise) {
@@ -326,7 +341,7 @@ public final class RaftChaos {
 
     final List<String> names;
     int now;
-    boolean hasCommitted;
+    boolean hasCommitted, hasNetwork, hasStorage;
     private final List<String> offers;
     private final List<Integer> all;
     private final boolean isOrdered;
@@ -342,6 +357,7 @@ public final class RaftChaos {
     private final boolean[] willRun = new boolean[5], runs = new boolean[5];
     private final boolean[] hasCrashed = new boolean[5], hasWritten = new boolean[5], hasFailedWrite = new boolean[5];
     private final boolean[] isRemoved = new boolean[5], hasNewTerm = new boolean[5];
+    private final int[] silentUntil = new int[5];
     private final long[] terms = new long[5];
     private final Set<List<Integer>> cut = new HashSet<>();
     private final int[][] lastDue = new int[5][5];
@@ -427,6 +443,7 @@ public final class RaftChaos {
 
     /** For each copy of a message that arrives: after how many waits. */
     List<Integer> chooseDelays(int sender, int receiver) {
+      hasNetwork = true;
       boolean isFaulty = now < HEALING;
       if (!runs[sender] || hasCrashed[sender] || !isReachable(receiver)) return List.of();
       if (sender == receiver) return List.of(0);
@@ -439,6 +456,7 @@ public final class RaftChaos {
 
     /** A write fails more often if it follows another one, with no message between them. */
     boolean allowsWrite(int server, boolean mayFail) {
+      hasStorage = true;
       if (!isReachable(server) || now >= HEALING) return !hasCrashed[server];
       int rate = writeRate * (hasWritten[server] ? 5 : 1);
       hasWritten[server] = true;
@@ -449,6 +467,7 @@ public final class RaftChaos {
         return false;
       }
       hasFailedWrite[server] = true;
+      silentUntil[server] = now + 10;
       // The leader's next request would repair what the failure has left.
       if (server != leader && !sparesLeader && disk.happens(70)) {
         split(List.of(leader), false);
@@ -458,11 +477,11 @@ public final class RaftChaos {
     }
 
     /**
-     * The first rejection after a failed write is lost. It would look as if the server had lost
-     * acknowledged entries. A server that has really lost them rejects the next request too.
+     * A rejection after a failed write would look like lost entries. So the first one is lost, and all
+     * within an election timeout. A server that has really lost entries rejects later requests too.
      */
     boolean allowsRejection(int server) {
-      boolean isAllowed = !hasFailedWrite[server];
+      boolean isAllowed = !hasFailedWrite[server] && now >= silentUntil[server];
       hasFailedWrite[server] = false;
       return isAllowed;
     }

@@ -200,7 +200,7 @@ public final class RatisNetwork implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-      if (endpoint != null) endpoint.stop();
+      if (endpoint != null) endpoint.cutOff();
       running.remove(self.getId().toString(), self);
     }
 

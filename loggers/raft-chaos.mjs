@@ -28,6 +28,8 @@ import { WireTrace } from "./raft-trace.mjs";
 /** @typedef {readonly ("compact" | "read" | "members")[]} Offers */
 /** @typedef {{ ordered: boolean, runs?: number, offers?: Offers, names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
 
+const THREADS = "A seed fixes the plan, but not the timers, so a failure may need several tries.";
+
 /** The error of `beforeWrite`. If nothing handles it, its server has crashed. */
 export class WriteFailed extends Error {
   server;
@@ -59,33 +61,52 @@ export async function chaosTest(
   mkdirSync(traces, { recursive: true });
   const folder = mkdtempSync(resolve(traces, "chaos-"));
 
-  let [commits, hasLeader, problem, redSeed] = [0, false, "", 0];
+  const count = seeds.last - seeds.first + 1;
+  const seen = { commits: 0, leader: false, network: false, storage: false };
+  let [problem, redSeed] = ["", 0];
   for (let seed = seeds.first; seed <= seeds.last && problem === ""; seed++) {
     const { errors, plan } = await ChaosRun._play(new ChaosRun(folder, seed, settings), play);
-    commits += Number(plan.hasCommitted);
-    hasLeader ||= plan.leaderTerm >= 0;
+    seen.commits += Number(plan.hasCommitted);
+    seen.leader ||= plan.leaderTerm >= 0;
+    seen.network ||= plan.hasNetwork;
+    seen.storage ||= plan.hasStorage;
     if (errors.length === 0) continue;
     problem = `The run with seed ${seed} had an error:\n${inspect(errors[0])}\n`;
     redSeed = seed;
   }
-  if (problem === "" && commits === 0)
-    problem =
-      "No run committed after the healing. Log run.trace.applied, and let a wait be long enough.\n";
+  problem ||= describeIdleness(seen.commits, count, seen.network);
 
   const { holds, report } = await runNode([...command, folder]);
   if (!holds || problem !== "") {
     const seed = redSeed || (!holds && /seed-(\d+)/.exec(report)?.[1]) || seeds.first;
     const again = `To run this seed again: LOCKSTEP_SEEDS=${seed} ${commandOfTest()}`;
-    const kept = `The traces and their steps are in ${folder}`;
+    const kept = `The traces and their steps are in ${folder}\n${THREADS}`;
     throw new Error(`The chaos test failed.\n${problem}${report}\n${kept}\n${again}`);
   }
-  const count = seeds.last - seeds.first + 1;
-  console.log(`${report}chaos: ${commits} of ${count} runs committed after the healing`);
-  if (!hasLeader)
-    console.log(
-      "chaos: no fault was aimed at a leader, because no sent message has the fields term and entries",
-    );
+  const notes = [
+    `${seen.commits} of ${count} runs committed after the healing`,
+    settings.ordered && "no message was repeated or overtaken, because the links are ordered",
+    !seen.storage && "no write could fail, because nothing calls beforeWrite",
+    !seen.leader &&
+      "no fault was aimed at a leader, because no sent message has the fields term and entries",
+  ];
+  console.log(report + notes.flatMap((note) => (note ? `chaos: ${note}` : [])).join("\n"));
   if (!process.env.LOCKSTEP_TRACES) rmSync(folder, { recursive: true });
+}
+
+/** Why a pass would say too little. Empty if it would not. */
+function describeIdleness(
+  /** @type {number} */ commits,
+  /** @type {number} */ count,
+  /** @type {boolean} */ hasNetwork,
+) {
+  if (commits === 0)
+    return "No run committed after the healing. Log run.trace.applied, and let a wait be long enough.\n";
+  if (4 * commits < count)
+    return `Only ${commits} of ${count} runs committed after the healing. Your Raft may get stuck, or a wait is too short for this machine.\n`;
+  if (!hasNetwork)
+    return "No message has met the network's faults. Pass each one through run.arrivals or run.call.\n";
+  return "";
 }
 
 /** One cluster under the faults of one seed. `chaosTest` makes it. */
@@ -305,6 +326,8 @@ export class _Plan {
   now = 0;
   leaderTerm = -1;
   hasCommitted = false;
+  hasNetwork = false;
+  hasStorage = false;
   isClosed = false;
   hasCrashed = [false];
   #all;
@@ -326,6 +349,7 @@ export class _Plan {
   #starting = -1;
   #hasWritten = new Set();
   #hasFailedWrite = new Set();
+  #silentUntil = [0, 0, 0, 0, 0];
   #isRemoved = new Set();
   #hasNewTerm = new Set();
   #terms = [0, 0, 0, 0, 0];
@@ -442,6 +466,7 @@ export class _Plan {
 
   /** For each copy of a message that arrives: after how many waits. */
   chooseDelays(/** @type {number} */ sender, /** @type {number} */ receiver) {
+    this.hasNetwork = true;
     const [random, link, isFaulty] = [this.#network, `${sender} ${receiver}`, this.now < HEALING];
     if (!this.#runs.has(sender) || this.hasCrashed[sender] || !this.isReachable(receiver))
       return [];
@@ -457,6 +482,7 @@ export class _Plan {
 
   /** A write fails more often if it follows another one, with no message between them. */
   allowsWrite(/** @type {number} */ server, /** @type {boolean} */ mayFail) {
+    this.hasStorage = true;
     if (!this.isReachable(server) || this.now >= HEALING) return !this.hasCrashed[server];
     const rate = this.#rates.write * (this.#hasWritten.has(server) ? 5 : 1);
     this.#hasWritten.add(server);
@@ -467,6 +493,7 @@ export class _Plan {
       return false;
     }
     this.#hasFailedWrite.add(server);
+    this.#silentUntil[server] = this.now + 10;
     // The leader's next request would repair what the failure has left.
     if (server !== this.#leader && !this.#sparesLeader && this.#disk.happens(70)) {
       this.#split([this.#leader]);
@@ -476,11 +503,11 @@ export class _Plan {
   }
 
   /**
-   * The first rejection after a failed write is lost. It would look as if the server had lost
-   * acknowledged entries. A server that has really lost them rejects the next request too.
+   * A rejection after a failed write would look like lost entries. So the first one is lost, and all
+   * within an election timeout. A server that has really lost entries rejects later requests too.
    */
   allowsRejection(/** @type {number} */ server) {
-    return !this.#hasFailedWrite.delete(server);
+    return !this.#hasFailedWrite.delete(server) && this.now >= (this.#silentUntil[server] ?? 0);
   }
 
   crash(/** @type {number} */ server) {
@@ -637,6 +664,8 @@ function readOptions(/** @type {Options} */ options) {
     throw new TypeError(
       `offers is ${inspect(offers)}. Give a list with some of "compact", "read" and "members".`,
     );
+  if (!Array.isArray(check))
+    throw new TypeError(`check is ${inspect(check)}. Give a list of arguments.`);
   if (names.length !== 5 || new Set(names.map(String)).size !== 5)
     throw new TypeError(`names is ${inspect(names)}. Give five different names.`);
   return { ordered, runs, offers, names, header, check };

@@ -41,6 +41,8 @@ __all__ = ["chaos_test", "ChaosRun", "Step", "WriteFailed"]
 Step = collections.namedtuple("Step", "kind server command member", defaults=[None] * 3)
 Step.__doc__ = """What the test does next. "propose" has a command. "add" and "remove" have a member."""
 
+_THREADS = "A seed fixes the plan, but not the threads, so a failure may need several tries."
+
 
 class WriteFailed(OSError):
     """The error of ChaosRun.before_write. If nothing handles it, its server has crashed."""
@@ -64,6 +66,8 @@ def chaos_test(play, *, ordered, runs=12, offers=(), names=("n1", "n2", "n3", "n
         raise TypeError("ordered must be True or False: does each link keep its order, as one TCP connection does?")
     if not set(offers) <= {"compact", "read", "members"}:
         raise ValueError(f'offers is {offers!r}. Give a list with some of "compact", "read" and "members".')
+    if isinstance(check, str):
+        raise TypeError(f"check is {check!r}. Give a list of arguments, such as {check.split()!r}.")
     if len(names) != 5 or len(set(map(str, names))) != 5:
         raise ValueError(f"names is {names!r}. Give five different names.")
     seeds, command = _choose_seeds(runs), ["node", _find_lockstep(), "check", "--no-assumptions", *check]
@@ -71,26 +75,36 @@ def chaos_test(play, *, ordered, runs=12, offers=(), names=("n1", "n2", "n3", "n
     os.makedirs(traces, exist_ok=True)
     folder = os.path.abspath(tempfile.mkdtemp(prefix="chaos-", dir=traces))
 
-    commits, has_leader, problems, red_seed = 0, False, [], None
+    commits, has_leader, has_network, has_storage, problems, red_seed = 0, False, False, False, [], None
     for seed in seeds:
         run = ChaosRun(folder, seed, names, ordered, offers, header or {})
         error = run._play(play)
         commits, has_leader = commits + run._plan.has_committed, has_leader or run._plan.leader_term >= 0
+        has_network, has_storage = has_network or run._plan.has_network, has_storage or run._plan.has_storage
         if error is not None:
             text = "".join(traceback.format_exception(type(error), error, error.__traceback__))
             problems, red_seed = [f"The run with seed {seed} had an error:\n{text}"], seed
             break
     if not problems and commits == 0:
         problems.append("No run committed after the healing. Log run.trace.applied, and let a wait be long enough.")
+    if not problems and 4 * commits < len(seeds):
+        advice = "Your Raft may get stuck, or a wait is too short for this machine."
+        problems.append(f"Only {commits} of {len(seeds)} runs committed after the healing. {advice}")
+    if not problems and not has_network:
+        problems.append("No message has met the network's faults. Pass each one through run.arrivals or run.call.")
 
     result = subprocess.run([*command, folder], capture_output=True, encoding="utf-8")
     report = result.stdout or result.stderr
     if result.returncode != 0 or problems:
         named = re.search(r"seed-(\d+)", report) if result.returncode != 0 else None
         again = f"LOCKSTEP_SEEDS={red_seed or (named[1] if named else seeds[0])} {_command_of_test()}"
-        end = f"The traces and their steps are in {folder}\nTo run this seed again: {again}"
+        end = f"The traces and their steps are in {folder}\n{_THREADS}\nTo run this seed again: {again}"
         raise AssertionError("\n".join(["The chaos test failed.", *problems, report, end]))
     print(f"{report}chaos: {commits} of {len(seeds)} runs committed after the healing")
+    if ordered:
+        print("chaos: no message was repeated or overtaken, because the links are ordered")
+    if not has_storage:
+        print("chaos: no write could fail, because nothing calls before_write")
     if not has_leader:
         print("chaos: no fault was aimed at a leader, because no sent message has the fields term and entries")
     if not os.environ.get("LOCKSTEP_TRACES"):
@@ -165,7 +179,7 @@ class ChaosRun:
         """Fails the test with an error that you have caught. A WriteFailed only stops its server."""
         cause = error
         while cause is not None and not isinstance(cause, WriteFailed):
-            cause = cause.__cause__
+            cause = cause.__cause__ or cause.__context__
         with self._lock:
             if cause is None:
                 self._error = error if self._error is None else self._error
@@ -217,7 +231,9 @@ class ChaosRun:
                 return []
             # Another sender's thread could overtake this one, so an ordered link has its own queue.
             held = self._held[kind, receiver, sender if plan.is_ordered else None]
-            held += [(plan.now + delay, message) for delay in plan.choose_delays(sender, receiver)]
+            delays = plan.choose_delays(sender, receiver)
+            # A later call in another thread could overtake one that is held, so an ordered link only loses calls.
+            held += [(plan.now + (0 if plan.is_ordered and kind == "calls" else delay), message) for delay in delays]
             due = [each for at, each in held if at <= plan.now]
             held[:] = [each for each in held if each[0] > plan.now]
             return due
@@ -305,10 +321,12 @@ class _Plan:
         # The first is as the queued steps leave it. The second is as the test has it now.
         self._will_run, self._runs, self._starting = [False] * size, [False] * size, None
         self.has_crashed, self._has_written, self._is_removed = [False] * size, [False] * size, [False] * size
-        self._terms, self._has_new_term, self._has_failed_write = [0] * size, [False] * size, [False] * size
+        self._terms, self._has_new_term = [0] * size, [False] * size
+        self._has_failed_write, self._silent_until = [False] * size, [0] * size
         self._leader, self.leader_term, self._burst, self._commands = 0, -1, 0, 0
         self._cut, self._last_due = set(), collections.Counter()
         self._applied, self._applied_before, self.has_committed = -1, None, False
+        self.has_network = self.has_storage = False
 
     def next(self):
         """The next step, as its kind, server, command and member. None after the last."""
@@ -360,6 +378,7 @@ class _Plan:
 
     def choose_delays(self, sender, receiver):
         """For each copy of a message that arrives: after how many waits."""
+        self.has_network = True
         random, link, is_faulty = self._network, (sender, receiver), self.now < _HEALING
         if not self._runs[sender] or self.has_crashed[sender] or not self.is_reachable(receiver):
             return []
@@ -375,6 +394,7 @@ class _Plan:
 
     def allows_write(self, server, may_fail):
         """A write fails more often if it follows another one, with no message between them."""
+        self.has_storage = True
         if not self.is_reachable(server) or self.now >= _HEALING:
             return not self.has_crashed[server]
         rate = self._write_rate * (5 if self._has_written[server] else 1)
@@ -385,7 +405,7 @@ class _Plan:
         if not may_fail or self._disk.happens(30):
             self.crash(server)
             return False
-        self._has_failed_write[server] = True
+        self._has_failed_write[server], self._silent_until[server] = True, self.now + 10
         # The leader's next request would repair what the failure has left.
         if server != self._leader and not self._spares_leader and self._disk.happens(70):
             self._split([self._leader])
@@ -393,11 +413,11 @@ class _Plan:
         return False
 
     def allows_rejection(self, server):
-        """The first rejection after a failed write is lost. It would look as if the server had lost
-        acknowledged entries. A server that has really lost them rejects the next request too.
+        """A rejection after a failed write would look like lost entries. So the first one is lost, and all
+        within an election timeout. A server that has really lost entries rejects later requests too.
         """
         has_failed, self._has_failed_write[server] = self._has_failed_write[server], False
-        return not has_failed
+        return not has_failed and self.now >= self._silent_until[server]
 
     def crash(self, server):
         if self.is_reachable(server):

@@ -95,7 +95,8 @@ impl<Name: Clone + Display> ChaosTest<Name> {
     pub fn test(self, mut play: impl FnMut(ChaosRun<Name>)) {
         let ((first, last), lockstep) = (choose_seeds(self.runs), find_lockstep());
         let folder = create_folder().expect("the traces cannot be written: set LOCKSTEP_TRACES to a writable folder");
-        let (mut commits, mut error) = (0, None);
+        let (mut commits, mut error, count) = (0, None, last - first + 1);
+        let (mut has_network, mut has_storage, mut is_ordered) = (false, false, false);
         for seed in first..=last {
             let run = ChaosRun::open(&self, &folder, seed).expect("the trace cannot be written");
             let state = run.state.clone();
@@ -103,6 +104,8 @@ impl<Name: Clone + Display> ChaosTest<Name> {
             let mut state = lock(&state);
             state.plan.close();
             commits += u32::from(state.plan.has_committed);
+            (has_network, has_storage) = (has_network || state.plan.has_network, has_storage || state.plan.has_storage);
+            is_ordered = state.plan.is_ordered;
             let is_whole = has_returned && state.has_taken_all;
             error = state
                 .failure
@@ -118,6 +121,14 @@ impl<Name: Clone + Display> ChaosTest<Name> {
             None if commits == 0 => {
                 "No run committed after the healing. Call run.applied, and let a wait be long enough.\n".into()
             }
+            None if commits < (count + 3) / 4 => {
+                let advice = "Your Raft may get stuck, or a wait is too short for this machine.";
+                format!("Only {commits} of {count} runs committed after the healing. {advice}\n")
+            }
+            None if !has_network => {
+                "No message has met the network's faults. Pass each one through run.arrivals or run.choose_delays.\n"
+                    .into()
+            }
             None => String::new(),
         };
 
@@ -132,12 +143,19 @@ impl<Name: Clone + Display> ChaosTest<Name> {
                 .name()
                 .filter(|name| *name != "main")
                 .map_or("run".into(), |name| format!("test {name}"));
-            let kept = format!("The traces and their steps are in {}", folder.display());
+            let threads = "A seed fixes the plan, but not the threads, so a failure may need several tries.";
+            let kept = format!("The traces and their steps are in {}\n{threads}", folder.display());
             panic!("The chaos test failed.\n{problem}{report}\n{kept}\nTo run this seed again: LOCKSTEP_SEEDS={seed} cargo {test}");
         }
         // `cargo test` would hide a `println!` of a test that passes.
-        let _ =
-            writeln!(io::stdout(), "{report}chaos: {commits} of {} runs committed after the healing", last - first + 1);
+        let mut out = io::stdout();
+        let _ = writeln!(out, "{report}chaos: {commits} of {count} runs committed after the healing");
+        if is_ordered {
+            let _ = writeln!(out, "chaos: no message was repeated or overtaken, because the links are ordered");
+        }
+        if !has_storage {
+            let _ = writeln!(out, "chaos: no write could fail, because nothing calls before_write");
+        }
         if read_variable("LOCKSTEP_TRACES").is_none() {
             let _ = fs::remove_dir_all(folder);
         }
@@ -402,6 +420,8 @@ pub(crate) struct Plan {
     pub names: Vec<String>,
     pub now: u32,
     pub has_committed: bool,
+    has_network: bool,
+    has_storage: bool,
     is_ordered: bool,
     offers: Vec<String>,
     log: Option<Box<dyn FnMut(String) + Send>>,
@@ -423,6 +443,7 @@ pub(crate) struct Plan {
     has_crashed: [bool; 5],
     has_written: [bool; 5],
     has_failed_write: [bool; 5],
+    silent_until: [u32; 5],
     is_removed: [bool; 5],
     has_new_term: [bool; 5],
     terms: [u64; 5],
@@ -540,6 +561,7 @@ impl Plan {
 
     /// For each copy of a message that arrives: after how many waits.
     pub fn choose_delays(&mut self, sender: usize, receiver: usize) -> Vec<u32> {
+        self.has_network = true;
         if !self.runs[sender] || self.has_crashed[sender] || !self.is_reachable(receiver) {
             return vec![];
         }
@@ -564,6 +586,7 @@ impl Plan {
 
     /// A write fails more often if it follows another one, with no message between them.
     pub fn allows_write(&mut self, server: usize, may_fail: bool) -> bool {
+        self.has_storage = true;
         if !self.is_reachable(server) || self.now >= HEALING {
             return !self.has_crashed[server];
         }
@@ -577,7 +600,7 @@ impl Plan {
             self.crash(server);
             return false;
         }
-        self.has_failed_write[server] = true;
+        (self.has_failed_write[server], self.silent_until[server]) = (true, self.now + 10);
         // The leader's next request would repair what the failure has left.
         if server != self.leader && !self.spares_leader && self.disk.happens(70) {
             self.split(&[self.leader], false);
@@ -586,10 +609,10 @@ impl Plan {
         false
     }
 
-    /// The first rejection after a failed write is lost. It would look as if the server had lost
-    /// acknowledged entries. A server that has really lost them rejects the next request too.
+    /// A rejection after a failed write would look like lost entries. So the first one is lost, and all
+    /// within an election timeout. A server that has really lost entries rejects later requests too.
     pub fn allows_rejection(&mut self, server: usize) -> bool {
-        !std::mem::take(&mut self.has_failed_write[server])
+        !std::mem::take(&mut self.has_failed_write[server]) && self.now >= self.silent_until[server]
     }
 
     fn crash(&mut self, server: usize) {

@@ -104,22 +104,30 @@ func (c Chaos) test(test NetworkTest, play func(*ChaosRun)) error {
 	}
 	again := func(seed int) string { return fmt.Sprintf("LOCKSTEP_SEEDS=%d go test -run '^%s$'", seed, test.Name()) }
 	commits, problem, redSeed, hadFailed := 0, "", first, test.Failed()
+	hasNetwork, hasStorage, count := false, false, last-first+1
 	for seed := first; seed <= last && problem == ""; seed++ {
 		// A panic ends the process, so this is the last chance to name the seed.
 		fmt.Printf("chaos: %s writes to %s\n", again(seed), folder)
-		hasCommitted, err := c.playSeed(folder, seed, play)
+		seen, err := c.playSeed(folder, seed, play)
+		hasNetwork, hasStorage = hasNetwork || seen.hasNetwork, hasStorage || seen.hasStorage
 		if err == nil && test.Failed() && !hadFailed {
 			err = errors.New("the test has reported it")
 		}
 		if err != nil {
 			problem, redSeed = fmt.Sprintf("The run with seed %d had an error: %v\n", seed, err), seed
-		} else if hasCommitted {
+		} else if seen.hasCommitted {
 			commits++
 		}
 	}
 	hadError := problem != ""
-	if !hadError && commits == 0 {
+	switch {
+	case hadError:
+	case commits == 0:
 		problem = "No run committed after the healing. Log the applied commands, and let a wait be long enough.\n"
+	case 4*commits < count:
+		problem = fmt.Sprintf("Only %d of %d runs committed after the healing. Your Raft may get stuck, or a wait is too short for this machine.\n", commits, count)
+	case !hasNetwork:
+		problem = "No message has met the network's faults. Wrap each call with the node that run.Network.Start gives.\n"
 	}
 
 	arguments := append(append([]string{findLockstep(), "check", "--no-assumptions"}, c.Check...), folder)
@@ -133,9 +141,15 @@ func (c Chaos) test(test NetworkTest, play func(*ChaosRun)) error {
 		redSeed, _ = strconv.Atoi(string(named[1]))
 	}
 	if err != nil || problem != "" {
-		return fmt.Errorf("%s%s\nThe traces and their steps are in %s\nTo run this seed again: %s", problem, report, folder, again(redSeed))
+		return fmt.Errorf("%s%s\nThe traces and their steps are in %s\nA seed fixes the plan, but not the threads, so a failure may need several tries.\nTo run this seed again: %s", problem, report, folder, again(redSeed))
 	}
-	fmt.Printf("%schaos: %d of %d runs committed after the healing\n", report, commits, last-first+1)
+	fmt.Printf("%schaos: %d of %d runs committed after the healing\n", report, commits, count)
+	if c.Links == Ordered {
+		fmt.Println("chaos: no message was repeated or overtaken, because the links are ordered")
+	}
+	if !hasStorage {
+		fmt.Println("chaos: no write could fail, because nothing calls BeforeWrite")
+	}
 	if os.Getenv("LOCKSTEP_TRACES") != "" {
 		return nil
 	}
@@ -183,11 +197,14 @@ func (c *Chaos) prepare() (first, last int, err error) {
 	return first, last, err
 }
 
-func (c Chaos) playSeed(folder string, seed int, play func(*ChaosRun)) (hasCommitted bool, err error) {
+// chaosSeen says what has happened in a run.
+type chaosSeen struct{ hasCommitted, hasNetwork, hasStorage bool }
+
+func (c Chaos) playSeed(folder string, seed int, play func(*ChaosRun)) (seen chaosSeen, err error) {
 	path := filepath.Join(folder, fmt.Sprintf("seed-%d", seed))
 	steps, err := os.Create(path + ".steps")
 	if err != nil {
-		return false, err
+		return seen, err
 	}
 	defer steps.Close()
 	fmt.Fprintln(steps, "lockstep chaos steps")
@@ -203,7 +220,7 @@ func (c Chaos) playSeed(folder string, seed int, play func(*ChaosRun)) (hasCommi
 	}
 	trace, err := OpenWire(path+".ndjson", plan.names, "", header, c.Header)
 	if err != nil {
-		return false, err
+		return seen, err
 	}
 	run := &ChaosRun{Seed: seed, Servers: append([]string{}, plan.names...), Network: NewNetwork(trace), wait: c.ElectionTimeout / 10, plan: plan}
 	run.Network.director, run.Network.timeout = run, c.ElectionTimeout
@@ -212,9 +229,9 @@ func (c Chaos) playSeed(folder string, seed int, play func(*ChaosRun)) (hasCommi
 	run.mutex.Lock()
 	defer run.mutex.Unlock()
 	if run.failure == nil && !run.hasTakenAll {
-		return false, errors.New("the test has not taken all steps")
+		return seen, errors.New("the test has not taken all steps")
 	}
-	return plan.hasCommitted, run.failure
+	return plan.chaosSeen, run.failure
 }
 
 // Next gives the next step, or nil after the last. Finish each before you ask for the next.
@@ -323,11 +340,13 @@ type chaosPlan struct {
 
 	now, phaseEnd, starting int
 	queue                   []ChaosStep
-	isOver, hasCommitted    bool
+	isOver                  bool
+	chaosSeen
 	// The first is as the queued steps leave it. The second is as the test has it now.
 	willRun, runs                                 [5]bool
 	hasFailedWrite                                [5]bool
 	hasCrashed, hasWritten, isRemoved, hasNewTerm [5]bool
+	silentUntil                                   [5]int
 	terms                                         [5]int64
 	highestTerm, leaderTerm                       int64
 	leader, burst, commands                       int
@@ -440,6 +459,7 @@ func (p *chaosPlan) noteApplied(index int64) {
 
 // chooseDelays says for each copy of a message that arrives: after how many waits.
 func (p *chaosPlan) chooseDelays(sender, receiver int) []int {
+	p.hasNetwork = true
 	random, isFaulty, delay := &p.network, p.now < chaosHealing, 0
 	if !p.runs[sender] || p.hasCrashed[sender] || !p.isReachable(receiver) {
 		return nil
@@ -467,6 +487,7 @@ func (p *chaosPlan) chooseDelays(sender, receiver int) []int {
 
 // allowsWrite fails a write more often if it follows another one, with no message between them.
 func (p *chaosPlan) allowsWrite(server int, mayFail bool) bool {
+	p.hasStorage = true
 	if !p.isReachable(server) || p.now >= chaosHealing {
 		return !p.hasCrashed[server]
 	}
@@ -484,7 +505,7 @@ func (p *chaosPlan) allowsWrite(server int, mayFail bool) bool {
 		p.log("crash " + p.names[server])
 		return false
 	}
-	p.hasFailedWrite[server] = true
+	p.hasFailedWrite[server], p.silentUntil[server] = true, p.now+10
 	// The leader's next request would repair what the failure has left.
 	if server != p.leader && !p.sparesLeader && p.disk.happens(70) {
 		p.split([]int{p.leader}, false)
@@ -493,10 +514,10 @@ func (p *chaosPlan) allowsWrite(server int, mayFail bool) bool {
 	return false
 }
 
-// allowsRejection loses the first rejection after a failed write. It would look as if the server had lost
-// acknowledged entries. A server that has really lost them rejects the next request too.
+// allowsRejection is false after a failed write, because that would look like lost entries: once, and
+// within an election timeout. A server that has really lost entries rejects later requests too.
 func (p *chaosPlan) allowsRejection(server int) bool {
-	isAllowed := !p.hasFailedWrite[server]
+	isAllowed := !p.hasFailedWrite[server] && p.now >= p.silentUntil[server]
 	p.hasFailedWrite[server] = false
 	return isAllowed
 }

@@ -1,5 +1,7 @@
 /** A report names a known finding, and the trace still fails. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../trace-check/index.ts";
 import { reportSections } from "../../trace-check/report/formats/sections.ts";
@@ -24,4 +26,21 @@ test.each([
   expect(invalid).toBe(1);
   const known = divergences.flatMap(reportSections).find(({ label }) => label === "known");
   expect(known?.sentences[0]?.text ?? "").toMatch(expected);
+});
+
+test("a missing certificate fits a joint phase that ends early, but no other change", async () => {
+  const file = join(import.meta.dirname, "recorded/ratis-joint-phase-at-once.ndjson.gz");
+  const text = gunzipSync(readFileSync(file)).toString();
+  const findNames = async (voters: string) => {
+    const ending = '"configuration":{"voters":["n1","n2"]},"term":9';
+    const edited = text.replaceAll(ending, ending.replace('"n1","n2"', voters));
+    const lines = edited
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    const { divergences, uncertified = [] } = await checkTraces({ lines });
+    return [...divergences, ...uncertified].map((it) => it.knownFault);
+  };
+  expect(await findNames('"n1","n2"')).toEqual(["jointPhaseEndsEarly"]);
+  expect(await findNames('"n1","n2","n3"')).toEqual([undefined]);
 });

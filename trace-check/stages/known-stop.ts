@@ -32,6 +32,8 @@ export function* fitStop(
     else if (cause === "unexplainedCommit" && isLateSend(event, atStop[0])) lateSend = event;
   });
 
+  checker.facts.logs.close();
+
   // If the line has several events, the stop may be at any of them.
   const suspects = lateSend === undefined ? atStop : [lateSend];
   const [fault, ...others] = new Set(suspects.map((event) => fitKnownFault(checker.facts, event)));

@@ -15,6 +15,11 @@ public final class ChaosCases {
     printFailure(ChaosCases::idle);
     printFailure(run -> {});
     printFailure(run -> {
+      FaultyNetwork.Endpoint server = run.network.start("n1");
+      AtomicInteger number = new AtomicInteger();
+      run.steps().forEach(step -> server.applied(number.incrementAndGet(), "c"));
+    });
+    printFailure(run -> {
       Thread thread = new Thread(() -> System.out.print(run.seed == 2 ? 1 / (run.seed - 2) : ""));
       thread.start();
       thread.join();

@@ -10,7 +10,14 @@ const PLAYS = {
     return [...run.steps()];
   },
   early() {},
+  unplugged: commit,
+  stuck: (run) => (run.seed === 1 ? commit(run) : [...run.steps()]),
 };
+
+function commit(/** @type {ChaosRun} */ run) {
+  let number = 0;
+  for (const _ of run.steps()) run.trace.applied("n1", ++number, "c");
+}
 
 const seen = new Set();
 const note = (/** @type {string} */ name, isSeen = true) => isSeen && seen.add(name);
@@ -46,7 +53,7 @@ async function countFaults(/** @type {number} */ seed, /** @type {boolean} */ or
 
 const [, , name = ""] = process.argv;
 const play = PLAYS[name];
-if (play) await chaosTest({ ordered: false, runs: 2 }, play);
+if (play) await chaosTest({ ordered: false, runs: 5 }, play);
 else {
   for (let seed = 1; seed <= 6; seed++) await countFaults(seed, name === "ordered");
   console.log([...seen].sort().join(" "));

@@ -13,6 +13,23 @@ def idle(run):
     list(run.steps())
 
 
+def commit(run):
+    for number, _ in enumerate(run.steps()):
+        run.trace.applied("n1", number, "c")
+
+
+def wrap_failed_write(run):
+    for number, _ in enumerate(run.steps()):
+        run.arrivals("n1", "n2", run.trace.applied("n1", number, "c"))
+        try:
+            try:
+                run.before_write("n1")
+            except OSError:
+                raise RuntimeError("no room")
+        except RuntimeError as error:
+            run.report(error)
+
+
 def error_in_thread(run):
     if run.seed == 2:
         thread = threading.Thread(target=lambda: 1 / 0)
@@ -65,7 +82,8 @@ def faults(ordered):
 
 
 PLAYS = {"idle": idle, "error": error_in_thread, "task": error_in_task, "early": lambda run: None}
+PLAYS.update(unplugged=commit, stuck=lambda run: commit(run) if run.seed == 1 else idle(run), wraps=wrap_failed_write)
 if sys.argv[1] in PLAYS:
-    chaos_test(PLAYS[sys.argv[1]], ordered=False, runs=2)
+    chaos_test(PLAYS[sys.argv[1]], ordered=sys.argv[1] == "wraps", runs=5)
 else:
     faults(sys.argv[1] == "ordered")

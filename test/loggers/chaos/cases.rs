@@ -11,6 +11,7 @@ fn main() {
     panic::set_hook(Box::new(|_| {}));
     print_failure(idle);
     print_failure(|_| {});
+    print_failure(|run| run.steps().zip(1..).for_each(|(_, number)| drop(run.applied(1, number, None))));
     print_failure(|run| {
         let seed = run.seed;
         let _ = thread::spawn(move || 1 / (2 - seed)).join();

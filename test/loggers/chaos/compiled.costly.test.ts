@@ -9,7 +9,7 @@ import { createFolder } from "./project.ts";
 const TABLE = readDocument("test/loggers/chaos/plan.tsv");
 
 const FAILURES =
-  /No run committed.*has not taken all steps.*seed 2 had an error:.*zero.*LOCKSTEP_SEEDS=2 /s;
+  /No run committed.*has not taken all steps.*No message has met.*seed 2 had an error:.*zero.*LOCKSTEP_SEEDS=2 /s;
 
 /** Runs the commands with a check that always passes, and gives the output of the last. */
 function runAll(folder: string, ...commands: string[]): string {

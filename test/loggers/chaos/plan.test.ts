@@ -32,24 +32,25 @@ test.for(SEEDS)("seed %i asks only running servers, heals, and stops all", (seed
   expect([wrong, running.size, plan.names.length]).toEqual([[], 0, 3 + ((seed - 1) % 3)]);
 });
 
-test.for([
-  [true, ["crash 0", "failure 1", "write 0"]],
-  [false, ["crash 0", "write 0"]],
-] as const)(
-  "with mayFail %s, only a write that fails alone costs a rejection",
-  ([mayFail, all]) => {
-    const seen = new Set<string>();
-    for (const seed of SEEDS) {
-      const plan = new _Plan(seed, NAMES, false, [], () => {});
-      while (plan.next() !== undefined) {
-        const isWritten = plan.allowsWrite(1, mayFail);
-        const lost = [1, 2].filter(() => !plan.allowsRejection(1)).length;
-        seen.add(`${isWritten ? "write" : plan.hasCrashed[1] ? "crash" : "failure"} ${lost}`);
-      }
-    }
-    expect([...seen].sort()).toEqual(all);
-  },
-);
+test("a write that fails alone costs the rejections of an election timeout, and at least one", () => {
+  const plan = new _Plan(2, NAMES, false, [], () => {});
+  const waitFor = (count: number) => {
+    for (const end = plan.now + count; plan.now < end; ) expect(plan.next()).toBeDefined();
+  };
+  const failWrite = () => {
+    do waitFor(1);
+    while ([1, 2, 3].every(() => plan.allowsWrite(1, true)) || plan.hasCrashed[1]);
+  };
+  const reject = () => [plan.allowsRejection(1), plan.allowsRejection(1), plan.allowsRejection(0)];
+
+  failWrite();
+  expect(reject()).toEqual([false, false, true]);
+  waitFor(10);
+  expect(reject()).toEqual([true, true, true]);
+  failWrite();
+  waitFor(10);
+  expect(reject()).toEqual([false, true, true]);
+});
 
 test("an ordered link delays messages, but repeats and reorders none", () => {
   let [late, wrong] = [0, 0];

@@ -51,6 +51,8 @@ describe.for([
 ])("in %s", ([language, command]) => {
   test.for([
     ["idle", /No run committed after the healing/],
+    ["stuck", /Only 1 of 5 runs committed/],
+    ["unplugged", /No message has met the network's faults/],
     ["early", /has not taken all steps/],
     ["error", /seed 2 had an error:.*division by zero.*LOCKSTEP_SEEDS=2 .*cases.* error/s],
     ...(language === "Python"
@@ -76,6 +78,14 @@ describe.for([
   ])("%s links and the storage have their faults, and no others", ([links, seen]) => {
     expect(run(`${command} ${links}`, createFolder()).output).toBe(seen);
   });
+});
+
+test("an error that a failed write has caused only stops its server, and a pass names ordered links", () => {
+  const folder = createFolder();
+  writeFileSync(join(folder, "passes.mjs"), "");
+  const { status, output } = run("python3 cases.py wraps", folder, { LOCKSTEP: "passes.mjs" });
+  expect([status, output]).toEqual([0, expect.stringContaining("because the links are ordered")]);
+  expect(output).not.toContain("no write could fail");
 });
 
 test("the file for TypeScript compiles with strict types, and keeps a message's type", async () => {

@@ -9,7 +9,10 @@ import { createFolder, EXAMPLES, edit, type Language } from "./project.ts";
 const MAX_CPU_SECONDS = 60;
 const GREEN_RUNS = 120;
 /** docs/chaos.md reports these misses. */
-const MISSED = ["only an acknowledgement of this term counts"];
+const MISSED = [
+  "only an acknowledgement of this term counts",
+  "a truncation begins at the conflict",
+];
 
 /** The CPU time includes the check. */
 function runSeeds(language: Language, folder: string, first: number, last: number) {

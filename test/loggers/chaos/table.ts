@@ -20,13 +20,14 @@ const PLANS = [
 /** What a cluster might do: candidates and leaders in rising terms, messages and writes. */
 function listInputs(plan: string, commits: boolean): string[] {
   const terms = Array.from({ length: 10 }, (_, turn) => [
-    "waits 38",
+    "waits 28",
     `sent ${turn % 3} ${turn + 1} follower`,
     `sent ${(turn + 1) % 3} ${turn + 1} leader`,
     "delays",
     "waits 1",
     `writes ${turn % 2 === 0 ? "mayFail" : "onlyStop"}`,
-    "rejections",
+    // Either at once, or after more than an election timeout.
+    ...(turn % 4 === 0 ? ["waits 10", "rejections"] : ["rejections", "waits 10"]),
   ]);
   const end = ["applied 7", "waits 30", "delays", "waits 45", `applied ${commits ? 8 : 7}`];
   return [`plan ${plan}`, ...terms.flat(), ...end, "waits 999"];

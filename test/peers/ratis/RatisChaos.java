@@ -1,7 +1,10 @@
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.*;
@@ -9,9 +12,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.SizeInBytes;
 
-/** The chaos test of loggers/java.md. */
+/** The chaos test of docs/chaos-libraries.md. */
 public final class RatisChaos {
+  /** A removed server shuts itself down, and may then block a call for ever. */
+  static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
+
   public static void main(String[] args) throws Exception {
     var storage = Files.createTempDirectory("ratis");
     int status = 0;
@@ -26,11 +33,39 @@ public final class RatisChaos {
     System.exit(status);
   }
 
+  /** With the defaults, a short test would never send a snapshot. */
+  static RaftProperties withSmallLogs() {
+    var properties = new RaftProperties();
+    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
+    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 16);
+    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+    RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(512));
+    RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(512));
+    return properties;
+  }
+
+  static void propose(RaftServer server, RaftGroup group, String command) {
+    CLIENTS.submit(() -> server.submitClientRequestAsync(RaftClientRequest.newBuilder()
+        .setClientId(ClientId.randomId()).setServerId(server.getId()).setGroupId(group.getGroupId())
+        .setMessage(Message.valueOf(command)).setType(RaftClientRequest.writeRequestType()).build()));
+  }
+
+  static void setVoter(RaftServer server, RaftGroup group, String member, boolean votes) {
+    CLIENTS.submit(() -> {
+      var peer = group.getPeer(RaftPeerId.valueOf(member));
+      var voters = new ArrayList<>(server.getDivision(group.getGroupId()).getRaftConf().getCurrentPeers());
+      voters.remove(peer);
+      if (votes) voters.add(peer);
+      return server.setConfigurationAsync(new SetConfigurationRequest(ClientId.randomId(), server.getId(), group.getGroupId(), 0, voters));
+    });
+  }
+
   static void test(Path storage) throws Exception {
-new RaftChaos(RaftChaos.Links.UNORDERED, 300).test(run -> {
+new RaftChaos(RaftChaos.Links.UNORDERED, 300).offers("members").test(run -> {
   var peers = run.servers.stream().map(id -> RaftPeer.newBuilder().setId(id).build());
   var group = RaftGroup.valueOf(RaftGroupId.randomId(), peers.collect(Collectors.toList()));
-  var properties = new RaftProperties();
+  var properties = withSmallLogs();
   var servers = new HashMap<String, RaftServer>();
   try (var network = new RatisNetwork(properties, group, run.network)) {
     for (var step : run.steps()) {
@@ -42,9 +77,8 @@ new RaftChaos(RaftChaos.Links.UNORDERED, 300).test(run -> {
         servers.get(step.server).start();
       }
       if (step.kind.equals("stop")) servers.get(step.server).close();
-      if (step.kind.equals("propose")) servers.get(step.server).submitClientRequestAsync(RaftClientRequest.newBuilder()
-          .setClientId(ClientId.randomId()).setServerId(RaftPeerId.valueOf(step.server)).setGroupId(group.getGroupId())
-          .setMessage(Message.valueOf(step.command)).setType(RaftClientRequest.writeRequestType()).build());
+      if (step.kind.equals("propose")) propose(servers.get(step.server), group, step.command);
+      if (!step.member.isEmpty()) setVoter(servers.get(step.server), group, step.member, step.kind.equals("add"));
       if (step.kind.equals("wait")) Thread.sleep(30);
     }
   }

@@ -2,6 +2,7 @@
 import type { At, WireEvent } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
 import { eventsOf, type Facts, type Tenure } from "./facts.ts";
+import { isJoint } from "./members.ts";
 import { endOf, type WireRequest } from "./requests.ts";
 
 interface Shape {
@@ -39,6 +40,8 @@ const SHAPES: readonly Shape[] = [
       "SnapshotHasVoters",
     ],
   },
+  // If the joint entry is not committed by any count, the rule itself names this bug.
+  { fault: "jointPhaseEndsEarly", fits: endsJointPhaseAtOnce, rules: [] },
 ];
 
 /**
@@ -123,4 +126,20 @@ function leadsAfterLateSnapshot(facts: Facts, event: WireEvent): boolean {
     receipts.some(({ request }) => request.at < at && hasChangeAfter(request, index));
   const hasMembers = ({ at }: WireRequest) => facts.snapshotVoters.some((it) => it.at === at);
   return snapshots.some((snapshot) => isLate(snapshot) && hasMembers(snapshot));
+}
+
+/** Whether a leader's first entry ends the joint phase of an earlier term, which it does not call committed. */
+function endsJointPhaseAtOnce(facts: Facts, event: WireEvent): boolean {
+  if (event.kind !== "sent" || event.message.type !== "AppendEntriesRequest") return false;
+  const { term, prevLogIndex = 0, prevLogTerm, entries = [], leaderCommit = 0 } = event.message;
+  const place = entries.findIndex((entry) => entry.term === term);
+  const next = entries[place]?.configuration;
+  if (prevLogTerm === term || !next || isJoint(next)) return false;
+
+  for (let index = prevLogIndex + place; index > leaderCommit; index--) {
+    const point = facts.logs.pointAt(term, index);
+    const earlier = point && facts.logs.entryAt(point)?.entry.configuration;
+    if (earlier) return earlier.newVoters.toSorted().join() === next.voters.toSorted().join();
+  }
+  return false;
 }

@@ -78,7 +78,13 @@ func idle(run *ChaosRun) {
 
 func TestNeverGreenForNothing(t *testing.T) {
 	for text, play := range map[string]func(*ChaosRun){
-		"No run committed":        idle,
+		"No run committed": idle,
+		"No message has met": func(run *ChaosRun) {
+			node := run.Network.Start("n1")
+			for number := 1; run.Next() != nil; number++ {
+				node.Applied(number, "c")
+			}
+		},
 		"has not taken all steps": func(*ChaosRun) {},
 		"LOCKSTEP_SEEDS=2 go test -run '^TestNeverGreenForNothing$'": func(run *ChaosRun) {
 			if idle(run); run.Seed == 2 {
