@@ -33,6 +33,8 @@ const WITH_OUTPUT = [
   "trace-check/kernel/README.md",
 ];
 
+const LIBRARY = /\b(etcd|raft-rs|Ratis|NuRaft|jgroups|Ra|openraft|dragonboat|hashicorp)\b/g;
+
 /** With UPDATE_README=1 the outputs are written instead of compared. */
 const IS_UPDATING = process.env.UPDATE_README === "1";
 
@@ -212,8 +214,8 @@ describe("the documents", () => {
     expect(readDocument("spec/tlaps/raft/RaftSafety.tla")).toContain(theorem);
   });
 
-  test("README.md gives the size of each place that carries the trust, within a tenth", () => {
-    const rows = [...readDocument("README.md").matchAll(/^\| \d \| (.+?) \| ([\d,]+) \|/gm)];
+  test("limits.md gives the size of each place that carries the trust, within a tenth", () => {
+    const rows = [...readDocument("docs/limits.md").matchAll(/^\| \d \| (.+?) \| ([\d,]+) \|/gm)];
     expect(rows).toHaveLength(3);
     for (const [, place = "", stated = ""] of rows) {
       const paths = [...place.matchAll(/`(\S+)`/g)].map(([, path = ""]) => path);
@@ -250,18 +252,28 @@ describe("the documents", () => {
     const [withoutBug, withBug] = [rows.slice(0, 2), rows.slice(2)];
     expect(add(rows, 0)).toBe(1000);
     expect(add(withoutBug, 3)).toBe(0);
-    expect(readme).toContain(`None of the other ${add(withoutBug, 0)} runs was FAILED`);
-    expect(readme).toContain(`a planted bug acted in ${add(withBug, 0)}.`);
-    expect(readme).toContain(`${add(withBug, 3)} were FAILED and ${add(withBug, 1)} PASSED`);
+    expect(readme).toContain("found [about half]");
+    expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.5, 1);
 
     const trials = readRows("docs/real-bugs.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
-    for (const page of ["README.md", "docs/real-bugs.md"])
-      expect(readDocument(page)).toContain(`${add(trials, 0)} of ${add(trials, 1)} old bugs`);
+    expect(readDocument("docs/real-bugs.md")).toContain(
+      `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
+    );
+    expect(readme).toMatch(/found \[nearly half\].* of six libraries/);
+    expect([trials.length, Math.floor((20 * add(trials, 0)) / add(trials, 1))]).toEqual([6, 9]);
   });
 
-  test("README.md's recording of Apache Ratis has a commit without a majority", async () => {
+  test("README.md counts the losses of safety, and their libraries", () => {
+    const [, table = ""] = readDocument("docs/findings.md").split(/^## /m);
+    const libraries = [...table.matchAll(/^\| \[.+?\) \| (.+?) \|/gm)].map(([, cell = ""]) => cell);
+    const names = libraries.flatMap((cell) => cell.match(LIBRARY) ?? [`unknown: ${cell}`]);
+    const counts = `${libraries.length} losses of safety in ${new Set(names).size} Raft libraries`;
+    expect(readDocument("README.md")).toContain(counts);
+  });
+
+  test("the recording of Apache Ratis in findings.md has a commit without a majority", async () => {
     const [, file = ""] =
-      /npx lockstep check (\S*ratis[^\s`]*)/.exec(readDocument("README.md")) ?? [];
+      /npx lockstep check (\S*ratis[^\s`]*)/.exec(readDocument("docs/findings.md")) ?? [];
     const { stdout, exitCode } = await lockstepAgain(["check", file], { cwd: ROOT });
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^FAILED .* IsCommitted.*\n.*no follower has acknowledged it/);

@@ -1,4 +1,4 @@
-/** The core confirms the answers of "Questions for paper", by running them. */
+/** The core confirms the answers of "Exam sheets", by running them. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { receive, takeOutput } from "../../../src/core/index.ts";
@@ -177,6 +177,10 @@ test("some sheets have Figure 8, and each other kind of answer occurs", () => {
   // The plan for lecturers says "about one sheet in three".
   expect(counts.figure8).toBeGreaterThanOrEqual(25);
   expect(counts.figure8).toBeLessThanOrEqual(45);
+  const someLackCommitted = countSheets(
+    ({ commitment }) => (commitment.last?.holders.length ?? 5) < 5,
+  );
+  expect(someLackCommitted).toBeGreaterThan(50);
 });
 
 test("a seed repeats its sheet, and the sheets differ", () => {

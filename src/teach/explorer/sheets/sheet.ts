@@ -30,6 +30,9 @@ const MAX_LOG_LENGTH = 6;
 /** This many sheets in a thousand wait for a run with Figure 8. */
 const FIGURE_8_RATE = 333;
 
+/** An entry that all servers hold is plainly committed. So this many sheets wait for a harder case. */
+const LAGGING_RATE = 900;
+
 /** Each term up to this one has a colour of its own. */
 const MAX_ENTRY_TERM = 8;
 
@@ -63,6 +66,7 @@ export function parseSeed(text: string): number | null {
 export function makeSheet(seed: number): Sheet {
   const random = new Random(seed);
   const wantsFigure8 = random.happens(FIGURE_8_RATE);
+  const wantsLagging = random.happens(LAGGING_RATE);
   let isOnTopic = random.pick(TOPICS);
   for (let runs = 0; runs < MAX_RUNS; runs++) {
     const run = runLeaders(random, { wantsFigure8 });
@@ -72,6 +76,7 @@ export function makeSheet(seed: number): Sheet {
     // and the paper would not. We ask only where both agree.
     if (commitment === null || (commitment.last?.index ?? 0) !== run.committedIndex) continue;
     if (wantsFigure8 && !commitment.atRisk.some(({ isFigure8 }) => isFigure8)) continue;
+    if (wantsLagging && commitment.last?.holders.length === servers.length) continue;
 
     const requests = run.requests
       .map(showRequest)

@@ -1,4 +1,4 @@
-/** "Questions for paper": the sheet of a seed, and its answers. */
+/** "Exam sheets": the sheet of a seed, and its answers. */
 import { useMemo, useState } from "preact/hooks";
 import type { ShownServer } from "../../sheets/facts.ts";
 import { makeSheet, parseSeed } from "../../sheets/sheet.ts";
