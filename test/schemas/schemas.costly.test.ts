@@ -190,7 +190,7 @@ describe("the schema of the adapter's protocol", () => {
         adapter: { seed: 1, heals: false },
         moves: moves.split(/;\s+/),
       });
-    await fuzzRaft(watching(smallRaft()), {
+    await fuzzRaft(watching(withChangeIds(smallRaft())), {
       replay: schedule(WITH_OFFERS, { servers: 4, firstVoters: 3 }),
     });
     await fuzzRaft(watching(withSnapshots(alone())), {
@@ -203,6 +203,15 @@ describe("the schema of the adapter's protocol", () => {
 
 function withSnapshots(raft: (request: never) => object): (request: Request) => object {
   return (request) => ({ ...raft(request as never), offers: { snapshots: true, stop: true } });
+}
+
+function withChangeIds(raft: ReturnType<typeof smallRaft>) {
+  return (request: Request) => {
+    const answer = raft(request);
+    return answer.offers
+      ? { ...answer, offers: { ...answer.offers, answersChanges: true } }
+      : answer;
+  };
 }
 
 const WITH_OFFERS = `timeout s1; flush s1; deliver s1 to s2 RequestVoteRequest; flush s2; flush s2;

@@ -17,14 +17,14 @@ use std::io::{BufRead, BufReader, Write};
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use store::Disk;
 
-fn offers(is_sticky: bool) -> Value {
+fn offers(server: &Server) -> Value {
     let mut all = json!({
         "snapshots": true, "members": "apply", "handover": true, "seed": true, "answers": true,
         "reads": if flags::uses_lease() { "lease" } else { "quorum" },
         "writesLater": true, "appliesLater": true, "ticks": true, "storageFails": true,
         "handoverAnywhere": flags::offers("handover"), "everyRead": flags::offers("reads"),
-        "preVotes": true, "stickyLeader": is_sticky && flags::offers("preVotes"),
-        "stalledDisks": flags::offers("writesLater"),
+        "preVotes": true, "stickyLeader": server.is_sticky() && flags::offers("preVotes"),
+        "stalledDisks": server.bears_a_stalled_disk() && flags::offers("writesLater"),
     });
     if flags::offers("ticks") {
         all["electionTicks"] = json!(ELECTION_TICKS);
@@ -47,7 +47,7 @@ fn start(servers: &mut HashMap<u64, Server>, request: &Value) -> Value {
     let mut server = Server::start(id, disk, choices);
     let mut answer = server.answer(false);
     answer["settings"] = server.settings();
-    answer["offers"] = offers(server.is_sticky());
+    answer["offers"] = offers(&server);
     servers.insert(id, server);
     answer
 }

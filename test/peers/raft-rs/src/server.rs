@@ -90,6 +90,11 @@ impl Server {
         self.config.pre_vote && self.config.check_quorum && !self.choices.has(choices::PRE_VOTE_IS_BEING_TURNED_ON)
     }
 
+    /// A leader with a stalled disk hands out no entries. So it reaches its limit, and drops all proposals.
+    pub fn bears_a_stalled_disk(&self) -> bool {
+        self.config.max_uncommitted_size == u64::MAX || !flags::avoids("stalled-leader-drops-proposals")
+    }
+
     /// What the seed has chosen for this server.
     pub fn settings(&self) -> Value {
         let config = &self.config;

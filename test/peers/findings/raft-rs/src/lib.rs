@@ -20,6 +20,7 @@ mod single_voter_campaigns_early;
 mod single_voter_joint_read;
 mod single_voter_sends_first;
 mod snapshot_older_than_request;
+mod stalled_leader;
 
 /// MemStorage, but with an honest snapshot(): the crate's own invents the requested index.
 #[derive(Clone)]
