@@ -20,7 +20,7 @@ public final class Adapter {
   // With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
   // With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
   static final Map<String, Object> OFFERS =
-      Map.of("seed", true, "storageFails", false, "preVotes", false, "stickyLeader", false, "witnesses", List.of());
+      Map.of("seed", true, "longSeries", true, "storageFails", false, "preVotes", false, "stickyLeader", false, "witnesses", List.of());
 
   /** The server stops, because its storage has failed. */
   static final class Stopped extends RuntimeException {}

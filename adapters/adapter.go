@@ -21,7 +21,7 @@ type fields = map[string]any
 // Turn storageFails on once each write and load of your Raft goes through useStorage.
 // With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
 // With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
-var offers = fields{"seed": true, "storageFails": false, "preVotes": false, "stickyLeader": false, "witnesses": []string{}}
+var offers = fields{"seed": true, "longSeries": true, "storageFails": false, "preVotes": false, "stickyLeader": false, "witnesses": []string{}}
 
 // stopped is the panic of a server that stops, because its storage has failed.
 type stopped struct{}

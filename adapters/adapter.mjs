@@ -14,6 +14,7 @@ globalThis.console = new Console(process.stderr);
 // With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
 const OFFERS = {
   seed: true,
+  longSeries: true,
   storageFails: false,
   preVotes: false,
   stickyLeader: false,

@@ -15,7 +15,7 @@ answers, sys.stdout = sys.stdout, sys.stderr
 # Turn storageFails on once each write and load of your Raft goes through use_storage.
 # With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
 # With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
-OFFERS = {"seed": True, "storageFails": False, "preVotes": False, "stickyLeader": False, "witnesses": []}
+OFFERS = {"seed": True, "longSeries": True, "storageFails": False, "preVotes": False, "stickyLeader": False, "witnesses": []}
 
 
 class Stopped(Exception):

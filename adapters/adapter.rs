@@ -15,7 +15,10 @@ use std::sync::Mutex;
 /// With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
 /// With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].
 fn offers() -> Value {
-    json!({ "seed": true, "storageFails": false, "preVotes": false, "stickyLeader": false, "witnesses": [] })
+    json!({
+        "seed": true, "longSeries": true, "storageFails": false,
+        "preVotes": false, "stickyLeader": false, "witnesses": [],
+    })
 }
 
 /// The server stops, because its storage has failed.

@@ -25,7 +25,7 @@ test("a pass lists the offers that no run had", async () => {
 });
 
 test("the run with seed 20 finds a leak, and only its own phase repeats that", async () => {
-  const leaking = () => askingRaft("leaks a place for each command");
+  const leaking = () => askingRaft("leaks a place for each command", { longSeries: true });
   const end = new AbortController();
   const options = { seed: 20, runs: 1, servers: [3], signal: end.signal };
   const [failure] = (await report(leaking(), { ...options, onFailure: () => end.abort() }))
@@ -34,8 +34,15 @@ test("the run with seed 20 finds a leak, and only its own phase repeats that", a
 
   const replay = failure?.schedule ?? "";
   expect((await report(leaking(), { replay })).failures).toHaveLength(1);
-  expect((await report(askingRaft(), { replay })).failures).toEqual([]);
+  expect((await report(askingRaft([], { longSeries: true }), { replay })).failures).toEqual([]);
   const older = JSON.parse(replay);
   delete older.adapter.closingPhase;
   expect((await report(leaking(), { replay: JSON.stringify(older) })).failures).toEqual([]);
+});
+
+test("without the offer, no run has a long series, and the pass says so", async () => {
+  const limited = askingRaft("leaks a place for each command");
+  const { failures, reach } = await report(limited, { seed: 20, runs: 1, servers: [3] });
+  expect(failures).toEqual([]);
+  expect(reach?.lacks).toContain("longSeries");
 });

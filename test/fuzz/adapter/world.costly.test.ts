@@ -387,6 +387,7 @@ test("a pass names the offers that are lacking, and the situations that never oc
     "preVotes",
     "stalledDisks",
     "answersChanges",
+    "longSeries",
     "witnesses",
   ]);
   expect(situations).toMatchObject({ leaderCrash: 1, secondLeader: 0, readAtOldLeader: 0 });

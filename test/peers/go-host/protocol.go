@@ -152,7 +152,7 @@ var needs = map[string]string{"slowClock": "ticks", "stickyLeader": "preVotes", 
 func allOffers(promises []string) map[string]any {
 	all := map[string]any{
 		"snapshots": true, "handover": true, "seed": true, "members": "apply", "answers": true,
-		"reads": "quorum", "writesLater": true, "appliesLater": true, "ticks": true,
+		"reads": "quorum", "writesLater": true, "appliesLater": true, "ticks": true, "longSeries": true,
 		"storageFails": true, "handoverAnywhere": offers("handover"), "everyRead": offers("reads"),
 	}
 	for _, name := range slices.Concat(moreOffers, promises) {

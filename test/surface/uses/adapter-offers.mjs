@@ -5,6 +5,7 @@
 // Covers 0.12.0: schema adapter #/offers/stickyLeader
 // Covers 0.12.0: schema adapter #/offers/stalledDisks
 // Covers 0.12.0: schema adapter #/offers/answersChanges
+// Covers 0.12.0: schema adapter #/offers/longSeries
 // Covers 0.12.0: schema adapter #/offers/witnesses
 import assert from "node:assert/strict";
 import { fuzzRaft } from "lockstep-raft/check";

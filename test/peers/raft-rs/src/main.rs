@@ -21,7 +21,7 @@ fn offers(server: &Server) -> Value {
     let mut all = json!({
         "snapshots": true, "members": "apply", "handover": true, "seed": true, "answers": true,
         "reads": if flags::uses_lease() { "lease" } else { "quorum" },
-        "writesLater": true, "appliesLater": true, "ticks": true, "storageFails": true,
+        "writesLater": true, "appliesLater": true, "ticks": true, "storageFails": true, "longSeries": true,
         "handoverAnywhere": flags::offers("handover"), "everyRead": flags::offers("reads"),
         "preVotes": true, "stickyLeader": server.is_sticky() && flags::offers("preVotes"),
         "stalledDisks": server.bears_a_stalled_disk() && flags::offers("writesLater"),

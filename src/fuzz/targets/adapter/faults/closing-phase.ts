@@ -54,7 +54,7 @@ export function chooseClosingPhase(
   const { demands, offers, members } = world;
   if (!demands.closingPhase) return null;
 
-  if (seed % LONG_SERIES.every === LONG_SERIES.first) return "longSeries";
+  if (offers.longSeries && seed % LONG_SERIES.every === LONG_SERIES.first) return "longSeries";
   if (offers.stickyLeader && random.happens(RETURN_RATE)) return "returningServer";
   if (offers.stalledDisks && random.happens(STALLED_DISKS_RATE))
     return random.happens(STALLED_LEADER_RATE) ? "stalledLeader" : "stalledFollowers";

@@ -1,7 +1,8 @@
 /**
  * One leader gets some hundred commands, each after the one before is committed. For example, each
  * command takes a place in a queue of 64, and never gives it back. A usual run has too few commands
- * to fill that queue.
+ * to fill that queue. This needs the offer `longSeries`, because an adapter may keep its log in a
+ * fixed array, or may not show the snapshots that its Raft takes of a long log.
  */
 import type { Stall } from "../world/stall-causes.ts";
 import type { Phase } from "./phase.ts";
@@ -18,7 +19,7 @@ const MAX_DELIVERIES = 10_000;
  */
 export async function expectLongSeries(phase: Phase): Promise<void> {
   const { world, run } = phase;
-  if (world.parameters.clients === 0) return;
+  if (!world.offers.longSeries || world.parameters.clients === 0) return;
   const goal = world.offers.snapshots ? COMMANDS.withSnapshots : COMMANDS.without;
   const readCommitIndex = () => Math.max(...run.running.map(({ state }) => state.commitIndex));
   let commitIndex = readCommitIndex();

@@ -40,6 +40,7 @@ export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: 
   stickyLeader: { values: BOOLEANS, adds: "a server that returns, and must depose nobody" },
   stalledDisks: { values: BOOLEANS, adds: "commits while the disks of a minority stall" },
   answersChanges: { values: BOOLEANS, adds: "answers to changes of members" },
+  longSeries: { values: BOOLEANS, adds: "some hundred commands in a row" },
   witnesses: { values: [["s3"]], adds: "witnesses" },
 };
 

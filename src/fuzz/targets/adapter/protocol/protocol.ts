@@ -76,6 +76,8 @@ export interface AdapterOffers {
   readonly stalledDisks?: boolean;
   /** With `members`: whether `change` may have an `id`, which it answers. Each `start` says it anew. */
   readonly answersChanges?: boolean;
+  /** Whether a run may have some hundred commands. */
+  readonly longSeries?: boolean;
   /** The servers that vote, but neither lead nor apply. Each run reads it at its first `start`. */
   readonly witnesses?: readonly string[];
 }
