@@ -34,7 +34,12 @@ test("the run with seed 20 finds a leak, and only its own phase repeats that", a
 
   const replay = failure?.schedule ?? "";
   expect((await report(leaking(), { replay })).failures).toHaveLength(1);
-  expect((await report(askingRaft([], { longSeries: true }), { replay })).failures).toEqual([]);
+  const correct = await report(askingRaft([], { longSeries: true }), {
+    seed: 20,
+    runs: 1,
+    servers: [3],
+  });
+  expect([correct.failures, correct.reach?.situations.seriesEnds]).toEqual([[], 1]);
   const older = JSON.parse(replay);
   delete older.adapter.closingPhase;
   expect((await report(leaking(), { replay: JSON.stringify(older) })).failures).toEqual([]);

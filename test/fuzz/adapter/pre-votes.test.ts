@@ -68,6 +68,22 @@ test("each rule has the name of a definition of the specification", () => {
   for (const rule of Object.keys(PRE_VOTE_RULES)) expect(spec).toContain(`\n${rule}(s`);
 });
 
+test.for([
+  ["a rejection", { type: "PreVoteResponse", voteGranted: false }, false],
+  ["a grant", { type: "PreVoteResponse", voteGranted: true }, true],
+  ["a request", { type: "PreVoteRequest", lastLogIndex: 0, lastLogTerm: 0 }, true],
+] as const)("only a rejected pre-vote may bring a term: %s", async ([, fields, isNoted]) => {
+  const message = { ...fields, from: "s1", to: "s2", term: 1 };
+  const state = { currentTerm: 1, votedFor: null, role: "Follower", log: [] };
+  const lines = [
+    { format: "lockstep-raft-handlers", version: 1, servers: ["s1", "s2", "s3"] },
+    { server: "s1", sent: [message], state: { ...state, votedFor: "s1", role: "Candidate" } },
+    { server: "s2", received: message, state },
+  ];
+  const text = JSON.stringify(await checkTraces({ lines }));
+  expect(text.includes("raised its term without an election")).toBe(isNoted);
+});
+
 test("a pre-vote that clears a vote fails", async () => {
   const raft = askingRaft("forgets its vote at a pre-vote", BOTH);
   const [failure] = (await play(raft, { moves: `${SETTLED}; ${asks("s3", "s2")}` })).failures;

@@ -86,7 +86,9 @@ export interface OtherMessage extends Logged<Record<"commit" | "commitTerm", num
 
 /** A pre-vote whose fields show whether it is a request or a reply. `peer` is its other end. */
 export type PreVote =
-  | { readonly kind: "reply"; readonly peer: string; readonly isGranted: boolean }
+  | ({ readonly kind: "reply"; readonly peer: string; readonly isGranted: boolean } & Logged<{
+      term: number;
+    }>)
   | ({ readonly kind: "request"; readonly peer: string; readonly isForced: boolean } & Logged<
       Record<"term" | "lastLogIndex" | "lastLogTerm", number>
     >);

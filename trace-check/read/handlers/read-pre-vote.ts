@@ -35,14 +35,14 @@ function readPreVote(message: DecodedMessage, peer: string | undefined): PreVote
   const fields = new Map<string, unknown>(
     all.map(([name, value]) => [name.toLowerCase().replace(/[^a-z0-9]/g, ""), value]),
   );
-  const granted = fields.get("votegranted") ?? fields.get("granted");
-  if (message.type !== "RequestVoteRequest" && typeof granted === "boolean")
-    return { kind: "reply", peer, isGranted: granted };
-
   const [term, lastLogIndex, lastLogTerm] = ["term", "lastlogindex", "lastlogterm"].map((name) => {
     const value = fields.get(name);
     return typeof value === "number" ? value : undefined;
   });
+  const granted = fields.get("votegranted") ?? fields.get("granted");
+  if (message.type !== "RequestVoteRequest" && typeof granted === "boolean")
+    return { kind: "reply", peer, isGranted: granted, term };
+
   const flags = [...fields].filter(([name, it]) => typeof it === "boolean" && name !== "prevote");
   const mayBeReply =
     lastLogIndex === undefined ||

@@ -58,7 +58,7 @@ function noteElectionDifferences(taken: TakenCall, termBefore: number): void {
     // The server has not voted for itself. By the paper, only a message can then give it a new
     // term, and only a request can get its vote.
     const isNewTerm = server.term > termBefore;
-    const heardTerm = (received ?? call.otherReceived)?.term;
+    const heardTerm = (received ?? call.otherReceived)?.term || readRejectedTerm(call);
     if (isNewTerm && heardTerm !== server.term) notes.add("TermWithoutElection");
     const isNewVote = server.vote !== NOBODY && (isNewTerm || server.vote !== before.vote);
     if (isNewVote && !server.heard.voteRequests.has(server.vote)) notes.add("VoteInLargerTerm");
@@ -67,6 +67,12 @@ function noteElectionDifferences(taken: TakenCall, termBefore: number): void {
   // By the paper, a term that comes from a message does not begin with a vote for oneself.
   const isAdopted = !isRestart && server.term > termBefore && received?.term === server.term;
   if (isAdopted && server.vote === server.id) notes.add("VoteInLargerTerm");
+}
+
+/** The rejection of a pre-vote has its sender's real term: see LearnsTerm of RaftPreVote.tla. */
+function readRejectedTerm({ preVotes }: TakenCall["call"]): number | undefined {
+  const reply = preVotes?.received;
+  return reply?.kind === "reply" && !reply.isGranted ? reply.term : undefined;
 }
 
 /** Notes a server that goes on in its term, although an earlier call has brought a larger one. */

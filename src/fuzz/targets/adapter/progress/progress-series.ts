@@ -36,6 +36,7 @@ export async function expectLongSeries(phase: Phase): Promise<void> {
         for (const host of run.running)
           world.apply({ type: "compact", server: host.serverIndex, held: false });
     }
+    if (committed >= goal) world.situations.add("seriesEnds");
     const isOver = committed >= goal || run.deliveries > MAX_DELIVERIES;
     if (isOver) return null;
     return committed === 0 ? { kind: "noCommit" } : { kind: "noCommitInSeries", committed };

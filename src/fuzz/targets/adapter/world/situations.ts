@@ -67,6 +67,7 @@ export const SITUATIONS = {
   stalledLeader: situation("commands for a leader whose disk stalls", "stalledDisks"),
   stalledFollowers: situation("commands while the disks of followers stall", "stalledDisks"),
   changeAnswered: situation("an acknowledged change of members", "answersChanges"),
+  seriesEnds: situation("a whole long series of commands", "longSeries"),
   witnessDecides: situation("a phase without faults that needs a witness", "witnesses"),
 } as const;
 
