@@ -90,9 +90,10 @@ export function acceptEdits(home: string) {
     .slice(1)
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   // Only the models at the top of the folder use RaftTyping.
-  const roots = [...files, join(home, "RaftTyping.tla")].filter(
-    (file) => file.endsWith(".tla") && existsSync(file),
-  );
+  const roots = [...files, join(home, "RaftTyping.tla")]
+    .filter((file) => file.endsWith(".tla") && existsSync(file))
+    // These extend the models at the top, whose edits are no edits of the specification.
+    .filter((file) => !basename(file).startsWith("MCRandomCalm"));
   const modules = new Map(
     roots.flatMap((file) => [...readModules(basename(file, ".tla"), folders)]),
   );
