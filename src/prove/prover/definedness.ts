@@ -3,7 +3,7 @@
  * Terms are total, so they mean what TLA+ means only where these conditions hold. Each is proved.
  */
 import type { SourceLocation } from "../../tla/engine/errors.ts";
-import { openLocations } from "./syntax.ts";
+import { openLocations } from "./open-locations.ts";
 import { and, FALSE, forall, implies, type Term, TRUE } from "./terms.ts";
 
 /** What the expressions of one line need. It only explains a lost obligation, and proves nothing. */

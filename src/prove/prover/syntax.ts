@@ -11,6 +11,7 @@ import {
 } from "../../tla/compiler/tree.ts";
 import { RefusedError, type SourceLocation, showLocation } from "../../tla/engine/errors.ts";
 import { type ModuleText, STANDARD_MODULES } from "../../tla/setup/read-modules.ts";
+import { openLocations } from "./open-locations.ts";
 import { Uncovered, uncovered } from "./terms.ts";
 import type { Value } from "./values.ts";
 
@@ -35,9 +36,6 @@ export interface ScopedExpr {
 export function invalid(problem: string, place: SourceLocation): never {
   throw new RefusedError(`${problem} (${showLocation(place)}).`);
 }
-
-/** The expressions that are being translated. Each is a part of the one before, or is called by it. */
-export const openLocations: SourceLocation[] = [];
 
 /** Runs a translation, and reports an unsupported construct with this location. */
 export function withLocation<T>(place: SourceLocation, run: () => T): T {
