@@ -11,8 +11,7 @@ import { UNSEEN_EDITS } from "./unseen-edits.ts";
 
 interface Row {
   readonly name: string;
-  /** Null if it is not measured. To measure it, write any answer here, and read the failure. */
-  readonly answer: Answer | null;
+  readonly answer: Answer;
   /** If the search has ended without harm: why the edit is safe, or the word `miss`. */
   readonly why?: string;
 }
@@ -21,9 +20,7 @@ const { answerFirst } = useEditedClone();
 const ROWS: readonly Row[] = JSON.parse(
   readFileSync(new URL("unseen.json", import.meta.url), "utf8"),
 );
-const MEASURED = UNSEEN_EDITS.map(([, edit], at) => ({ edit, ...(ROWS[at] as Row) })).filter(
-  ({ answer }) => answer !== null,
-);
+const MEASURED = UNSEEN_EDITS.map(([, edit], at) => ({ edit, ...(ROWS[at] as Row) }));
 
 test("the rows are those of the edits, and each without harm has its argument", () => {
   expect(ROWS.map(({ name }) => name)).toEqual(UNSEEN_EDITS.map(([name]) => name));
