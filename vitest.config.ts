@@ -53,6 +53,8 @@ function isQuickOnly(): boolean {
 }
 
 export default defineConfig(({ mode }) => {
+  // Tests look for phrases, which a line break would part. Those of the layout set their own width.
+  process.env.LOCKSTEP_COLUMNS = "0";
   if (mode === "long" || mode === "tlaps") process.env.LOCKSTEP_LONG = "1";
   const isLong = process.env.LOCKSTEP_LONG === "1";
   return {

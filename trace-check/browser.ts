@@ -13,7 +13,6 @@ export { Events } from "./read/steps/events.ts";
 export { Names, NIL } from "./read/steps/names.ts";
 export { type Explanation, explain } from "./report/explain/explain.ts";
 export { MEANINGS, type Words } from "./report/explain/meanings.ts";
-export { wrapped } from "./report/explain/text.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
 export { changeLog, type Recording } from "./report/formats/recording.ts";
 export { reportSections } from "./report/formats/sections.ts";

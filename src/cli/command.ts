@@ -20,8 +20,13 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 /** Where a command writes and what it may read of its surroundings. */
 export interface CommandIo {
-  /** Results: text, or the one document of `--json`. */
+  /** Results: text with one paragraph on a line, or the one document of `--json`. */
   stdout(text: string): void;
+  /** The two streams without the layout, for other documents than JSON. `dispatch` adds them. */
+  readonly unbroken?: Pick<CommandIo, "stdout" | "stderr">;
+  /** The widths to which `dispatch` lays out the two streams. Without them, no line is broken. */
+  readonly columns?: number;
+  readonly errorColumns?: number;
   /**
    * Standard output for stored values, and for our own commands to a CI runner. `dispatch` adds it,
    * and escapes what a runner would obey in the other two streams.

@@ -1,7 +1,7 @@
 /** Finds the requested command, runs it, and reports its errors. */
 
 import { readPackageFile } from "../support/environment.ts";
-import { withoutRunnerCommands } from "../support/runner-commands.ts";
+import { layOutPage, PIPE_COLUMNS } from "../support/layout.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
@@ -17,6 +17,7 @@ import {
   messageOf,
 } from "./command.ts";
 import { putCommonFirst } from "./common-options.ts";
+import { withLayout, withoutLayout } from "./io.ts";
 import { NEXT } from "./next-command.ts";
 import { optionsIn } from "./option-table.ts";
 import { usesCompiledSpec } from "./spec-users.ts";
@@ -31,16 +32,12 @@ export async function dispatch(
   commands: readonly ListedCommand[],
   streams: CommandIo,
 ): Promise<ExitCode> {
-  // Output may quote a trace or an adapter, and a CI runner must not obey such text.
-  const io: CommandIo = {
-    ...streams,
-    stdout: (text) => streams.stdout(withoutRunnerCommands(text)),
-    stderr: (text) => streams.stderr(withoutRunnerCommands(text)),
-    verbatim: streams.stdout,
-  };
+  const io = withLayout(streams);
+  const { stdout, stderr } = withoutLayout(io);
+  const { columns = PIPE_COLUMNS, errorColumns = PIPE_COLUMNS } = io;
   const [first, ...rest] = args;
   if (first === undefined) {
-    io.stderr(overview(commands));
+    stderr(layOutPage(overview(commands), errorColumns));
     return EXIT.badInput;
   }
   if (first === "--version" || first === "-v") {
@@ -48,16 +45,16 @@ export async function dispatch(
     return EXIT.holds;
   }
   if (first === "--help" || first === "-h") {
-    io.stdout(overview(commands));
+    stdout(layOutPage(overview(commands), columns));
     return EXIT.holds;
   }
-  if (first === "help") return await dispatch([...rest.slice(0, 1), "--help"], commands, io);
+  if (first === "help") return await dispatch([...rest.slice(0, 1), "--help"], commands, streams);
   const listed = commands.find(({ name }) => name === first);
   if (listed === undefined) return unknownCommand(first, commands, io);
   if (!isIncluded(listed)) return reportError(first, rest, needsPackage(first), io);
   const command = await listed.load();
   if (asksForHelp(rest)) {
-    io.stdout(putCommonFirst(command, listed.common));
+    stdout(layOutPage(putCommonFirst(command, listed.common), columns));
     return EXIT.holds;
   }
   return await runCommand(command, respell(rest, command.options), io);
@@ -95,8 +92,9 @@ ${elsewhere}
   lockstep --version
 
 With --json, standard output is one JSON document; progress goes to standard error. NO_COLOR turns
-colors off. Commands create the missing folders of the files that they write.
-Each duration may have units, as in 500ms, 90s or 1h30m.
+colors off. LOCKSTEP_COLUMNS sets the width of the text; with 0, no line is broken. Commands create
+the missing folders of the files that they write. A duration may have units: 500ms, 90s or 1h30m.
+
 Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
 not hold; 2 bad usage or input; 3 the machine lacks something.
 `;

@@ -1,6 +1,8 @@
 /** What a command sees of the process that it runs in. */
 import { styleText } from "node:util";
 import type { Environment } from "../support/environment.ts";
+import { chooseColumns, layOut } from "../support/layout.ts";
+import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../tla/engine/unproved.ts";
 import { type CommandIo, EXIT, type RunVerdict } from "./command.ts";
 
@@ -14,9 +16,40 @@ export function processIo(): CommandIo {
     stdout: writerTo(process.stdout),
     stderr: writerTo(process.stderr),
     env: process.env,
+    columns: chooseColumns(process.env.LOCKSTEP_COLUMNS, process.stdout.columns),
+    errorColumns: chooseColumns(process.env.LOCKSTEP_COLUMNS, process.stderr.columns),
     color: mayColor(process.env, process.stdout.isTTY === true),
     isTerminal: process.stdout.isTTY === true,
   };
+}
+
+/** The streams that a command gets. They lay out all text but JSON. */
+export function withLayout(streams: CommandIo): CommandIo {
+  // Output may quote a trace or an adapter, and a CI runner must not obey such text. A new line
+  // could begin with it, so this comes after the layout.
+  const unbroken = {
+    stdout: (text: string) => streams.stdout(withoutRunnerCommands(text)),
+    stderr: (text: string) => streams.stderr(withoutRunnerCommands(text)),
+  };
+  const toLines = (text: string, columns = Number.POSITIVE_INFINITY) =>
+    isJson(text) ? text : layOut(text, columns);
+  return {
+    ...streams,
+    stdout: (text) => unbroken.stdout(toLines(text, streams.columns)),
+    stderr: (text) => unbroken.stderr(toLines(text, streams.errorColumns)),
+    unbroken,
+    verbatim: streams.stdout,
+  };
+}
+
+/** The streams for a document, such as source code or XML. */
+export function withoutLayout(io: CommandIo): Pick<CommandIo, "stdout" | "stderr"> {
+  return io.unbroken ?? io;
+}
+
+/** Each document, and each line of a server's log, is written at once. */
+function isJson(text: string): boolean {
+  return /^[{[]/.test(text) && /[}\]]/.test(text.trimEnd().slice(-1));
 }
 
 function writerTo(stream: NodeJS.WriteStream): (text: string) => void {

@@ -1,5 +1,6 @@
 /** A command declares each option once. Its parser, its help and shell completions come from that. */
 import { parseArgs } from "node:util";
+import { layOut } from "../support/layout.ts";
 
 /**
  * Each key is an option as the help shows it, without the dashes:
@@ -55,7 +56,6 @@ export function parseFlags<Table extends OptionTable>(args: readonly string[], t
   return parseWords(args, table, { allowPositionals: false }).values;
 }
 
-const WIDTH = 100;
 /** The help of a longer option begins on the next line. */
 const MAX_COLUMN = 28;
 
@@ -64,12 +64,10 @@ export function optionsHelp(table: OptionTable, only?: readonly string[]): strin
   const options = optionsIn(table).filter(({ name }) => only?.includes(name) ?? true);
   const widths = options.map(({ usage }) => `  ${usage}  `.length);
   const column = Math.max(...widths.filter((width) => width <= MAX_COLUMN));
-  // Matches as many whole words as fit into the rest of a line.
-  const line = new RegExp(`\\S.{0,${WIDTH - column - 1}}(?= |$)`, "g");
   const rows = options.map(({ usage, help }) => {
     const name = `  ${usage}  `;
     const start = name.length > column ? `${name.trimEnd()}\n${" ".repeat(column)}` : name;
-    return start.padEnd(column) + help.match(line)?.join(`\n${" ".repeat(column)}`);
+    return start.padEnd(column) + help;
   });
-  return rows.join("\n");
+  return layOut(rows.join("\n"));
 }

@@ -2,8 +2,10 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { makeFolder } from "../support/folders.ts";
+import { chooseColumns, layOut } from "../support/layout.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { badInput, type CommandError, type CommandIo } from "./command.ts";
+import { withoutLayout } from "./io.ts";
 import { oneOf } from "./options.ts";
 import { cannotWrite } from "./out-folder.ts";
 
@@ -46,7 +48,8 @@ export function reportChoices(formats: readonly string[]) {
 
 /** Standard output for a report. Only the format `github` may give commands to a CI runner. */
 export function printerOf(format: string, io: CommandIo): Write {
-  return format === "github" ? (io.verbatim ?? io.stdout) : io.stdout;
+  if (format === "github") return io.verbatim ?? io.stdout;
+  return format === "text" ? io.stdout : withoutLayout(io).stdout;
 }
 
 /** The files that a command writes besides its output. If one fails, the others are still written. */
@@ -73,8 +76,10 @@ export class ReportFiles {
     }
     this.#descriptors.push(descriptor);
     let hasFailed = false;
-    return (text) => {
+    const columns = chooseColumns(this.#io.env.LOCKSTEP_COLUMNS, undefined);
+    return (piece) => {
       if (hasFailed) return;
+      const text = format === "text" ? layOut(piece, columns) : piece;
       try {
         // A later step of a job may print the file.
         writeFileSync(descriptor, format === "github" ? text : withoutRunnerCommands(text));

@@ -5,7 +5,7 @@ import { readPackageFile } from "../support/environment.ts";
 import { statsOf } from "../support/folders.ts";
 import { suggestion } from "../support/suggest.ts";
 import { badInput, type Command, EXIT } from "./command.ts";
-import { jsonText } from "./io.ts";
+import { jsonText, withoutLayout } from "./io.ts";
 import { JSON_OPTION, parseWords } from "./option-table.ts";
 import { requireNonEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
@@ -56,7 +56,7 @@ export function printSourceFile({ folder, files, otherwise }: SourceFiles): Comm
     const saved = out === "-" ? undefined : saveSource(out, file, text);
     if (saved !== undefined) io.stderr(`Wrote ${saved}.\n`);
     if (values.json) io.stdout(jsonText({ language, file: saved ?? file, text }));
-    else if (out === "-") io.stdout(text);
+    else if (out === "-") withoutLayout(io).stdout(text);
     return EXIT.holds;
   };
 }

@@ -1,6 +1,6 @@
 /** `lockstep completions`: a script that completes commands, options and their values in a shell. */
 import { badInput, type Command, EXIT, type ListedCommand } from "../command.ts";
-import { jsonText } from "../io.ts";
+import { jsonText, withoutLayout } from "../io.ts";
 import { JSON_OPTION, parseWords } from "../option-table.ts";
 import { oneOf } from "../options.ts";
 import { bashScript } from "./bash.ts";
@@ -38,7 +38,7 @@ export function completionsCommand(commands: readonly ListedCommand[]): Command 
       const shell = oneOf("The shell", name, SHELLS);
       const script = { bash: bashScript, zsh: zshScript, fish: fishScript }[shell];
       const text = script(await Promise.all(commands.map(entryOf)));
-      io.stdout(values.json ? jsonText({ shell, text }) : text);
+      withoutLayout(io).stdout(values.json ? jsonText({ shell, text }) : text);
       return EXIT.holds;
     },
   };

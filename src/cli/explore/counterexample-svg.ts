@@ -2,7 +2,7 @@
  * The counterexample of any model as an SVG file: one panel for each state, with a box for each server.
  * The file also has the states as data, from which the site makes its own drawing.
  */
-import { wrapped } from "../../../trace-check/browser.ts";
+import { breakWords } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { type PrintedValue, parseState, showValue } from "../../tla/engine/printed-value.ts";
 import { explain } from "../../tla/model-check/counterexample.ts";
@@ -161,7 +161,7 @@ function drawRows(rows: readonly Row[], { x, y, width }: Area): Drawn {
     const cells = cellsOf(value, x + width - cellsX);
     const text = cells === null ? `${name}: ${plain(showValue(value))}` : `${name}:`;
     // `wrapped` breaks only between words, so a word that is longer than a line is cut here.
-    const lines = wrapped(text, letters).flatMap(
+    const lines = breakWords(text, letters).flatMap(
       (line) => line.match(new RegExp(`.{1,${letters}}`, "gu")) ?? [],
     );
     if (hasChanged) {

@@ -3,8 +3,8 @@
  * each event, and the broken rule below. It has its own background, so it reads on light and dark pages.
  */
 import { basename } from "node:path";
-import { wrapped } from "../../../trace-check/browser.ts";
 import type { Explanation, timelineOf } from "../../../trace-check/index.ts";
+import { breakWords } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
 
 type Timeline = ReturnType<typeof timelineOf>;
@@ -73,7 +73,7 @@ function boxOf(paragraphs: readonly string[], x: number, y: number, width: numbe
   const parts = new RegExp(`.{1,${letters}}`, "gu");
   const lines = paragraphs
     // A number stays in the line of its word.
-    .flatMap((text) => wrapped(text.replaceAll(/ (?=\d)/g, "\u00a0"), letters))
+    .flatMap((text) => breakWords(text.replaceAll(/ (?=\d)/g, "\u00a0"), letters))
     .flatMap((line) => line.match(parts) ?? []);
   return { x, y, lines, height: LINE_HEIGHT * lines.length + 2 * PADDING };
 }

@@ -16,7 +16,7 @@ import { openCounterexample, savedCounterexample } from "../fuzz/exec.ts";
 import { saveFailure } from "../fuzz/failure-files.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
 import { readSchedule } from "../fuzz/read-schedule.ts";
-import { jsonText, mark, styled, verdictWord } from "../io.ts";
+import { jsonText, mark, styled, verdictWord, withoutLayout } from "../io.ts";
 import { writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quotedAll } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
@@ -87,7 +87,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       writeJunit();
       throw error;
     })
-    .finally(() => junit === "-" && io.stdout(labJunit(results)));
+    .finally(() => junit === "-" && withoutLayout(io).stdout(labJunit(results)));
   const verdict = failure === null ? "holds" : "violated";
   const passed =
     schedule === null

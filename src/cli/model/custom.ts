@@ -16,7 +16,7 @@ import {
   verdictOnModel,
 } from "../../tla/model-check/verdict.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
-import { jsonText } from "../io.ts";
+import { jsonText, withoutLayout } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import type { ModelArguments } from "./arguments.ts";
 import { COUNTS_MAY_DIFFER, type CustomVerdict, customVerdictText } from "./custom-text.ts";
@@ -120,7 +120,7 @@ async function runEngines(
     const onProgress = modelProgressReporter(custom.model, workers, io);
     // Only a simulation writes its behaviors, and only if --out is given.
     const behavioursFolder = options.simulate === null ? undefined : (options.out ?? undefined);
-    const onPrint = (line: string) => io.stderr(`${line}\n`);
+    const onPrint = (line: string) => withoutLayout(io).stderr(`${line}\n`);
     const searched = await searchCustomModel(
       custom,
       {

@@ -2,6 +2,7 @@
 import { fstatSync, writeSync } from "node:fs";
 import type { Log } from "../../server/monitoring/log.ts";
 import type { CommandIo } from "../command.ts";
+import { withoutLayout } from "../io.ts";
 import type { LogLevelName } from "./arguments.ts";
 
 const STANDARD_ERROR = 2;
@@ -54,7 +55,7 @@ function isToFile(): boolean {
 /** @returns whether the text found room */
 function appendToPipe(io: CommandIo, text: string): boolean {
   if (process.stderr.writableLength > MAX_UNREAD_BYTES) return false;
-  io.stderr(text);
+  withoutLayout(io).stderr(text);
   return true;
 }
 

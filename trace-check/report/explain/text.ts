@@ -35,17 +35,6 @@ export function entryText(entry: Value): string {
   return `${command === null ? "the empty entry" : `the command ${oneLine(command, MAX_VALUE_LENGTH)}`} of term ${term}`;
 }
 
-/** Wraps a paragraph at `width` characters. A longer word gets a line of its own. */
-export function wrapped(text: string, width: number): readonly string[] {
-  const lines = [""];
-  for (const word of text.split(" ")) {
-    const line = lines.pop();
-    if (line && line.length + 1 + word.length > width) lines.push(line, word);
-    else lines.push(line ? `${line} ${word}` : word);
-  }
-  return lines;
-}
-
 /**
  * A value as text: a string without quotes, "nobody" for null, otherwise JSON. Long values are
  * truncated.

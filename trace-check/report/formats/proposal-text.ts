@@ -5,8 +5,6 @@ import { listGroups } from "./rows-text.ts";
 import type { Style } from "./summary.ts";
 import { labelled } from "./text.ts";
 
-const UNWRAPPED = Number.POSITIVE_INFINITY;
-
 /** It follows the report of the check. */
 export function proposalText(proposal: MappingProposal, style: Style): string {
   const { file, guesses, ignored, blanks, rows, note, command } = proposal;
@@ -18,11 +16,11 @@ export function proposalText(proposal: MappingProposal, style: Style): string {
   const table = listGroups({ ...new Tally("").result(), rows }, false);
   const lines = [
     printable(`the proposed mapping is in ${file}: ${counts.join(", ")}`),
-    ...labelled("fill in", blanks, UNWRAPPED),
+    ...labelled("fill in", blanks),
     ...table.map((line, at) => (at === 0 ? "  with it" : "").padEnd(13) + line),
     ...labelled("note", note === undefined ? [] : [`${note}.`]),
     ...describeNextStep(proposal, style),
-    ...labelled("then run", command === undefined ? [] : [style.command(command)], UNWRAPPED),
+    ...labelled("then run", command === undefined ? [] : [style.command(command)]),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -40,8 +38,8 @@ function describeNextStep(
 
   const next = question.repeats || !question.command ? [] : [style.command(question.command)];
   return [
-    ...labelled("line", question.logged === undefined ? [] : [question.logged], UNWRAPPED),
+    ...labelled("line", question.logged === undefined ? [] : [question.logged]),
     ...labelled("to do", [compare, question.message]),
-    ...labelled("then run", next, UNWRAPPED),
+    ...labelled("then run", next),
   ];
 }

@@ -1,4 +1,5 @@
 import { counted } from "../../../src/support/counted.ts";
+import { withLabel } from "../../../src/support/layout.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
@@ -6,7 +7,7 @@ import { coverageGaps } from "../../search/steps/coverage.ts";
 import type { Finding } from "../../search/steps/engine.ts";
 import { list } from "../../search/steps/plain-values.ts";
 import type { Explanation } from "../explain/explain.ts";
-import { firstDifference, wrapped } from "../explain/text.ts";
+import { firstDifference } from "../explain/text.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
 import { locationText } from "./certification.ts";
 import {
@@ -137,11 +138,6 @@ export function ruleOf({ because, kind }: Explanation): string {
   return because[0]?.name ?? kind;
 }
 
-/** Sentences are wrapped at this width. Data is not wrapped. */
-const WIDTH = 110;
-const UNWRAPPED = Number.POSITIVE_INFINITY;
-const INDENT = 13;
-
 /** One divergence: the verdict first, then the reasons. */
 export function explanationText(divergence: Explanation, style: Style = PLAIN): string {
   const { file, line, kind, findings } = divergence;
@@ -157,10 +153,10 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
     ...reportSections(divergence).flatMap((section) =>
       labelled(section.label, paragraphsOf(section)),
     ),
-    ...labelled("event", [divergence.event], UNWRAPPED),
-    ...labelled("received", received, UNWRAPPED),
+    ...labelled("event", [divergence.event]),
+    ...labelled("received", received),
     ...labelled("before it", facts.before),
-    ...differing.flatMap((finding) => labelled("differs", sidesText(finding), UNWRAPPED)),
+    ...differing.flatMap((finding) => labelled("differs", sidesText(finding))),
     ...labelled("the rules", facts.rules),
     ...labelled("the spec", facts.spec),
     ...labelled("led here", causes),
@@ -183,10 +179,10 @@ export function questionText(fault: MalformedTrace, style: Style = PLAIN): strin
   return [
     `${verdict}  ${place}  ${headline}${cause ? ` (${cause})` : ""}`,
     ...labelled("what", [`${field && `${field}: `}${problem}.`]).map(style.strong),
-    ...labelled("line", some(logged), UNWRAPPED),
+    ...labelled("line", some(logged)),
     ...labelled("at stake", some(atStake)),
     ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
-    ...labelled("then run", repeats ? [] : some(command).map(style.command), UNWRAPPED),
+    ...labelled("then run", repeats ? [] : some(command).map(style.command)),
     "",
   ].join("\n");
 }
@@ -213,15 +209,9 @@ export function factsOf({ received, stateText, decisions, minimal, replay, ...ow
   };
 }
 
-/** Formats paragraphs after a label. Each paragraph begins a new line. */
-export function labelled(
-  label: string,
-  paragraphs: readonly string[],
-  width = WIDTH,
-): readonly string[] {
-  return paragraphs
-    .flatMap((paragraph) => wrapped(printable(paragraph), width - INDENT))
-    .map((line, position) => (position === 0 ? `  ${label}` : "").padEnd(INDENT) + line);
+/** Paragraphs after a label. They may quote a trace. */
+export function labelled(label: string, paragraphs: readonly string[]): readonly string[] {
+  return withLabel(label, paragraphs.map(printable));
 }
 
 /**

@@ -3,9 +3,9 @@
  * messages are arrows.
  */
 
+import { breakWords } from "../../../src/support/layout.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { escapeXml } from "../../../src/support/xml.ts";
-import { wrapped } from "../explain/text.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
 import type { Dot, Timeline } from "./timeline.ts";
 
@@ -90,7 +90,7 @@ function layoutOf(
 ): Layout {
   const gutter = LEFT + COLUMN * servers.length;
   const labels = dots.map(({ text }) =>
-    wrapped(withShortNames(text, short), MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
+    breakWords(withShortNames(text, short), MAX_LETTERS).map((it) => truncate(it, MAX_LETTERS)),
   );
   const tops = [TOP];
   for (const { length } of labels)

@@ -1,6 +1,6 @@
 /** One moment of an execution as a picture, for a paper or a slide: an SVG file of its own. */
 import { render } from "preact";
-import { wrapped } from "../../../../trace-check/browser.ts";
+import { breakWords } from "../../../support/layout.ts";
 import { frameOf, type Session } from "../model/session.ts";
 import { STAGE } from "./geometry.ts";
 import { Logs } from "./logs.tsx";
@@ -56,6 +56,6 @@ function titleOf({ path, position }: Session): readonly string[] {
   }
   if (step?.divergence) lines.push("Here the spec and the code differ");
   if (violated.length > 0)
-    lines.push(...wrapped(`Violated: ${violated.join(", ")}`, MAX_LINE_LENGTH));
+    lines.push(...breakWords(`Violated: ${violated.join(", ")}`, MAX_LINE_LENGTH));
   return lines;
 }
