@@ -1,7 +1,7 @@
 # A GitHub Action. Copy this file and dist/lockstep.mjs into one folder of your repository, and name
 # that folder in `uses`. docs/ci.md of Lockstep has a whole workflow.
 name: Lockstep
-description: Check the traces of a Raft, or fuzz it through an adapter, as a node for Maelstrom, or as a solution of MIT's lab.
+description: Check the traces of a Raft, or fuzz it through an adapter, as a node for Maelstrom, or as an MIT lab solution.
 
 inputs:
   traces:
@@ -23,7 +23,7 @@ inputs:
     description: The command that starts your node for Maelstrom. With it, the action fuzzes that node.
     default: ""
   labrpc:
-    description: The folder of your solution of MIT's Raft lab. With it, the action fuzzes that Raft. The job needs Go.
+    description: The folder of your MIT lab solution. With it, the action fuzzes that Raft. The job needs Go.
     default: ""
   options:
     description: More options of lockstep check or lockstep fuzz, with blanks between them.

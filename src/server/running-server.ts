@@ -46,9 +46,9 @@ export interface ServerStatus {
    * vote and must be replaced.
    */
   readonly lostData?: readonly ServerId[];
-  /** The id of the history that its data belong to; absent until the cluster has agreed on one. */
+  /** The cluster identity of its data; absent until the cluster has agreed on one. */
   readonly history?: string;
-  /** Running servers that it rejects, because they have another history. */
+  /** Running servers that it rejects, because they have another cluster identity. */
   readonly otherHistory?: readonly ServerId[];
   /** Why it cannot serve, even with a leader; absent if it can. */
   readonly notReady?: string;

@@ -50,8 +50,8 @@ export function makeCacheFolder(folder: string): void {
     rmdirSync(mkdtempSync(join(folder, "probe-")));
   } catch (error) {
     throw new EnvironmentError(
-      `The cache folder ${folder} cannot be written (${reasonOf(error)}): permit it, or set ` +
-        "LOCKSTEP_CACHE to a folder that can be.",
+      `The cache folder ${folder} cannot be written (${reasonOf(error)}): give this user access ` +
+        "to it, or set LOCKSTEP_CACHE to another folder.",
     );
   }
 }

@@ -40,8 +40,8 @@ export function remedyOf(error: unknown): string {
 }
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  EACCES: "permit it there, or name another place",
-  EPERM: "permit it there, or name another place",
+  EACCES: "give this user access to it, or choose another path",
+  EPERM: "give this user access to it, or choose another path",
   EROFS: "name a place that can be written",
   ENOENT: "check the path",
   EEXIST: "name another place: a file has that name",

@@ -27,7 +27,7 @@ export class FormatError extends Error {
     this.kind = kind;
   }
 
-  /** The same fault, seen from the object that holds the field. */
+  /** The same error, seen from the object that holds the field. */
   inside(parent: string): FormatError {
     const isSuffix = this.field === "" || this.field.startsWith("[");
     const field = isSuffix ? parent + this.field : `${parent}.${this.field}`;

@@ -14,7 +14,7 @@ export interface EventBatch {
 }
 
 /**
- * Reads a trace from chunks of bytes as they come. Every fault is a TraceFormatError. After one, do
+ * Reads a trace from chunks of bytes as they come. Every error is a TraceFormatError. After one, do
  * not use the parser again.
  */
 export class TraceParser {

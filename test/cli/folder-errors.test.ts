@@ -37,6 +37,6 @@ test.runIf(process.getuid)("the files of another user need chown", () => {
 });
 
 test("a trace outside the folder, and a port, keep the general advice", () => {
-  expect(explain("EACCES", { path: `${folder}-traces` })).toContain("name another place");
+  expect(explain("EACCES", { path: `${folder}-traces` })).toContain("give this user access");
   expect(explain("EADDRINUSE", { address: "127.0.0.1" })).toContain("name another port");
 });

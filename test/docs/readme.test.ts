@@ -295,10 +295,12 @@ function linksOf(text: string): readonly string[] {
 /** The names by which links lead to the headings of a page. */
 function headingsOf(text: string): readonly string[] {
   const headings = [...text.replaceAll(/^```[\s\S]*?^```$/gm, "").matchAll(/^#+ (.+)$/gm)];
-  return headings.map(([, title = ""]) =>
+  const earlierNames = [...text.matchAll(/^<a id="(.+)"><\/a>$/gm)].map(([, id = ""]) => id);
+  const names = headings.map(([, title = ""]) =>
     title
       .toLowerCase()
       .replaceAll(/[^\w\s-]/g, "")
       .replaceAll(" ", "-"),
   );
+  return [...names, ...earlierNames];
 }

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { MANUAL, ROOT, readDocument } from "./documents.ts";
+import { hardPhrasesIn } from "./words.phrases.ts";
 import { privateWordsIn } from "./words.ts";
 
 const FOLDERS = [
@@ -28,12 +29,16 @@ function textsIn(folder: string): string[] {
   });
 }
 
-test("no file has a private word", () => {
+test("no file has a private word, and no page or message a hard phrase", () => {
   const files = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "action.yml"].concat(
     FOLDERS.flatMap(textsIn),
   );
   expect(files).toEqual(expect.arrayContaining(MANUAL));
-  expect(files.flatMap((file) => privateWordsIn(file, readDocument(file)))).toEqual([]);
+  const found = files.flatMap((file) => {
+    const text = readDocument(file);
+    return [...privateWordsIn(file, text), ...hardPhrasesIn(file, text)];
+  });
+  expect(found).toEqual([]);
 });
 
 test.for([
@@ -45,4 +50,14 @@ test.for([
   ["a.md", "The history has the field `refused`, and `HandlerJudge` reads it.", []],
 ] as const)("%s: %s", ([file, text, words]) => {
   expect(privateWordsIn(file, text).map((line) => line.split('"')[1])).toEqual(words);
+});
+
+test.for([
+  ["a.md", "Mend the known fault.", ["Mend", "known fault"]],
+  ["a.md", "We recommend test/peers/known-faults, and `knownFault`.", []],
+  ["a.ts", "throw new Error(`Add it to the file of --expect`);", ["file of --expect"]],
+  ["a.tsx", "const title = <h1>Questions for paper</h1>;", ["Questions for paper"]],
+  ["a.ts", "// A known fault.", []],
+] as const)("phrases of %s: %s", ([file, text, phrases]) => {
+  expect(hardPhrasesIn(file, text).map((line) => line.split('"')[1])).toEqual(phrases);
 });

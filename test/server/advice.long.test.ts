@@ -24,13 +24,15 @@ test("a server of another history is rejected and reported, and is added as advi
   const add = { type: "add", id: "s2", address: cluster.addressOf("s2") } as const;
   await cluster.start("s2", alone);
   await expect(cluster.client.changeMembers(add)).rejects.toThrow(
-    /another history.*empty folder and --join/,
+    /another cluster identity.*empty folder and --join/,
   );
   await cluster.stop("s2");
   await cluster.client.changeMembers({ ...add, learner: true });
   const other = await cluster.start("s2", alone);
   const leader = await cluster.leader();
-  expect(await remedyOf("s1", "s2 has another history")).toContain("an empty folder and --join");
+  expect(await remedyOf("s1", "s2 has another cluster identity")).toContain(
+    "an empty folder and --join",
+  );
   expect(await ready(other)).toMatchObject({ otherHistory: ["s1"] });
   expect((await client("status")).stdout).toContain("s2 has another history");
 

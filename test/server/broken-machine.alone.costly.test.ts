@@ -51,7 +51,7 @@ function collectUnhandled(): () => Promise<readonly unknown[]> {
   };
 }
 
-const MENDED = "Nothing is lost: mend it, and start the server again";
+const MENDED = "Nothing is lost: fix it, and start the server again";
 
 describe("a server whose state machine", () => {
   test.each<[string, Broken, string]>([

@@ -136,7 +136,7 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
   unreadTrace: {
     seen: "this file may have a trace, and is not read",
     safe: "the file has no trace of this run",
-    bug: "the only trace with a fault is in this file",
+    bug: "the only trace that shows a bug is in this file",
     remedy: "Unpack it and name it *.ndjson, join it to its trace, or move it out of the folder",
   },
 };

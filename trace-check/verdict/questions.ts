@@ -112,12 +112,12 @@ const LIST = {
 
   // Indexes.
   unknownFirstIndex: {
-    sign: "no empty log, and a fault that disappears if the log counts from the other index",
+    sign: "no empty log, and a failure that disappears if the log counts from the other index",
     excuse: "The first entry has [index 0, or index 1](handler-traces.md#indexes).",
     next: 'Write "firstIndex":0 or "firstIndex":1 in the header',
   },
   wrongFirstIndex: {
-    sign: "a `firstIndex` that its empty logs contradict, and a fault without that field",
+    sign: "a `firstIndex` that its empty logs contradict, and a failure without that field",
     excuse: "The header counts a placeholder as the first entry.",
     next: "Correct the header",
   },
@@ -168,7 +168,7 @@ const LIST = {
   // Names.
   unconfirmedGuess: {
     kind: "names",
-    sign: "a fault or an invalid line that depends on [a guessed name](mapping.md#what-a-guess-can-do)",
+    sign: "a failure or an invalid line that depends on [a guessed name](mapping.md#what-a-guess-can-do)",
     excuse: "The name means something else.",
     next: "Compare the guesses with your code",
   },

@@ -212,7 +212,5 @@ function checkTypes(program: ts.Program, file: ts.SourceFile): void {
     const advice = `import it from a file of the core, or use ${globals.join(", ")}`;
     throw notUnderstood(`the name ${node.getText()}: ${advice}`, placeOf(node));
   }
-  throw new RefusedError(
-    `The code has a type error (${placeOf(node)}): ${message} Mend the types.`,
-  );
+  throw new RefusedError(`The code has a type error (${placeOf(node)}): ${message} Fix the types.`);
 }

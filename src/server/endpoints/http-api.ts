@@ -225,7 +225,7 @@ class Requests {
     if (error instanceof HttpError) return error.reply;
     const reason = errorText(error);
     this.#log("error", `a request over HTTP failed: ${shorten(reason)}`, "", {}, "failed");
-    return uncertainReply(500, "a fault of the server");
+    return uncertainReply(500, "an internal error of the server");
   }
 
   async #replyTo(request: IncomingMessage, isClient: boolean): Promise<Reply> {

@@ -15,8 +15,8 @@ import { LogDamage } from "../storage/storage.ts";
 import { isThenable, type MaybePromise, mapResult } from "../thenable.ts";
 
 /**
- * A state machine broke the rules of its interface. The message names the method, the fault and the
- * index.
+ * A state machine broke the rules of its interface. The message names the method, the problem and
+ * the index.
  *
  * It also reports a used state machine object, and wrappers that differ from those of the log. A
  * server cannot notice other wrappers in these cases:
@@ -174,7 +174,7 @@ function withFaults<Value>(
 
 /** The fatal error for a failed call of the state machine. */
 function faultOf(method: string, where: string, error: unknown): StateMachineFault {
-  const advice = "Nothing is lost: mend it, and start the server again";
+  const advice = "Nothing is lost: fix it, and start the server again";
   return new StateMachineFault(`${faultText(method, where, error)}. ${advice}`, causeOf(error));
 }
 

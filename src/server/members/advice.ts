@@ -7,5 +7,5 @@ export function replaceAdvice(server: ServerId): string {
 
 /** Why a server with data of its own is not added, and what to do. */
 export function otherHistoryText(server: ServerId): string {
-  return `${server} has another history: it was started without --join, or belongs to another cluster. Stop it, start it with an empty folder and --join, and ask again`;
+  return `${server} has another cluster identity: it was started without --join, or belongs to another cluster. Stop it, start it with an empty folder and --join, and ask again`;
 }

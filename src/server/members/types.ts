@@ -18,7 +18,7 @@ export interface Member {
   readonly isUp: boolean | null;
   /** It lacks entries that it had acknowledged, because its disk was emptied or is an old copy. */
   readonly hasLostData?: true;
-  /** The server at its address has another history, and gets no data. */
+  /** The server at its address has another cluster identity, and gets no data. */
   readonly hasOtherHistory?: true;
 }
 

@@ -122,7 +122,7 @@ function raftMetrics(host: Host): readonly Metric[] {
         ]),
     gauge(
       "other_history_servers",
-      "Running servers that are rejected, because they have another history.",
+      "Running servers that are rejected, because they have another cluster identity.",
       status.otherHistory?.length ?? 0,
     ),
     gauge("last_index", "The last index of the log.", status.lastIndex),

@@ -85,8 +85,9 @@ export interface NodeServerOptions<Machine = AnyStateMachine> {
   /**
    * How messages reach the other servers. The default is TCP, which also serves clients.
    *
-   * With your own, servers do not compare their histories. A leader also cannot know which voters
-   * are ready, so a transfer may need a second attempt. Pre-votes need its method `sendPreVote`.
+   * With your own, servers do not compare their cluster identities. A leader also cannot know
+   * which voters are ready, so a transfer may need a second attempt. Pre-votes need its method
+   * `sendPreVote`.
    */
   readonly openTransport?: (
     onMessage: (message: Message | PreVoteMessage) => void,

@@ -87,7 +87,7 @@ export function encodeCommand(command: StoreCommand): string {
 /**
  * Decodes the command in a log entry.
  *
- * @returns a description of the fault if the command is invalid; the same on every server
+ * @returns a description of the problem if the command is invalid; the same on every server
  */
 export function decodeCommand(text: string): DecodedCommand | string {
   const value = parseJson(text);

@@ -49,5 +49,5 @@ function whoseItIs(found: Stamp | null, own: Stamp | null): string {
 
 function describe({ cluster, server, history }: Stamp): string {
   const names = `server ${JSON.stringify(server)} of cluster ${JSON.stringify(cluster)}`;
-  return history === null ? names : `${names} with history ${history}`;
+  return history === null ? names : `${names} with cluster identity ${history}`;
 }

@@ -41,7 +41,7 @@ export async function openHistory(
   const { history = NO_HISTORY } = found ?? {};
   if (!isHistory(history)) {
     throw new SettingError(
-      `${folder}/${IDENTITY_FILE} is damaged: its history is malformed. ${REPLACE}`,
+      `${folder}/${IDENTITY_FILE} is damaged: its cluster identity (the field history) is malformed. ${REPLACE}`,
     );
   }
   const { servers } = await readOwner(files, folder);

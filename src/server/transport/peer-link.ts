@@ -364,7 +364,8 @@ export class PeerLink implements PeerState {
     const admits = admission.admits(peer, introduction, hasSameFounders);
     if (admits && !isAdmitted) admission.noteRejection(peer);
     this.hasOtherHistory = !admits || !isAdmitted;
-    if (this.hasOtherHistory) this.#end(connection, "the two servers do not have the same history");
+    if (this.hasOtherHistory)
+      this.#end(connection, "the two servers have different cluster identities");
     else if (!connection.isOpen) this.#open(connection);
   }
 

@@ -80,7 +80,7 @@ export interface PeerState {
   readonly followsChanges: boolean | null;
   /** Whether it rejects this server because this server is not a member. */
   readonly isShutOut: boolean;
-  /** Whether it has another history than this server. May be absent. */
+  /** Whether it has another cluster identity than this server. May be absent. */
   readonly hasOtherHistory?: boolean;
   /** Whether a snapshot is on its way to it. May be absent. */
   readonly getsSnapshot?: boolean;

@@ -94,7 +94,7 @@ export async function runDistributed(run: DistributedRun): Promise<TlcReport> {
 }
 
 const CRASH_MESSAGE =
-  "TLC's server lost a whole search at its end, by a fault of its own. Run it again.";
+  "TLC's server lost a whole search at its end, because of a bug in TLC. Run it again.";
 
 /**
  * A race in TLC 2.18, in TLCServer.getNewStates. To print its progress, the server reads each

@@ -106,6 +106,7 @@ describe("the site", () => {
   });
 
   test("keeps empty lines in code, and a bar in a table's cell", () => {
+    expect(blocksOf('<a id="old"></a>\n\nText')).toEqual([{ kind: "paragraph", text: "Text" }]);
     expect(blocksOf("```tla\na\n\nb\n```\n\n| x | y |\n|---|---|\n| `\\|->` | z |\n")).toEqual([
       { kind: "code", language: "tla", text: "a\n\nb" },
       {

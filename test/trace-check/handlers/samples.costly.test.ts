@@ -41,7 +41,7 @@ test.each([
   ["follower-sends-heartbeat", "sent AppendEntries as a follower", "became leader"],
   ["erases-an-entry", "erased entry 3", "wrote"],
   ["stays-leader", "stayed leader", "became leader"],
-  ["match-index-kept", "A new leader should reset every matchIndex", "fault of Lockstep"],
+  ["match-index-kept", "A new leader should reset every matchIndex", "bug in Lockstep"],
 ])("%s is explained by what the trace shows", async (name, right, wrong) => {
   const [failure] = (await checkTraces(path(`verdicts/${name}.ndjson`))).divergences;
   const text = JSON.stringify([failure?.did, failure?.because, failure?.instead]);

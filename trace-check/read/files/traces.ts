@@ -74,13 +74,13 @@ export interface MalformedTrace {
   readonly logged?: string;
   /** What fails if nothing is missing. */
   readonly atStake?: string;
-  /** If that rests only on a guess: the rule, and the known fault or the safe design that it fits. */
+  /** If that rests only on a guess: the rule, and the known bug or the safe design that it fits. */
   readonly rulesAtStake?: readonly string[];
   /** The command that checks the trace again, with the likely answer if an option can give it. */
   readonly command?: string;
   /** True if `command` has no answer, so that it helps only after `remedy` is done. */
   readonly repeats?: true;
-  /** True if the fault is in Lockstep, and not in the trace. */
+  /** True if the bug is in Lockstep, and not in the trace. */
   readonly isInternal?: true;
   /** True if the trace is valid, and has nothing to check. */
   readonly isQuiet?: true;
@@ -128,7 +128,7 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
   if (blame !== null) return { file: name, line: 0, field: "", message: `${name}: ${blame}` };
 
   const cause = String(error).replaceAll("\n", " ");
-  const message = `${name}: it has no verdict, because of a fault of Lockstep (${cause}). Please report it with the trace.`;
+  const message = `${name}: it has no verdict, because of a bug in Lockstep (${cause}). Please report it with the trace.`;
   return { file: name, line: 0, field: "", message, isInternal: true };
 }
 

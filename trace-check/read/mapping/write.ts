@@ -35,7 +35,7 @@ export function writeDraft(draft: Draft, isAddition: boolean): string {
     [`FILL IN. Replace each ${BLANK} by what your code does.`, blanks.map(writeBlank)],
     ["For the header of the trace.", needsFirstIndex ? [`# ${NEEDS_FIRST_INDEX}.`] : []],
     [
-      "GUESSES. Compare each with your code. A wrong one can hide a fault, or fail a correct run.",
+      "GUESSES. Compare each with your code. A wrong one can hide a bug, or fail a correct run.",
       guesses.map((it) => `${it.text}  # guess, as in ${writeExample(it)}`),
     ],
     [

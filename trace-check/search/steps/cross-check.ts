@@ -15,7 +15,7 @@ export function crossCheck(first: Engine, second: Engine): Engine {
         if (own === other) continue;
         const problem = `the engines do not agree on ${verdict.trace}: ${first.name} says ${own}, ${second.name} says ${other}`;
         throw new EngineError(
-          `${problem}. One of them is at fault: please report it, with the trace`,
+          `${problem}. One of them has a bug: please report it, with the trace`,
         );
       }
       return verdicts;

@@ -37,7 +37,7 @@ const MIN_TRIED = 3;
 const ALL_LINES = 1e9;
 
 const MAY_BE_DIGEST =
-  "it has two values for one applied index, which is a fault if it is a digest of the state machine";
+  "it has two values for one applied index, which is a bug if it is a digest of the state machine";
 
 /** Executions of one format whose headers have the same entries. */
 interface Family {

@@ -22,6 +22,8 @@ const scrolled = new Map<string, number>();
 /** Readers' bookmarks may have these anchors, and must still lead to their headings. */
 const RENAMED_HEADINGS = new Map([
   ["after-a-refusal", "after-a-rejection"],
+  ["known-faults", "known-bugs"],
+  ["known-faults-of-tlc", "known-bugs-of-tlc"],
   ["a-vote-on-disk", "a-persistent-vote"],
   [
     "a-request-for-a-vote-arrives-handlerequestvoterequest",

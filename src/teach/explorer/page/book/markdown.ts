@@ -13,8 +13,8 @@ export type Span =
   | { readonly kind: "text" | "code" | "strong" | "emphasis"; readonly text: string }
   | { readonly kind: "link"; readonly text: string; readonly target: string };
 
-/** Code in an item of a list is indented. A comment is not a block. */
-const BLOCK = /^( *)```([\w-]*)\n([\s\S]*?)\n\1```$|^(?!<!--).+(?:\n(?! *```|<!--).+)*/gm;
+/** Code in an item of a list is indented. A comment or a bare anchor is not a block. */
+const BLOCK = /^( *)```([\w-]*)\n([\s\S]*?)\n\1```$|^(?!<!--|<a id=).+(?:\n(?! *```|<!--).+)*/gm;
 const LIST_MARK = /^(-|\d+\.) /;
 /** Code, bold text, emphasis or a link. It must have exactly one group, for `spansOf`. */
 const SPAN = /(`[^`]+`|\*\*.+?\*\*|(?<![\w*])\*\w[^*`]*\*(?![\w*])|\[[^\]]+\]\([^)\s]+\))/;
