@@ -70,7 +70,12 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
   const update = async (module: string, file: string, text: string): Promise<Compiled> => {
     const path = join(folder, file);
     const before = await readFile(path, "utf8").catch(() => "");
-    if (!isCheck) writeOut(path, text, "permit it, or use --check, which writes nothing");
+    if (!isCheck)
+      writeOut(
+        path,
+        text,
+        "give this user access to the file, or use --check, which writes nothing",
+      );
     return { module, file, bytes: text.length, isCurrent: before === text };
   };
   const specFolder = join(folder, "spec");

@@ -232,11 +232,6 @@ function rowOf(kind: FunctionResult["kind"], proof: CodeResult, io: CommandIo): 
   return all.length === 0 ? [] : [[mark(io, proved === all.length), CODE, words.join(", ")]];
 }
 
-function wrapped(first: string, text: string): string {
-  const lines = text.match(/\S.{0,93}(?=\s|$)/g) ?? [];
-  return first + lines.join(`\n${" ".repeat(first.length)}`);
-}
-
 /** The report. It has the theorem only if all was proved in this run. */
 export function codeReport(proof: CodeProof, flags: string, io: CommandIo): string {
   const rows = (["action", "step", "helper", "query", "container"] as const).flatMap((kind) =>
@@ -252,21 +247,20 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
   return [
     ...head,
     `${CODE} proves, together with lockstep prove RaftComplete:`,
-    wrapped("  ", `THEOREM ${theoremAbout(proof.core)}`),
+    `  THEOREM ${theoremAbout(proof.core)}`,
     "The contract of a host:",
-    ...HOST_CONTRACT.map((rule, k) => wrapped(`  ${k + 1}. `, rule)),
+    ...HOST_CONTRACT.map((rule, k) => `  ${k + 1}. ${rule}`),
     "The calls of rule 2:",
-    wrapped("  ", Object.keys(HOST_CALLS).join(", ")),
+    `  ${Object.keys(HOST_CALLS).join(", ")}`,
     "The @requires of rule 2, with names from spec/proofs/Code.tla:",
-    ...HOST_REQUIRES.map((each) => wrapped("  - ", each)),
+    ...HOST_REQUIRES.map((each) => `  - ${each}`),
     "The queries of rule 2, with their contracts in src/prove/code-proof/host-queries.ts:",
-    wrapped("  ", Object.keys(HOST_QUERIES).join(", ")),
+    `  ${Object.keys(HOST_QUERIES).join(", ")}`,
     "It trusts:",
-    ...TRUSTED.map((each) => wrapped("  - ", each)),
+    ...TRUSTED.map((each) => `  - ${each}`),
     "",
     styled(io, "green", "PROVED for every host that keeps this contract."),
-    "This guards against mistakes, not against code that is written to deceive the translation:",
-    "see docs/code-proof.md#what-is-trusted.",
+    "This guards against mistakes, not against code that is written to deceive the translation: see docs/code-proof.md#what-is-trusted.",
     "",
   ].join("\n");
 }

@@ -49,7 +49,7 @@ export function explanationLines({
   return indented([
     `No state was found: on ${tried} small states that meet the hypotheses of the proof,`,
     "the real function did not differ from the spec.",
-    "The fault may need a rare state, or lie in a called function. Or a function's contract says too little for the proof.",
+    "The bug may need a rare state, or lie in a called function. Or a function's contract says too little for the proof.",
     ...adviseOnLoops(loops),
   ]);
 }

@@ -20,7 +20,7 @@ sampled(BUGS, ([name]) => name !== "setTermAndVote")(
     const { exitCode, stdout } = await lockstep("fuzz --workers 1");
 
     expect(stdout.match(/FAILED|PASSED|UNCERTIFIED/g)).toEqual(["FAILED"]);
-    expect(stdout).toMatch(/^ {2}what .*^ {2}why not .*^ {2}instead /ms);
+    expect(stdout).toMatch(/^ {2}why not .*^ {2}instead /ms);
     expect(stdout).toContain(`  ${name}, src/core/${file}.ts:`);
     expect(stdout).not.toMatch(/messageLost|logger/);
     expect(exitCode).toBe(1);

@@ -84,8 +84,12 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
   test.each([
     ["echo no such module >&2; exit 4", 2, /exit code 4 before it answered init.*no such module/s],
     ["echo oh >&2; echo Listening; sleep 600", 2, /not JSON: Listening/],
-    [`${INIT_OK}; echo panic >&2; exit 5`, 1, /NeverExits: n\d ended with exit code 5.*panic/s],
-    [`${INIT_OK}; ${send({ type: "hi" })}`, 1, /NeverExits.*hi is not a known message/s],
+    [
+      `${INIT_OK}; echo panic >&2; exit 5`,
+      1,
+      /^n\d ended with exit code 5 \(NeverExits\).*panic/ms,
+    ],
+    [`${INIT_OK}; ${send({ type: "hi" })}`, 1, /\(NeverExits\).*hi is not a known message/s],
     [`${INIT_OK}; tr '\\0' x < /dev/zero`, 2, /16 MiB without a newline/],
   ])("gets a clear report: %s", async (script, code, report) => {
     const { exitCode, stdout, stderr } = await fuzzScript(script);
@@ -133,7 +137,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/IsMajority.*may have misread a field.*timeline .*wire.ndjson --open/s);
     expect(stdout).not.toMatch(/or logged|header/);
-    expect(stdout).toMatch(/^(NeverExits|The messages of)/);
+    expect(stdout).toMatch(/^(.*\(NeverExits\)|The messages of)/);
   });
 
   test("fails by its messages only when --mapping confirms their names", async () => {
@@ -163,7 +167,7 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     expect(stdout).toContain(
       "fuzz --maelstrom 'sh node.sh' '--runs=1' --read 'append_entries:leaderCommit=decided'",
     );
-    expect(stdout).toMatch(/^reached +\d+ +a new leader$/m);
+    expect(stdout).toMatch(/^never +These cases did not occur: .*two candidates/m);
     expect(stdout).toContain("No read was ever served");
   });
 

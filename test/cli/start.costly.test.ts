@@ -69,7 +69,7 @@ test.each([
 });
 
 test.each([
-  [[], "holds", /✓ the proof +Raft.tla is safe for any number of servers: 9 obligations proved/],
+  [[], "holds", /✓ the proof +Raft.tla is safe for any number of servers\n/],
   [
     ["TypeOK"],
     "violated",
@@ -94,7 +94,7 @@ test.each([
 });
 
 test.each([
-  [[], "holds", /✓ the code's proof .*1 action in src\/core .*: 16 obligations proved/],
+  [[], "holds", /✓ the code's proof +src\/core keeps to the spec in the 1 basic action\n/],
   [
     ["SameLog"],
     "violated",

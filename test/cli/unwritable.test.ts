@@ -53,7 +53,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     mkdirSync(temporary);
     const found = await lockstep(FORGET, { cwd: UNWRITABLE, temporary });
     expect(found.exitCode).toBe(1);
-    expect(found.stdout).toContain("OneVoteATerm is violated");
+    expect(found.stdout).toContain("(OneVoteATerm)");
     expect(found.stdout).toMatch(/Against the spec:\n.*\.ndjson:\d+ /);
     expect(found.stderr).toMatch(
       /^fuzz-failures cannot be written \(E\w+: .*\): the failure is in /m,
@@ -68,7 +68,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     const nowhere = { cwd: UNWRITABLE, temporary: UNWRITABLE };
     const found = await lockstep(FORGET, nowhere);
     expect(found.exitCode).toBe(1);
-    expect(found.stdout).toContain("OneVoteATerm is violated");
+    expect(found.stdout).toContain("(OneVoteATerm)");
     expect(found.stdout).toMatch(
       /^replay +npx lockstep fuzz --seed \d+ --runs 1 .*--forget VoteIsFree$/m,
     );

@@ -62,7 +62,7 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "its log ends"],
   "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": ["PASSED", "assumed"],
-  "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
+  "npx lockstep fuzz --forget VoteIsFree": ["(OneVoteATerm)", "3  deliver"],
 };
 
 /** Only the long run has time for these. */

@@ -62,8 +62,7 @@ export function summaryText(run: CheckedRun, io: CommandIo): string {
     "",
     ...(options.chaos ? ["Faults during the run", faultTable(result), ""] : []),
     ...clientLines(result),
-    `${options.folder} has the traces (lockstep check ${options.folder}), the clients'`,
-    "view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.",
+    `${options.folder} has the traces (lockstep check ${options.folder}), the clients' view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.`,
     ...(verdict === "holds"
       ? []
       : [`Again: ${repeatCommand(options)} (the same faults; processes and clocks differ)`]),
@@ -133,9 +132,8 @@ function faultTable({ chaos, memberChanges }: ClusterResult): string {
     [
       "kill -9",
       chaos.kills,
-      `then started again; ${counted(chaos.powerLosses, "time")} with a loss of power:`,
+      `then started again; ${counted(chaos.powerLosses, "time")} with a loss of power: ${bytes}`,
     ],
-    ["", null, bytes],
     ["partition", chaos.partitions, "nothing passes between a side and the others"],
     [
       "one-way partition",
@@ -149,7 +147,7 @@ function faultTable({ chaos, memberChanges }: ClusterResult): string {
     ...(memberChanges === null ? [] : [changesRow(memberChanges)]),
   ] as const;
   return table(
-    rows.map(([name, count, text]) => [`  ${name}`, count === null ? "" : String(count), text]),
+    rows.map(([name, count, text]) => [`  ${name}`, String(count), text]),
     [1],
   );
 }

@@ -116,7 +116,10 @@ export async function fuzzCore(options: FuzzOptions, io: CommandIo): Promise<Fuz
   // The reported speed is the simulator's, so the engine's time is left out.
   const searching = Math.max(1, milliseconds - checkingMilliseconds);
   const eventsPerSecond = Math.round((1000 * total.events) / searching);
-  const notes = campaignLines(total, eventsPerSecond, { hasFailed: saved.length > 0 });
+  const notes = campaignLines(total, eventsPerSecond, {
+    hasFailed: saved.length > 0,
+    isVerbose: options.isVerbose,
+  });
 
   const explained = [];
   for (const { counterexample, files, count } of saved) {

@@ -17,7 +17,6 @@ import {
   type PassedRuns,
   passLine,
 } from "./certificates.ts";
-import { wrap } from "./report.ts";
 import type { Findings, FuzzResult } from "./result.ts";
 
 /** A failure whose files are written. */
@@ -33,6 +32,7 @@ export interface EndedRuns {
   /** One for each of the report's failures. */
   readonly saved: readonly SavedCounterexample[];
   readonly requiresCertificate: boolean;
+  readonly isVerbose: boolean;
 }
 
 /** What the runs of an adapter have shown. */
@@ -48,19 +48,19 @@ export function makeAdapterResult(ended: EndedRuns): FuzzResult {
   const passed = { runs, allowed, endedEarly, certificates, requiresCertificate };
   return {
     verdict: "holds",
-    findings: describePassedRuns(report, passed),
+    findings: describePassedRuns(ended, passed),
     document: { ...report, certificates: certificatesJson(passed) },
     allowed,
     lacksCertificate: lacksRequiredCertificate(passed),
   };
 }
 
-function describePassedRuns(report: FuzzReport, passed: PassedRuns): Findings {
+function describePassedRuns({ report, isVerbose }: EndedRuns, passed: PassedRuns): Findings {
   // A verdict names the demands that it says nothing about.
   const { allowedDemands } = report;
   const leftOut = allowedDemands ? ` (not demanded: ${allowedDemands.join(", ")})` : "";
   const runs = counted(report.runs, "run");
-  const notes = [...coverageLines(report), ...certificateLines(passed)];
+  const notes = [...coverageLines(report, { isVerbose }), ...certificateLines(passed)];
   return {
     ...describePass(passed, runs + leftOut),
     passed: runs,
@@ -70,9 +70,9 @@ function describePassedRuns(report: FuzzReport, passed: PassedRuns): Findings {
 }
 
 /** The table of `--keep-going`, or else the one failure. */
-function describeFailures({ report, saved }: EndedRuns): Findings {
+function describeFailures({ report, saved, isVerbose }: EndedRuns): Findings {
   const { causes: rows = [], runs, failures } = report;
-  const notes = coverageLines(report);
+  const notes = coverageLines(report, { isVerbose });
   const details = failures.map((each, index) =>
     failureOf(each, saved[index] as SavedCounterexample),
   );
@@ -108,7 +108,10 @@ function failureOf(
 }
 
 /** What the runs have done, and their notes. */
-export function coverageLines(report: FuzzReport): readonly string[] {
+export function coverageLines(
+  report: FuzzReport,
+  { isVerbose }: { isVerbose: boolean },
+): readonly string[] {
   const { runs, events, commands, snapshots, faults, notes, reach, verdict } = report;
   const counts = [
     counted(runs, "run"),
@@ -122,10 +125,14 @@ export function coverageLines(report: FuzzReport): readonly string[] {
   const describeReach = verdict === "holds" ? reachLines : gapLines;
   return [
     counts.join(", "),
-    ...wrap("faults", faultCounts),
-    ...wrap("done", formatRequests(report.requests ?? {})),
-    ...(reach === undefined ? [] : describeReach(reach)),
+    ...(isVerbose ? listCounts("faults", faultCounts) : []),
+    ...(isVerbose ? listCounts("done", formatRequests(report.requests ?? {})) : []),
+    ...(reach === undefined ? [] : describeReach(reach, { isBrief: !isVerbose })),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(report.allowed),
   ];
+}
+
+function listCounts(label: string, counts: readonly string[]): readonly string[] {
+  return counts.length === 0 ? [] : [label.padEnd(9) + counts.join(", ")];
 }

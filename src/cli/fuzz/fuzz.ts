@@ -46,7 +46,7 @@ For an unchanged node of Maelstrom (docs/maelstrom.md); --keep-going, --allow,
 --require-certificate and --timeout work here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
-For an unchanged solution of MIT's Raft lab (docs/labrpc.md); the options of --maelstrom work too:
+For an unchanged MIT lab solution (docs/labrpc.md); the options of --maelstrom work too:
 ${optionsHelp(LABRPC_OPTIONS)}
 
 Examples:

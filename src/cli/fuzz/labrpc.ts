@@ -1,4 +1,4 @@
-/** `lockstep fuzz --labrpc`: builds a solution of MIT's lab, which then runs like Maelstrom's nodes. */
+/** `lockstep fuzz --labrpc`: builds an MIT lab solution, which then runs like Maelstrom's nodes. */
 import { buildHost } from "../../fuzz/labrpc/build.ts";
 import { RACE_OPTIONS, withGoReports } from "../../fuzz/labrpc/go-reports.ts";
 import { LabService } from "../../fuzz/labrpc/lab-service.ts";

@@ -1,6 +1,7 @@
 /** The failures of runs of nodes, in words. */
 import type { ReportedFailure } from "../../../trace-check/index.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
+import { nameAfterWords } from "../../fuzz/moves/report.ts";
 import { allowText } from "../check/allow.ts";
 import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
 import { describeReplay, type Replay } from "./maelstrom-replay.ts";
@@ -65,7 +66,7 @@ function* listViolations(run: CheckedRun, { lab, allow }: FailedRuns): Iterable<
 
   if (nodeFault !== null) {
     const { kind, message, stderrFile } = nodeFault;
-    const text = `${kind}: ${nodeFaultText(nodeFault)}`;
+    const text = nameAfterWords({ property: kind, explanation: nodeFaultText(nodeFault) });
     yield { kind, title: `${kind}: ${message}`, file: stderrFile, line: 0, text };
   }
   if (messages.failure !== null) {

@@ -10,9 +10,13 @@ const PAIRED: Readonly<Record<keyof Paired, string>> = {
 
 /**
  * The readings of all runs as one. A run may not have met every type or field. A reading says what
- * Lockstep took each type of message and each field for: see `Reading`.
+ * Lockstep took each type of message and each field for: see `Reading`. Brief lines name only what
+ * was not checked.
  */
-export function readingLines(readings: readonly Reading[]): readonly string[] {
+export function readingLines(
+  readings: readonly Reading[],
+  { isBrief = false } = {},
+): readonly string[] {
   const all = readings.flatMap(({ types }) => types);
   const lines = [...new Set(all.map(({ type }) => type))].sort().flatMap((name) => {
     const same = all.filter(({ type }) => type === name);
@@ -22,6 +26,7 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
     if (meaning === "ignore") return [`${name}: ignored, not checked`];
     // A meaning such as "pre-vote" or "client traffic" names no message of the spec.
     if (!/Request|Response/.test(meaning)) return [`${name}: ${meaning}, not checked`];
+    if (isBrief) return [];
     const fields = Object.entries(Object.assign({}, ...same.map((each) => each.fields)));
     const pairs = Object.entries(PAIRED).flatMap(([how, text]) => {
       const count = same.reduce((sum, { paired }) => sum + (paired?.[how as keyof Paired] ?? 0), 0);
@@ -39,15 +44,20 @@ export function readingLines(readings: readonly Reading[]): readonly string[] {
   // A field of an entry is listed as not compared only if no run has compared it.
   const ignored = [...notComparedInSomeRun].filter((path) => !compared.has(path));
   if (entries.length > 0) {
+    const entry = `entry.term=${entries[0]?.term ?? "?"} entry.command=${[...compared].join(",") || "(nothing)"}`;
     lines.push(
-      `entry.term=${entries[0]?.term ?? "?"} entry.command=${[...compared].join(",") || "(nothing)"}`,
+      ...(isBrief && ignored.length === 0 && compared.size > 0 ? [] : [entry]),
       ...(ignored.length === 0 ? [] : [`  not compared: ${ignored.join(", ")}`]),
       ...(compared.size > 0
         ? []
         : ["  Two different commands look the same. Add --read entry.command=PATH."]),
     );
   }
-  if (lines.length === 0) return [];
-  lines.push("If this is wrong, correct it with --read (docs/maelstrom.md).");
+  if (all.length === 0 && lines.length === 0) return [];
+  lines.push(
+    isBrief
+      ? "Lockstep recognized the fields by their names. --verbose shows how."
+      : "If this is wrong, correct it with --read (docs/maelstrom.md).",
+  );
   return lines.map((line, index) => `${index === 0 ? "read" : "    "}     ${line}`);
 }

@@ -25,12 +25,17 @@ import { CHECKERS, checkCommands, failuresOf } from "./maelstrom-failures.ts";
 import { readingLines } from "./maelstrom-reading.ts";
 import { describeTrial, type Replay } from "./maelstrom-replay.ts";
 import type { Findings, FuzzResult } from "./result.ts";
-import { describeReachedCases, describeTestedRules } from "./tested-rules.ts";
+import {
+  describeMissedCases,
+  describeReachedCases,
+  describeTestedRules,
+  describeUntestedRules,
+} from "./tested-rules.ts";
 
 /** The checked runs of one command, and what was found out about them afterwards. */
 export interface NodeRuns {
   readonly runs: readonly CheckedRun[];
-  /** Null unless the nodes are a solution of MIT's lab. */
+  /** Null unless the nodes are an MIT lab solution. */
   readonly lab: Pick<BuiltSolution, "findsRaces" | "whyRealTime"> | null;
   readonly replays: readonly Replay[];
   /** Null without `--keep-going`. */
@@ -45,6 +50,8 @@ export interface NodeRuns {
   /** Runs are tried only if all of them have passed. */
   readonly certificates: RunCertificates;
   readonly requiresCertificate: boolean;
+  /** Without it, the report counts only the faults. It names each gap in any case. */
+  readonly isVerbose?: boolean;
 }
 
 const WORDS = { holds: "passed", violated: "FAILED", undecided: "undecided" } as const;
@@ -225,14 +232,33 @@ function coverageLines(ended: NodeRuns): readonly string[] {
   return [
     counts.join(", "),
     `faults   ${faults.map(([fault, count]) => `${fault} ${withCommas(count)}`).join(", ")}`,
-    ...describeReachedCases(totals(runs.map(({ hardCases }) => hardCases))),
-    ...(verdictOf(ended) === "holds"
-      ? describeTestedRules(totals(runs.map(({ tested }) => tested)))
-      : []),
-    ...readingLines(runs.map(({ reading }) => reading)),
+    ...reachLines(ended),
     ...guesses.map((guess) => `guessed  --read ${quoted(guess)}`),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(allowedIn(runs)),
+  ];
+}
+
+/** The hard cases, the tested rules of a pass, and how the messages were read. */
+function reachLines(ended: NodeRuns): readonly string[] {
+  const { runs, isVerbose } = ended;
+  const holds = verdictOf(ended) === "holds";
+  const cases = totals(runs.map(({ hardCases }) => hardCases));
+  const rules = totals(runs.map(({ tested }) => tested));
+  const readings = runs.map(({ reading }) => reading);
+  if (isVerbose)
+    return [
+      ...describeReachedCases(cases),
+      ...(holds ? describeTestedRules(rules) : []),
+      ...readingLines(readings),
+    ];
+
+  // A misread field may be the cause of any other verdict on the messages.
+  const isBrief = runs.every(({ messages }) => messages.verdict === "holds");
+  return [
+    ...describeMissedCases(cases),
+    ...(holds ? describeUntestedRules(rules) : []),
+    ...readingLines(readings, { isBrief }),
   ];
 }
 

@@ -38,13 +38,14 @@ const MAX_REPLAYS = 3;
 /** With --keep-going and a failure, the search leaves the rest of --for to the short schedules. */
 const SHARE_FOR_SEARCH = 0.6;
 
-/** Runs a node for Maelstrom, or a solution of MIT's lab. */
+/** Runs a node for Maelstrom, or an MIT lab solution. */
 export async function fuzzMaelstrom(
   settings: MaelstromOptions,
   options: FuzzOptions,
   io: CommandIo,
 ): Promise<FuzzResult> {
-  return makeNodeResult(await buildAndRun(settings, options, io));
+  const ended = await buildAndRun(settings, options, io);
+  return makeNodeResult({ ...ended, isVerbose: options.isVerbose });
 }
 
 function buildAndRun(

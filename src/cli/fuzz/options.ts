@@ -73,6 +73,7 @@ export const COMMON_OPTIONS = {
     ${FAILURE_FOLDER} unless this option names another folder)`,
   "check-every N": `compare every Nth run with the spec (every one; with TLC every one up to 1000
     runs, then a sample of 1000)`,
+  verbose: "also count each kind of fault, each hard case and each tested rule",
   "format FORMAT": `the report on standard output: text (the default), json, junit, github
     (annotations for GitHub Actions), markdown, html`,
   "report FORMAT=FILE...": "write another report to a file",
@@ -182,6 +183,7 @@ export function parseOptions(args: readonly string[]) {
     checkEvery:
       integerOption("--check-every", values["check-every"], 1, MAX_SEED) ?? defaultCheckEvery,
     listsRules: values["list-rules"],
+    isVerbose: values.verbose,
     isJson: values.json,
   };
 }

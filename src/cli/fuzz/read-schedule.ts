@@ -1,4 +1,4 @@
-/** Reads the file of `--replay`. */
+/** Reads the `--replay` file. */
 import { createReadStream } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { parseSchedule, ScheduleFormatError } from "../../fuzz/moves/schedule-file.ts";

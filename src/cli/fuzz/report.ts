@@ -1,7 +1,7 @@
 /** The texts and the JSON of `lockstep fuzz` on our own core. */
 import { explanationText, labelled, PLAIN, summarizeCheck } from "../../../trace-check/index.ts";
 import { FAULT_KINDS } from "../../fuzz/moves/faults.ts";
-import { failureText, moveLine } from "../../fuzz/moves/report.ts";
+import { failureText, moveLine, nameAfterWords } from "../../fuzz/moves/report.ts";
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/targets/core/campaign.ts";
 import { findMeaning } from "../../fuzz/targets/core/oracles/meanings.ts";
 import { MESSAGE_IS_DECLARED } from "../../fuzz/targets/core/oracles/message-fields.ts";
@@ -22,9 +22,8 @@ const MAX_NAMED = 5;
 export function campaignLines(
   result: Totals,
   eventsPerSecond: number,
-  { hasFailed = false } = {},
+  { hasFailed = false, isVerbose = false } = {},
 ): readonly string[] {
-  const faults = FAULT_KINDS.map((kind) => `${kind} ${result.faults[kind]}`);
   const missing = Object.entries(result.actions).filter(([, count]) => count === 0);
   const size =
     `${counted(result.runs, "run")}, ${counted(result.events, "event")} ` +
@@ -32,13 +31,19 @@ export function campaignLines(
   if (hasFailed) return [size];
   return [
     size,
-    ...wrap("faults", faults),
+    `faults   ${describeFaults(result, isVerbose)}`,
     missing.length === 0
       ? `actions  all ${Object.keys(result.actions).length} of the spec`
       : `actions  all but ${missing.map(([action]) => action).join(", ")}`,
     ...(result.checkedTraces === 0 ? [] : [checkedText(result)]),
     ...(result.undecided.length === 0 ? [] : [undecidedText(result.undecided)]),
   ];
+}
+
+function describeFaults({ faults }: Totals, isVerbose: boolean): string {
+  if (isVerbose) return FAULT_KINDS.map((kind) => `${kind} ${faults[kind]}`).join(", ");
+  const missing = FAULT_KINDS.filter((kind) => faults[kind] === 0);
+  return missing.length === 0 ? `all ${FAULT_KINDS.length} kinds` : `all but ${missing.join(", ")}`;
 }
 
 function checkedText({ checkedTraces, checkedEvents }: Totals): string {
@@ -51,16 +56,6 @@ function undecidedText(undecided: readonly UndecidedHistory[]): string {
   const named = undecided.slice(0, MAX_NAMED).map(({ seed, key }) => `${key} of seed ${seed}`);
   const more = undecided.length > named.length ? ", ..." : "";
   return `undecided  ${histories} too large to check for linearizability: ${named.join(", ")}${more}`;
-}
-
-/** Lists five items on each line. The first line begins with the title. */
-export function wrap(title: string, items: readonly string[]): readonly string[] {
-  const lines: string[] = [];
-  for (let start = 0; start < items.length; start += 5) {
-    const label = start === 0 ? title : "";
-    lines.push(`${label.padEnd(7)}  ${items.slice(start, start + 5).join(", ")}`);
-  }
-  return lines;
 }
 
 /** A failure: the violated property, the moves that it takes, and why the spec forbids the first wrong step. */
@@ -86,7 +81,7 @@ function writeHeadline(failure: ReplayedFailure, io: CommandIo): string {
   }
   const property = styled(io, "bold", failure.property);
   return findStaleCopy(failure) === null
-    ? `${property} is violated: ${failure.explanation}`
+    ? nameAfterWords({ property, explanation: failure.explanation ?? "a property is violated" })
     : `the simulator and the edited spec disagree about ${property}`;
 }
 
@@ -96,7 +91,6 @@ function explainOwnProperty({ property, explanation }: ReplayedFailure): string[
   if (!meaning) return [];
   return [
     "By the simulator's own check:",
-    ...labelled("what", [`${explanation}.`]),
     ...labelled("why not", [`${property} is false: ${meaning.why}`]),
     ...labelled("instead", [meaning.instead]),
   ];

@@ -21,13 +21,9 @@ export function readRules(): readonly RuleInfo[] {
   return rules.filter(({ name }) => RULE_NAMES.includes(name));
 }
 
-/** One line for each rule. */
+/** Each rule, with its sentence below it. */
 export function rulesText(rules: readonly RuleInfo[]): string {
-  const width = Math.max(...rules.map(({ name }) => name.length));
   return rules
-    .map(
-      ({ name, kind, section, sentence }) =>
-        `${name.padEnd(width)}  ${kind.padEnd(8)}  §${section.padEnd(8)}  ${sentence}\n`,
-    )
+    .map(({ name, kind, section, sentence }) => `${name} (${kind}, §${section})\n    ${sentence}\n`)
     .join("");
 }

@@ -59,6 +59,7 @@ const TAKEN_BY = {
   engine: { targets: SEEDED },
 
   out: { targets: ALL },
+  verbose: { targets: ALL },
   format: { targets: ALL },
   report: { targets: ALL },
   json: { targets: ALL },

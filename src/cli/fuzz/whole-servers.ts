@@ -4,6 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CauseRow, compareRows, summarize } from "../../fuzz/engine/table.ts";
+import { nameAfterWords } from "../../fuzz/moves/report.ts";
 import { CAUSE_KINDS, identifyFailure } from "../../fuzz/targets/whole-servers/causes.ts";
 import {
   type CheckedRun,
@@ -150,41 +151,58 @@ function describeRuns(
     document: { verdict, ...total, failure, ...(options.keepsGoing && { failures }) },
     ...(options.keepsGoing && { table }),
     textOf: (io) =>
-      `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total)}\n`,
+      `${verdictWord(io, verdict)}  ${failure ? failureText(failure) : passText(total, options)}\n`,
   };
   return makeOwnResult(parts, io);
 }
 
 function failureText({ property, what, seed, story, log, replay }: Failure): string {
   return [
-    `${property} is violated with seed ${seed}: ${what}\n`,
+    `${nameAfterWords({ property, explanation: `With seed ${seed}, ${what}` })}\n`,
     ...story.slice(0, MAX_TIMELINE_LINES),
     ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
     `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
   ].join("\n");
 }
 
-function passText(summary: Totals): string {
-  const { runs, answered, tracedRuns, checkedEvents, tasks, undecided } = summary;
+function passText(summary: Totals, { isVerbose }: FuzzOptions): string {
+  const { runs, answered, tracedRuns, checkedEvents, undecided } = summary;
   return [
     `nothing went wrong in ${counted(runs, "run")} of whole servers`,
     ...undecided.map((run) => `The history of ${run} is too large to check for linearizability.`),
     `Clients got ${counted(answered, "answer")}. The spec allows all ${counted(checkedEvents, "step")} of the ${counted(tracedRuns, "traced run")}.`,
-    ...listCounts("The operator's tasks", tasks),
-    ...listCounts("The operations that were drawn", summary.operations),
-    ...listCounts("The faults that occurred", summary.faults),
-    ...listCounts("What the servers did about them", summary.outcomes),
+    ...(isVerbose ? listAllCounts(summary) : [describeKinds(summary)]),
     ...listCounts(
-      "The servers kept the contract of a host, also in these cases",
-      summary.hardCases,
+      "Where the operator or a damaged disk left the contract of a host",
+      summary.outside,
     ),
-    ...listCounts("Where the operator or a damaged disk left that contract", summary.outside),
   ].join("\n");
+}
+
+function describeKinds({ tasks, faults }: Totals): string {
+  const kindsOf = (counts: object) => counted(Object.keys(counts).length, "kind");
+  return `The runs had ${kindsOf(tasks)} of operator's tasks, and ${kindsOf(faults)} of faults. --verbose lists them.`;
+}
+
+function listAllCounts({ tasks, operations, faults, outcomes, hardCases }: Totals): string[] {
+  return [
+    ...listCounts("The operator's tasks", tasks),
+    ...listCounts("The operations that were drawn", operations),
+    ...listCounts("The faults that occurred", faults),
+    ...listCounts("What the servers did about them", outcomes),
+    ...listCounts("The servers kept the contract of a host, also in these cases", hardCases),
+  ];
 }
 
 /** A heading and its table, unless that is empty. */
 function listCounts(heading: string, counts: Readonly<Record<string, number>>): string[] {
   const rows = Object.entries(counts).sort();
   if (rows.length === 0) return [];
-  return [`${heading}:`, table(rows.map(([name, count]) => [`  ${name}`, `${count}`]))];
+  return [
+    `${heading}:`,
+    table(
+      rows.map(([name, count]) => ["", `${count}`, name]),
+      [1],
+    ),
+  ];
 }

@@ -1,4 +1,4 @@
-/** TLC has faults that give a wrong counterexample. So the compiled engine evaluates each again. */
+/** TLC has bugs that give a wrong counterexample. So the compiled engine evaluates each again. */
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { compileModel } from "../../tla/compiler/model.ts";
 import type { SpecTree } from "../../tla/compiler/tree.ts";

@@ -1,4 +1,4 @@
-/** TLC has faults that can hide a violation. So the compiled engine repeats a search that TLC passes. */
+/** TLC has bugs that can hide a violation. So the compiled engine repeats a search that TLC passes. */
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { compileModel } from "../../tla/compiler/model.ts";
@@ -122,7 +122,7 @@ export async function confirmPass(
           `The compiled engine finds that ${report.violated} is violated. It does not run the Java of a module, as TLC may.`,
         );
       const warnings = [
-        "TLC passes this model, but it has faults that can hide a violation.",
+        "TLC passes this model, but it has bugs that can hide a violation.",
         ...warnOfAll(),
       ];
       const seconds = (performance.now() - begin) / 1000;

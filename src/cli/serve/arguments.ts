@@ -238,7 +238,7 @@ function checkSettings(settings: Readonly<Record<string, unknown>>, where: strin
   for (const [key, flag] of REQUIRED) {
     // A server that joins learns the members from the leader, so it needs no `servers`.
     if (settings[key] !== undefined || (key === "servers" && settings.join === true)) continue;
-    throw badInput(`${key} is missing: give ${flag}, or "${key}" in the file of --config.`);
+    throw badInput(`${key} is missing: give ${flag}, or "${key}" in the --config file.`);
   }
   return settings as unknown as ServeSettings;
 }

@@ -49,6 +49,7 @@ const TLC_ONE_IN = 50;
 const OPTIONS = {
   "runs N": `number of runs (${DEFAULT_RUNS})`,
   "seed S": "the seed of the first run; each further run has the next one (1)",
+  verbose: "also count each kind of fault and each action, and show the time of each stage",
   ...JSON_OPTION,
 };
 
@@ -97,7 +98,7 @@ export const startCommand: Command = {
     io.stdout(
       values.json
         ? documentOf(result, leftOut, seed, seconds)
-        : summaryText({ result, sizes: SIZES, leftOut, seconds }, io),
+        : summaryText({ result, sizes: SIZES, leftOut, seconds, isVerbose: values.verbose }, io),
     );
     // The compiled spec needs no Java, so every step is checked even without it.
     return exitCodeOfVerdict(result.verdict);

@@ -1,16 +1,17 @@
 /** The table with which `npm start` ends. */
 
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/moves/faults.ts";
+import { nameAfterWords } from "../../fuzz/moves/report.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
-import { ACTIONS } from "../../trace/format.ts";
+import { ACTIONS, RAFT_ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
 import { replayBySeed } from "../fuzz/options.ts";
 import { mark, styled, verdictSentence } from "../io.ts";
 import { counted, duration, markedTable, table, withCommas } from "../progress.ts";
-import { codeFailures } from "../prove-code.ts";
-import type { LoopResult } from "./loop.ts";
+import { type CodeProof, codeFailures } from "../prove-code.ts";
+import type { EngineResult, LoopResult, TimedProof } from "./loop.ts";
 
 export interface Summary {
   readonly result: LoopResult;
@@ -18,14 +19,16 @@ export interface Summary {
   /** What could not be done for lack of something on the machine. */
   readonly leftOut: readonly string[];
   readonly seconds: number;
+  /** Whether the counters, and the time of each stage, are shown too. */
+  readonly isVerbose?: boolean;
 }
 
 const NEXT_STEPS = [
   ["  npx lockstep explore", "watch Raft in your browser"],
   ["  npx lockstep fuzz --forget VoteIsFree", "remove a rule, and see what breaks"],
   ["  npx lockstep model First", "test your edit of spec/Raft.tla"],
-  ["  npx lockstep prove Code", "after an edit of src/core, prove all of it"],
-  ["  docs/change-the-spec.md", "try an idea, and prepare real servers for it"],
+  ["  npx lockstep prove Code", `prove all ${ACTIONS.length} actions of src/core`],
+  ["  docs/change-the-spec.md", "try an idea, also on real servers"],
   ["  docs/your-own-raft.md", "check your own Raft"],
 ];
 
@@ -34,12 +37,7 @@ export function summaryText(summary: Summary, io: CommandIo): string {
   const { result, leftOut, seconds } = summary;
   return [
     "",
-    "Faults during the runs",
-    columns(FAULT_KINDS.map((kind) => [FAULT_WORDS[kind], result.campaign.faults[kind]])),
-    "",
-    `Actions of the spec that were taken (${takenActions(result)} of ${ACTIONS.length})`,
-    columns(ACTIONS.map((action) => [action, result.campaign.actions[action]])),
-    "",
+    ...(summary.isVerbose ? counterLines(result) : []),
     ...problemLines(summary, io),
     stageTable(summary, io),
     "",
@@ -63,68 +61,99 @@ function listModels({ model, plainModel }: LoopResult): readonly ModelVerdict[] 
   return [model, plainModel].filter((each) => each !== null);
 }
 
-function describeModels(models: readonly ModelVerdict[]): string {
-  const violated = models.find(({ result }) => result !== "pass");
-  if (violated !== undefined) return `a state of the model ${violated.name} violates a property`;
-  if (models.some(({ ignoresSpec }) => ignoresSpec)) return IGNORED;
-
-  const unexpected = models.find(({ ok }) => !ok);
-  if (unexpected !== undefined) return `the model ${unexpected.name} differs from the manifest`;
-
-  const counts = models.map(
-    (each) => `${counted(each.distinctStates ?? 0, "state")} of ${each.name}`,
-  );
-  return `all ${counts.join(" and ")} keep every property`;
+/** One row of the table. */
+interface Stage {
+  readonly isGood: boolean;
+  readonly name: string;
+  /** It fits a terminal of 80 columns, beside the longest name. */
+  readonly what: string;
+  /** Further counts, for `--verbose`. */
+  readonly counts?: string;
+  readonly seconds: number;
 }
 
-function stageTable({ result, sizes }: Summary, io: CommandIo): string {
-  const { proof, code, campaign, fuzzSeconds, engines } = result;
-  const rows: string[][] = [];
-  const models = listModels(result);
-  if (models.length > 0) {
-    const isGood = models.every(({ ok }) => ok);
-    const seconds = Math.max(...models.map((each) => each.seconds));
-    rows.push([mark(io, isGood), "the spec", describeModels(models), duration(seconds)]);
-  }
-  if (proof !== null) {
-    const { obligations, notProved, seconds } = proof;
-    const what =
-      notProved.length === 0
-        ? `Raft.tla is safe for any number of servers: ${counted(obligations, "obligation")} proved`
-        : "an obligation of Raft.tla is not proved";
-    const ignoresSpec = notProved.length === 0 && Boolean(proof.unchecked?.length);
-    const sign = mark(io, notProved.length === 0 && !ignoresSpec);
-    rows.push([sign, "the proof", ignoresSpec ? IGNORED : what, duration(seconds)]);
-  }
-  if (code !== null) {
-    const actions = code.functions.filter(({ kind }) => kind === "action").length;
-    const obligations = code.functions.reduce((sum, each) => sum + each.obligations, 0);
-    const what = code.holds
-      ? `Raft.tla's ${counted(actions, "action")} in src/core keep to the spec: ${counted(obligations, "obligation")} proved`
-      : "an obligation of src/core is not proved";
-    rows.push([mark(io, code.holds), "the code's proof", what, duration(code.seconds)]);
-  }
-  const { runs, events, commands, failure } = campaign;
-  rows.push([
-    // A failure without a violation is a divergence from the spec, which does not fail this row.
-    mark(io, failure === null || failure.violation === null),
-    "the implementation",
-    `${counted(runs, "execution")} of ${sizes.join(" and ")} servers under faults, ` +
-      `${counted(events, "event")}, ${counted(commands, "command")}`,
-    duration(fuzzSeconds),
+function stageTable({ result, sizes, isVerbose }: Summary, io: CommandIo): string {
+  const { model, plainModel, proof, code, engines } = result;
+  const stages = [
+    model && describeModel("the spec", model),
+    plainModel && describeModel("the spec, by TLC", plainModel),
+    proof && describeProof(proof),
+    code && describeCodeProof(code),
+    describeRuns(result, sizes),
+    ...engines.map(describeEngine),
+  ].filter((stage) => stage !== null);
+  const rows = stages.map(({ isGood, name, what, counts, seconds }) => [
+    mark(io, isGood),
+    name,
+    ...(isVerbose ? [duration(seconds), counts ? `${what}: ${counts}` : what] : [what]),
   ]);
-  for (const { engine, events: checked, traces, invalid, seconds } of engines) {
-    const what =
-      invalid === 0
-        ? `${counted(checked, "event")} of ${counted(traces, "execution")} are steps of the spec`
-        : `${withCommas(invalid)} of ${counted(traces, "execution")} diverge from the spec`;
-    rows.push([mark(io, invalid === 0), ENGINE_WORDS[engine] ?? engine, what, duration(seconds)]);
-  }
-  return markedTable(rows, [2]);
+  return markedTable(rows, isVerbose ? [1] : []);
 }
 
-function takenActions({ actionsNotTaken }: LoopResult): number {
-  return ACTIONS.length - actionsNotTaken.length;
+function describeModel(name: string, model: ModelVerdict): Stage {
+  const stage = { isGood: model.ok, name, seconds: model.seconds };
+  if (model.result !== "pass")
+    return { ...stage, what: `a state of the model ${model.name} violates a property` };
+  if (model.ignoresSpec) return { ...stage, what: IGNORED };
+  if (!model.ok) return { ...stage, what: `the model ${model.name} differs from the manifest` };
+
+  const states = counted(model.distinctStates ?? 0, "state");
+  return { ...stage, what: `all ${states} of ${model.name} keep every property` };
+}
+
+function describeProof({ obligations, notProved, unchecked, seconds }: TimedProof): Stage {
+  const stage = { isGood: false, name: "the proof", seconds };
+  if (notProved.length > 0) return { ...stage, what: "an obligation of Raft.tla is not proved" };
+  if (unchecked?.length) return { ...stage, what: IGNORED };
+
+  const counts = `${counted(obligations, "obligation")} proved`;
+  return { ...stage, isGood: true, what: "Raft.tla is safe for any number of servers", counts };
+}
+
+function describeCodeProof({ holds, functions, seconds }: CodeProof): Stage {
+  const stage = { isGood: holds, name: "the code's proof", seconds };
+  if (!holds) return { ...stage, what: "an obligation of src/core is not proved" };
+
+  const actions = functions.filter(({ kind }) => kind === "action").length;
+  const obligations = functions.reduce((sum, each) => sum + each.obligations, 0);
+  return {
+    ...stage,
+    what: `src/core keeps to the spec in the ${counted(actions, "basic action")}`,
+    counts: `${counted(obligations, "obligation")} proved`,
+  };
+}
+
+function describeRuns({ campaign, fuzzSeconds }: LoopResult, sizes: readonly number[]): Stage {
+  const { runs, events, commands, failure } = campaign;
+  return {
+    // A failure without a violation is a divergence from the spec, which does not fail this row.
+    isGood: failure === null || failure.violation === null,
+    name: "the implementation",
+    what: `${counted(runs, "execution")} of ${sizes.join(" and ")} servers under faults`,
+    counts: `${counted(events, "event")}, ${counted(commands, "command")}`,
+    seconds: fuzzSeconds,
+  };
+}
+
+function describeEngine({ engine, events, traces, invalid, seconds }: EngineResult): Stage {
+  const what =
+    invalid === 0
+      ? `${counted(events, "event")} of ${counted(traces, "execution")} are steps of the spec`
+      : `${withCommas(invalid)} of ${counted(traces, "execution")} diverge from the spec`;
+  return { isGood: invalid === 0, name: ENGINE_WORDS[engine] ?? engine, what, seconds };
+}
+
+function counterLines({ campaign, actionsNotTaken }: LoopResult): readonly string[] {
+  const taken = ACTIONS.length - actionsNotTaken.length;
+  return [
+    "Faults during the runs",
+    columns(FAULT_KINDS.map((kind) => [FAULT_WORDS[kind], campaign.faults[kind]])),
+    "",
+    `Actions of the spec that were taken (${taken} of ${ACTIONS.length})`,
+    columns(ACTIONS.map((action) => [action, campaign.actions[action]])),
+    `Raft.tla has the ${RAFT_ACTIONS.length} basic actions. Other modules add the rest.`,
+    "",
+  ];
 }
 
 /** Names and counts, two pairs a line. */
@@ -135,7 +164,7 @@ function columns(items: readonly (readonly [name: string, count: number])[]): st
     return [
       `  ${name}`,
       withCommas(count),
-      `  ${secondName}`,
+      secondName,
       secondCount === null ? "" : withCommas(secondCount),
     ];
   });
@@ -159,7 +188,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   if (failure !== null) {
     add(
       failure.violation !== null
-        ? `seed ${failure.seed}: ${failure.violation.property} is violated. ${failure.violation.explanation}`
+        ? `seed ${failure.seed}: ${nameAfterWords(failure.violation)}`
         : `seed ${failure.seed}: ${failure.divergence.action} of ${failure.divergence.server} ` +
             `(event ${failure.divergence.event + 1}) is not a step of the spec`,
     );

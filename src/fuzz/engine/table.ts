@@ -38,7 +38,6 @@ const OTHER_HARM = ["applied", "StateMachinesAgree", "Linearizable"];
 const MAX_SUMMARY_LENGTH = 300;
 /** The text shows so many moves of a schedule. Its replay shows all. */
 const MAX_SHOWN_MOVES = 12;
-const LINE_WIDTH = 100;
 const INDENT = " ".repeat(4);
 const LABEL_WIDTH = 10;
 
@@ -124,23 +123,9 @@ export function listRowLines(row: CauseRow): readonly string[] {
   const { kind, summary, followedBy, schedule, replay } = row;
   const hidden = schedule.length - MAX_SHOWN_MOVES;
   const moves = hidden > 0 ? [`(${hidden} earlier)`, ...schedule.slice(hidden)] : schedule;
-  return [
-    ...fillLines("what", summary.split(" "), ""),
-    ...fillLines("later", followedBy, ","),
-    ...fillLines("schedule", moves.length > 0 || kind === "question" ? moves : ["no faults"], ";"),
-    ...fillLines("replay", [replay], ""),
-  ];
-}
-
-/** Puts as many items on each line as fit. Without items there is no line. */
-function fillLines(label: string, items: readonly string[], separator: string): string[] {
-  const lines: string[] = [];
-  for (const [index, item] of items.entries()) {
-    const text = index < items.length - 1 ? item + separator : item;
-    const last = lines.at(-1);
-    if (last !== undefined && INDENT.length + last.length + text.length < LINE_WIDTH)
-      lines[lines.length - 1] = `${last} ${text}`;
-    else lines.push((last === undefined ? label : "").padEnd(LABEL_WIDTH) + text);
-  }
-  return lines;
+  const steps = moves.length > 0 || kind === "question" ? moves : ["no faults"];
+  const texts = { what: summary, later: followedBy.join(", "), schedule: steps.join("; "), replay };
+  return Object.entries(texts).flatMap(([label, text]) =>
+    text === "" ? [] : label.padEnd(LABEL_WIDTH) + text,
+  );
 }

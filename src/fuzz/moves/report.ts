@@ -28,3 +28,15 @@ export function failureText(parts: FailureParts): string {
 export function moveLine(number: number, move: string): string {
   return `${String(number).padStart(4)}  ${move}`;
 }
+
+/**
+ * Begins a failure in words, as in `s1 voted twice in term 1 (OneVoteATerm)`. The name ends the
+ * first line, because further lines may be a stack or a table.
+ */
+export function nameAfterWords(failure: { property: string; explanation: string }): string {
+  const [first = "", ...others] = failure.explanation.split("\n");
+  const colon = first.endsWith(":") ? ":" : "";
+  return [`${first.replace(/(?<!\.)[.:]$/, "")} (${failure.property})${colon}`, ...others].join(
+    "\n",
+  );
+}

@@ -11,7 +11,7 @@ test.each(["windows", "large-integer", "reads-chunks", "overtakes", "loud"])(
   "a correct adapter passes: %s",
   async (mode) => {
     // The runs of this seed are short.
-    expect(await fuzz(adapter(mode), "--seed", "2648")).toMatchObject({
+    expect(await fuzz(adapter(mode), "--seed", "2648", "--verbose")).toMatchObject({
       exitCode: 0,
       text: expect.stringMatching(/restart \d+/),
     });
@@ -22,7 +22,7 @@ test.each(["windows", "large-integer", "reads-chunks", "overtakes", "loud"])(
 sampled(
   [
     ["exits", 1, /ended with exit code 7[\s\S]*It takes 2 moves/],
-    ["hangs", 1, /NeverHangs: the adapter gave no answer within 1 s[\s\S]*It takes 2 moves/],
+    ["hangs", 1, /the adapter gave no answer within 1 s.*\(NeverHangs\)[\s\S]*It takes 2 moves/],
     ["no-newline", 2, /End this line with a newline/],
     ["prints", 2, /hello\nPrint all other text to standard error/],
     ["floods", 2, /more than 16 MiB/],

@@ -161,7 +161,9 @@ test("all formats have the same rows, with any number of workers", async () => {
   );
   expect(page).toMatch(inOrder((row) => `${row.kind}</span></td><td>${row.count}<.*--replay`));
   for (const { scheduleFile, property } of failures)
-    expect((await fuzz("--replay", scheduleFile)).stdout).toContain(`FAILED  ${property}`);
+    expect((await fuzz("--replay", scheduleFile)).stdout).toMatch(
+      new RegExp(`^FAILED .*\\(${property}\\)`, "m"),
+    );
 
   expect((await fuzz(...search, "--workers=2")).stdout).toBe(stdout);
   expect((await fuzz(...search.slice(0, -1))).stdout).toContain("add --keep-going");

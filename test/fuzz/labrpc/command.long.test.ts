@@ -263,12 +263,12 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       [
         "a panic",
         ["rf.Log[index-rf.Base:], index, snapshot", "rf.Log[index+1000:], index, snapshot"],
-        /NeverExits: n\d panicked at raft.go:\d+ \(Snapshot\): runtime error: slice bounds/,
+        /n\d panicked at raft.go:\d+ \(Snapshot\): runtime error: slice bounds.*\(NeverExits\)/,
       ],
       [
         "a data race",
         [/(GetState\(\) \(int, bool\) \{)\s+rf.mu.Lock\(\)\s+defer rf.mu.Unlock\(\)/, "$1"],
-        /NeverRaces: n\d has a data race: .*a read at raft.go:\d+ \(GetState\)/,
+        /n\d has a data race: .*a read at raft.go:\d+ \(GetState\).*\(NeverRaces\)/,
       ],
       [
         "a deadlock",
@@ -281,7 +281,7 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       [
         "a skipped index",
         ["CommandIndex: rf.applied}", "CommandIndex: rf.applied + 1}"],
-        /KeepsInterface: n\d sent index 2 on applyCh, but index 1 was next/,
+        /n\d sent index 2 on applyCh, but index 1 was next.*\(KeepsInterface\)/,
       ],
     ])("reports %s with its place", (_, bug, finding) =>
       expectFinding(labWith(bug), finding, "--runs=2", "--scenarios=partition,bad-links"),

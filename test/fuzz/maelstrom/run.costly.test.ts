@@ -61,7 +61,7 @@ sampled<[ScenarioName, Way, number]>(
 
 test("the report names the rules and the ways that were never put to the test", () => {
   const lines = describeTestedRules({ ...calm, shorterLog: 2 });
-  expect(lines).toContain("untested votedFor is persistent");
+  expect(lines).toContain("untested  votedFor is persistent");
   expect(lines.filter((line) => line.includes("up to date"))).toEqual([
     expect.stringMatching(/ 2 +RequestVote 2/),
     expect.stringMatching(/^untested .*, when .* ends in an earlier term$/),

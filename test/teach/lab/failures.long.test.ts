@@ -18,8 +18,8 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   test("of a snapshot's term has the skeleton's name for it", async () => {
     const { files = {} } = UNSAFE.find(({ property }) => property === "snapshotTerm") ?? {};
     const { stdout } = await lab("test", await folderWith("python", files), "--stage", "snapshots");
-    expect(stdout).toContain(
-      "FAILED  SnapshotHasItsTerm: snapshot_term must be the term of the last entry in the snapshot",
+    expect(stdout).toMatch(
+      /^FAILED .*snapshot_term must be the term of the last entry in the snapshot.*\(SnapshotHasItsTerm\)/m,
     );
     expect(stdout).not.toContain("This line");
   });
@@ -65,7 +65,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
 
   test.each([
     [
-      /^FAILED {2}Read\w+: s\d had committed \d+ entries when[\s\S]*apply up to the read's index/m,
+      /^FAILED .*s\d had committed \d+ entries when.*\(Read\w+\)[\s\S]*apply up to the read's index/m,
       {
         "raft.py": replaced(
           replaced(solution("raft.py"), "self.commit(index)", "self.commit_index = index"),
@@ -95,7 +95,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   test("says which move sent a late message, and has no fix with --no-hints", async () => {
     const folder = await folderWith("python", ERASES);
     const { stdout } = await lab("test", folder, "--stage", "replication", "--no-hints");
-    expect(stdout).toMatch(/AppendEntriesRequest.*, sent in move [34]\n.*\n\nLast move/);
+    expect(stdout).toMatch(/AppendEntriesRequest.*, sent in move [34]\n.*\n\nThe rule:/);
     for (const text of [stdout, (await replay(stdout)).stdout]) {
       expect(text).toContain("The rule:");
       expect(text).not.toContain("Instead:");

@@ -9,7 +9,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
   test("names a global variable that a restart loses, and its command repeats it", async () => {
     const folder = await folderWith("python", GLOBAL_DISK);
     const { stdout } = await lab("test", folder, "--stage", "restarts");
-    expect(stdout).toMatch(/^FAILED {2}Recovered.*\n.*global variable[\s\S]*^Instead:/m);
-    expect((await replay(stdout)).stdout).toContain("FAILED  Recovered");
+    expect(stdout).toMatch(/^FAILED .*\(Recovered\w*\)\n.*global variable[\s\S]*^Instead:/m);
+    expect((await replay(stdout)).stdout).toMatch(/^FAILED .*\(Recovered/m);
   });
 });

@@ -93,7 +93,7 @@ describe.each([
   test("fails a named scenario", async () => {
     const folder = await folderWith(language, { [file]: replaced(solution(file), part, other) });
     const { stdout } = await lab("test", folder, "--stage", stage);
-    expect(stdout).toContain(`FAILED  ${rule}`);
+    expect(stdout).toMatch(new RegExp(`^FAILED .*\\(${rule}`, "m"));
     expect(stdout).not.toContain("random runs");
   });
 });

@@ -86,7 +86,7 @@ describe.each(TRIED)("a $language Raft that saves before and after its vote", LO
   };
 
   test("fails if the first save lacks the vote", async () => {
-    expect((await testWith(noVote)).stdout).toContain("FAILED  SavesBeforeSending");
+    expect((await testWith(noVote)).stdout).toMatch(/^FAILED .*\(SavesBeforeSending\)/m);
   });
 
   test("fails if its memory lacks the vote too, until after the second save", async () => {
@@ -94,7 +94,7 @@ describe.each(TRIED)("a $language Raft that saves before and after its vote", LO
     const text = replaced(solution(file), part, replacement);
     const folder = await folderWith(language, { [file]: text });
     const { stdout } = await lab("test", folder, "--stage", "elections", "--runs", "1");
-    expect(stdout).toContain("FAILED  SavesBeforeSending");
+    expect(stdout).toMatch(/^FAILED .*\(SavesBeforeSending\)/m);
   });
 
   test("passes if the first save has the vote", async () => {

@@ -2,7 +2,7 @@
 import { describeDesign } from "../../../../../trace-check/index.ts";
 import { counted } from "../../../../support/counted.ts";
 import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
-import { failureText, moveLine } from "../../../moves/report.ts";
+import { failureText, moveLine, nameAfterWords } from "../../../moves/report.ts";
 import { writeExactly } from "../protocol/protocol.ts";
 import { repeatsIn } from "./counterexample-loops.ts";
 import type { Counterexample, CounterexampleMove, Harm } from "./counterexample-types.ts";
@@ -82,24 +82,39 @@ function endingLines(
   ];
 }
 
-/** The counterexample as text, without the word FAILED. */
+/** The counterexample as the message of an error. It begins with the name that `allow` takes. */
 export function counterexampleText(counterexample: Counterexample): string {
+  return writeCounterexample(counterexample, titleOf(counterexample), reasonLines(counterexample));
+}
+
+/** The counterexample as a command prints it, after the word FAILED. It begins with what happened. */
+export function counterexampleReport(counterexample: Counterexample): string {
+  const { property, explanation, firstWrongStep } = counterexample;
+  if (property === "Scenario") return counterexampleText(counterexample);
+
+  const did = excerpt(firstWrongStep?.did ?? "", LONG_EXCERPT);
+  const words = explanation.includes(did) ? explanation : `${did} ${explanation}`.trim();
+  const title = nameAfterWords({ property, explanation: words });
+  return writeCounterexample(counterexample, title, adviceLines(counterexample));
+}
+
+function writeCounterexample(
+  counterexample: Counterexample,
+  title: string,
+  reasons: readonly string[],
+): string {
   const { servers, moves, ending, warning } = counterexample;
   // A scenario often fails because a handler is not written yet. Then the moves add little.
   const isAdviceFirst = counterexample.property === "Scenario";
   return failureText({
-    verdict: [
-      titleOf(counterexample),
-      ...consequenceLines(counterexample),
-      ...(isAdviceFirst ? reasonLines(counterexample) : []),
-    ],
+    verdict: [title, ...consequenceLines(counterexample), ...(isAdviceFirst ? reasons : [])],
     start: startLines(counterexample),
     servers,
     moveCount: moves.length,
     moves: foldedLines(moves),
     paragraphs: [
       ending === null ? [] : endingLines(ending, moves.length),
-      isAdviceFirst ? [] : reasonLines(counterexample),
+      isAdviceFirst ? [] : reasons,
       warning === null ? [] : [warning],
       (counterexample.cutShort ?? []).map((work) => CUT_SHORT[work]),
     ],
@@ -153,16 +168,22 @@ function startLines({ voters, settings }: Counterexample): readonly string[] {
   ];
 }
 
-/** The rule that is broken, and what the server should have done. */
+/** What a server did, the rule that it broke, and what it should have done. */
 export function reasonLines(counterexample: Counterexample): readonly string[] {
-  const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = counterexample;
+  const { firstWrongStep, harm } = counterexample;
+  const label = harm === null ? "Last move:" : "The cause:";
+  const did = firstWrongStep && excerpt(`${label} ${firstWrongStep.did}`, LONG_EXCERPT);
+  return [...(did === null ? [] : [did]), ...adviceLines(counterexample)];
+}
+
+function adviceLines(counterexample: Counterexample): readonly string[] {
+  const { firstWrongStep, advice, movesWithoutHarm = 0 } = counterexample;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
-  const { did, because, instead, known, safeDesign } = firstWrongStep;
+  const { because, instead, known, safeDesign } = firstWrongStep;
   const { property, narrowName = property } = counterexample;
   const allow = firstWrongStep.allow?.replace(`--allow ${property} `, `--allow ${narrowName} `);
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
   return [
-    `${harm === null ? "Last move:" : "The cause:"} ${did}`,
     ...rules.map(
       ({ sentence, section }) =>
         `The rule:  ${sentence}${section && ` (Raft, section ${section})`}`,

@@ -110,15 +110,22 @@ export class ReachCounter {
   }
 }
 
+interface Detail {
+  /** Brief lines name each gap too, but leave out the counts and the explanations. */
+  readonly isBrief?: boolean;
+}
+
 const RAREST_SHOWN = 3;
 /** The search is still growing if the last quarter of its runs added more than this share. */
 const GROWING_SHARE = 0.02;
 
-function growthLine({ features, late, lateRuns }: Reach["growth"]): string {
+function growthLines({ features, late, lateRuns }: Reach["growth"], { isBrief }: Detail) {
   const added = `the last ${counted(lateRuns, "run")} added ${late} of ${counted(features, "feature")}`;
-  return late > GROWING_SHARE * features
-    ? `search   It was still reaching new things: ${added}. Give more --runs.`
-    : `search   It was reaching little that is new: ${added}.`;
+  if (late > GROWING_SHARE * features)
+    return [
+      `search   It was still reaching new things${isBrief ? "" : `: ${added}`}. Give more --runs.`,
+    ];
+  return isBrief ? [] : [`search   It was reaching little that is new: ${added}.`];
 }
 
 function electionLines({ count, runs, seed, first }: NonNullable<Reach["needlessElections"]>) {
@@ -143,23 +150,31 @@ function listSituations({ situations }: Reach) {
 }
 
 /** The lines of a pass that say how far the runs reached. */
-export function reachLines(reach: Reach): readonly string[] {
+export function reachLines(reach: Reach, detail: Detail = {}): readonly string[] {
   const all = listSituations(reach);
   const reached = all.filter(({ runs }) => runs > 0).sort((one, other) => one.runs - other.runs);
+  const share = `${reached.length} of the ${all.length} hard situations that the adapter allows`;
+  const rarest = reached
+    .slice(0, RAREST_SHOWN)
+    .map(({ text, runs }) => `${text} (${counted(runs, "run")})`);
   return [
-    ...list(
-      "reached",
-      `${reached.length} of the ${all.length} hard situations that the adapter allows. The rarest:`,
-      reached.slice(0, RAREST_SHOWN).map(({ text, runs }) => `${text} (${counted(runs, "run")})`),
-    ),
-    growthLine(reach.growth),
-    ...gapLines(reach),
+    ...(detail.isBrief ? [`reached  ${share}`] : list("reached", `${share}. The rarest:`, rarest)),
+    ...growthLines(reach.growth, detail),
+    ...gapLines(reach, detail),
   ];
 }
 
+function lackLines({ lacks }: Reach, { isBrief }: Detail): readonly string[] {
+  const heading = "These were not tried, because the adapter does not offer them:";
+  if (isBrief && lacks.length > 0)
+    return [`lacks    ${heading} ${lacks.join(", ")}. --verbose explains them.`];
+  const offers = lacks.map((offer) => `${OFFERS[offer].adds} ("${offer}")`);
+  return list("lacks", heading, offers);
+}
+
 /** The lines that say where further bugs may be. A failing search has them too. */
-export function gapLines(reach: Reach): readonly string[] {
-  const { lacks, notJudged, needlessElections } = reach;
+export function gapLines(reach: Reach, detail: Detail = {}): readonly string[] {
+  const { notJudged, needlessElections } = reach;
   const never = listSituations(reach).filter(({ runs }) => runs === 0);
   return [
     ...list(
@@ -167,11 +182,7 @@ export function gapLines(reach: Reach): readonly string[] {
       "These situations did not occur:",
       never.map(({ text }) => text),
     ),
-    ...list(
-      "lacks",
-      "These were not tried, because the adapter does not offer them:",
-      lacks.map((offer) => `${OFFERS[offer].adds} ("${offer}")`),
-    ),
+    ...lackLines(reach, detail),
     ...(needlessElections ? electionLines(needlessElections) : []),
     ...(notJudged === null
       ? []
