@@ -255,7 +255,7 @@ function rowOf(status: StatusOrError): readonly string[] {
   const { standing, lostData = [], otherHistory = [], notReady } = status;
   const notes = standing === undefined ? [] : [STANDINGS[standing]];
   for (const lost of lostData) notes.push(`${lost} has lost data and must be replaced`);
-  for (const other of otherHistory) notes.push(`${other} has a different cluster identity`);
+  for (const other of otherHistory) notes.push(`${other} has another cluster identity`);
   // A removed server is never ready, and its standing already says why.
   if (notReady !== undefined && standing !== "removed") notes.push(`not ready: ${notReady}`);
   if (untracedPeers.length > 0) {

@@ -17,7 +17,7 @@ function rowOf(member: Member, { leader }: ClusterMembers): readonly string[] {
   if (change !== undefined) notes.push(change);
   // `isUp` and `lastIndex` are null if the answer is not from a leader. Null does not mean down.
   if (isUp === false)
-    notes.push(hasOtherHistory ? "has a different cluster identity" : "does not answer");
+    notes.push(hasOtherHistory ? "has another cluster identity" : "does not answer");
   if (hasLostData) notes.push(`has lost data: ${replaceAdvice(id)}`);
   return [id, address ?? "", role, `log up to ${lastIndex ?? "?"}`, notes.join(", ")];
 }

@@ -7,6 +7,7 @@ import {
   formatTable,
   listRowLines,
 } from "../../fuzz/engine/table.ts";
+import { layOut } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
@@ -54,7 +55,7 @@ function listFailures({ rows, details }: CauseTable): readonly ReportedFailure[]
     const title = `${row.kind}: ${describeCause(row)}, in ${counted(row.count, "run")}`;
     // Some formats show only one failure of a kind, and two rows may have the same property.
     const kind = `${index + 1}. ${row.property}`;
-    return { file, line, kind, title, text: [...listRowLines(row), "", text].join("\n") };
+    return { file, line, kind, title, text: [layOut(listRowLines(row).join("\n")), "", text].join("\n") };
   });
 }
 
@@ -65,13 +66,13 @@ function renderBody({ rows, details, notes, renderPlayers }: CauseTable): string
   const examples = rows.map((row, index) => {
     const heading = `<h2 id="cause-${index + 1}">${index + 1}. ${escapeXml(describeCause(row))}</h2>`;
     return (
-      heading + (players[index] ?? `<pre>${escapeXml(details[index]?.text ?? row.summary)}</pre>`)
+      heading + (players[index] ?? `<pre>${escapeXml(layOut(details[index]?.text ?? row.summary))}</pre>`)
     );
   });
   const body = [
     `<table><tr>${head}</tr>${rows.map(renderRow).join("\n")}</table>`,
     ...examples,
-    `<h2>What was run</h2><pre>${escapeXml(notes.join("\n"))}</pre>`,
+    `<h2>What was run</h2><pre>${escapeXml(layOut(notes.join("\n")))}</pre>`,
   ];
   return body.join("\n");
 }

@@ -8,6 +8,7 @@ import {
   proofWarning,
 } from "../../../trace-check/index.ts";
 import { framePage } from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
+import { layOut } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
@@ -37,7 +38,7 @@ export function renderReport(format: ReportFormat, result: FuzzResult, io: Comma
 function renderPage({ headline, textOf, page }: Findings, io: CommandIo): string {
   if (page !== undefined) return framePage(page.heading, page.renderBody(), page.style);
   const title = escapeXml(`lockstep fuzz: ${headline}`);
-  const text = escapeXml(textOf(io));
+  const text = escapeXml(layOut(textOf(io)));
   return `<!doctype html>\n<html lang="en"><meta charset="utf-8"><title>${title}</title>\n<h1>${title}</h1><pre>${text}</pre></html>\n`;
 }
 

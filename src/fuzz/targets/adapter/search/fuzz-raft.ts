@@ -10,6 +10,7 @@ import { MAX_SERVERS } from "../../../moves/cluster.ts";
 import { formatCompactly, parseSchedule } from "../../../moves/schedule-file.ts";
 import { explain } from "../../../moves/shrink/explain.ts";
 import type { Counterexample } from "../counterexample/counterexample.ts";
+import { layOut } from "../../../../support/layout.ts";
 import { counterexampleText, titleOf } from "../counterexample/counterexample-text.ts";
 import { findOf } from "../explain/find.ts";
 import { HARM_MOVES } from "../explain/harm.ts";
@@ -214,7 +215,7 @@ function describeFailures(
       ...notes,
       ...allowing,
       "",
-      formatTable(causes),
+      layOut(formatTable(causes)),
     ].join("\n");
 
   const lines = failures.map(counterexampleText);
