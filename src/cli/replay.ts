@@ -33,6 +33,7 @@ import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
   "forget RULE": "run the core without this rule (lockstep fuzz --list-rules)",
+  verbose: "also count the steps of each action",
   json: `one JSON document: behaviours, traces, steps, valid, invalid, forgotten, coverage,
     stepsPerSecond, divergences[], malformed[]`,
 };
@@ -86,7 +87,7 @@ export const replayCommand: Command = {
     const began = performance.now();
     const tally = await replayAll(await copyStandardInput(paths), rulesWithout(values.forget), io);
     const result = tally.result(values.forget ?? null, (performance.now() - began) / 1000);
-    io.stdout(values.json ? jsonText(result) : textOf(result, io));
+    io.stdout(values.json ? jsonText(result) : textOf(result, values, io));
     if (result.invalid > 0) return EXIT.violated;
     return result.malformed.length > 0 ? EXIT.badInput : EXIT.holds;
   },
@@ -173,7 +174,7 @@ async function replayTrace(sections: readonly Section[], rules: Rules): Promise<
   return whole.result();
 }
 
-function textOf(result: ReplayResult, io: CommandIo): string {
+function textOf(result: ReplayResult, { verbose }: { verbose: boolean }, io: CommandIo): string {
   const shown = result.divergences.slice(0, MAX_SHOWN);
   const omitted = result.divergences.length - shown.length;
   return [
@@ -184,9 +185,14 @@ function textOf(result: ReplayResult, io: CommandIo): string {
     ...(omitted === 0
       ? []
       : [`and ${counted(omitted, "more divergence")} (--json has all of them)\n`]),
-    ...(result.steps === 0 ? [] : [`${coverageText(result)}\n`]),
+    ...(result.steps === 0 ? [] : verbose ? [`${coverageText(result)}\n`] : untakenLines(result)),
     `${summaryText(result, io)}\n`,
   ].join("\n");
+}
+
+function untakenLines({ coverage }: ReplayResult): readonly string[] {
+  const untaken = Object.entries(coverage).flatMap(([name, taken]) => (taken === 0 ? name : []));
+  return untaken.length === 0 ? [] : [`untested  No step took ${untaken.join(", ")}.\n`];
 }
 
 function coverageText({ coverage }: ReplayResult): string {

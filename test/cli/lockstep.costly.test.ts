@@ -167,9 +167,9 @@ describe("lockstep model", () => {
   test("lists the models, and as JSON", async () => {
     const { exitCode, stdout } = await lockstepAgain(["model", "--list"]);
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^MODEL +SIZE +EXPECTED/);
+    expect(stdout).toMatch(/^Smoke \(smoke\): passes, [\d,]+ states\n {4}\S/m);
     const { models } = JSON.parse((await lockstepAgain(["model", "--list", "--json"])).stdout);
-    expect(models.length).toBe(stdout.trim().split("\n").length - 1);
+    expect(models.length).toBe(stdout.match(/^\S/gm)?.length);
   });
 
   test("gives the verdict on a model as one JSON document, progress elsewhere", async () => {

@@ -11,7 +11,7 @@ symlinkSync(join(ROOT, "docs"), join(cwd, "docs"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 /** A report begins its commands with `npx` if npx has started the program. */
-const env = { ...process.env, NO_COLOR: "1", npm_command: "exec" };
+const env = { ...process.env, NO_COLOR: "1", npm_command: "exec", LOCKSTEP_COLUMNS: "100" };
 
 describe.each(["docs/fuzzing.md", "docs/simulator.md", "docs/expectations.md"])("%s", (page) => {
   test.each(consoleBlocks(readDocument(page)))("$command", async ({ command, output }) => {

@@ -34,7 +34,7 @@ test("a server of another history is rejected and reported, and is added as advi
     "an empty folder and --join",
   );
   expect(await ready(other)).toMatchObject({ otherHistory: ["s1"] });
-  expect((await client("status")).stdout).toContain("s2 has another history");
+  expect((await client("status")).stdout).toContain("s2 has another cluster identity");
 
   await wipe("s2");
   const added = await cluster.start("s2");

@@ -165,7 +165,7 @@ export const benchCommand: Command = {
       const measured = await runBenchmark(benchmark, settings, say);
       const figures = measured.map((figure) => ({ ...figure, reached: isReached(figure) }));
       results.push({ name, figures });
-      if (!values.json) io.stdout(`${name}\n${figuresText(figures)}\n`);
+      if (!values.json) io.stdout(`${name}\n${figuresText(figures, io.columns)}\n`);
     }
     if (values.json) io.stdout(jsonText({ runs: settings.runs, benchmarks: results }));
     return EXIT.holds;
@@ -193,8 +193,19 @@ function checkCurves(file: string, benchmarks: readonly Benchmark[]): void {
     throw badInput(`--curves ${file}: the picture is SVG. Name a file that ends in .svg.`);
 }
 
-function figuresText(figures: readonly Figure[]): string {
-  const rows = figures.map(({ what, value, unit }) => [`  ${what}`, numberText(value), unit]);
+/** In a narrow terminal the figure comes first, because only the last column can be broken. */
+function figuresText(figures: readonly Figure[], columns = Number.POSITIVE_INFINITY): string {
+  const wide = table(
+    figures.map(({ what, value, unit }) => [`  ${what}`, numberText(value), unit]),
+    [1],
+  );
+  if (wide.split("\n").every((line) => line.length <= columns)) return wide;
+
+  const rows = figures.map(({ what, value, unit }) => [
+    "",
+    numberText(value),
+    unit === "" ? what : `${unit}: ${what}`,
+  ]);
   return table(rows, [1]);
 }
 

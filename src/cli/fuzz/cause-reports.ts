@@ -55,7 +55,13 @@ function listFailures({ rows, details }: CauseTable): readonly ReportedFailure[]
     const title = `${row.kind}: ${describeCause(row)}, in ${counted(row.count, "run")}`;
     // Some formats show only one failure of a kind, and two rows may have the same property.
     const kind = `${index + 1}. ${row.property}`;
-    return { file, line, kind, title, text: [layOut(listRowLines(row).join("\n")), "", text].join("\n") };
+    return {
+      file,
+      line,
+      kind,
+      title,
+      text: [layOut(listRowLines(row).join("\n")), "", text].join("\n"),
+    };
   });
 }
 
@@ -66,7 +72,8 @@ function renderBody({ rows, details, notes, renderPlayers }: CauseTable): string
   const examples = rows.map((row, index) => {
     const heading = `<h2 id="cause-${index + 1}">${index + 1}. ${escapeXml(describeCause(row))}</h2>`;
     return (
-      heading + (players[index] ?? `<pre>${escapeXml(layOut(details[index]?.text ?? row.summary))}</pre>`)
+      heading +
+      (players[index] ?? `<pre>${escapeXml(layOut(details[index]?.text ?? row.summary))}</pre>`)
     );
   });
   const body = [

@@ -12,17 +12,14 @@ import { adviseOnViolation } from "./early-signs.ts";
 
 export const EVERY_PROPERTY_HOLDS = "every property holds";
 
-/** The table of `--list`. */
+/** The text of `--list`. Below each model stands what it shows. */
 export function listing(models: readonly Model[]): string {
-  const rows = models.map((model) => [
-    model.name,
-    model.size,
-    model.expected === "pass" ? "passes" : `violates ${model.expected}`,
-    model.distinctStates === undefined ? "" : withCommas(model.distinctStates),
-    model.shows,
-  ]);
-  const header = ["MODEL", "SIZE", "EXPECTED", "STATES", "SHOWS"];
-  return `${table([header, ...rows], [3])}\n`;
+  const entries = models.map(({ name, size, expected, distinctStates, shows }) => {
+    const result = expected === "pass" ? "passes" : `violates ${expected}`;
+    const states = distinctStates === undefined ? "" : `, ${counted(distinctStates, "state")}`;
+    return `${name} (${size}): ${result}${states}\n    ${shows}\n`;
+  });
+  return entries.join("");
 }
 
 /** Says before a search that it cannot pass. The search still runs, because a violation would stand. */

@@ -1,6 +1,7 @@
 /** The simulator for a Raft in the same process. */
 
 import { counted } from "../../../../support/counted.ts";
+import { layOut } from "../../../../support/layout.ts";
 import { Causes } from "../../../engine/causes.ts";
 import { Deadline } from "../../../engine/deadline.ts";
 import { search } from "../../../engine/search.ts";
@@ -10,7 +11,6 @@ import { MAX_SERVERS } from "../../../moves/cluster.ts";
 import { formatCompactly, parseSchedule } from "../../../moves/schedule-file.ts";
 import { explain } from "../../../moves/shrink/explain.ts";
 import type { Counterexample } from "../counterexample/counterexample.ts";
-import { layOut } from "../../../../support/layout.ts";
 import { counterexampleText, titleOf } from "../counterexample/counterexample-text.ts";
 import { findOf } from "../explain/find.ts";
 import { HARM_MOVES } from "../explain/harm.ts";
