@@ -83,7 +83,10 @@ const LAB = "--labrpc=raft";
 
 const CASES: Readonly<Record<string, { args: string[] } & Partial<typeof given>>> = {
   "servers-pass": { args: [WHOLE, "--runs=2"], servers: [SERVES, SERVES] },
-  "servers-undecided": { args: [WHOLE, "--runs=1"], servers: [{ ...SERVES, isUndecided: true }] },
+  "servers-undecided": {
+    args: [WHOLE, "--runs=1", "--verbose"],
+    servers: [{ ...SERVES, isUndecided: true }],
+  },
   "servers-failure": { args: [WHOLE, "--servers=3,5"], servers: [SERVES, LOSES_A_WRITE] },
   "servers-table": {
     args: [WHOLE, "--runs=4", "--keep-going"],
@@ -96,7 +99,7 @@ const CASES: Readonly<Record<string, { args: string[] } & Partial<typeof given>>
   "maelstrom-unread": { args: [NODE], nodes: [UNREAD] },
   "maelstrom-failure": { args: [NODE], nodes: [PASSES, BREAKS_A_RULE, EXITS] },
   "maelstrom-table": { args: [NODE, "--keep-going"], nodes: [PASSES, BREAKS_A_RULE, EXITS] },
-  "labrpc-pass": { args: [LAB], nodes: [PASSES] },
+  "labrpc-pass": { args: [LAB, "--verbose"], nodes: [PASSES] },
   "labrpc-failure": { args: [LAB], nodes: [BREAKS_A_RULE] },
 };
 
