@@ -42,7 +42,7 @@ test("a violation in TLC's model fails the loop, and the last screen has the res
       .split("\n")
       .slice(-12)
       .join("\n");
-  expect(showEnd(result)).toMatch(/✗ the spec .*violates a property.*\nFAILED/s);
+  expect(showEnd(result)).toMatch(/✗ the spec, by TLC .*violates a property.*\nFAILED/s);
   expect(showEnd({ ...result, plainModel: null, verdict: "holds" })).toMatch(
     /✓ the implementation.*\nPASSED.*Try next/s,
   );
