@@ -6,6 +6,9 @@ import { join, resolve } from "node:path";
 export const ROOT = resolve(import.meta.dirname, "../..");
 export const MAIN = join(ROOT, "dist", "src", "cli", "main.js");
 
+/** Tests match phrases, so no line is broken unless they ask for that. */
+const UNBROKEN = { LOCKSTEP_COLUMNS: "0" };
+
 export interface ProgramResult {
   readonly exitCode: number | null;
   readonly stdout: string;
@@ -13,7 +16,7 @@ export interface ProgramResult {
 }
 
 export interface ProgramOptions {
-  /** In place of the whole environment. */
+  /** In place of the whole environment, except LOCKSTEP_COLUMNS. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
 }
@@ -54,7 +57,7 @@ export function lockstepAgain(
   options: SharedOptions = {},
 ): Promise<ProgramResult> {
   const { cwd = ROOT, env = process.env, main = MAIN } = options;
-  const run: SharedRun = { main, args, env: { ...env }, cwd };
+  const run: SharedRun = { main, args, env: { ...UNBROKEN, ...env }, cwd };
   const result = last.then(() => resultOf(run));
   last = result.catch(() => undefined);
   return result;
@@ -93,7 +96,7 @@ export function runProgram(
   return new Promise((resolveResult, reject) => {
     const child = spawn(program, [...args], {
       cwd: options.cwd ?? ROOT,
-      env: { ...(options.env ?? process.env) },
+      env: { ...UNBROKEN, ...(options.env ?? process.env) },
       stdio: ["ignore", "pipe", "pipe"],
     });
     let stdout = "";
