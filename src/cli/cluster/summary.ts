@@ -128,12 +128,9 @@ function problemLines({ result, check }: CheckedRun, io: CommandIo): readonly st
 
 function faultTable({ chaos, memberChanges }: ClusterResult): string {
   const bytes = `${counted(chaos.bytesLost, "byte")} written and not fsynced ${byNumber(chaos.bytesLost, "was", "were")} lost`;
+  const losses = `; ${counted(chaos.powerLosses, "time")} with a loss of power: ${bytes}`;
   const rows = [
-    [
-      "kill -9",
-      chaos.kills,
-      `then started again; ${counted(chaos.powerLosses, "time")} with a loss of power: ${bytes}`,
-    ],
+    ["kill -9", chaos.kills, `then started again${chaos.powerLosses > 0 ? losses : ""}`],
     ["partition", chaos.partitions, "nothing passes between a side and the others"],
     [
       "one-way partition",
