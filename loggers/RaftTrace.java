@@ -398,7 +398,8 @@ public final class RaftTrace implements AutoCloseable {
     String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int exitCode = process.waitFor();
     if (exitCode != 0) throw new AssertionError("lockstep check ended with exit code " + exitCode + ":\n" + report);
-    report.lines()
+    // An indented line continues the one before it.
+    java.util.stream.Stream.of(report.split("\n(?! )"))
         .filter(line -> line.startsWith("PASSED") || line.startsWith("assumed"))
         .forEach(line -> System.out.println("lockstep check: " + line));
   }

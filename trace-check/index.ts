@@ -44,6 +44,7 @@ export {
   listUncertified,
   type UncertifiedTrace,
 } from "./report/formats/certification.ts";
+export { explanationText, labelled } from "./report/formats/failure-text.ts";
 export { githubReport } from "./report/formats/github.ts";
 export { htmlReport, type PicturedDivergence } from "./report/formats/html.ts";
 export { itfText } from "./report/formats/itf.ts";
@@ -70,10 +71,8 @@ export * from "./report/formats/shiviz.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
 export {
   type CheckReport,
-  explanationText,
   hasFailures,
   jsonReport,
-  labelled,
   summary,
   textReport,
 } from "./report/formats/text.ts";

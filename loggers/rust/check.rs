@@ -38,7 +38,12 @@ fn run_check(path: &Path, options: &[&str]) {
     let report = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "lockstep check {}: {}\n{report}", path.display(), output.status);
     let is_passed = report.lines().any(|line| line.starts_with("PASSED"));
-    let summary = report.lines().filter(|line| line.starts_with("PASSED") || line.starts_with("assumed"));
+    let mut is_shown = false;
+    let summary = report.lines().filter(|line| {
+        // An indented line continues the one before it.
+        is_shown = line.starts_with("PASSED") || line.starts_with("assumed") || (is_shown && line.starts_with(' '));
+        is_shown
+    });
     for text in if is_passed { summary.collect() } else { vec![&*report] } {
         // `cargo test` would hide a `println!` of a test that passes.
         let _ = writeln!(io::stdout(), "lockstep check: {text}");

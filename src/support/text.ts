@@ -7,6 +7,13 @@ export function joined(parts: readonly unknown[], word = "and"): string {
     : `${parts.slice(0, -1).join(", ")} ${word} ${parts.at(-1)}`;
 }
 
+/** "a, b, c and 5 more". */
+export function someOf(names: readonly string[], most = 3): string {
+  // "and 1 more" is no shorter than the name.
+  if (names.length <= most + 1) return names.join(", ");
+  return `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+}
+
 /** The text, with an ellipsis in place of its end if it is too long. */
 export function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;

@@ -24,6 +24,7 @@ const WITH_OUTPUT = [
   "ARCHITECTURE.md",
   "docs/checking-traces.md",
   "docs/handler-traces.md",
+  "docs/install.md",
   "docs/mapping.md",
   "docs/verdict.md",
   "docs/one-write.md",
@@ -42,11 +43,10 @@ const IS_UPDATING = process.env.UPDATE_README === "1";
 const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npm start": ["the spec", "checked, compiled"],
   "npx lockstep fuzz": ["PASSED", "PASSED"],
-  "npx lockstep check docs/examples/votes-twice.ndjson": ["n2 #2", "instead"],
   "npx lockstep check docs/examples/wire-votes-twice.ndjson": ["FAILED", "instead"],
   "npx lockstep check --allow VoteIsFree docs/examples/votes-twice.ndjson": [
     "UNCERTIFIED",
-    "to do",
+    "--expect file",
   ],
   "npx lockstep check --read AppendEntries:leaderCommit=decided docs/examples/own-names.ndjson": [
     "FAILED",
@@ -58,9 +58,8 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   ],
   "npx lockstep check docs/examples/two-leaders.ndjson": ["FAILED", "OneLeaderPerTerm"],
   "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
-  "npx lockstep check docs/examples/one-election.ndjson": ["PASSED", "did not see"],
   "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "assumed"],
-  "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "its log ends"],
+  "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "ends at index"],
   "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep fuzz --forget VoteIsFree": ["(OneVoteATerm)", "3  deliver"],
 };
@@ -102,7 +101,7 @@ function partOf(command: string, lines: readonly string[]): readonly string[] {
 
 async function outputOf(command: string): Promise<{ lines: string[]; exitCode: number | null }> {
   const [program = "", second = "", ...rest] = command.split(" ");
-  const env = { ...process.env, NO_COLOR: "1" };
+  const env = { ...process.env, NO_COLOR: "1", LOCKSTEP_COLUMNS: "" };
   const isLockstep = program === "npx" && second === "lockstep";
   expect(isLockstep || command === "npm start", command).toBe(true);
   const { stdout, exitCode } = isLockstep

@@ -19,13 +19,9 @@ const PAGE = /\.md$|schema\.json$|^action\.yml$/;
 const PROGRAM = /^(?!test\/).*\.(m?js|tsx?)$/;
 /** What a release has said stays as it is. */
 const RELEASED = /^CHANGELOG\.md$|\/released\//;
-/** The texts of the commands and of the reports, and the pages that quote them. */
-const NOT_REWORDED =
-  /^(src\/cli\/.*|trace-check\/(report\/.*|verdict\/uncertified))\.ts$|^docs\/(api-reference|checking-traces|commands|verdict)\.md$/;
 
 /** One line for each hard phrase of a file: where it is, and what to write. */
 export function hardPhrasesIn(file: string, text: string): string[] {
-  if (NOT_REWORDED.test(file)) return [];
   if (RELEASED.test(file) || !(PAGE.test(file) || PROGRAM.test(file))) return [];
   // Parsing is slow, and few files have any of the phrases.
   if (!HARD_PHRASES.some(([pattern]) => pattern.test(text))) return [];

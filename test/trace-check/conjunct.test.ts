@@ -8,7 +8,7 @@ import { readTrace } from "../../src/trace/reader.ts";
 import { textFrom } from "../../tools/spec-generator/conjunct-text.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Divergence, type Explanation, readWords } from "../../trace-check/index.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 
 const SPEC = join(packageFolder(), "spec");

@@ -17,7 +17,7 @@ import {
 import { causesOf } from "../../trace-check/report/explain/causes.ts";
 import { expectedBehavior } from "../../trace-check/report/explain/expected-behavior.ts";
 import { rulesIn } from "../../trace-check/report/explain/meanings.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { REDUNDANT_RULES } from "../spec/rule-names.ts";
 import { record, workloadOf } from "./record.ts";
 

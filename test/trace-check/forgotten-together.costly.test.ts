@@ -4,7 +4,7 @@ import { type Rules, raftRules } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/moves/forgotten-rules.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Explanation, readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { record } from "./record.ts";
 

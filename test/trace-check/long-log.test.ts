@@ -6,7 +6,7 @@ import { expect, test, vi } from "vitest";
 import { lineOfEvent, parseTrace, traceText, VARIABLES } from "../../src/trace/index.ts";
 import { explain, Names } from "../../trace-check/browser.ts";
 import { readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { RecordedCluster } from "../trace/recorded-cluster.ts";
 

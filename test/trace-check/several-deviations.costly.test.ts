@@ -17,7 +17,7 @@ import {
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const words = readWords();

@@ -19,7 +19,7 @@ import {
   type TraceToCheck,
 } from "../../trace-check/index.ts";
 import { renameAction } from "../../trace-check/report/explain/as-action.ts";
-import { explanationText } from "../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../trace-check/report/formats/failure-text.ts";
 import { checkLoadedTrace } from "../../trace-check/search/steps/watch.ts";
 import { chooseCount } from "../sample.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";

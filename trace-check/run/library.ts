@@ -1,5 +1,6 @@
 /** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
 
+import { layOut } from "../../src/support/layout.ts";
 import { lineJson } from "../read/files/json.ts";
 import type { Source } from "../read/files/source.ts";
 import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
@@ -74,9 +75,9 @@ export async function assertCertified(
 ): Promise<CheckReport> {
   const result = await runCheck(traces, { ...options, requireCertificate: true });
   // The error has no field with the report, because test runners would print all of it.
-  if (verdictOf(result) !== "holds") throw new Error(textReport(result));
+  if (verdictOf(result) !== "holds") throw new Error(layOut(textReport(result)));
   for (const line of describeAssumptions(result.assumptions))
-    console.warn(`lockstep check: ${line}`);
+    console.warn(layOut(`lockstep check: ${line}`));
   return JSON.parse(jsonReport(result));
 }
 

@@ -31,7 +31,7 @@ export function readExpectations(
   const identity = identityOf(file);
   if (identity !== null && outputs.some((it) => it !== undefined && identityOf(it) === identity))
     throw badInput(
-      `another option would overwrite ${file}, the file of --expect: name another file.`,
+      `another option would overwrite ${file}, the --expect file: name another file.`,
     );
 
   const entries = parseExpectations(text);

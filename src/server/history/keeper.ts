@@ -305,7 +305,7 @@ export class HistoryKeeper implements Admission {
     }
     const remedy =
       "find out which side has your data, and stop the other one. A new server needs an empty folder and --join";
-    const what = `${server} has another cluster identity: the two servers exchange no data and no votes`;
+    const what = `${server} has another history (cluster identity): the two servers exchange no data and no votes`;
     const fields = { peer: server, history: own.id, peerHistory: peer?.id ?? null, remedy };
     this.#log("error", what, server, fields, conflict);
   }

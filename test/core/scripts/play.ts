@@ -1,7 +1,8 @@
 /** Plays a script: text, commands that begin with "> ", and their output, which is indented. */
 import { checkTraces, forgetRule } from "../../../src/check.ts";
 import { raftRules } from "../../../src/core/index.ts";
-import { headlineOf, ruleOf } from "../../../trace-check/report/formats/text.ts";
+import { ruleOf } from "../../../trace-check/report/formats/failure-facts.ts";
+import { headlineOf } from "../../../trace-check/report/formats/failure-text.ts";
 import { Stage } from "./stage.ts";
 
 const INDENT = "  ";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { SAFE_DESIGNS } from "../../../trace-check/report/explain/safe-designs.ts";
-import { explanationText } from "../../../trace-check/report/formats/text.ts";
+import { explanationText } from "../../../trace-check/report/formats/failure-text.ts";
 import type { DesignName } from "../../../trace-check/search/calls/cases.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { Script } from "./script.ts";

@@ -1,7 +1,7 @@
 /** What a trace leaves open accuses nobody, and hides no harm. */
 import { describe, expect, test } from "vitest";
 import { checkTraces, HandlerChecker } from "../../../src/check.ts";
-import { headlineOf, questionText } from "../../../trace-check/report/formats/text.ts";
+import { headlineOf, questionText } from "../../../trace-check/report/formats/failure-text.ts";
 import { append, committed, filesOf, HEADER, LOG, linesOf, reportOn } from "../handlers/lines.ts";
 
 const applies = (server: string, ...applied: unknown[]) => ({

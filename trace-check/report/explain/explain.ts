@@ -25,7 +25,7 @@ export type WithMeaning = { readonly meaning: Meaning | undefined };
 export interface RowCause extends FileLocation {
   /** A rule, `UNCERTIFIED` or `NO_VERDICT`. Nobody can expect `ERROR`, such as a missing file. */
   readonly name: string;
-  /** The name of the known fault or the safe design that it fits. */
+  /** The name of the known bug or the safe design that it fits. */
   readonly fits?: string;
   /** For UNCERTIFIED: the name of its cause. For NO_VERDICT: the name of its question. */
   readonly cause?: string;
@@ -67,9 +67,9 @@ export interface Explanation
   readonly allow?: string | null;
   /** The safe design that this step fits, if there is one. A report begins with it. */
   readonly safeDesign?: KnownDesign | undefined;
-  /** The known fault of a library that fails in the same way, if there is one. */
+  /** The known bug of a library that fails in the same way, if there is one. */
   readonly known?: string | undefined;
-  /** The name of that fault, for `--expect`. */
+  /** The name of that bug, for `--expect`. */
   readonly knownFault?: string | undefined;
   /** The rule of an earlier line that may be the cause, but rests on a guess. */
   readonly rulesAtStake?: readonly string[];

@@ -1,4 +1,4 @@
-/** Names the known fault that a failure fits. Tests try each on a trace of its library. */
+/** Names the known bug that a failure fits. Tests try each on a trace of its library. */
 import { KNOWN_FAULTS, type KnownFault } from "../../verdict/known-faults.ts";
 
 /** What has happened to the accused server before. The failing step does not show that. */
@@ -9,7 +9,7 @@ export interface Ingredients {
 /**
  * The field `known` of an explanation, if the failure has a known shape and its ingredients.
  *
- * @param fits the fault whose shape the failing step has
+ * @param fits the bug whose shape the failing step has
  */
 export function nameKnownFinding(
   fits: KnownFault | undefined,
@@ -19,8 +19,8 @@ export function nameKnownFinding(
   return { knownFault: fits, known: describeKnownFault(fits) };
 }
 
-/** The fault and its library, in whole sentences. */
+/** The bug and its library, in whole sentences. */
 export function describeKnownFault(fault: KnownFault): string {
   const { library, cause } = KNOWN_FAULTS[fault];
-  return `A known fault of ${library} fails in this way: ${cause}. See Lockstep's docs/findings.md.`;
+  return `A known bug of ${library} fails in this way: ${cause}. See Lockstep's docs/findings.md.`;
 }

@@ -45,7 +45,7 @@ export function loggingAdvice(
       `Did ${server} restart here? It had applied up to index ${applied} before. After a crash, a server should log a Restart first.`,
     isGuard && has("NextIndexChoices") && !event.changed?.nextIndex && notLogged("nextIndex"),
     restart !== undefined &&
-      `${sender} came back from a crash (#${restart.seq}). If its machine lost power then, and not only its process was killed, its file may lack what it had sent last, and has used the ids of that again: then the trace is at fault, and not the code (spec/TRACE.md, Crashes).`,
+      `${sender} came back from a crash (#${restart.seq}). If its machine lost power then, and not only its process was killed, its file may lack what it had sent last, and has used the ids of that again: then the trace is wrong, and not the code (spec/TRACE.md, Crashes).`,
   ].filter((advice) => advice !== false);
 }
 

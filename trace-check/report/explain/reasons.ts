@@ -49,7 +49,7 @@ interface ReasonInputs {
 }
 
 /**
- * Puts together what a report says under "why not", "looks like" and "nearest". Guards and rules
+ * Puts together what a report says under "why not", "perhaps" and "nearest". Guards and rules
  * come first. If none of them explains everything, the other differences follow.
  */
 export function reasonsFor(divergence: Divergence, evidence: ReasonInputs): Reasons {

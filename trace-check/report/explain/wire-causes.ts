@@ -40,7 +40,7 @@ export function suspectTest(
 }
 
 /**
- * The known fault of the first finding, and one further cause for each other rule or fault.
+ * The known bug of the first finding, and one further cause for each other rule or bug.
  *
  * @param all the findings that are not allowed
  */

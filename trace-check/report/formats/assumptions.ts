@@ -7,16 +7,26 @@ import { locationText, type UncertifiedTrace } from "./certification.ts";
 import { type CheckResult, printable } from "./result.ts";
 import { createRow, type TraceRow } from "./rows.ts";
 
-/** One line for each name, with its first place. */
-export function describeAssumptions(all: readonly Assumption[] = []): readonly string[] {
+/**
+ * One paragraph for each name, with its first place.
+ *
+ * @param separator what follows the place
+ */
+export function describeAssumptions(
+  all: readonly Assumption[] = [],
+  separator = ": ",
+): readonly string[] {
   const byName = new Map<string, Assumption[]>();
   for (const each of all) obtain(byName, each.name, () => []).push(each);
   return [...byName.values()].map(([first, ...others]) => {
     const { name, seen, bug, ...place } = first as Assumption;
     const more = others.length > 0 ? ` and ${counted(others.length, "more trace")}` : "";
-    return printable(
-      `assumed: ${name} in ${locationText(place)}${more}: ${seen}. This bug would look the same: ${bug}`,
-    );
+    return [
+      `assumed: ${name} in ${locationText(place)}${more}`,
+      `${seen}. This bug would look the same: ${bug}`,
+    ]
+      .map(printable)
+      .join(separator);
   });
 }
 

@@ -21,7 +21,7 @@ export interface UncertifiedTrace {
   readonly cause: UncertifiedCause;
   /** With `--no-assumptions`: what would explain the line. An expectation then names this. */
   readonly assumption?: string;
-  /** The known fault whose shape that line has. An expectation may name it too. */
+  /** The known bug whose shape that line has. An expectation may name it too. */
   readonly knownFault?: string;
   /** What to do, in sentences without the last full stop. */
   readonly next: string;

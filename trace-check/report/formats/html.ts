@@ -11,6 +11,8 @@ import type { Explanation } from "../explain/explain.ts";
 import type { Reason } from "../explain/reasons.ts";
 import { isCoveredByProof } from "./allowed.ts";
 import { describeNextStep, uncertifiedText } from "./certification.ts";
+import { factsOf } from "./failure-facts.ts";
+import { headlineOf } from "./failure-text.ts";
 import { STYLE } from "./html-style.ts";
 import { logsHtml, type ShownEntry, table } from "./html-tables.ts";
 import {
@@ -26,7 +28,6 @@ import { proposeEntries } from "./rows-text.ts";
 import { reportSections } from "./sections.ts";
 import { shortenNames, withShortNames } from "./short-names.ts";
 import { basisLines, countVerdicts } from "./summary.ts";
-import { factsOf, headlineOf } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 
@@ -239,7 +240,7 @@ const LABELS = {
 };
 
 /**
- * Renders the sections of `reportSections`. "looks like" gets a box of its own, with the rule in
+ * Renders the sections of `reportSections`. "perhaps" gets a box of its own, with the rule in
  * bold.
  */
 function sectionsHtml(divergence: Explanation): string {
@@ -252,7 +253,7 @@ function sectionsHtml(divergence: Explanation): string {
     );
     // Each sentence of that section begins with the name of a rule. `$&` stands for that name.
     const marked = divergence.looksLike.length > 0 ? "<strong>$&</strong>" : "$&";
-    if (label === "looks like")
+    if (label === "perhaps")
       looks = `<p class="looks">This looks like ${all.map((it) => it.replace(/^\w+/, marked)).join(" Or like ")}</p>`;
     else
       rows.push(...all.map((html, position) => row(position === 0 ? LABELS[label] : "and", html)));

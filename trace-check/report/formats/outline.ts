@@ -1,5 +1,6 @@
 /** A verdict and its failures, for CI. The JUnit, GitHub and Markdown reports are built from it. */
 
+import { layOut } from "../../../src/support/layout.ts";
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
@@ -9,11 +10,13 @@ import {
   locationText,
   type UncertifiedTrace,
 } from "./certification.ts";
+import { ruleOf } from "./failure-facts.ts";
+import { explanationText } from "./failure-text.ts";
 import { type CheckResult, notesOf, type OtherFailure, printable } from "./result.ts";
 import { type DetailedRow, detailRows } from "./row-details.ts";
 import { proposeEntries, tabulateRows } from "./rows-text.ts";
 import { basisLines, verdictLine } from "./summary.ts";
-import { explanationText, ruleOf, summary } from "./text.ts";
+import { summary } from "./text.ts";
 
 /** One reason why a command fails. Its file is empty if it has none; line 0 is the whole file. */
 export interface ReportedFailure extends FileLocation {
@@ -78,7 +81,7 @@ export function outlineOf(result: CheckResult, isVerbose = false): Outline {
       .flatMap(listFindings),
     warning: proofWarning(result.allowed),
     notes: [...basisLines(result), ...notesOf(result)],
-    summary: summary(result, { isVerbose }),
+    summary: layOut(summary(result, { isVerbose })),
   };
 }
 
@@ -149,7 +152,7 @@ function failureOf(divergence: Explanation): ReportedFailure {
     kind: [kind, action, property].join(),
     title: printable(`${action} of ${where} diverges from the spec: ${ruleOf(divergence)}`),
     brief: `${kind}: ${action} of ${where}`,
-    text: explanationText(divergence),
+    text: layOut(explanationText(divergence)),
   };
 }
 

@@ -1,9 +1,9 @@
 /** What `--write-mapping` has written, what the traces would get with it, and what to do next. */
 import { counted } from "../../../src/support/counted.ts";
+import { labelled } from "./failure-text.ts";
 import { type MappingProposal, printable, Tally } from "./result.ts";
 import { listGroups } from "./rows-text.ts";
 import type { Style } from "./summary.ts";
-import { labelled } from "./text.ts";
 
 /** It follows the report of the check. */
 export function proposalText(proposal: MappingProposal, style: Style): string {

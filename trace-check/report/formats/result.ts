@@ -61,7 +61,7 @@ export interface MappingProposal {
   readonly command?: string;
 }
 
-/** Why a check fails, although no single trace is at fault. */
+/** Why a check fails, although no single trace causes it. */
 export interface OtherFailure {
   /**
    * The required coverage or a required certificate is missing, or an error has stopped the check.

@@ -7,6 +7,7 @@ import { nameCauses, type TraceRow } from "./rows.ts";
 
 /** Without `--verbose`, a list has at most this many lines. */
 const MAX_LISTED = 30;
+const MAX_FIRST_ENTRIES = 4;
 const MAX_CAUSE_LENGTH = 160;
 
 /** The traces by cause. Empty if the verdict's own line says as much. */
@@ -28,6 +29,17 @@ export function listGroups(result: CheckResult, isVerbose: boolean): readonly st
     return [head.trimEnd(), ...names.map((name) => " ".repeat(width + 3) + name)];
   });
   return lines.map(printable);
+}
+
+/** One line for each cause that `--expect` has accepted, with a count and an example. */
+export function listExpected(result: CheckResult): readonly string[] {
+  const groups = groupRows(result).filter(({ rows }) => rows[0]?.expected !== undefined);
+  return groups.map(({ verdict, cause, rows }) => {
+    const count = `${withCommas(rows.length)} ${verdict.toLowerCase()}`;
+    const example = rows.slice(0, 1).map(describeRow);
+    const lead = rows.length > 1 ? "as in" : "in";
+    return printable(`  ${count}  ${truncate(cause, MAX_CAUSE_LENGTH)}, ${lead} ${example}`);
+  });
 }
 
 function describeRow({ name, execution, verdict, causes }: TraceRow): string {
@@ -52,11 +64,19 @@ function shorten(lines: readonly string[], isVerbose: boolean): readonly string[
 }
 
 /** The entries that would accept the red rows, ready to be copied. */
-export function proposeEntries({ rows }: CheckResult, isVerbose: boolean): readonly string[] {
+export function proposeEntries(
+  { rows, expectations }: CheckResult,
+  isVerbose: boolean,
+): readonly string[] {
   const entries = [...new Set(rows.flatMap(({ entry }) => entry ?? []))];
   if (entries.length === 0) return [];
+  // Who has no such file yet first fixes the causes that are bugs.
+  if (!isVerbose && expectations === undefined && entries.length > MAX_FIRST_ENTRIES)
+    return [
+      "If a test does this on purpose, or the bug is known, --verbose prints its line for --expect.",
+    ];
   return [
-    "If a test does this on purpose, or the fault is known, add its line to the file of --expect:",
+    "If a test does this on purpose, or the bug is known, add its line to the --expect file:",
     ...shorten(entries, isVerbose).map((entry) => printable(`  ${entry}`)),
   ];
 }

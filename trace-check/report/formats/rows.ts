@@ -1,4 +1,5 @@
 /** One row for each trace of a run. The reports and the exit code are made from the rows. */
+import { counted } from "../../../src/support/counted.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
 import { withCause } from "../../verdict/questions.ts";
@@ -122,9 +123,14 @@ export function listBroken(divergence: Explanation): readonly RowCause[] {
 }
 
 /** One word, which is the same in all formats. */
-function nameRule({ kind, because, property }: Explanation): string {
+export function nameRule({ kind, because, property }: Explanation): string {
   if (kind === "notSent") return "WasSent";
   return [because[0]?.name, property].find((it) => it && /^\w+$/.test(it)) ?? kind;
+}
+
+/** What follows the example for a cause that several traces have. */
+export function countOthers(others: number): string {
+  return others === 0 ? "" : ` (and ${counted(others, "more trace")})`;
 }
 
 /** The names that an entry would give these causes, each once. */

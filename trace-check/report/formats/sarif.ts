@@ -5,12 +5,12 @@ import type { FileLocation } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { allowedText, proofWarning } from "./allowed.ts";
 import { describeMeaning } from "./certification.ts";
+import { headlineOf } from "./failure-text.ts";
 import { pathInRepository } from "./repository.ts";
 import { type CheckResult, hasOther, isAsExpected, notesOf, printable } from "./result.ts";
 import { detailRows } from "./row-details.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 import { basisLines } from "./summary.ts";
-import { headlineOf } from "./text.ts";
 
 const HELP =
   "The message says what the server did, why the specification does not have that, and what it should have done. lockstep check --open shows the steps that led there.";

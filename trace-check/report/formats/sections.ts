@@ -19,7 +19,7 @@ interface ReportSection {
     | "instead"
     | "harm"
     | "also"
-    | "looks like"
+    | "perhaps"
     | "nearest"
     | "known"
     | "or logged"
@@ -57,7 +57,7 @@ export function reportSections(divergence: Explanation): readonly ReportSection[
     ...section("instead", [instead]),
     ...section("harm", describeOtherHarm(divergence)),
     ...section("also", describeFurther(divergence)),
-    ...section("looks like", forgotten),
+    ...section("perhaps", forgotten),
     ...section("nearest", near),
     ...section("known", divergence.known ? [divergence.known] : []),
     ...section("or logged", hints),

@@ -1,12 +1,15 @@
 /** The end of the text report. If nothing has failed, it is the whole report. */
 
-import { counted, withCommas } from "../../../src/support/counted.ts";
-import { coverageOf } from "../../search/steps/coverage.ts";
+import { obtain } from "../../../src/support/collections.ts";
+import { someOf } from "../../../src/support/text.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { describeAssumptions } from "./assumptions.ts";
-import { describeNextStep } from "./certification.ts";
+import { describeNextStep, type UncertifiedTrace, uncertifiedText } from "./certification.ts";
+import { detailsOf } from "./details-text.ts";
+import { namesSilentServers, namesUnknownFields, summarizeNotes } from "./notes-text.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
-import { describeExpectations, proposeEntries, tabulateRows } from "./rows-text.ts";
+import { countOthers } from "./rows.ts";
+import { describeExpectations, listExpected, proposeEntries, tabulateRows } from "./rows-text.ts";
 import {
   assumedLines,
   listAssumedPasts,
@@ -20,17 +23,18 @@ import {
   unreadLines,
   verdictLine,
 } from "./summary.ts";
+import { isOwnName, listUnusual, OWN_NAMES_ADVICE } from "./unread-advice.ts";
 
 export interface TextOptions {
   readonly style?: Style;
   /** Whether to show the tables, and every note. */
   readonly isVerbose?: boolean;
+  /** Whether each cause has been explained above, with its count. */
+  readonly followsCauses?: boolean;
 }
 
-/** A certified pass has at most this many lines, unless tables are asked for. */
-const MAX_LINES = 6;
-/** A short report names this many traces without a certificate, and one for each further cause. */
-const MAX_UNCERTIFIED = 3;
+/** Copied loggers print only the line that begins with `assumed`, so that line is short and whole. */
+const AFTER_PLACE = "\n  ";
 
 /** The report of PASSED and of UNCERTIFIED. The verdict comes first. */
 export function passText(result: CheckResult, options: TextOptions): string {
@@ -38,34 +42,66 @@ export function passText(result: CheckResult, options: TextOptions): string {
   const allowed = allowedLines(result.allowed).map(printable);
   // A rule that was false is the reason for the verdict. One that never was is only a note.
   const wasAllowed = !isCoveredByProof(result.allowed);
-  const essential = [
+  const lines = [
     verdictLine(result, style),
     ...meaningLines(result),
     ...describeExpectations(result),
-    ...someUncertified(result, isVerbose),
+    ...(isVerbose ? [] : listExpected(result)),
+    ...describeUncertified(result, isVerbose),
     ...(wasAllowed ? allowed : []),
     ...describeLimits(result, isVerbose),
-  ];
-  const remarks = [
     ...littleSeen(result),
-    ...notesOf(result).map((note) => `note  ${note}`),
+    ...(isVerbose ? notesOf(result).map((note) => `note  ${note}`) : summarizeNotes(result)),
     ...(wasAllowed ? [] : allowed),
   ];
-  const room = isVerbose ? remarks.length : Math.max(2, MAX_LINES - essential.length);
-  const lines = [...essential, ...fitted(remarks, room)];
   return joinParagraphs([
     lines,
-    ...describeRows(result, isVerbose),
+    isVerbose ? tabulateRows(result, true) : [],
+    proposeEntries(result, isVerbose),
     ...detailsOf(result, isVerbose),
   ]);
+}
+
+/**
+ * What follows the failures and the errors. The verdict comes last, where a terminal still shows
+ * it.
+ */
+export function failureSummary(result: CheckResult, options: TextOptions): string {
+  const { style = PLAIN, isVerbose = false, followsCauses = false } = options;
+  const isShort = followsCauses && !isVerbose;
+  const hasTraces = result.traces > 0;
+  const lines = [
+    ...(isShort ? offerMore(result) : []),
+    ...(hasTraces ? describeUncertified(result, isVerbose) : []),
+    ...(hasTraces ? describeLimits(result, isVerbose) : []),
+    ...(hasTraces ? allowedLines(result.allowed).map(printable) : []),
+    ...littleSeen(result),
+    ...(isShort ? summarizeNotes(result) : []),
+    ...(hasTraces ? describeExpectations(result) : []),
+    ...(isShort ? listExpected(result) : []),
+    verdictLine(result, style),
+  ];
+  return joinParagraphs([
+    ...(hasTraces ? detailsOf(result, isVerbose) : []),
+    isShort ? [] : tabulateRows(result, isVerbose),
+    proposeEntries(result, isVerbose),
+    lines,
+  ]);
+}
+
+function offerMore({ rows, divergences }: CheckResult): readonly string[] {
+  const red = rows.filter(({ accepted }) => !accepted);
+  if (red.length > 1) return ["more: --verbose names each trace, and explains it in full"];
+  const isShortened = red.length > 0 && divergences.length > 0;
+  return isShortened ? ["more: --verbose has the message, the state and more earlier steps"] : [];
 }
 
 /** What the traces have shown, and what their passes rest on. Each verdict has these lines. */
 function describeLimits(result: CheckResult, isVerbose: boolean): readonly string[] {
   const { assumptions = [], basis } = result;
   const named = isVerbose
-    ? assumptions.flatMap((each) => describeAssumptions([each]))
-    : describeAssumptions(assumptions);
+    ? assumptions.flatMap((each) => describeAssumptions([each], AFTER_PLACE))
+    : describeAssumptions(assumptions, AFTER_PLACE);
   const red = new Set(result.rows.flatMap(({ accepted, name }) => (accepted ? [] : name)));
   const rejected = result.uncertified.filter(
     ({ assumption, trace }) => assumption && red.has(trace),
@@ -73,117 +109,57 @@ function describeLimits(result: CheckResult, isVerbose: boolean): readonly strin
   return [
     ...named,
     ...new Set(rejected.map(describeNextStep)),
-    ...fitted(listAssumedPasts(result), isVerbose ? Number.POSITIVE_INFINITY : MAX_UNCERTIFIED),
-    seenLine(result),
-    ...listUnseen(result),
-    ...testedLines(result),
+    ...(isVerbose ? listAssumedPasts(result) : summarizePasts(result)),
     ...(!isVerbose && (basis.undecided || basis.undecidedEntries) ? assumedLines(result) : []),
-    ...unreadLines(result, true),
+    seenLine(result, !isVerbose),
+    ...listUnseen(result),
+    ...testedLines(result, !isVerbose),
+    ...(isVerbose ? unreadLines(result, true) : warnOfUnread(result)),
   ];
 }
 
-function describeRows(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
-  return [tabulateRows(result, isVerbose), proposeEntries(result, isVerbose)];
+/** One line for each kind of assumed past. Its first words name that kind. */
+function summarizePasts(result: CheckResult): readonly string[] {
+  const byKind = new Map<string, string[]>();
+  for (const line of listAssumedPasts(result))
+    obtain(byKind, line.split(" ", 3).join(" "), () => []).push(line);
+  return [...byKind.values()].map(([first, ...others]) => first + countOthers(others.length));
+}
+
+/** Only the values in which a bug could hide, unless a note names them. */
+function warnOfUnread(result: CheckResult): readonly string[] {
+  const isNamed = (kind: string) =>
+    isOwnName(kind)
+      ? namesUnknownFields(result)
+      : kind === "servers without lines" && namesSilentServers(result);
+  const kinds = listUnusual(result.unread.map(({ kind }) => kind)).filter((it) => !isNamed(it));
+  if (kinds.length === 0) return [];
+
+  const gaps = kinds.filter((kind) => !isOwnName(kind));
+  const names = someOf([...gaps, ...kinds.filter(isOwnName)], 2);
+  const advice = gaps.length > 0 ? "A bug could hide there" : OWN_NAMES_ADVICE;
+  return [printable(`unread: ${names}. ${advice}`)];
+}
+
+/** For each cause: one trace without a certificate, how many more there are, and the next step. */
+function describeUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
+  // A rejected assumption has its place in the line `assumed`.
+  const uncertified = result.uncertified.filter(({ assumption }) => assumption === undefined);
+  if (isVerbose) return uncertifiedLines({ uncertified });
+
+  const byCause = new Map<string, UncertifiedTrace[]>();
+  for (const each of uncertified)
+    obtain(byCause, each.knownFault ?? each.cause, () => []).push(each);
+  const describe = (first: UncertifiedTrace, others: readonly unknown[]) => [
+    `no certificate: ${uncertifiedText(first)}${countOthers(others.length)}`,
+    describeNextStep(first),
+  ];
+  return [...byCause.values()]
+    .flatMap(([first, ...others]) => (first ? describe(first, others) : []))
+    .map(printable);
 }
 
 function joinParagraphs(paragraphs: readonly (readonly string[])[]): string {
   const texts = paragraphs.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
   return `${texts.join("\n\n")}\n`;
-}
-
-/**
- * What follows the failures and the errors. The verdict comes last, where a terminal still shows
- * it.
- */
-export function failureSummary(
-  result: CheckResult,
-  { style = PLAIN, isVerbose = false }: TextOptions,
-): string {
-  const table = describeRows(result, isVerbose);
-  if (result.traces === 0) return joinParagraphs([...table, [verdictLine(result, style)]]);
-  const lines = [
-    ...someUncertified(result, isVerbose),
-    ...describeLimits(result, isVerbose),
-    ...allowedLines(result.allowed).map(printable),
-    ...littleSeen(result),
-    ...describeExpectations(result),
-    verdictLine(result, style),
-  ];
-  return joinParagraphs([...detailsOf(result, isVerbose), ...table, lines]);
-}
-
-/** The lines that fit. If some do not, the last line counts them. */
-function fitted(lines: readonly string[], room: number): readonly string[] {
-  if (lines.length <= room) return lines;
-  const shown = lines.slice(0, room - 1);
-  return [...shown, `${counted(lines.length - shown.length, "more note")}: add --verbose`];
-}
-
-/** Each cause is shown, also if its first trace comes late. */
-function someUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
-  // A rejected assumption has its place in the line `assumed`.
-  const all = result.uncertified.filter(({ assumption }) => assumption === undefined);
-  const firsts = new Map(all.toReversed().map((each) => [each.cause, each]));
-  // One answer settles the names of all traces, so that question is asked once.
-  const uncertified = all.filter(
-    (each, position) =>
-      isVerbose ||
-      (position < MAX_UNCERTIFIED && each.kind !== "names") ||
-      firsts.get(each.cause) === each,
-  );
-  const left = all.length - uncertified.length;
-  const more = `no certificate: ${counted(left, "more trace")}; --verbose names them`;
-  return [...uncertifiedLines({ uncertified }), ...(left > 0 ? [more] : [])];
-}
-
-/** The paragraphs of `--verbose`. `--coverage` asks for those about actions and rules. */
-function detailsOf(result: CheckResult, isVerbose: boolean): readonly (readonly string[])[] {
-  const paragraphs = [
-    ...(isVerbose ? [unreadTable(result), namesTable(result), assumedLines(result)] : []),
-    ...(isVerbose || result.rules !== null ? coverageTables(result) : []),
-  ];
-  return paragraphs.filter((lines) => lines.length > 0);
-}
-
-function unreadTable({ unread }: CheckResult): readonly string[] {
-  if (unread.length === 0) return [];
-  const rows = unread.map(({ kind, count }) => [withCommas(count), kind] as const);
-  return [["unread", "kind"] as const, ...rows].map(([count, kind]) =>
-    printable(`${count.padStart(COUNT_WIDTH)}  ${kind}`),
-  );
-}
-
-function namesTable({ readAs }: CheckResult): readonly string[] {
-  if (readAs.length === 0) return [];
-  const rows = [{ logged: "your name", name: "read as", place: "place" }, ...readAs];
-  return rows.map(({ logged, name, place }) =>
-    printable(`  ${`${logged} `.padEnd(NAME_WIDTH)}${`${name} `.padEnd(NAME_WIDTH)}${place}`),
-  );
-}
-
-function coverageTables(result: CheckResult): readonly (readonly string[])[] {
-  const { actions, rules, neverTaken, neverApplied, alwaysApplied } = coverageOf(result);
-  const answers = rules.map(([rule, { granted, refused }]) =>
-    row(rule, withCommas(granted), withCommas(refused)),
-  );
-  return [
-    actions.map(([action, count]) => row(action, withCommas(count))),
-    result.rules === null ? [] : [row("rule", "applied", "did not"), ...answers],
-    [
-      ...listed("not seen in these traces", neverTaken),
-      ...listed("rules that never applied", neverApplied),
-      ...listed("rules that always applied", alwaysApplied),
-    ],
-  ];
-}
-
-function listed(label: string, names: readonly string[]): readonly string[] {
-  return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
-}
-
-const NAME_WIDTH = 32;
-const COUNT_WIDTH = 10;
-
-function row(name: string, ...cells: readonly string[]): string {
-  return `  ${name.padEnd(NAME_WIDTH)}${cells.map((cell) => cell.padStart(COUNT_WIDTH)).join("")}`;
 }

@@ -1,7 +1,7 @@
 /** The verdict of a check, and the lines that say what it rests on. All reports share them. */
 
 import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
-import { truncate } from "../../../src/support/text.ts";
+import { someOf, truncate } from "../../../src/support/text.ts";
 import { CORE_VARIABLES } from "../../read/basis.ts";
 import { allowedLines } from "./allowed.ts";
 import { describeAssumptions } from "./assumptions.ts";
@@ -42,14 +42,20 @@ export function verdictLine(result: CheckResult, style: Style = PLAIN): string {
     ...otherFailures.map(({ message }) => message),
     ...countsOf(result),
     ...(quiet.length === 0 ? [] : [`${withCommas(quiet.length)} more with nothing to check`]),
-    ...(traces === 0
-      ? []
-      : [counted(events, "event") + (engine === "compiled" ? "" : ` by ${engine}`)]),
+    ...(traces === 0 ? [] : [counted(events, "event") + describeEngine(engine)]),
   ];
   const head = isAsExpected(result)
     ? style.good(`${word}, as expected`)
     : style[STYLE_OF[word]](word);
   return `${head}: ${parts.join("; ")}`;
+}
+
+/** The usual engine needs no mention. A wire trace has no other. */
+function describeEngine(engine: string): string {
+  const others = engine.split(" and ").filter((name) => name !== "wire");
+  const named = others.every((name) => name === "compiled") ? "" : ` by ${others.join(" and ")}`;
+  if (!engine.includes("wire")) return named;
+  return `${named}, ${others.length > 0 ? "partly " : ""}from messages`;
 }
 
 /** How many traces have each verdict. */
@@ -91,8 +97,7 @@ function countsOf(result: CheckResult): readonly string[] {
   }
 }
 
-const PASSED_MEANS =
-  "a behavior of the specification, which is proved safe, explains every line; other runs may differ";
+const PASSED_MEANS = "the spec, which is proved safe, explains every line; other runs may differ";
 
 /** What PASSED or UNCERTIFIED establishes. Empty for any other verdict. */
 export function meaningLines(result: CheckResult): readonly string[] {
@@ -110,8 +115,8 @@ export function uncertifiedLines({
 
 const MAX_SERVERS_LENGTH = 60;
 
-/** What happened in the runs. */
-export function seenLine({ basis, traces }: CheckResult): string {
+/** What happened in the runs. @param isShort whether the verdict's line says enough of messages */
+export function seenLine({ basis, traces }: CheckResult, isShort = false): string {
   const servers = printable(truncate(basis.servers.join(", "), MAX_SERVERS_LENGTH));
   const seen = [
     `${counted(basis.servers.length, "server")} (${servers})`,
@@ -125,7 +130,7 @@ export function seenLine({ basis, traces }: CheckResult): string {
   const some = byMessages < traces ? ` in ${counted(byMessages, "trace")}` : "";
   const missing = CORE_VARIABLES.filter((name) => notCompared.includes(name));
   const limits = [
-    ...(byMessages > 0 ? [`by messages alone${some}`] : []),
+    ...(byMessages > 0 && !isShort ? [`by messages alone${some}`] : []),
     ...(missing.length > 0 ? [`not always logged: ${missing.join(", ")}`] : []),
   ];
   return `seen: ${[seen.join(", "), ...limits].join("; ")}`;
@@ -137,17 +142,19 @@ export function listUnseen({ unseen = [] }: CheckResult): readonly string[] {
 }
 
 /** Which rules for messages had something to check. It lists the shorter of the two sets. */
-export function testedLines({ basis: { tested = {} } }: CheckResult): readonly string[] {
+export function testedLines(
+  { basis: { tested = {} } }: CheckResult,
+  isShort = false,
+): readonly string[] {
   const all = Object.keys(tested);
   if (all.length === 0) return [];
   const some = all.filter((rule) => tested[rule] !== 0);
   const others = all.filter((rule) => tested[rule] === 0);
   const count = `tested: ${some.length} of ${all.length} rules`;
   if (some.length === 0 || others.length === 0) return [count];
+  const name = (rules: readonly string[]) => (isShort ? someOf(rules, 2) : rules.join(", "));
   return [
-    some.length < others.length
-      ? `${count}: ${some.join(", ")}`
-      : `${count}, all but ${others.join(", ")}`,
+    some.length < others.length ? `${count}: ${name(some)}` : `${count}, all but ${name(others)}`,
   ];
 }
 

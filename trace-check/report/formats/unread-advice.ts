@@ -35,16 +35,30 @@ const ROUTINE = new Set([
   "lines that a crash has undone",
 ]);
 
-/** A server may learn late what the spec knows, so a lower index is no fault. */
+/** A server may learn late what the spec knows, so a lower index is no bug. */
 const BELOW_LIMIT = " below its limit";
 
 /** A field or a type of message that the format does not have. Only its author knows what it means. */
 const OWN_NAME = /^(the field|messages of the type) /;
 
+/** What a short report says about such names. */
+export const OWN_NAMES_ADVICE =
+  "That is fine, unless one holds a term, a vote, entries or a commit index";
+
+/** The kinds that are worth a look. */
+export function listUnusual(kinds: readonly string[]): readonly string[] {
+  return kinds.filter((kind) => !ROUTINE.has(kind) && !kind.endsWith(BELOW_LIMIT));
+}
+
+/** Whether the kind is a field or a type of message of the user's own. */
+export function isOwnName(kind: string): boolean {
+  return OWN_NAME.test(kind);
+}
+
 /** @param kinds those of the unread values, the most frequent first */
 export function adviseOnUnread(kinds: readonly string[], { hasAssumptions = false } = {}): string {
-  const unusual = kinds.filter((kind) => !ROUTINE.has(kind) && !kind.endsWith(BELOW_LIMIT));
-  const gap = unusual.find((kind) => !OWN_NAME.test(kind));
+  const unusual = listUnusual(kinds);
+  const gap = unusual.find((kind) => !isOwnName(kind));
   if (gap === undefined && hasAssumptions) return "review what is assumed";
   if (unusual.length === 0) return "no action needed";
   if (gap === undefined)
@@ -52,5 +66,5 @@ export function adviseOnUnread(kinds: readonly string[], { hasAssumptions = fals
 
   const more =
     unusual.length > 1 ? ` and ${counted(unusual.length - 1, "other kind")} (see --verbose)` : "";
-  return `review "${gap}"${more}: a fault could hide there`;
+  return `review "${gap}"${more}: a bug could hide there`;
 }

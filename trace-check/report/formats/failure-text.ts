@@ -1,0 +1,163 @@
+/** One failure or one question as text, at three lengths. */
+import { withLabel } from "../../../src/support/layout.ts";
+import { IS_SPEC_PROVED } from "../../../src/tla/engine/unproved.ts";
+import type { MalformedTrace } from "../../read/files/traces.ts";
+import type { Explanation } from "../explain/explain.ts";
+import { describeOffence } from "../explain/offences.ts";
+import { EXPLAINED_RULES } from "../explain/rules/index.ts";
+import { locationText } from "./certification.ts";
+import { describeStep, factsOf, listDifferences } from "./failure-facts.ts";
+import { printable } from "./result.ts";
+import { countOthers, nameRule } from "./rows.ts";
+import { paragraphsOf, reportSections } from "./sections.ts";
+import { PLAIN, type Style } from "./summary.ts";
+
+/** `full` is for `--verbose` and for files. `compact` is for one of many causes. */
+export type Length = "full" | "usual" | "compact";
+
+/** A label, and its paragraphs. */
+type Part = readonly [label: string, paragraphs: readonly string[]];
+
+/** The usual length has so many earlier lines of the evidence, or of the failing server. */
+const MAX_EVIDENCE = 6;
+const MAX_OWN_STEPS = 2;
+
+/** What the server has done wrong, the rule, and whether the trace shows harm. */
+export function headlineOf(explanation: Explanation): string {
+  const { server, group, harm, safeDesign } = explanation;
+  const who = group === undefined ? server : `${server} of group ${group}`;
+  const words = findOffence(explanation) ?? "took a step that the spec does not allow";
+  const remarks = [
+    ...(harm ? ["harm seen"] : harm === null ? ["no harm seen"] : []),
+    ...(safeDesign && !harm ? ["fits a safe design"] : []),
+  ];
+  return printable([`${who} ${words} (${nameRule(explanation)})`, ...remarks].join("; "));
+}
+
+function findOffence(explanation: Explanation): string | undefined {
+  const { because, kind } = explanation;
+  const rule = nameRule(explanation);
+  if (kind !== "notSent" && because[0]?.name === "the logging")
+    return "seems to log a step wrongly";
+
+  const isVariable = kind === "mismatch" && because[0]?.meaning === undefined;
+  return describeOffence(rule, explanation) ?? (isVariable ? `has a wrong ${rule}` : undefined);
+}
+
+/**
+ * One divergence: what has happened, and then what to do.
+ *
+ * @param others how many more traces have the same cause
+ */
+export function explanationText(
+  divergence: Explanation,
+  style: Style = PLAIN,
+  { length = "full", others = 0 }: { readonly length?: Length; readonly others?: number } = {},
+): string {
+  const parts = length === "full" ? listAllParts(divergence) : listMainParts(divergence, length);
+  return [
+    `${style.bad("FAILED")}  ${style.strong(headlineOf(divergence))}`,
+    ...labelled("where", [locationText(divergence) + countOthers(others)]),
+    ...parts.flatMap(([label, paragraphs]) => labelled(label, paragraphs)),
+    "",
+  ].join("\n");
+}
+
+function listAllParts(divergence: Explanation): readonly Part[] {
+  const facts = factsOf(divergence);
+  return [
+    ["what", [divergence.did]],
+    ...reportSections(divergence).map((section): Part => [section.label, paragraphsOf(section)]),
+    ["step", [describeStep(divergence)]],
+    ["event", [divergence.event]],
+    ["received", facts.received],
+    ["before it", facts.before],
+    ...listDifferences(divergence).map((sides): Part => ["differs", sides]),
+    ["the rules", facts.rules],
+    ["the spec", facts.spec],
+    ["led here", describeCauses(divergence, divergence.before)],
+    ["minimal", facts.minimal],
+    ["replay", facts.replay],
+  ];
+}
+
+function listMainParts(divergence: Explanation, length: Length): readonly Part[] {
+  const rule = nameRule(divergence);
+  const sections = reportSections({
+    ...divergence,
+    looksLike: divergence.looksLike.filter((it) => it.rule !== rule),
+    nearActions: divergence.nearActions.filter(({ because }) => because.length === 0),
+  });
+  const take = (label: string): Part => [
+    label,
+    sections.filter((it) => it.label === label).flatMap(paragraphsOf),
+  ];
+  const facts = factsOf(divergence);
+  const [first] = divergence.because;
+  if (length === "compact")
+    return [
+      ["what", [first?.facts ?? divergence.did]],
+      ...["harm", "instead", "design", "known"].map(take),
+      ["minimal", facts.minimal],
+      ["replay", facts.replay],
+    ];
+
+  // The headline has named that rule.
+  const named = first?.meaning ? new RegExp(`^${rule}( is false)?: `) : /^$/;
+  const reasons = take("why not")[1].map((it) => it.replace(named, ""));
+  // Who edits the spec must see its line.
+  const needsSpec = !IS_SPEC_PROVED || describeOffence(rule, divergence) === undefined;
+  return [
+    ["what", [divergence.did]],
+    ["why not", reasons],
+    ["the spec", needsSpec ? facts.spec : []],
+    ["led here", describeCauses(divergence, chooseCauses(divergence))],
+    ...["harm", "also", "instead", "design", "perhaps", "nearest", "known", "or logged"].map(take),
+    ["by design", shortenAllowAdvice(divergence, take("by design")[1])],
+    ["minimal", facts.minimal],
+    ["replay", facts.replay],
+  ];
+}
+
+/** The causes of a wire trace are its evidence. Those of a call are only what came before. */
+function chooseCauses({ before, byMessages, server }: Explanation): Explanation["before"] {
+  if (byMessages) return before.slice(-MAX_EVIDENCE);
+  return before.filter(({ text }) => text.startsWith(`${server} `)).slice(-MAX_OWN_STEPS);
+}
+
+function describeCauses({ file }: Explanation, causes: Explanation["before"]): readonly string[] {
+  return causes.map((it) => `${it.file === file ? "" : `${it.file}:`}${it.line}: ${it.text}`);
+}
+
+/** Few Rafts have such a design, and none that has caused harm. */
+function shortenAllowAdvice(divergence: Explanation, advice: readonly string[]): readonly string[] {
+  const [design] = EXPLAINED_RULES.get(nameRule(divergence))?.safeDesign ?? [];
+  if (design === undefined || !advice[0]?.includes(design)) return advice;
+  return divergence.harm ? [] : [`A Raft that ${design} can be safe. --verbose says when.`];
+}
+
+/** Why a trace has no verdict, in the layout of a failure. */
+export function questionText(fault: MalformedTrace, style: Style = PLAIN, others = 0): string {
+  const { cause, field, message, problem, remedy, logged, atStake, command, repeats } = fault;
+  const verdict = style.bad("NO VERDICT");
+  if (problem === undefined) return `${verdict}  ${printable(message)}${countOthers(others)}\n`;
+
+  const headline =
+    atStake === undefined ? "this cannot be checked as it is" : "the trace does not say enough";
+  const some = (text: string | undefined) => (text ? [text] : []);
+  return [
+    `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
+    ...labelled("where", [locationText(fault) + countOthers(others)]),
+    ...labelled("what", [`${field && `${field}: `}${problem}.`]),
+    ...labelled("line", some(logged)),
+    ...labelled("at stake", some(atStake)),
+    ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
+    ...labelled("then run", repeats ? [] : some(command).map(style.command)),
+    "",
+  ].join("\n");
+}
+
+/** Paragraphs after a label. They may quote a trace. */
+export function labelled(label: string, paragraphs: readonly string[]): readonly string[] {
+  return withLabel(label, paragraphs.map(printable));
+}
