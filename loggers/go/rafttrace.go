@@ -677,10 +677,11 @@ func runCheck(test Test, options []string, paths []string) {
 		test.Fatalf("lockstep check: %v\n%s", err, report)
 		return
 	}
-	for _, line := range strings.Split(string(report), "\n") {
+	// An indented line continues the one before it.
+	for _, line := range strings.Split(strings.ReplaceAll(string(report), "\n  ", "\x00"), "\n") {
 		if strings.HasPrefix(line, "PASSED") || strings.HasPrefix(line, "assumed") {
 			// The test's log would show it only with -v.
-			fmt.Println("lockstep check:", line)
+			fmt.Println("lockstep check:", strings.ReplaceAll(line, "\x00", "\n  "))
 		}
 	}
 	logger, hasLog := test.(interface{ Logf(string, ...interface{}) })
