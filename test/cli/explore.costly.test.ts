@@ -115,7 +115,7 @@ describe("lockstep explore", () => {
     ]);
     expect(traceIn(file)).toMatchObject({ events: { length: 32 }, malformed: [{ line: 34 }] });
     const checked = await lockstepAgain(["check", "--engine", "compiled", trace]);
-    expect(checked.stdout).toContain(`NO VERDICT  ${trace}:34 `);
+    expect(checked.stdout).toContain(`where      ${trace}:34\n`);
     expect(checked.stdout).toContain('server: "s9" is not in the cluster.');
     expect(checked.exitCode).toBe(written.exitCode);
     const child = spawn(process.execPath, [MAIN, "explore", trace, "--no-open", "--json"]);

@@ -54,7 +54,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     const found = await lockstep(FORGET, { cwd: UNWRITABLE, temporary });
     expect(found.exitCode).toBe(1);
     expect(found.stdout).toContain("(OneVoteATerm)");
-    expect(found.stdout).toMatch(/Against the spec:\n.*\.ndjson:\d+ /);
+    expect(found.stdout).toMatch(/Against the spec: .*\n.*\.ndjson:\d+\n/);
     expect(found.stderr).toMatch(
       /^fuzz-failures cannot be written \(E\w+: .*\): the failure is in /m,
     );

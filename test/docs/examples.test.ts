@@ -40,7 +40,7 @@ const EMPTY_STATES = writeLines(
 
 test.each([
   ["one-election", /"received":\{"type":"RequestVoteResponse".*?\},/, "", /^FAILED.*IsMajority/s],
-  ["one-client", /"r1","index":1/, '"r1","index":0', /^FAILED.*AnswerRead/],
+  ["one-client", /"r1","index":1/, '"r1","index":0', /^FAILED.*ReadSeesCommitIndex/],
   ["begins-late", /\n/, `\n${EMPTY_STATES}`, /^FAILED.*IsMajority/s],
   ["one-write", /commitIndex/g, "commit", /^PASSED.*guessed/s],
   ["own-names", /decided/g, "upto", /^UNCERTIFIED.*leaderCommit=upto/s],

@@ -56,7 +56,7 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
     "PASSED",
     "did not see",
   ],
-  "npx lockstep check docs/examples/two-leaders.ndjson": ["FAILED", "OneLeaderPerTerm"],
+  "npx lockstep check docs/examples/two-leaders.ndjson": ["  harm  ", "  harm  "],
   "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
   "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "assumed"],
   "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "ends at index"],
@@ -275,7 +275,7 @@ describe("the documents", () => {
       /npx lockstep check (\S*ratis[^\s`]*)/.exec(readDocument("docs/findings.md")) ?? [];
     const { stdout, exitCode } = await lockstepAgain(["check", file], { cwd: ROOT });
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^FAILED .* IsCommitted.*\n.*no follower has acknowledged it/);
+    expect(stdout).toMatch(/^FAILED .*\(IsCommitted\).*\n.*\n.*no follower has acknowledged it/);
   });
 
   test("give the mutation test's result as its page has it", () => {

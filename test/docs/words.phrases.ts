@@ -10,7 +10,7 @@ const HARD_PHRASES: readonly (readonly [RegExp, string])[] = [
   [/\bsolutions? of MIT\b/i, "MIT lab solution"],
   [/\bfile of `?--[a-z]+/i, "the option first, as in: the --expect file"],
   [/\bQuestions for paper\b/i, "Exam sheets"],
-  [/\banother history\b/i, "another cluster identity"],
+  [/\banother history\b(?! \(cluster identity\))/i, "another cluster identity"],
   [/\bbugs? (has |have |that |never )?acted\b/i, "bug changed the run"],
   [/\bpermit it\b/i, "give this user access"],
 ];

@@ -103,7 +103,7 @@ describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) =>
       0,
       expect.stringMatching(/^lockstep check: PASSED: 1 trace, certified.*\n(?!means)/m),
     ]);
-    const failure = expect.stringMatching(/trace\.ndjson:3 [\s\S]*IsMajority is false/);
+    const failure = expect.stringMatching(/\(IsMajority\)[\s\S]*trace\.ndjson:3\b/);
     expect(outcome({ BUG: "1" })).toEqual([1, failure]);
     const allowed = { BUG: "1", ALLOW: "IsMajority" };
     const uncertified = expect.stringContaining("UNCERTIFIED");

@@ -39,8 +39,8 @@ test("a server that does not trace among tracing ones is reported by all, and by
   for (const engine of ["compiled", "tlc"]) {
     const { exitCode, stdout } = await lockstepAgain(["check", cluster.folder, "--engine", engine]);
     expect(exitCode, stdout).toBe(2);
-    expect(stdout).toMatch(/s1.ndjson:\d+ .*\n.*received: the message came from s2, which did not/);
-    expect(stdout).toMatch(/s3.ndjson:\d+ .*received: .* Trace every server of the cluster/s);
+    expect(stdout).toMatch(/s1.ndjson:\d+\n.*received: the message came from s2, which did not/);
+    expect(stdout).toMatch(/s3.ndjson:\d+\n.*received: .* Trace every server of the cluster/s);
   }
 });
 

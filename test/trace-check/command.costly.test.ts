@@ -80,9 +80,9 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     const { exitCode, stdout } = await run(join(folder, "bad"));
     expect(exitCode).toBe(1);
     expect(stdout).toContain(`${file}:${position + 2}`);
-    expect(stdout).toContain("Apply: the spec does not allow this action here");
+    expect(stdout).toContain("applied an entry too early (MayApply)");
     expect(stdout).toContain(
-      "MayApply is false: A server must not apply an entry above its commitIndex. (Raft, section 5.3)",
+      "why not    A server must not apply an entry above its commitIndex. (Raft, section 5.3)",
     );
     expect(stdout).toContain("led here");
     expect(stdout).toContain("lockstep fuzz --replay 11");
@@ -124,7 +124,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     await writeFile(bad, "not json\n");
     const { exitCode, stdout } = await run(join(folder, "mixed"));
     expect(exitCode).toBe(2);
-    expect(stdout).toContain(`NO VERDICT  ${bad}:1 `);
+    expect(stdout).toContain(`where      ${bad}:1\n`);
     expect(stdout).toContain("1 input cannot be checked; 1 other trace breaks no rule");
     expect(stdout).not.toContain("PASSED");
   });
@@ -135,7 +135,7 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     const { exitCode, stdout } = await check(["--engine", "compiled", bad]);
     expect(exitCode).toBe(2);
     const [fault, nothing, verdict, ...rest] = stdout.split(/\n(?! )/);
-    expect(fault).toContain(`NO VERDICT  ${bad}:1 `);
+    expect(fault).toContain(`where      ${bad}:1\n`);
     expect({ nothing, verdict, rest }).toEqual({
       nothing: "",
       verdict: "NO VERDICT: 1 input cannot be checked",

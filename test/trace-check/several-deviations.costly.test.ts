@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../src/support/environment.ts";
+import { layOut } from "../../src/support/layout.ts";
 import {
   type TraceAction,
   type TraceChanges,
@@ -84,7 +85,7 @@ const CASES: readonly Case[] = [
              sent: The RequestVoteResponse to s1 has voteGranted false by the spec, true in the trace.
   instead    It should send its RequestVoteResponse with voteGranted false, leave votedFor at s2 and leave
              role at "Candidate".
-  looks like VoteIsFree is missing: A server votes for whoever asks. That does not explain role.`,
+  perhaps    VoteIsFree is missing: A server votes for whoever asks. That does not explain role.`,
   },
   {
     what: "a restart that loses the term, the vote and the log",
@@ -103,7 +104,7 @@ const CASES: readonly Case[] = [
              log: The spec has 2 entries, the trace none.
   instead    It should leave currentTerm at 1, leave votedFor at s1 and have at index 1 of its log the empty
              entry of term 1, and not end before it.
-  looks like RecoveredCurrentTerm and RecoveredVotedFor are missing: The term does not survive a restart. The
+  perhaps    RecoveredCurrentTerm and RecoveredVotedFor are missing: The term does not survive a restart. The
              vote does not survive a restart. That does not explain log.`,
   },
   {
@@ -156,7 +157,7 @@ const CASES: readonly Case[] = [
              entry. (Raft, section 5.3)
              lastApplied: The spec would keep 0, the trace says 1.
   instead    It should not raise commitIndex until an entry of its own term is on a majority of the voters.
-  looks like IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
+  perhaps    IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
              explain lastApplied.
              HoldersOf is missing: A server counts for the entry after the last that it acknowledged. That
              does not explain lastApplied.`,
@@ -183,7 +184,7 @@ const CASES: readonly Case[] = [
              commitIndex: The spec would keep 1, the trace says 2.
   instead    It should answer once a majority has confirmed that it leads, and it has applied up to the read's
              index.
-  looks like IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
+  perhaps    IsMajority is missing: Half of the servers, rounded down, is taken for a majority. That does not
              explain commitIndex.
              ConfirmersOf is missing: A leader answers without being confirmed. That does not explain
              commitIndex.`,
@@ -198,7 +199,7 @@ const CASES: readonly Case[] = [
              reads. (Raft, section 8)
              s2 had committed nothing, and is in term 1.
   instead    It should take reads only as leader, once it has committed an entry of its term.
-  looks like HasCommittedInTerm is missing: A leader reads before it has committed anything in its term. That
+  perhaps    HasCommittedInTerm is missing: A leader reads before it has committed anything in its term. That
              does not explain role.`,
   },
   {
@@ -344,8 +345,8 @@ describe("an action is not suggested as nearest", () => {
 });
 
 function reportOf(explanation: Explanation | null): string {
-  const lines = explanation === null ? [] : explanationText(explanation).split("\n");
-  const [from, to] = ["  why not", "  event"].map((label) =>
+  const lines = explanation === null ? [] : layOut(explanationText(explanation), 110).split("\n");
+  const [from, to] = ["  why not", "  step"].map((label) =>
     lines.findIndex((line) => line.startsWith(label)),
   );
   return lines.slice(from, to).join("\n");

@@ -1,6 +1,6 @@
 /** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
 
-import { layOut } from "../../src/support/layout.ts";
+import { chooseColumns, layOut } from "../../src/support/layout.ts";
 import { lineJson } from "../read/files/json.ts";
 import type { Source } from "../read/files/source.ts";
 import { findFaultInEntry, parseMappingFile } from "../read/mapping/entries.ts";
@@ -74,10 +74,11 @@ export async function assertCertified(
   options: Omit<CheckTracesOptions, "requireCertificate"> = {},
 ): Promise<CheckReport> {
   const result = await runCheck(traces, { ...options, requireCertificate: true });
+  const columns = chooseColumns(process.env.LOCKSTEP_COLUMNS, undefined);
   // The error has no field with the report, because test runners would print all of it.
-  if (verdictOf(result) !== "holds") throw new Error(layOut(textReport(result)));
+  if (verdictOf(result) !== "holds") throw new Error(layOut(textReport(result), columns));
   for (const line of describeAssumptions(result.assumptions))
-    console.warn(layOut(`lockstep check: ${line}`));
+    console.warn(layOut(`lockstep check: ${line}`, columns));
   return JSON.parse(jsonReport(result));
 }
 

@@ -30,9 +30,7 @@ export function readExpectations(
   }
   const identity = identityOf(file);
   if (identity !== null && outputs.some((it) => it !== undefined && identityOf(it) === identity))
-    throw badInput(
-      `another option would overwrite ${file}, the --expect file: name another file.`,
-    );
+    throw badInput(`another option would overwrite ${file}, the --expect file: name another file.`);
 
   const entries = parseExpectations(text);
   if ("fault" in entries) throw badInput(printable(`${file}:${entries.line}: ${entries.fault}.`));

@@ -105,10 +105,11 @@ function compareWithSpec({ check, property }: ReplayedFailure): string[] {
     case "diverges": {
       // The report has the replay command at its end. Advice on loggers is for other people's Rafts.
       const text = explanationText(
-        { ...outcome.divergence, replay: null, hints: [] },
+        { ...outcome.divergence, replay: null, hints: [], allow: null },
         { ...PLAIN, bad: () => "" },
+        { length: "usual" },
       );
-      return ["Against the spec:", text.replace(" (no harm seen)", "").trim()];
+      return [`Against the spec: ${text.replace("; no harm seen", "").trim()}`];
     }
     case "unchecked":
       if (check === null) return ["The trace was not checked against the spec."];

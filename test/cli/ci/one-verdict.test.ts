@@ -186,7 +186,7 @@ test("check: every report names the rule and the group, and JSON keeps the user'
   const { json = "", ...others } = await expectAgreement(["check", file], FORMATS, 1);
   expect(JSON.parse(json).divergences).toMatchObject([{ group: "shard ##[7]", line: 6 }]);
   for (const [format, text] of Object.entries(others)) {
-    expect(text, format).toContain("in group shard ");
+    expect(text, format).toMatch(/(in|of) group shard /);
     expect(text, format).toContain("IsMajority");
   }
 });

@@ -34,7 +34,9 @@ describe("a script", () => {
   test("is not rewritten from a core that breaks the specification", async () => {
     const wrong = { ...raftRules, voteIsFree: () => true };
     const script = "> cluster 3\n> timeout s1\n> timeout s2\n> settle";
-    await expect(play("a.txt", script, wrong)).rejects.toThrow(/^a\.txt: s2 #2 .*VoteIsFree/);
+    await expect(play("a.txt", script, wrong)).rejects.toThrow(
+      /^a\.txt: s2 voted twice .*VoteIsFree/,
+    );
   });
 
   test.each([

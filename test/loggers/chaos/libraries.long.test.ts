@@ -8,7 +8,7 @@ import { newFolder, run } from "../wire/folder.ts";
 import { applyDiff } from "../wire/manual.ts";
 
 /** Two of the libraries have known bugs, so their runs may be red. */
-const VERDICT = /(PASSED|UNCERTIFIED|FAILED): .*events by wire/;
+const VERDICT = /(PASSED|UNCERTIFIED|FAILED): .*events, from messages/;
 
 test("hashicorp/raft gets a verdict, or panics after a failed write", () => {
   const { folder, execute } = createProject();

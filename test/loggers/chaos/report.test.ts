@@ -22,7 +22,7 @@ async function checkWithSteps(firstLine: string): Promise<string> {
 
 test("the steps stand between the messages, as chaos.md shows", async () => {
   const report = await checkWithSteps("lockstep chaos steps");
-  expect(report).toContain(`${readBlock("docs/chaos.md", "text").join("\n")}\n\n`);
+  expect(report).toContain(`${readBlock("docs/chaos.md", "text").join("\n")}\n  instead`);
   expect(report).toContain("        1  a server votes, restarts, and is asked by a rival\n");
   expect(report).toContain("    never  a leader replaces entries\n");
 });

@@ -45,7 +45,7 @@ describe.for(["python", "javascript"] as const)("the small Raft in %s", (languag
         [runs, spent] = [runs + more, spent + last.seconds];
       }
       // The check must be red. An error of the edited Raft would not show what the faults reach.
-      const [cause] = /FAILED {2}\S+ {2}\w+|UNCERTIFIED: .*/.exec(last.output) ?? [];
+      const [cause] = /FAILED {2}.*\(\w+\)|UNCERTIFIED: .*/.exec(last.output) ?? [];
       console.log(`${language}, ${rule}: ${runs} runs, ${spent.toFixed(1)} CPU seconds, ${cause}`);
       expect(cause, last.output).toBeDefined();
       expect(last.status).toBe(1);

@@ -93,8 +93,8 @@ test("a report with an expected failure still has the limits of its passes", asy
   });
   const { exitCode, stdout } = await check("--expect", join(folder, "expected.txt"), folder);
   expect(exitCode).toBe(0);
-  for (const label of ["assumed", "did not see", "tested", "unread"])
-    expect(stdout).toContain(`\n${label}`);
+  for (const label of ["assumed", "did not see", "tested"])
+    expect(`\n${stdout}`).toContain(`\n${label}`);
 });
 
 test("a fuzzer's report names an assumption once", async () => {

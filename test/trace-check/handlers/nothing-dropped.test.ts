@@ -112,7 +112,7 @@ test("the summary counts failures by rule", async () => {
     content: Buffer.from([HEADER, ...calls].map((line) => `${JSON.stringify(line)}\n`).join("")),
   }));
   const result = await checkPaths(sources, { engine: createCompiledEngine(), words: new Map() });
-  expect(textReport(result)).toContain("2 failed  VoteIsFree");
+  expect(textReport(result)).toMatch(/\(VoteIsFree\).*\n.*\(and 1 more trace\)/);
 });
 
 test("what a restart found on the disk is not described as something that the server did", async () => {

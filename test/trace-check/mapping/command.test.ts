@@ -49,7 +49,7 @@ test("a name that the mapping lacks is an error, until the file is extended", as
   const file = write("short", "# mine\nGossip=ignore");
   expect(await check("--mapping", file, safe)).toMatchObject({
     exitCode: 2,
-    stdout: expect.stringMatching(/:6 .*state.commit: the mapping does not say/s),
+    stdout: expect.stringMatching(/:6\n.*state.commit: the mapping does not say/s),
   });
   await check("--mapping", file, "--write-mapping", file, safe);
   expect(readFileSync(file, "utf8")).toMatch(/^# mine\nGossip=ignore\n/);

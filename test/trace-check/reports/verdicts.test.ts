@@ -42,16 +42,15 @@ function resultOf(...parts: readonly Partial<CheckResult>[]): CheckResult {
 }
 
 describe("PASSED", () => {
-  test("says the verdict, what it means, what was seen, and what was unread", async () => {
+  test("says the verdict, what it means, and what was seen", async () => {
     const { exitCode, stdout, stderr } = await check(good, "--require-certificate");
     // On a busy machine, it has time to report its progress.
     expect([exitCode, stderr.replace(/^checked .*\n/gm, "")]).toEqual([0, ""]);
-    expect(linesOf(stdout).slice(0, 5)).toEqual([
+    expect(linesOf(stdout)).toEqual([
       expect.stringMatching(/^PASSED: 1 trace, certified; \d+ events$/),
       expect.stringMatching(/^means: .* proved safe, explains every line/),
       expect.stringMatching(/^seen: .* 1 leader, 3 committed entries/),
       "did not see: applied commands, members",
-      expect.stringMatching(/^unread: (none|\d+) of \d+ values/),
     ]);
   });
 
@@ -63,7 +62,8 @@ describe("PASSED", () => {
     const count = whole.length;
     const { unread } = await checkTraces(file);
     expect(unread).toContainEqual({ kind: expect.stringContaining("weather"), count });
-    expect((await check(file)).stdout).toMatch(
+    expect((await check(file)).stdout).toMatch(/^note .*: weather\. That is fine, unless/m);
+    expect((await check(file, "--verbose")).stdout).toMatch(
       new RegExp(`^unread: .*weather.* \\(${count}\\).*; no action needed, unless a field`, "m"),
     );
   });
@@ -73,8 +73,11 @@ describe("PASSED", () => {
       kind,
       count: 1,
     }));
-    const report = textReport(resultOf({ certifiedTraces: 1, values: 9, unread }));
-    expect(report).toMatch(/^unread: 2 of 9 values: .*; no action needed$/m);
+    const result = resultOf({ certifiedTraces: 1, values: 9, unread });
+    expect(textReport(result)).not.toContain("unread");
+    expect(textReport(result, undefined, true)).toMatch(
+      /^unread: 2 of 9 values: .*; no action needed$/m,
+    );
   });
 
   const unread = Array.from({ length: 30 }, (_, count) => ({
@@ -86,17 +89,19 @@ describe("PASSED", () => {
     values: 1000,
     unread,
     readAs: [{ place: "state", logged: "voted_for", name: "votedFor" }],
-    notes: ["first", "second", "third\nPASSED"],
+    notes: ["first", "second", "third\nPASSED", "fourth", "fifth"],
     allowed: [{ rule: "IsMajority", count: 0, first: null }],
   });
 
-  test("has six lines however much there is to say, and counts what it leaves out", () => {
+  test("stays short however much there is to say, and counts what it leaves out", () => {
     expect(linesOf(textReport(crowded)).slice(3)).toEqual([
-      expect.stringMatching(
-        /^unread: 465 of 1,000 values: k29 \(30\), .*, and 23 more kinds; review "k29" and 29 /,
-      ),
+      "unread: k29, k28 and 28 more. A bug could hide there",
       expect.stringMatching(/^little was seen/),
-      "4 more notes: add --verbose",
+      "note  first",
+      "note  second",
+      "note  third\\u000aPASSED",
+      "note  --verbose has 2 more kinds of note",
+      "allowed: IsMajority was never false",
     ]);
   });
 
@@ -164,7 +169,7 @@ describe("UNCERTIFIED", () => {
   });
 
   test("stays when a check is resumed", async () => {
-    const args = [good, alone, ALLOW, "--resume", join(folder, "journal")];
+    const args = [good, alone, ALLOW, "--verbose", "--resume", join(folder, "journal")];
     const first = await check(...args);
     expect(first.stdout).toMatch(/^UNCERTIFIED: 1 of 2 traces;.*unread in 1 certified trace/s);
     expect((await check(...args)).stdout).toBe(first.stdout);

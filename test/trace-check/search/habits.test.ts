@@ -209,5 +209,5 @@ test("a note that many files share is printed once", async () => {
   const lines = [HEADER, ...leading, n1({ mood: 1, state: { commitIndex: 3 } })];
   const sources = [..."abcd"].map((name) => toSource(fileOf(name, lines)));
   const text = textReport(await checkPaths(sources, { engine: createFileEngine(1) }));
-  expect(text.match(/mood.*/g)).toEqual(["mood (also in 3 more files)"]);
+  expect(text.match(/.*mood/g)).toEqual([expect.stringContaining("(and 3 more traces)")]);
 });

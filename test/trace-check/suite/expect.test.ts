@@ -62,7 +62,7 @@ test("the printed entries turn a red run green, in each report", async () => {
   const green = await run([...entries, "", "# a comment", "gone WasSent # removed"]);
   expect(green.exitCode).toBe(0);
   expect(green.stdout).toMatch(
-    /expected: 4 traces.*\nmatched nothing: gone WasSent \(line 7.*\nFAILED, as expected/,
+    /expected: 4 traces.*\nmatched nothing: gone WasSent \(line 7.*\n( .*\(expected: .*\n)+FAILED, as expected/,
   );
   for (const format of ["junit", "github"])
     expect((await run(entries, format)).stdout).not.toMatch(/<failure|::error/);

@@ -41,16 +41,18 @@ test("each trace has one row, whose name has no line number", async () => {
   expect(JSON.parse(resumed.stdout).rows).toEqual(rows);
 });
 
-test("the text explains each cause once, and names each red trace", async () => {
+test("the text explains each cause once, and --verbose names each red trace", async () => {
   const folder = saveFiles({
     "a.ndjson": voteTwice(),
     "b.ndjson": commitEarly(),
     "c.ndjson": voteTwice(),
   });
   const { stdout } = await check(folder);
-  expect(stdout).toMatch(/2 failed {2}VoteIsFree\n.*a\.ndjson.*\n.*c\.ndjson/);
+  expect(stdout).toMatch(/\(VoteIsFree\).*\n.*a\.ndjson:\d+ \(and 1 more trace\)/);
   expect(stdout.match(/why not/g)).toHaveLength(2);
-  expect((await check("--verbose", folder)).stdout.match(/why not/g)).toHaveLength(3);
+  const verbose = (await check("--verbose", folder)).stdout;
+  expect(verbose).toMatch(/2 failed {2}VoteIsFree\n.*a\.ndjson.*\n.*c\.ndjson/);
+  expect(verbose.match(/why not/g)).toHaveLength(3);
 });
 
 const withLine = (line: object) => ({ lines: [...new Script().lines, { server: "n1", ...line }] });
@@ -105,7 +107,7 @@ test("a question about names is asked once, and a quiet trace does not spoil the
     .replaceAll("prevLogTerm", "prev_term");
   const folder = saveFiles({ "a.ndjson": text, "b.ndjson": text, "c.ndjson": quiet() });
   const { stdout } = await check("--require-certificate", folder);
-  expect(stdout).toMatch(/^2 .* some names are only guessed$/m);
+  expect(stdout).toMatch(/^no certificate: .* some names are only guessed.*\(and 1 more trace\)$/m);
   expect(stdout).toContain("--write-mapping raft.mapping");
   expect(stdout).not.toContain("TODO");
 

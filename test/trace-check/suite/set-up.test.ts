@@ -41,7 +41,7 @@ test("the call then comes before --late-start in the advice", async () => {
 
 test("it does not for a later leader without a majority", async () => {
   const report = await checkFolder(laterLeader(), laterLeader());
-  expect(report).toContain("2 failed IsMajority");
+  expect(report).toMatch(/\(IsMajority\).* \(and 1 more trace\)/);
   expect(report).not.toContain("endSetUp");
 });
 

@@ -83,9 +83,9 @@ test("the first line of a failure says whether harm was seen, also in a later li
   const commitsAlone = [...committed.slice(0, 3), showsCommit];
   const describe = async (calls: object[]) => (await reportOn(calls)).divergences.map(headlineOf);
 
-  expect(await describe(commitsAlone)).toEqual([expect.stringMatching(/^n1 .*\(no harm seen\)$/)]);
+  expect(await describe(commitsAlone)).toEqual([expect.stringMatching(/^n1 .*; no harm seen$/)]);
   expect(await describe([...commitsAlone, otherEntry])).toEqual([
-    expect.stringMatching(/^n1 .*\(harm seen\)$/),
+    expect.stringMatching(/^n1 .*; harm seen$/),
   ]);
 });
 
@@ -114,13 +114,12 @@ test("a question has its line, what is missing, and one command that helps", asy
   const { malformed } = await reportOn(calls, {}, { allow: ["IsMajority"] });
 
   expect(malformed.map((it) => questionText(it)).join()).toMatchInlineSnapshot(`
-    "NO VERDICT  calls:7  the trace does not say enough (decodedCommand)
-      what       applied: no applied command equals any entry. This line applies {"x":1}, and the first entry is
-                 {"term":1,"command":"set x 1"}.
+    "NO VERDICT  the trace does not say enough (decodedCommand)
+      where      calls:7
+      what       applied: no applied command equals any entry. This line applies {"x":1}, and the first entry is {"term":1,"command":"set x 1"}.
       line       {"server":"n1","applied":[{"x":1}],"state":{"lastApplied":1}}
       at stake   If nothing is missing, calls:7 fails by applied. That rests on these lines: 2, 3, 4, 5, 6.
-      to do      Log each applied command as it stands in its entry, before you decode it. With --read
-                 line.ignore=applied, none is checked.
+      to do      Log each applied command as it stands in its entry, before you decode it. With --read line.ignore=applied, none is checked.
     "
   `);
   expect((await reportOn(calls, {}, { read: ["line.ignore=applied"] })).certified).toBe(true);

@@ -50,9 +50,9 @@ test.each(["wrong-term-after-snapshot", "called-empty"])(
 test("a pass comes first, and says which rules were tested", async () => {
   const text = await textOf("quiet-pass");
   expect(text).toMatch(/^PASSED/);
-  expect(text).toMatch(/^tested: 9 of 25 rules: WasSent, VoteIsFree, .*, IsCommitted$/m);
+  expect(text).toMatch(/^tested: 9 of 25 rules: WasSent, VoteIsFree and 7 more$/m);
 });
 
 test("a server that acknowledges the end of its own log fails", async () => {
-  expect(await textOf("acknowledges-own-end")).toMatch(/^FAILED .*:13 {2}AcknowledgedIndex/);
+  expect(await textOf("acknowledges-own-end")).toMatch(/^FAILED .*AcknowledgedIndex.*\n.*:13\n/);
 });

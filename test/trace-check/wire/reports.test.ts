@@ -21,7 +21,7 @@ test.each(FORMATS)("a failure shows its evidence with --format %s", async (forma
 test.each(FORMATS)("a pass says that it is weaker with --format %s", async (format) => {
   const { exitCode, stdout, stderr } = await check("--format", format, PASSES);
   expect(exitCode).toBe(0);
-  expect(stdout + stderr).toMatch(/by messages alone|"byMessages": 1/);
+  expect(stdout + stderr).toMatch(/by messages alone|events, from messages|"byMessages": 1/);
 });
 
 test("the timeline has an arrow for a message whose receipt is evidence", async () => {

@@ -76,7 +76,7 @@ function sidesText({ name, expected, actual }: Finding): readonly string[] {
     );
     return commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text;
   });
-  return [name, `  expected by the spec   ${own}`, `  actual in the trace    ${other}`];
+  return [name, `expected by the spec   ${own}`, `actual in the trace    ${other}`];
 }
 
 /** The first rule, variable or property among the reasons for a divergence. */

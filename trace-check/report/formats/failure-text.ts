@@ -13,14 +13,22 @@ import { paragraphsOf, reportSections } from "./sections.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
 /** `full` is for `--verbose` and for files. `compact` is for one of many causes. */
-export type Length = "full" | "usual" | "compact";
+type Length = "full" | "usual" | "compact";
+
+/** How a report shows one cause. */
+interface EntryOptions {
+  readonly length?: Length;
+  /** How many more traces have the same cause. */
+  readonly others?: number;
+}
 
 /** A label, and its paragraphs. */
 type Part = readonly [label: string, paragraphs: readonly string[]];
 
-/** The usual length has so many earlier lines of the evidence, or of the failing server. */
-const MAX_EVIDENCE = 6;
+/** The usual length has so many earlier lines: of the evidence, the failing server, a chaos test. */
+const MAX_EVIDENCE = 12;
 const MAX_OWN_STEPS = 2;
+const MAX_FAULTS = 4;
 
 /** What the server has done wrong, the rule, and whether the trace shows harm. */
 export function headlineOf(explanation: Explanation): string {
@@ -44,15 +52,11 @@ function findOffence(explanation: Explanation): string | undefined {
   return describeOffence(rule, explanation) ?? (isVariable ? `has a wrong ${rule}` : undefined);
 }
 
-/**
- * One divergence: what has happened, and then what to do.
- *
- * @param others how many more traces have the same cause
- */
+/** One divergence: what has happened, and then what to do. */
 export function explanationText(
   divergence: Explanation,
   style: Style = PLAIN,
-  { length = "full", others = 0 }: { readonly length?: Length; readonly others?: number } = {},
+  { length = "full", others = 0 }: EntryOptions = {},
 ): string {
   const parts = length === "full" ? listAllParts(divergence) : listMainParts(divergence, length);
   return [
@@ -103,13 +107,14 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
     ];
 
   // The headline has named that rule.
-  const named = first?.meaning ? new RegExp(`^${rule}( is false)?: `) : /^$/;
+  const named = new RegExp(`^${rule}( is false)?: `);
   const reasons = take("why not")[1].map((it) => it.replace(named, ""));
   // Who edits the spec must see its line.
   const needsSpec = !IS_SPEC_PROVED || describeOffence(rule, divergence) === undefined;
   return [
     ["what", [divergence.did]],
     ["why not", reasons],
+    ["step", needsSpec ? [describeStep(divergence)] : []],
     ["the spec", needsSpec ? facts.spec : []],
     ["led here", describeCauses(divergence, chooseCauses(divergence))],
     ...["harm", "also", "instead", "design", "perhaps", "nearest", "known", "or logged"].map(take),
@@ -122,7 +127,10 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
 /** The causes of a wire trace are its evidence. Those of a call are only what came before. */
 function chooseCauses({ before, byMessages, server }: Explanation): Explanation["before"] {
   if (byMessages) return before.slice(-MAX_EVIDENCE);
-  return before.filter(({ text }) => text.startsWith(`${server} `)).slice(-MAX_OWN_STEPS);
+
+  const own = before.filter(({ text }) => text.startsWith(`${server} `)).slice(-MAX_OWN_STEPS);
+  const faults = before.filter(({ text }) => text.startsWith("[chaos]")).slice(-MAX_FAULTS);
+  return before.filter((it) => own.includes(it) || faults.includes(it));
 }
 
 function describeCauses({ file }: Explanation, causes: Explanation["before"]): readonly string[] {
@@ -137,7 +145,11 @@ function shortenAllowAdvice(divergence: Explanation, advice: readonly string[]):
 }
 
 /** Why a trace has no verdict, in the layout of a failure. */
-export function questionText(fault: MalformedTrace, style: Style = PLAIN, others = 0): string {
+export function questionText(
+  fault: MalformedTrace,
+  style: Style = PLAIN,
+  { length = "full", others = 0 }: EntryOptions = {},
+): string {
   const { cause, field, message, problem, remedy, logged, atStake, command, repeats } = fault;
   const verdict = style.bad("NO VERDICT");
   if (problem === undefined) return `${verdict}  ${printable(message)}${countOthers(others)}\n`;
@@ -149,7 +161,7 @@ export function questionText(fault: MalformedTrace, style: Style = PLAIN, others
     `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
     ...labelled("where", [locationText(fault) + countOthers(others)]),
     ...labelled("what", [`${field && `${field}: `}${problem}.`]),
-    ...labelled("line", some(logged)),
+    ...labelled("line", length === "compact" ? [] : some(logged)),
     ...labelled("at stake", some(atStake)),
     ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
     ...labelled("then run", repeats ? [] : some(command).map(style.command)),

@@ -3,7 +3,9 @@
  * shows ten errors for each step, and truncates each. So the last annotation counts the others, and
  * the log has all of them in full.
  */
+
 import { counted } from "../../../src/support/counted.ts";
+import { layOut } from "../../../src/support/layout.ts";
 import { withoutRunnerCommands } from "../../../src/support/runner-commands.ts";
 import { cutAtLine, distinctKindsFirst, type Outline, type ReportedFailure } from "./outline.ts";
 import { pathInRepository } from "./repository.ts";
@@ -22,13 +24,16 @@ export function githubReport({ failures, uncertified = [], warning, summary }: O
     title: `and ${others.length} more`,
     text: `There are ${counted(all.length, "failure")}. The log of this step has all of them.`,
   }));
-  const notShownInFull = [...shown.filter(({ text }) => text.length > MAX_CHARACTERS), ...others];
+  const notShownInFull = [
+    ...shown.filter(({ text }) => layOut(text).length > MAX_CHARACTERS),
+    ...others,
+  ];
   return [
     ...[...shown, ...more].map((failure) => annotation("error", failure)),
     // GitHub shows ten warnings too, and the next line may need one.
     ...uncertified.slice(0, MAX_ANNOTATIONS - 1).map((each) => annotation("warning", each)),
     ...(warning === null ? [] : [`::warning title=not proved::${escaped(warning, IN_TEXT)}`]),
-    withoutRunnerCommands([...notShownInFull.map(({ text }) => text), summary].join("\n")),
+    withoutRunnerCommands(layOut([...notShownInFull.map(({ text }) => text), summary].join("\n"))),
   ].join("\n");
 }
 
@@ -37,7 +42,7 @@ function annotation(level: "error" | "warning", failure: ReportedFailure): strin
   const { file, line, title, text } = failure;
   const location =
     file === "" ? "" : `file=${escaped(pathInRepository(file))},line=${Math.max(1, line)},`;
-  const message = cutAtLine(withoutRunnerCommands(text), MAX_CHARACTERS);
+  const message = cutAtLine(withoutRunnerCommands(layOut(text)), MAX_CHARACTERS);
   return `::${level} ${location}title=${escaped(title)}::${escaped(message, IN_TEXT)}`;
 }
 

@@ -1,3 +1,4 @@
+import { layOut } from "../../../src/support/layout.ts";
 import { escapeXml } from "../../../src/support/xml.ts";
 import { locationText } from "./certification.ts";
 import type { Outline, TestCase } from "./outline.ts";
@@ -35,7 +36,7 @@ function listCases({ failures, uncertified = [], passed, warning }: Outline): re
 function writeCase(command: string, { name, failures = [], skipped }: TestCase): string {
   const start = `    <testcase classname="${command}" name="${escapeXml(name)}"`;
   const withChild = (tag: string, message: string, text: string) =>
-    `${start}>\n      <${tag} message="${escapeXml(message)}">${escapeXml(text)}</${tag}>\n    </testcase>`;
+    `${start}>\n      <${tag} message="${escapeXml(message)}">${escapeXml(layOut(text))}</${tag}>\n    </testcase>`;
 
   const [first] = failures;
   if (first)

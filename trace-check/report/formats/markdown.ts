@@ -1,5 +1,7 @@
 /** A verdict in Markdown, for the summary of a CI job or a comment on a pull request. */
+
 import { counted } from "../../../src/support/counted.ts";
+import { layOut } from "../../../src/support/layout.ts";
 import { locationText } from "./certification.ts";
 import { cutAtLine, distinctKindsFirst, type Outline, type ReportedFailure } from "./outline.ts";
 import { printable } from "./result.ts";
@@ -21,7 +23,7 @@ export function markdownReport(outline: Outline): string {
     ...shown.flatMap((failure) => [
       `### ${inline(failure.title)}`,
       ...(failure.file === "" ? [] : [`At ${inline(locationText(failure))}`]),
-      block(failure.text),
+      block(layOut(failure.text)),
     ]),
     ...(shown.length < failures.length ? [`${more} in the text and JSON reports.`] : []),
     ...(uncertified.length === 0

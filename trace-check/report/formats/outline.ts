@@ -1,6 +1,5 @@
 /** A verdict and its failures, for CI. The JUnit, GitHub and Markdown reports are built from it. */
 
-import { layOut } from "../../../src/support/layout.ts";
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
@@ -81,7 +80,7 @@ export function outlineOf(result: CheckResult, isVerbose = false): Outline {
       .flatMap(listFindings),
     warning: proofWarning(result.allowed),
     notes: [...basisLines(result), ...notesOf(result)],
-    summary: layOut(summary(result, { isVerbose })),
+    summary: summary(result, { isVerbose }),
   };
 }
 
@@ -152,7 +151,7 @@ function failureOf(divergence: Explanation): ReportedFailure {
     kind: [kind, action, property].join(),
     title: printable(`${action} of ${where} diverges from the spec: ${ruleOf(divergence)}`),
     brief: `${kind}: ${action} of ${where}`,
-    text: layOut(explanationText(divergence)),
+    text: explanationText(divergence),
   };
 }
 

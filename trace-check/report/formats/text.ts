@@ -46,14 +46,18 @@ function explainEachTrace(result: CheckResult, style: Style): readonly string[] 
 
 function explainEachCause(result: CheckResult, style: Style): readonly string[] {
   const groups = groupRows(result).filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED");
-  const length = groups.length > MAX_EXPLAINED ? "compact" : "usual";
+  // With expectations, a trace may be red for its second cause, which the compact form lacks.
+  const isCrowded = groups.length > MAX_EXPLAINED && result.expectations === undefined;
+  const length = isCrowded ? "compact" : "usual";
   const explain = ({ rows }: RowGroup) => {
     // Harm says most, and must not hide behind a trace without it.
     const example = rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
     const { malformed = [], divergences = [] } = example ?? {};
     const others = rows.length - 1;
     return [
-      ...malformed.map((fault, at) => questionText(fault, style, at === 0 ? others : 0)),
+      ...malformed.map((fault, at) =>
+        questionText(fault, style, { length, others: at === 0 ? others : 0 }),
+      ),
       ...divergences.map((each) => explanationText(each, style, { length, others })),
     ];
   };

@@ -1,0 +1,73 @@
+/** The size of a report, as a user gets it in a pipe or in a narrow terminal. */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { describeOffence } from "../../../trace-check/report/explain/offences.ts";
+import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/report/explain/rules/safe-rules.ts";
+import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
+import { WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
+import { lockstepAgain } from "../../cli/program.ts";
+import { saveFiles } from "../suite/traces.ts";
+
+const readExample = (name: string) => readFileSync(`docs/examples/${name}.ndjson`, "utf8");
+
+async function check(args: readonly string[], { columns = "", cwd = "." } = {}) {
+  const env = { ...process.env, LOCKSTEP_COLUMNS: columns };
+  const { stdout } = await lockstepAgain(["check", ...args], { env, ...(cwd !== "." && { cwd }) });
+  return stdout.trimEnd().split("\n");
+}
+
+const listWider = (lines: readonly string[], columns: number) =>
+  lines.filter(({ length }) => length > columns);
+
+test.each([
+  ["three-servers", 6],
+  ["one-write", 6],
+  ["votes-twice", 14],
+])("the report on %s has at most %i lines", async (name, most) => {
+  const file = `docs/examples/${name}.ndjson`;
+  const lines = await check([file]);
+  expect(lines.length).toBeLessThanOrEqual(most);
+  expect(listWider(lines, 100)).toEqual([]);
+  expect(listWider(await check([file], { columns: "80" }), 80)).toEqual([]);
+});
+
+test("100 traces with four causes get 40 lines, with a count for each cause", async () => {
+  const names = ["votes-twice", "wire-old-disk", "old-reply", "without-log", "three-servers"];
+  const files = Array.from({ length: 100 }, (_, at) => [
+    `traces/test-${at}.ndjson`,
+    readExample(names[at % names.length] ?? ""),
+  ]);
+  const lines = await check(["traces"], { cwd: saveFiles(Object.fromEntries(files)) });
+  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(listWider(lines, 100)).toEqual([]);
+  expect(lines.filter((it) => /^ {2}where .*\(and 19 more traces\)$/.test(it))).toHaveLength(4);
+  expect(lines).toContain("did not see: members");
+  expect(lines.at(-1)).toMatch(/^FAILED: 100 traces, 60 failed, 20 no verdict, 20 passed/);
+});
+
+test("the example of a cause is one with harm, if there is one", async () => {
+  const files = { "a.ndjson": readExample("votes-twice"), "b.ndjson": readExample("two-leaders") };
+  const [headline, where] = await check(["."], { cwd: saveFiles(files) });
+  expect([headline, where]).toEqual([
+    "FAILED  n2 voted twice in term 1 (VoteIsFree); harm seen",
+    "  where      b.ndjson:5 (and 1 more trace)",
+  ]);
+});
+
+test("a narrow terminal changes no document", async () => {
+  for (const format of ["json", "junit", "sarif", "shiviz", "github"]) {
+    const args = ["--format", format, "docs/examples/old-reply.ndjson"];
+    const [narrow, wide] = [await check(args, { columns: "40" }), await check(args)].map((lines) =>
+      lines.filter((line) => !line.includes("eventsPerSecond")),
+    );
+    expect(narrow, format).toEqual(wide);
+  }
+});
+
+test("each rule has words for the first line of a failure", () => {
+  const ofSpec: { name: string }[] = JSON.parse(readFileSync("spec/rules.json", "utf8")).rules;
+  const others = { ...SAFE_RULES, ...CLIENT_RULES, ...WIRE_RULES, ...OUTCOME_PROPERTIES };
+  const step = { action: "Timeout", did: "", state: null, received: null };
+  const names = [...ofSpec.map(({ name }) => name), ...Object.keys(others)];
+  expect(names.filter((name) => describeOffence(name, step) === undefined)).toEqual([]);
+});
