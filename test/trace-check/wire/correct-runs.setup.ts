@@ -24,10 +24,22 @@ export async function expectToPass(
     const why = report.divergences[0]?.did ?? report.malformed[0]?.message;
     expect.soft(verdictOf(report), `${name}: ${why}`).toBe("passes");
     const assumed = report.assumptions?.map((it) => it.name) ?? [];
-    for (const bug of ["rejectedAfterAck", "voteForRival"])
-      expect.soft(assumed, name).not.toContain(bug);
+    expect.soft(assumed, name).not.toContain("voteForRival");
+    if (assumed.includes("rejectedAfterAck")) {
+      count("rejectedAfterAck");
+      expect.soft(await rejectsFittingRequest(name, calls), name).toBe(true);
+    }
     if (report.basis.servers.length >= 5) count("ofFive");
     for (const [action, times] of Object.entries(report.coverage)) if (times > 0) count(action);
   }
   return counts;
+}
+
+/**
+ * Whether the logged states show a rejection of a request that fits the log. A follower of raft-rs
+ * does that while it waits for a snapshot that it has asked for.
+ */
+async function rejectsFittingRequest(name: string, lines: readonly Line[]): Promise<boolean> {
+  const { differences } = await checkTraces({ name, lines });
+  return differences.some(({ kind }) => kind === "NeedlessRefusal");
 }
