@@ -32,6 +32,7 @@ Environment variables of all commands:
   LOCKSTEP_Z3                another z3, or wasm for the package z3-solver and no download
   JAVA_HOME                  the Java to use
   NO_COLOR, FORCE_COLOR      output without colors, or with them
+  LOCKSTEP_COLUMNS           the width of the text; with 0, no line is broken
 
 Examples:
   lockstep doctor

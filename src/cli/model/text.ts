@@ -52,19 +52,24 @@ function progressText(model: Model, progress: TlcProgress, milliseconds: number)
   return (
     `${counted(progress.distinctStates, "distinct state")}, ` +
     `${withCommas(progress.queue)} in the queue, ` +
-    `${withCommas(Math.round(rate))} generated a second${timeLeft(model, progress, rate)}`
+    (describeShare(model, progress, rate) ?? `${withCommas(Math.round(rate))} generated a second`)
   );
 }
 
 /** Before this share of the states, the JVM is still warming up and its rate predicts nothing. */
 const SHARE_TO_GUESS_FROM = 0.02;
 
-function timeLeft(model: Model, { generatedStates }: TlcProgress, rate: number): string {
+/** Null if the total is not known. */
+function describeShare(
+  model: Model,
+  { generatedStates }: TlcProgress,
+  rate: number,
+): string | null {
   const expected = model.generatedStates ?? 0;
   const left = expected - generatedStates;
   const isTooEarly = generatedStates < expected * SHARE_TO_GUESS_FROM;
-  if (model.expected !== "pass" || left <= 0 || isTooEarly) return "";
-  return `, ${duration(left / rate)} left`;
+  if (model.expected !== "pass" || left <= 0 || isTooEarly) return null;
+  return `${Math.floor((100 * generatedStates) / expected)} % done, ${duration(left / rate)} left`;
 }
 
 /** The verdict as text. If the model is the only one, its steps and action counts are shown too. */

@@ -31,9 +31,9 @@ function progressAt(generatedStates: number): string {
   return line;
 }
 
-test("reports states, queue, rate and the remaining time", () => {
+test("reports states, queue, the share that is done and the remaining time", () => {
   expect(progressAt(844_738)).toBe(
-    "  Reduced3x2: 100,000 distinct states, 5,000 in the queue, 84,474 generated a second, 10.0 s left\n",
+    "  Reduced3x2: 100,000 distinct states, 5,000 in the queue, 49 % done, 10.0 s left\n",
   );
 });
 

@@ -73,6 +73,7 @@ async function run(command: string, definition?: string) {
     stderr: printTo("stderr"),
     env: process.env,
     color: false,
+    columns: 100,
   };
   const before = process.cwd();
   process.chdir(folder);
