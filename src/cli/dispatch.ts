@@ -32,7 +32,7 @@ export async function dispatch(
   commands: readonly ListedCommand[],
   streams: CommandIo,
 ): Promise<ExitCode> {
-  const io = withLayout(streams);
+  const io = withLayout(streams, args);
   const { stdout, stderr } = withoutLayout(io);
   const { columns = PIPE_COLUMNS, errorColumns = PIPE_COLUMNS } = io;
   const [first, ...rest] = args;

@@ -23,8 +23,9 @@ export function processIo(): CommandIo {
   };
 }
 
-/** The streams that a command gets. They lay out all text but JSON. */
-export function withLayout(streams: CommandIo): CommandIo {
+/** The streams that a command gets. They lay out all text but JSON, and break none of its arguments. */
+export function withLayout(streams: CommandIo, args: readonly string[]): CommandIo {
+  const names = listNamesWithBlanks(args, streams.env);
   // Output may quote a trace or an adapter, and a CI runner must not obey such text. A new line
   // could begin with it, so this comes after the layout.
   const unbroken = {
@@ -32,7 +33,7 @@ export function withLayout(streams: CommandIo): CommandIo {
     stderr: (text: string) => streams.stderr(withoutRunnerCommands(text)),
   };
   const toLines = (text: string, columns = Number.POSITIVE_INFINITY) =>
-    isJson(text) ? text : layOut(text, columns);
+    isJson(text) ? text : layOut(text, columns, names);
   return {
     ...streams,
     stdout: (text) => unbroken.stdout(toLines(text, streams.columns)),
@@ -40,6 +41,14 @@ export function withLayout(streams: CommandIo): CommandIo {
     unbroken,
     verbatim: streams.stdout,
   };
+}
+
+/** A report may name an argument, or a file below the current folder or the user's home. */
+function listNamesWithBlanks(args: readonly string[], env: Environment): readonly string[] {
+  const values = args.map((it) => it.replace(/^(--[\w-]+=)?([a-z]+=)?(\.[/\\])?|[/\\]$/g, ""));
+  const names = [...values, env.PWD ?? "", env.HOME ?? "", env.USERPROFILE ?? ""];
+  // A name may begin with another, so the longest goes first.
+  return names.filter((it) => /\S \S/.test(it)).sort((a, b) => b.length - a.length);
 }
 
 /** The streams for a document, such as source code or XML. */

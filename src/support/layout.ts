@@ -2,7 +2,7 @@
  * Lays out all text for people. Code that makes such text writes each paragraph on one line. This
  * module breaks a line that is too wide, and continues it below its last column.
  */
-import { findUnitEnd } from "./unbreakable.ts";
+import { findUnitEnd, isLineOfFile } from "./unbreakable.ts";
 
 /** The width of text in a pipe or a file. */
 export const PIPE_COLUMNS = 100;
@@ -17,6 +17,8 @@ const LABEL_COLUMNS = 13;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a color begins with the escape character
 const COLOR = /\u001b\[[\d;]*m/g;
+/** It stands for a blank at which no line breaks. Unicode keeps it free for such a use. */
+const GLUE = "\uffff";
 const LIST_MARK = /^(?:[-*✓✗]|\d+[.:]) /;
 
 /**
@@ -31,10 +33,21 @@ export function chooseColumns(setting: string | undefined, ofTerminal: number | 
   return Math.max(MIN_COLUMNS, Math.min(MAX_COLUMNS, ofTerminal || PIPE_COLUMNS));
 }
 
-/** The text in lines of at most `columns` characters. Only a command, a path or data is wider. */
-export function layOut(text: string, columns = PIPE_COLUMNS): string {
+/**
+ * The text in lines of at most `columns` characters. Only a command, a path or data is wider.
+ *
+ * @param names texts with blanks that stay on one line, such as the paths that the user has given
+ */
+export function layOut(
+  text: string,
+  columns = PIPE_COLUMNS,
+  names: readonly string[] = [],
+): string {
   if (text.length <= columns) return text;
-  return mapLines(text, (line) => breakLine(line, columns, MIN_INDENT));
+
+  const glued = names.reduce((all, it) => all.split(it).join(it.replaceAll(" ", GLUE)), text);
+  const laidOut = mapLines(glued, (line) => breakLine(line, columns, MIN_INDENT));
+  return glued === text ? laidOut : laidOut.replaceAll(GLUE, " ");
 }
 
 /** The same for a page of help. It is written in lines that fit a pipe, so these are joined first. */
@@ -65,7 +78,7 @@ function withoutColors(text: string): string {
 
 function breakLine(line: string, columns: number, minIndent: number): string {
   const shown = withoutColors(line);
-  if (shown.length <= columns) return line;
+  if (shown.length <= columns || isLineOfFile(shown)) return line;
 
   const indent = findIndent(shown, columns) || minIndent;
   return fillLines(splitIntoUnits(line), columns, indent).join("\n");

@@ -14,6 +14,11 @@ const MAX_QUOTED_WORDS = 5;
 const FILE_NAME = /\.(?:ndjson|jsonl?|log|gz|html|xml|tla|cfg|txt|md|m?[jt]s|py|go|rs|java)\b/;
 const ENDS_CLAUSE = /[^.][.,;:]$/;
 
+/** Whether it is an indented line with a comment, for a mapping, a script or the `--expect` file. */
+export function isLineOfFile(line: string): boolean {
+  return line.startsWith(" ") && line.includes(" # ");
+}
+
 /** The index of the last word that must stay with the word at `start`. An empty word is a blank. */
 export function findUnitEnd(words: readonly string[], start: number): number {
   const word = words[start] ?? "";

@@ -57,6 +57,18 @@ describe("at each width, and at each place in a sentence", () => {
         expect(layOut(text, columns)).toContain(unit);
   });
 
+  test("a line for a file stays whole", () => {
+    const line =
+      "  traces/a-leader-is-elected-after-a-partition.ndjson  IsMajority  # TODO: say why";
+    for (const columns of widths) expect(layOut(line, columns)).toBe(line);
+  });
+
+  test("a name that the user has given stays whole", () => {
+    const name = "my test runs/night of 4 Jan";
+    for (const columns of widths)
+      expect(layOut(`${PROSE} See ${name}, please.`, columns, [name])).toContain(name);
+  });
+
   test("the prose after a command is broken again", () => {
     const text = `Run npx lockstep check traces/ and then ${"read on ".repeat(20)}`;
     for (const line of layOut(text, 40).split("\n")) expect(line.trim().length).toBeLessThan(41);

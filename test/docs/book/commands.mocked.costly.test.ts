@@ -56,7 +56,8 @@ const folders = new Map<string, string>();
 async function run(command: string, definition?: string) {
   const files = filesOf(command, definition);
   const args = argumentsOf(command);
-  if (Object.keys(files).length === 0) return await lockstepAgain(args, { cwd: SPECS });
+  const env = { ...process.env, LOCKSTEP_COLUMNS: "100" };
+  if (Object.keys(files).length === 0) return await lockstepAgain(args, { cwd: SPECS, env });
   const folder = folders.get(hashOf(files)) ?? mkdtempSync(join(scratch, "model-"));
   folders.set(hashOf(files), folder);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -73,7 +74,6 @@ async function run(command: string, definition?: string) {
     stderr: printTo("stderr"),
     env: process.env,
     color: false,
-    columns: 100,
   };
   const before = process.cwd();
   process.chdir(folder);

@@ -54,6 +54,46 @@ test("the example of a cause is one with harm, if there is one", async () => {
   ]);
 });
 
+test("two bugs that break one rule get an entry each", async () => {
+  const files = ["HoldersOf", "IsMajority"].map((it) => `spec/counterexamples/Forget${it}.ndjson`);
+  const text = (await check(files)).join("\n");
+  expect(text).toContain("committed an entry without a quorum (IsMajority)");
+  expect(text).toContain("became leader without enough votes (IsMajority)");
+});
+
+test("one of many causes still says that the Raft may be right", async () => {
+  const files = ["votes-twice", "wire-old-disk", "two-leaders", "old-reply"];
+  const lines = await check(files.map((name) => `docs/examples/${name}.ndjson`));
+  // The second vote has caused harm.
+  expect(lines.filter((it) => it.startsWith("  or  "))).toEqual([
+    expect.stringContaining("It may be a slip in the logging or a safe design."),
+    expect.stringContaining("It may be a slip in the logging."),
+  ]);
+});
+
+test("a path with blanks is never broken", async () => {
+  const cwd = saveFiles({ "my test runs/of the night/a.ndjson": readExample("begins-late") });
+  for (let columns = 40; columns <= 80; columns += 8) {
+    const text = (await check(["./my test runs/"], { cwd, columns: `${columns}` })).join("\n");
+    expect(text).toMatch(/missing,\s+my test runs\/of the night\/a\.ndjson:2/);
+  }
+});
+
+test.each([
+  ["votes-twice", /"voteGranted":true\}\](?=.*"n3")/, '"voteGranted":false}]', /changed its vote/],
+  [
+    "three-servers",
+    /(?<="server":"n2".*"x=1".*"currentTerm":)1(.*\n)[\s\S]*/,
+    "2$1",
+    /the wrong term/,
+  ],
+])("the first line is true of %s with a change of %s", async (name, find, replacement, words) => {
+  const cwd = saveFiles({ "a.ndjson": readExample(name).replace(find, replacement) });
+  const [headline] = await check(["a.ndjson"], { cwd });
+  expect(headline).toMatch(/^FAILED/);
+  expect(headline).toMatch(words);
+});
+
 test("a narrow terminal changes no document", async () => {
   for (const format of ["json", "junit", "sarif", "shiviz", "github"]) {
     const args = ["--format", format, "docs/examples/old-reply.ndjson"];

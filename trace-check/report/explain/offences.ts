@@ -3,13 +3,12 @@
  * must be true of each step that breaks the rule, so they leave the details to the lines below.
  */
 
-/** By rule or property. The words for two more rules depend on the step. */
+/** By rule or property. The words for three more rules depend on the step. */
 const OF_RULE: Readonly<Record<string, string>> = {
   // Terms and elections.
   TermIsLarger: "did not adopt a larger term",
   RoleInLargerTerm: "did not become a follower in a larger term",
   VoteInLargerTerm: "kept its old vote in a larger term",
-  TermIsStale: "obeyed a request of an earlier term",
   TermOfElection: "began an election in the wrong term",
   TermGrows: "went back to an earlier term",
   KeepsShownTerm: "went back to an earlier term",
@@ -35,21 +34,21 @@ const OF_RULE: Readonly<Record<string, string>> = {
   FollowersIssueNoRequests: "sent a request although it does not lead",
   IsLeader: "sent an entry of a later term than its request",
   MayBeOverwritten: "let another server overwrite its log while it led",
-  LeaderAppendOnly: "changed entries of its own log while it led",
+  LeaderAppendOnly: "did not lead with one log that only grows",
   PreviousEntryExists: "accepted a request although it lacks the previous entry",
   PreviousTermMatches: "accepted a request that does not fit its log",
   EntriesAgree: "erased entries without a conflict",
   LogBeforeConflict: "did not replace conflicting entries correctly",
   LogMatching: "has an entry or a log that contradicts another of the same index and term",
-  KeepsPromise: "gave up entries that it had to keep",
-  AcknowledgedIndex: "acknowledged the wrong index",
+  KeepsPromise: "no longer shows entries that it had to keep",
+  AcknowledgedIndex: "sent a wrong acknowledgement",
   ResponseIsOfThisTerm: "counted an acknowledgement of another term",
   IsAcknowledgement: "counted a rejection as an acknowledgement",
-  MatchIndexAfter: "set a wrong matchIndex",
+  MatchIndexAfter: "has a wrong matchIndex",
   MatchIndexIsTrue: "has a matchIndex that no acknowledgement supports",
   MatchIndexGrows: "lowered a matchIndex",
-  NextIndexChoices: "set a wrong nextIndex",
-  NextIndexAboveMatchIndex: "set a wrong nextIndex",
+  NextIndexChoices: "has a wrong nextIndex",
+  NextIndexAboveMatchIndex: "has a wrong nextIndex",
   WasSent: "received a message that nobody sent",
 
   // Commits and the state machine.
@@ -149,14 +148,23 @@ export interface FailingStep {
 /** The words for a step that breaks this rule. Undefined for a rule of the user's own. */
 export function describeOffence(rule: string, step: FailingStep): string | undefined {
   if (rule === "VoteIsFree") return describeSecondVote(step);
+  if (rule === "TermIsStale") return describeStaleTerm(step);
   if (rule === "IsMajority") return describeMinority(step);
   return Object.hasOwn(OF_RULE, rule) ? OF_RULE[rule] : undefined;
 }
 
-function describeSecondVote({ did, state, received }: FailingStep): string {
+function describeStaleTerm({ state, received }: FailingStep): string {
+  const isEarlier = state !== null && Number(received?.term) < state.currentTerm;
+  return isEarlier ? "obeyed a request of an earlier term" : "handled a message in the wrong term";
+}
+
+function describeSecondVote({ action, did, state, received }: FailingStep): string {
   const isKnown = state !== null && (received?.term ?? state.currentTerm) === state.currentTerm;
   const term = isKnown ? `term ${state.currentTerm}` : "one term";
-  return did.includes("forgot its vote") ? `forgot its vote in ${term}` : `voted twice in ${term}`;
+  if (did.includes("forgot its vote")) return `forgot its vote in ${term}`;
+
+  const hasGranted = action === "HandleRequestVoteRequest" && !/reject/.test(did);
+  return hasGranted ? `voted twice in ${term}` : `changed its vote in ${term}`;
 }
 
 function describeMinority({ action }: FailingStep): string {

@@ -67,7 +67,8 @@ function conflictKept(
     (log) => recordOf(list(log)[position]).term,
   );
   // The entry must be one that the server had before, and entries conflict only by their terms.
-  if (keptTerm !== state.logTerms[position] || keptTerm === leaderTerm) return null;
+  const hadEntry = keptTerm !== undefined && keptTerm === state.logTerms[position];
+  if (!hadEntry || keptTerm === leaderTerm) return null;
   const text = `${event.server} kept its entry ${position + 1}, which conflicts with that of ${received?.from}.`;
   const instead = `It should remove its entries from index ${position + 1} on before it appends those of ${received?.from}.`;
   return { name, text, instead };

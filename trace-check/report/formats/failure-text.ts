@@ -1,5 +1,6 @@
 /** One failure or one question as text, at three lengths. */
 import { withLabel } from "../../../src/support/layout.ts";
+import { joined, someOf } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED } from "../../../src/tla/engine/unproved.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
@@ -40,6 +41,11 @@ export function headlineOf(explanation: Explanation): string {
     ...(safeDesign && !harm ? ["fits a safe design"] : []),
   ];
   return printable([`${who} ${words} (${nameRule(explanation)})`, ...remarks].join("; "));
+}
+
+/** Failures of one rule are different bugs if this differs. A leader may lack votes, or a quorum. */
+export function classifyFailure(explanation: Explanation): string {
+  return findOffence(explanation)?.replace(/ in (one term|term \d+)$/, "") ?? "";
 }
 
 function findOffence(explanation: Explanation): string | undefined {
@@ -102,6 +108,8 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
     return [
       ["what", [first?.facts ?? divergence.did]],
       ...["harm", "instead", "design", "known"].map(take),
+      ["also", listFurtherRules(divergence)],
+      ["or", offerOtherReadings(divergence)],
       ["minimal", facts.minimal],
       ["replay", facts.replay],
     ];
@@ -122,6 +130,20 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
     ["minimal", facts.minimal],
     ["replay", facts.replay],
   ];
+}
+
+function listFurtherRules({ further = [], harm }: Explanation): readonly string[] {
+  const rules = [...new Set(further.map(({ name }) => name))].filter((it) => it !== harm?.rule);
+  return rules.length === 0 ? [] : [`It also breaks ${someOf(rules)}.`];
+}
+
+/** The advice is too long for a compact entry, but the Raft may be right. */
+function offerOtherReadings({ hints, allow, harm, safeDesign }: Explanation): readonly string[] {
+  const readings = [
+    ...(hints.length > 0 ? ["a slip in the logging"] : []),
+    ...(allow && !harm && !safeDesign ? ["a safe design"] : []),
+  ];
+  return readings.length === 0 ? [] : [`It may be ${joined(readings, "or")}. --verbose says when.`];
 }
 
 /** The causes of a wire trace are its evidence. Those of a call are only what came before. */

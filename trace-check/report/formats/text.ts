@@ -1,8 +1,9 @@
 /** The whole result, as text for people and as JSON. */
+import { obtain } from "../../../src/support/collections.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
-import { explanationText, labelled, questionText } from "./failure-text.ts";
+import { classifyFailure, explanationText, labelled, questionText } from "./failure-text.ts";
 import {
   type CheckResult,
   hasPassed,
@@ -13,7 +14,7 @@ import {
   verdictOf,
   verdictWordOf,
 } from "./result.ts";
-import { groupRows, type RowGroup } from "./row-details.ts";
+import { type DetailedRow, groupRows } from "./row-details.ts";
 import { PLAIN, type Style } from "./summary.ts";
 import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 
@@ -45,11 +46,13 @@ function explainEachTrace(result: CheckResult, style: Style): readonly string[] 
 }
 
 function explainEachCause(result: CheckResult, style: Style): readonly string[] {
-  const groups = groupRows(result).filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED");
+  const groups = groupRows(result)
+    .filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED")
+    .flatMap(({ rows }) => splitByOffence(rows));
   // With expectations, a trace may be red for its second cause, which the compact form lacks.
   const isCrowded = groups.length > MAX_EXPLAINED && result.expectations === undefined;
   const length = isCrowded ? "compact" : "usual";
-  const explain = ({ rows }: RowGroup) => {
+  const explain = (rows: readonly DetailedRow[]) => {
     // Harm says most, and must not hide behind a trace without it.
     const example = rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
     const { malformed = [], divergences = [] } = example ?? {};
@@ -62,6 +65,13 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
     ];
   };
   return groups.flatMap(explain);
+}
+
+function splitByOffence(rows: readonly DetailedRow[]): readonly (readonly DetailedRow[])[] {
+  const byOffence = new Map<string, DetailedRow[]>();
+  for (const row of rows)
+    obtain(byOffence, row.divergences.map(classifyFailure).join(), () => []).push(row);
+  return [...byOffence.values()];
 }
 
 /** The text report without its failures. It has the notes only if `hasFailures` is false. */

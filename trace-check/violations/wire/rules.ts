@@ -107,7 +107,7 @@ export const WIRE_RULES = {
     sentence:
       "Two entries with the same index and term must be equal, and so must the logs before them.",
     instead:
-      "A leader should write each index once. A follower should check prevLogTerm before it appends.",
+      "A leader should write each index once. A follower should check prevLogTerm before it appends, and discard a log that conflicts with a snapshot.",
     hint: "Log an entry alike in all messages. Name a field that differs between servers in entry.ignore.",
   },
   LeaderAppendOnly: {
