@@ -49,7 +49,7 @@ describe("the checker compares a server's recovered state with its trace", () =>
     await cluster.stopAll();
     const { exitCode, stdout } = await check();
     expect(exitCode, stdout).toBe(1);
-    expect(stdout).toContain("Restart");
+    expect(stdout).toContain("in a restart (Recovered");
   });
 
   test("state that is invented at a restart is a divergence", async () => {
@@ -75,7 +75,7 @@ describe("the checker compares a server's recovered state with its trace", () =>
     await cluster.stopAll();
     const { exitCode, stdout } = await check();
     expect(exitCode, stdout).toBe(1);
-    expect(stdout).toContain("Restart");
+    expect(stdout).toContain("in a restart (Recovered");
   });
 });
 

@@ -80,9 +80,9 @@ describe.each(["tlc", "compiled"])("lockstep check --engine %s", (engine) => {
     const { exitCode, stdout } = await run(join(folder, "bad"));
     expect(exitCode).toBe(1);
     expect(stdout).toContain(`${file}:${position + 2}`);
-    expect(stdout).toContain("applied an entry too early (MayApply)");
+    expect(stdout).toContain("used an index that is out of range (index)");
     expect(stdout).toContain(
-      "why not    A server must not apply an entry above its commitIndex. (Raft, section 5.3)",
+      "MayApply is false: A server must not apply an entry above its commitIndex. (Raft, section 5.3)",
     );
     expect(stdout).toContain("led here");
     expect(stdout).toContain("lockstep fuzz --replay 11");

@@ -90,7 +90,7 @@ export function tabulate(
   const failures = listed.map(({ failure }) => failure);
   const details = failures.map((each) => ({
     ...locateViolation(each),
-    text: coreFailureText(each, { ...io, color: false }),
+    text: coreFailureText(each, { ...io, color: false }, { isVerbose: true }),
   }));
   return { rows: listed.map(({ row }) => row), details, failures };
 }

@@ -74,7 +74,7 @@ export async function replayCore(
     violation: fails ? locateViolation(failure) : null,
     document: { verdict, fails: verdict === "violated", ...failureJson(failure) },
     textOf: (io) => {
-      if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`;
+      if (fails) return `${verdictWord(io, verdict)}  ${coreFailureText(failure, io, options)}`;
       const made = madeText(failure.moves.length, schedule.moves.length);
       const seen = `no property is violated, and every step is one of the spec${RESERVATION}`;
       return `${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`;
@@ -140,7 +140,7 @@ export async function fuzzCore(options: FuzzOptions, io: CommandIo): Promise<Fuz
     document: campaignJson(options, total, failures, eventsPerSecond),
     ...(options.keepsGoing && { table: { ...table, runs: total.runs, notes } }),
     textOf: (io) => {
-      const text = failure && coreFailureText(failure, io);
+      const text = failure && coreFailureText(failure, io, options);
       if (text !== null) return [`${verdictWord(io, verdict)}  ${text}`, ...notes, ""].join("\n");
       return [...notes, concludeSearch(options.forgotten, total.runs, verdict, io), ""].join("\n");
     },

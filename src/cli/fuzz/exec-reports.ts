@@ -128,8 +128,22 @@ export function coverageLines(
     ...(isVerbose ? listCounts("faults", faultCounts) : []),
     ...(isVerbose ? listCounts("done", formatRequests(report.requests ?? {})) : []),
     ...(reach === undefined ? [] : describeReach(reach, { isBrief: !isVerbose })),
-    ...notes.map((note) => `note     ${note}`),
+    ...(isVerbose ? notes : shortenNotes(notes)).map((note) => `note     ${note}`),
     ...allowedLines(report.allowed),
+  ];
+}
+
+/** A safe difference from the paper begins with its name and its count. */
+const DIFFERENCE = /^(\w+), [\d,]+ times?: /;
+const MAX_DIFFERENCES = 2;
+
+/** Many safe differences get one note together. */
+function shortenNotes(notes: readonly string[]): readonly string[] {
+  const names = notes.flatMap((note) => DIFFERENCE.exec(note)?.[1] ?? []);
+  if (names.length <= MAX_DIFFERENCES) return notes;
+  return [
+    ...notes.filter((note) => !DIFFERENCE.test(note)),
+    `this Raft differs safely from the paper: ${names.join(", ")}. --verbose explains that`,
   ];
 }
 

@@ -59,7 +59,11 @@ function undecidedText(undecided: readonly UndecidedHistory[]): string {
 }
 
 /** A failure: the violated property, the moves that it takes, and why the spec forbids the first wrong step. */
-export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string {
+export function coreFailureText(
+  failure: ReplayedFailure,
+  io: CommandIo,
+  { isVerbose }: { isVerbose: boolean },
+): string {
   const { servers, moves } = failure;
   const text = failureText({
     verdict: [writeHeadline(failure, io), ...adviseOnCopies(failure)],
@@ -67,7 +71,11 @@ export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string
     servers,
     moveCount: moves.length,
     moves: moves.map((move, index) => moveLine(index + 1, move)),
-    paragraphs: [explainOwnProperty(failure), compareWithSpec(failure), listFunctions(failure)],
+    paragraphs: [
+      explainOwnProperty(failure),
+      compareWithSpec(failure, isVerbose),
+      listFunctions(failure),
+    ],
   });
   return `${text}\n${filesText({ ...failure, replay: styled(io, "bold", failure.replay) })}`;
 }
@@ -97,7 +105,7 @@ function explainOwnProperty({ property, explanation }: ReplayedFailure): string[
 }
 
 /** What the check of the trace adds. It has no verdict of its own: the run has failed. */
-function compareWithSpec({ check, property }: ReplayedFailure): string[] {
+function compareWithSpec({ check, property }: ReplayedFailure, isVerbose: boolean): string[] {
   const outcome = summarizeCheck(check);
   // The trace ends before the step with that message.
   if (property === MESSAGE_IS_DECLARED.property && outcome.kind !== "diverges") return [];
@@ -107,7 +115,7 @@ function compareWithSpec({ check, property }: ReplayedFailure): string[] {
       const text = explanationText(
         { ...outcome.divergence, replay: null, hints: [], allow: null },
         { ...PLAIN, bad: () => "" },
-        { length: "usual" },
+        { length: isVerbose ? "full" : "usual" },
       );
       return [`Against the spec: ${text.replace("; no harm seen", "").trim()}`];
     }

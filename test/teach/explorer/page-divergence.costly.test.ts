@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === null)(
         expect(await explanation.locator("dt").allInnerTexts()).toEqual([
           "why not",
           "instead",
-          "looks like",
+          "perhaps",
         ]);
         const [where, table] = await Promise.all(
           [explanation, page.locator(".divergence table")].map((each) => each.boundingBox()),

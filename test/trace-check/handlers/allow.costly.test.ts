@@ -40,7 +40,8 @@ const RULES_OF_SAFE_DESIGNS: readonly string[] = [...EXPLAINED_RULES]
 
 test("the failure names the option, and only for a rule that safe designs break", async () => {
   expect((await checkTraces(HALF)).divergences[0]?.allow).toContain("--allow IsMajority");
-  expect((await check(HALF)).stdout).toMatch(/--allow\s+IsMajority/);
+  expect((await check(HALF)).stdout).toContain("can be safe. --verbose says when.");
+  expect((await check(HALF, "--verbose")).stdout).toMatch(/--allow\s+IsMajority/);
   const { divergences } = await checkTraces(sample("verdicts/wrong-success.ndjson"));
   expect(divergences[0]?.allow).toBeNull();
   expect(RULES_OF_SAFE_DESIGNS.filter((rule) => !allowableRules().includes(rule))).toEqual([]);

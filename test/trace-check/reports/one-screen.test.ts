@@ -81,12 +81,7 @@ test("a path with blanks is never broken", async () => {
 
 test.each([
   ["votes-twice", /"voteGranted":true\}\](?=.*"n3")/, '"voteGranted":false}]', /changed its vote/],
-  [
-    "three-servers",
-    /(?<="server":"n2".*"x=1".*"currentTerm":)1(.*\n)[\s\S]*/,
-    "2$1",
-    /the wrong term/,
-  ],
+  ["three-servers", /1(,"success".*?"currentTerm":)1(.*\n)[\s\S]*/, "2$012$02", /the wrong term/],
 ])("the first line is true of %s with a change of %s", async (name, find, replacement, words) => {
   const cwd = saveFiles({ "a.ndjson": readExample(name).replace(find, replacement) });
   const [headline] = await check(["a.ndjson"], { cwd });

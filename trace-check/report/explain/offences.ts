@@ -130,6 +130,11 @@ const OF_RULE: Readonly<Record<string, string>> = {
   StoresCommands: "led or sent a snapshot although it is a witness",
   CommandIsStored: "committed an entry that only witnesses have",
 
+  // The guards of a step trace that have no name in the spec.
+  role: "took a step that its role does not allow",
+  index: "used an index that is out of range",
+  prevLogIndex: "sent entries that its log does not hold",
+
   // What differs, where no rule explains it.
   applied: "did not apply the committed commands once and in order",
   sent: "sent other messages than Raft allows",

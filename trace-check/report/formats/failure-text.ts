@@ -55,6 +55,8 @@ function findOffence(explanation: Explanation): string | undefined {
     return "seems to log a step wrongly";
 
   const isVariable = kind === "mismatch" && because[0]?.meaning === undefined;
+  // `role` names a guard too.
+  if (isVariable && rule === "role") return "has a wrong role";
   return describeOffence(rule, explanation) ?? (isVariable ? `has a wrong ${rule}` : undefined);
 }
 
