@@ -19,7 +19,8 @@ const LABEL_COLUMNS = 13;
 const COLOR = /\u001b\[[\d;]*m/g;
 /** It stands for a blank at which no line breaks. Unicode keeps it free for such a use. */
 const GLUE = "\uffff";
-const LIST_MARK = /^(?:[-*✓✗]|\d+[.:]) /;
+/** A tick and a cross are escaped. Otherwise V8 needs two bytes for each letter of the bundle. */
+const LIST_MARK = /^(?:[-*\u2713\u2717]|\d+[.:]) /;
 
 /**
  * The width for a stream.

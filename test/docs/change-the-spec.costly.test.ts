@@ -106,10 +106,12 @@ test("a variable of each type is followed, and a wrong value is found", {
   expect(await lockstep("check traces")).toMatchObject({ exitCode: 0 });
 
   edit("src/core/election.ts", changes, "");
-  const wrong = await lockstep("fuzz --servers 3 --runs 20");
+  const wrong = await lockstep("fuzz --servers 3 --runs 20 --verbose");
   expect(wrong.exitCode, wrong.stderr).toBe(1);
-  for (const name of ["tally", "isNew", "rival", "polled", "tries"])
-    expect(wrong.stdout).toContain(name);
+  for (const name of ["tally", "isNew", "rival", "polled"])
+    expect(wrong.stdout).toContain(`differs    ${name}\n`);
+  // The shortest failure has one server, for which this has no value.
+  expect(wrong.stdout).toContain("tries {}");
 });
 
 test("an action without Send is an error, and not a fault of the core", async () => {

@@ -74,7 +74,7 @@ test.each(FORMATS)("a pass says what it rests on with --format %s", async (forma
   expect(stdout + stderr).toMatch(
     /2 servers \(n1, n2\), terms up to 1, 1 leader, 1 committed entry, 0 restarts|"highestTerm": 1/,
   );
-  expect(stdout + stderr).toContain("n3 logged nothing, so it was not checked");
+  expect(stdout + stderr).toMatch(/n3 logged nothing|they logged no call: n3/);
 });
 
 const tlc = tlcForTests();

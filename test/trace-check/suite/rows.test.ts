@@ -107,7 +107,7 @@ test("a question about names is asked once, and a quiet trace does not spoil the
     .replaceAll("prevLogTerm", "prev_term");
   const folder = saveFiles({ "a.ndjson": text, "b.ndjson": text, "c.ndjson": quiet() });
   const { stdout } = await check("--require-certificate", folder);
-  expect(stdout).toMatch(/^no certificate: .* some names are only guessed.*\(and 1 more trace\)$/m);
+  expect(stdout).toMatch(/^no certificate: .*\(and 1 more trace\): some names are only guessed/m);
   expect(stdout).toContain("--write-mapping raft.mapping");
   expect(stdout).not.toContain("TODO");
 

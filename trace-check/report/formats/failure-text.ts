@@ -1,4 +1,5 @@
 /** One failure or one question as text, at three lengths. */
+import { counted } from "../../../src/support/counted.ts";
 import { withLabel } from "../../../src/support/layout.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED } from "../../../src/tla/engine/unproved.ts";
@@ -40,7 +41,9 @@ export function headlineOf(explanation: Explanation): string {
     ...(harm ? ["harm seen"] : harm === null ? ["no harm seen"] : []),
     ...(safeDesign && !harm ? ["fits a safe design"] : []),
   ];
-  return printable([`${who} ${words} (${nameRule(explanation)})`, ...remarks].join("; "));
+  const rule = nameRule(explanation);
+  const offence = words.endsWith(`a wrong ${rule}`) ? words : `${words} (${rule})`;
+  return printable([`${who} ${offence}`, ...remarks].join("; "));
 }
 
 /** Failures of one rule are different bugs if this differs. A leader may lack votes, or a quorum. */
@@ -116,8 +119,8 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
       ["replay", facts.replay],
     ];
 
-  // The headline has named that rule.
-  const named = new RegExp(`^${rule}( is false)?: `);
+  // The headline has named that rule. The values of a variable keep its name.
+  const named = new RegExp(first?.meaning ? `^${rule}( is false)?: ` : `^${rule} is false: `);
   const reasons = take("why not")[1].map((it) => it.replace(named, ""));
   // Who edits the spec must see its line.
   const needsSpec = !IS_SPEC_PROVED || describeOffence(rule, divergence) === undefined;
@@ -176,7 +179,10 @@ export function questionText(
 ): string {
   const { cause, field, message, problem, remedy, logged, atStake, command, repeats } = fault;
   const verdict = style.bad("NO VERDICT");
-  if (problem === undefined) return `${verdict}  ${printable(message)}${countOthers(others)}\n`;
+  if (problem === undefined) {
+    const same = others === 0 ? [] : [`${counted(others, "more input")} with this error`];
+    return [`${verdict}  ${printable(message)}`, ...labelled("also", same), ""].join("\n");
+  }
 
   const headline =
     atStake === undefined ? "this cannot be checked as it is" : "the trace does not say enough";

@@ -59,7 +59,7 @@ function describeKind(kind: string, notes: readonly string[], result: CheckResul
   const [first = ""] = notes;
   const more = countOthers(notes.length - 1);
   const [, place, , own = ""] = WITH_NAMES.exec(first) ?? [];
-  if (place === undefined) return first + more;
+  if (place === undefined) return first.replace(": ", () => `${more}: `);
 
   const where = result.rows.length > 1 ? `${place}${more}: ` : "";
   if (kind === SILENT) {

@@ -128,7 +128,7 @@ export function nameRule({ kind, because, property }: Explanation): string {
   return [because[0]?.name, property].find((it) => it && /^\w+$/.test(it)) ?? kind;
 }
 
-/** What follows the example for a cause that several traces have. */
+/** What follows the place of an example. It cannot follow its text, which may end in a command. */
 export function countOthers(others: number): string {
   return others === 0 ? "" : ` (and ${counted(others, "more trace")})`;
 }

@@ -4,7 +4,7 @@ import { obtain } from "../../../src/support/collections.ts";
 import { someOf } from "../../../src/support/text.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
 import { describeAssumptions } from "./assumptions.ts";
-import { describeNextStep, type UncertifiedTrace, uncertifiedText } from "./certification.ts";
+import { describeNextStep, locationText, type UncertifiedTrace } from "./certification.ts";
 import { detailsOf } from "./details-text.ts";
 import { namesSilentServers, namesUnknownFields, summarizeNotes } from "./notes-text.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
@@ -151,7 +151,7 @@ function describeUncertified(result: CheckResult, isVerbose: boolean): readonly 
   for (const each of uncertified)
     obtain(byCause, each.knownFault ?? each.cause, () => []).push(each);
   const describe = (first: UncertifiedTrace, others: readonly unknown[]) => [
-    `no certificate: ${uncertifiedText(first)}${countOthers(others.length)}`,
+    `no certificate: ${locationText(first)}${countOthers(others.length)}: ${first.reason}`,
     describeNextStep(first),
   ];
   return [...byCause.values()]
