@@ -69,6 +69,6 @@ describe.skipIf(findProgram("wine") === undefined)("under Wine", { timeout: 1_00
     expect(examine()).toMatch(/✓ z3 (?!.*WebAssembly).*win32-x64\.exe/);
     for (const name of readdirSync(wine.cache))
       if (name.endsWith(".dll")) rmSync(join(wine.cache, name));
-    expect(examine()).toMatch(/z3.*does not run on this machine/);
+    expect(examine().replace(/\s+/g, " ")).toMatch(/z3.*does not run on this machine/);
   });
 });
