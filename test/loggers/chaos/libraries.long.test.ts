@@ -33,5 +33,7 @@ test("openraft passes", () => {
 test("Ratis gets a verdict", async () => {
   const [classes, folder] = [await buildRatis(newFolder()), newFolder()];
   const env = { CLASSPATH: classes, LOCKSTEP_SEEDS: "1-3" };
-  expect(run("java RatisChaos", folder, env).output).toMatch(VERDICT);
+  // The log of Ratis would fill the buffer for the output.
+  const command = "java -Dorg.slf4j.simpleLogger.defaultLogLevel=off RatisChaos";
+  expect(run(command, folder, env).output).toMatch(VERDICT);
 });
