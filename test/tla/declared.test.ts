@@ -87,6 +87,15 @@ test("a line goes to the end of its definition, and into the column of its list"
   });
 });
 
+test("a generated module that still has an undone edit stops no line", async () => {
+  await withTyping(TYPING, async (home) => {
+    const file = join(home, "generated", "TraceActions.tla");
+    const stale = readFileSync(file, "utf8").replace(/^={4,}/m, "Stale == DoUndone(1)\n$&");
+    writeFileSync(file, stale);
+    expect((await renewModules(home)).map((it) => basename(it))).toContain("TraceRaft.tla");
+  });
+});
+
 test("if a line does not fit, no file changes, and the error names the line", async () => {
   const typing = TYPING.replace(/^Message == (.*)/m, tla`Message == ($1) \ {}`);
   await withTyping(typing, async (home) => {

@@ -1,5 +1,6 @@
 /** Parses the modules with their derived lines, before any of them is written. */
 import { basename } from "node:path";
+import { fileOfModule } from "../../trace/protocol/index.ts";
 import { DERIVED_MARK } from "../edits/outline.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { parserInNode, textsIn } from "../parser/in-node.ts";
@@ -37,7 +38,8 @@ export async function requireValid(home: string, modules: readonly DerivedModule
 
   for (const module of texts.keys()) {
     const mistake = await findMistake(module, derived);
-    if (mistake === null) continue;
+    // The build writes a generated module after these. Until then it may name what an edit has removed.
+    if (mistake === null || isGenerated(mistake.place.module)) continue;
 
     const text = derived(mistake.place.module) ?? "";
     const own = await findMistake(module, written);
@@ -46,6 +48,10 @@ export async function requireValid(home: string, modules: readonly DerivedModule
       throw new WrittenMistakeError(describeOwnMistake(own, written, stored));
     throw new RefusedError(describeMissingLines(mistake, text));
   }
+}
+
+function isGenerated(module: string): boolean {
+  return fileOfModule(module).startsWith("spec/generated/");
 }
 
 /** A written text may use a name that a derived line defines. Any other mistake in it is its own. */
