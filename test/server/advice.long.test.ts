@@ -30,9 +30,7 @@ test("a server of another history is rejected and reported, and is added as advi
   await cluster.client.changeMembers({ ...add, learner: true });
   const other = await cluster.start("s2", alone);
   const leader = await cluster.leader();
-  expect(await remedyOf("s1", "s2 has another cluster identity")).toContain(
-    "an empty folder and --join",
-  );
+  expect(await remedyOf("s1", "s2 has another history")).toContain("an empty folder and --join");
   expect(await ready(other)).toMatchObject({ otherHistory: ["s1"] });
   expect((await client("status")).stdout).toContain("s2 has another cluster identity");
 

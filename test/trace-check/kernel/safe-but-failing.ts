@@ -2,6 +2,8 @@
 export const COVERED_BY_THE_PROOF: Readonly<Record<string, string>> = {
   "a vote that is gone, in a line without a term":
     "The server may be in a later term. The verdict lists its vote as unread.",
+  "test/peers/recorded/hashicorp-suite-late-snapshot-sent.ndjson.gz":
+    "A replaced leader sends a snapshot of committed entries, which any server may send. Its old term is listed as unread. `verify` fails it by IsLeader.",
   "test/trace-check/handlers/samples/variants/05-follower-commits-later.unsafe.ndjson":
     "The leader has heard from a majority, so the entries are committed. Its heartbeat does not log leaderCommit, and may have said so.",
   "test/trace-check/verdict/samples/agree-whole-reply-never-sent.ndjson":
