@@ -14,9 +14,12 @@ const MAX_QUOTED_WORDS = 5;
 const FILE_NAME = /\.(?:ndjson|jsonl?|log|gz|html|xml|tla|cfg|txt|md|m?[jt]s|py|go|rs|java)\b/;
 const ENDS_CLAUSE = /[^.][.,;:]$/;
 
-/** Whether it is an indented line with a comment, for a mapping, a script or the `--expect` file. */
+/**
+ * Whether it is an indented line with a comment, for a mapping, a script or the `--expect` file. Two
+ * blanks stand before such a comment. A sentence that speaks of a `#` has one.
+ */
 export function isLineOfFile(line: string): boolean {
-  return line.startsWith(" ") && line.includes(" # ");
+  return line.startsWith(" ") && line.includes("  # ");
 }
 
 /** The index of the last word that must stay with the word at `start`. An empty word is a blank. */

@@ -60,7 +60,10 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
   "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "begins-late"],
   "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "ends at index"],
-  "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": ["PASSED", "begins-late"],
+  "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": [
+    "PASSED",
+    "begins-late",
+  ],
   "npx lockstep fuzz --forget VoteIsFree": ["(OneVoteATerm)", "3  deliver"],
 };
 

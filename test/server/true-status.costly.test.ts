@@ -182,7 +182,7 @@ describe("a follower that replays its log, with no slow call", () => {
       machine: Object.assign(new Register(), { apply }),
     });
     await until(() => server.status().commitIndex >= leader.status().lastIndex || null);
-    return { leader, server, slow, fit, pace };
+    return { leader, server, slow, fit, pace, client: here.client };
   }
 
   test("is not ready, and is not chosen for a hand-over", async () => {
@@ -196,12 +196,14 @@ describe("a follower that replays its log, with no slow call", () => {
   });
 
   test("is the cause of a failed transfer to it, and takes over after the replay", async () => {
-    const { leader, slow, pace } = await restartSlowly();
+    const { leader, server, slow, pace, client } = await restartSlowly();
     await expect(leader.transferLeadership(slow)).rejects.toThrow(
       `${slow} says that it still replays`,
     );
     pace.milliseconds = 0;
-    await until(() => leader.transferLeadership(slow).catch(() => null));
+    await until(() => readiness(server) === 200 || null);
+    // On a busy machine, another server may lead by now. The client finds it.
+    expect(await until(() => client.transferLeadership(slow).catch(() => null))).toBe(slow);
   });
 });
 

@@ -63,6 +63,13 @@ describe("at each width, and at each place in a sentence", () => {
     for (const columns of widths) expect(layOut(line, columns)).toBe(line);
   });
 
+  test("a sentence that speaks of a comment is broken", () => {
+    const line = `  --expect FILE  each line is: PATTERN RULE # REASON. ${PROSE}`;
+    for (const columns of widths)
+      for (const part of layOut(line, columns).split("\n"))
+        expect(part.length).toBeLessThanOrEqual(columns);
+  });
+
   test("a name that the user has given stays whole", () => {
     const name = "my test runs/night of 4 Jan";
     for (const columns of widths)
