@@ -90,7 +90,8 @@ test("after an early sign, the command finds the harm, and folds the opening", a
   const { exitCode, stdout, stderr } = await runFirst("", RANDOM_STEPS);
 
   expect(stderr).toContain("Models: FirstComplete, FirstCompleteFour, Complete\n");
-  expect(stdout).toMatch(/SnapshotIsApplied is violated[\s\S]*^UNSAFE .*StateMachineSafety/m);
+  expect(stdout).toMatch(/SnapshotIsApplied is violated[\s\S]*^UNSAFE /m);
+  expect(stdout).toContain("a server is wrong about what is committed (StateMachineSafety).");
   expect(stdout).toMatch(/^ {3}2 {2}to \d+: the opening/m);
   expect(stdout).toMatch(/HandleInstallSnapshotRequest\(server = s\d, message = /);
   expect(stdout).not.toMatch(/waiting|latest/);

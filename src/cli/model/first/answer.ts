@@ -1,6 +1,7 @@
 /** The one answer of `lockstep model First`, and its text. */
+import { ok } from "node:assert/strict";
 import { showSteps } from "../../../tla/model-check/counterexample.ts";
-import { HARM, STRONG_SIGNS } from "../../../tla/model-check/first/properties.ts";
+import { HARM, HARM_IN_WORDS, STRONG_SIGNS } from "../../../tla/model-check/first/properties.ts";
 import {
   RANDOM_STEPS,
   type RandomCoverage,
@@ -26,9 +27,13 @@ export interface Findings {
 }
 
 export function decide({ runs, unchecked }: Findings): Answer {
-  if (runs.some(({ verdict }) => HARM.includes(verdict.violated ?? ""))) return "unsafe";
+  if (findHarm(runs) !== undefined) return "unsafe";
   if (unchecked.length > 0 || listIncomplete(runs).length > 0) return "no-verdict";
   return listBroken(runs).length > 0 ? "no-harm-found" : "holds";
+}
+
+function findHarm(runs: readonly Run[]): string | undefined {
+  return runs.map(({ verdict }) => verdict.violated ?? "").findLast((it) => HARM.includes(it));
 }
 
 /** The stricter properties that no longer hold. */
@@ -65,10 +70,7 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
     broken.length === 0 ? [] : [`  These stricter properties do not hold: ${broken.join(", ")}.`];
   switch (decide(findings)) {
     case "unsafe":
-      return [
-        `UNSAFE  The steps above end in harm: ${runs.at(-1)?.verdict.violated} is violated.`,
-        ...onTheWay,
-      ];
+      return [describeHarm(runs), ...onTheWay];
     case "no-verdict":
       return [...showSigns(runs), ...describeGaps(findings), ...onTheWay];
     case "no-harm-found":
@@ -84,6 +86,12 @@ export function describeAnswer(findings: Findings, context: Context): string[] {
       ];
     }
   }
+}
+
+function describeHarm(runs: readonly Run[]): string {
+  const property = findHarm(runs);
+  ok(property !== undefined, "an unsafe edit has a run that ends in harm");
+  return `UNSAFE  The steps above end in harm: ${HARM_IN_WORDS[property]} (${property}).`;
 }
 
 /** Their steps are held back while a run that ends in harm may still come. */

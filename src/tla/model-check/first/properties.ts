@@ -11,13 +11,19 @@ export const FIGURE_3 = [
   "StateMachineSafety",
 ];
 
-/** No safe design breaks one of these. */
-export const HARM = [
-  ...FIGURE_3,
-  "NoTermIsWonTwice",
-  "AppliedEntriesAgree",
-  "ReadsSeeWhatWasCommitted",
-];
+/** What has happened if one of these properties is violated. No safe design breaks one. */
+export const HARM_IN_WORDS: Readonly<Record<string, string>> = {
+  ElectionSafety: "one term is won twice",
+  LeaderAppendOnly: "a leader deletes or changes an entry of its log",
+  LogMatching: "two logs with an entry of the same index and term differ",
+  LeaderCompleteness: "a leader lacks a committed entry",
+  StateMachineSafety: "a server is wrong about what is committed",
+  NoTermIsWonTwice: "one term is won twice",
+  AppliedEntriesAgree: "two servers have different applied entries at one index",
+  ReadsSeeWhatWasCommitted: "a read misses a committed entry",
+};
+
+export const HARM = Object.keys(HARM_IN_WORDS);
 
 /** Without these, a model says nothing: it is stuck, or takes steps that the spec forbids. */
 export const PREMISES = [
