@@ -32,7 +32,8 @@ export const checkBenchmark: Benchmark = {
     const watched = await measureWatching(bench);
     bench.progress("TLC");
     const nothing = simulateAll({ ...SHORT, traces: 1, eventsEach: 2 });
-    const startSeconds = await cpuSeconds(tlc, nothing.traces);
+    // Two starts differ by more than the work of a small run. The rest could be zero, or negative.
+    const startSeconds = bench.isSmall ? 0 : await cpuSeconds(tlc, nothing.traces);
     const speed = async (full: Shape, asked: Figure["asked"] = null): Promise<Figure> => {
       const shape = { ...full, eventsEach: sized(bench, full.eventsEach) };
       const { traces, longestLog } = simulateAll(shape);
