@@ -1,7 +1,6 @@
 /** Plays a script: text, commands that begin with "> ", and their output, which is indented. */
 import { checkTraces, forgetRule } from "../../../src/check.ts";
 import { raftRules } from "../../../src/core/index.ts";
-import { ruleOf } from "../../../trace-check/report/formats/failure-facts.ts";
 import { headlineOf } from "../../../trace-check/report/formats/failure-text.ts";
 import { Stage } from "./stage.ts";
 
@@ -72,5 +71,5 @@ async function divergenceOf(stage: Stage): Promise<string | null> {
   if (report.passed) return null;
   const [divergence] = report.divergences;
   if (divergence === undefined) throw new Error(`the check failed: ${JSON.stringify(report)}`);
-  return `${headlineOf(divergence)}, by ${ruleOf(divergence)}`;
+  return headlineOf(divergence);
 }
