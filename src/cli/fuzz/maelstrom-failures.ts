@@ -14,6 +14,7 @@ interface FailedRuns {
   readonly allow: readonly string[];
   readonly args: readonly string[];
   readonly isInterrupted: boolean;
+  readonly isVerbose?: boolean;
 }
 
 export const CHECKERS = ["messages", "answers", "progress"] as const;
@@ -60,7 +61,8 @@ function addReplays(failure: ReportedFailure, { replays }: FailedRuns): Reported
   return { ...failure, text: [failure.text.trimEnd(), ...own.map(describeReplay)].join("\n") };
 }
 
-function* listViolations(run: CheckedRun, { lab, allow }: FailedRuns): Iterable<ReportedFailure> {
+function* listViolations(run: CheckedRun, result: FailedRuns): Iterable<ReportedFailure> {
+  const { lab, allow, isVerbose } = result;
   const { nodeFault, messages, answers, progress, folder, traceFile, historyFile } = run;
   const check = checkCommands(run, allow);
 
@@ -70,9 +72,9 @@ function* listViolations(run: CheckedRun, { lab, allow }: FailedRuns): Iterable<
     yield { kind, title: `${kind}: ${message}`, file: stderrFile, line: 0, text };
   }
   if (messages.failure !== null) {
-    const { title, text: report, line } = messages.failure;
+    const { title, text: fullText, line } = messages.failure;
+    const report = isVerbose ? fullText : (messages.shortText ?? fullText);
     const text = [
-      `The messages of ${folder} break a rule:`,
       report.replace(ADVICE_FOR_LOGGERS, () => otherCauses(run, lab !== null)).trimEnd(),
       `timeline  ${check.messages} --open`,
     ].join("\n");

@@ -4,8 +4,10 @@ import {
   type CheckResult,
   checkPaths,
   createCompiledEngine,
+  explanationText,
   notesOf,
   outlineOf,
+  PLAIN,
   type ReportedFailure,
   runLines,
 } from "../../../trace-check/index.ts";
@@ -26,6 +28,8 @@ export interface WireVerdict extends AnswerVerdict {
   /** The rule that is broken. */
   readonly rule: string | null;
   readonly failure: ReportedFailure | null;
+  /** The text of `failure` without the details that `--verbose` adds. */
+  readonly shortText?: string | undefined;
   /** What the server did in the line that breaks the rule. */
   readonly did?: string | undefined;
   /** Without a verdict: the rule that the kept trace breaks, if the guessed names are right. */
@@ -67,7 +71,9 @@ export async function checkMessages(
     if (COUNTS_ACKNOWLEDGEMENTS.includes(rule) && reading.unreadPromise !== null)
       return unread(reading.unreadPromise);
     const { did } = divergence;
-    return { ...checked, verdict: "violated", explanation: failure.title, rule, failure, did };
+    const shortText = explanationText(divergence, PLAIN, { length: "usual" });
+    const broken = { explanation: failure.title, rule, failure, did, shortText };
+    return { ...checked, verdict: "violated", ...broken };
   }
   // Most rules are about commits. Without one, a pass would say little.
   if (result.coverage.AdvanceCommitIndex === 0)

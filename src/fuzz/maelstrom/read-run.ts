@@ -76,7 +76,7 @@ export function withholdVerdict(read: ReadRun, finding: string): ReadRun {
     ...read,
     reading: { ...reading, proposals: guesses },
     guesses: [],
-    messages: { ...messages, ...unread, did: undefined, explanation },
+    messages: { ...messages, ...unread, did: undefined, shortText: undefined, explanation },
     ruleBrokenAt: null,
   };
 }
