@@ -1,7 +1,7 @@
 /** Guesses which unknown path is a missing field: by its name, or else by its values. */
 
 import { KINDS, listFields } from "../../../kernel/canonical.ts";
-import { REQUEST_TERM, type Rule } from "../../../kernel/notation.ts";
+import { REQUEST_TERM, type Rule, writePath } from "../../../kernel/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import type { Census, Group } from "../census.ts";
 import { writeLabel } from "../spellings.ts";
@@ -29,6 +29,9 @@ const WORTH_A_TRIAL = ["snapshotIndex", "log", "command"];
 const MAY_SHOW_FAULT = "matchIndex currentTerm votedFor role log commitIndex lastApplied".split(
   " ",
 );
+
+/** Only its whole name suggests such a flag. If it is not read, a correct server looks wrong. */
+const MARKS = ["preVote", "done"];
 
 /** With learners and pre-candidates. */
 const MAX_ROLES = 6;
@@ -168,12 +171,10 @@ export function isStated(
   return [...mapping.stated].some((rule) => rule.field === field && settles(rule));
 }
 
-function makeOption(
-  { field, patterns, prefix }: Gap,
-  candidate: Candidate,
-  census: Census,
-): Option | undefined {
-  const { path, words } = candidate;
+function makeOption(gap: Gap, candidate: Candidate, census: Census): Option | undefined {
+  const { field, patterns, prefix } = gap;
+  const { path } = candidate;
+  const words = MARKS.includes(field) ? nameInEnvelope(candidate, gap) : candidate.words;
   const isPayload = field === "command" && census.mapping.payloads.includes(path);
   const rank = isPayload ? 0 : patterns.findIndex((pattern) => pattern.test(words));
 
@@ -183,6 +184,16 @@ function makeOption(
 
   const example = values.findLast((it) => it && measure(it) !== 0) ?? values[0];
   return { ...candidate, rank, guess: makeGuess(`${prefix}${field}=${source}`, example, "none") };
+}
+
+/** The object that has the term of a message is its envelope. Its name says nothing about a flag. */
+function nameInEnvelope({ path, words }: Candidate, { sightings }: Group): string {
+  const names = path.split(".");
+  const envelope = names.slice(0, -1).join(".");
+  const readsTermThere = ({ field, source }: Rule) =>
+    field === "term" && source.paths.some((it) => writePath(it.slice(0, -1)) === envelope);
+  const isBesideTerm = sightings.some(({ plan }) => plan.rules.some(readsTermThere));
+  return isBesideTerm ? splitName(names.at(-1) ?? "") : words;
 }
 
 function isAlwaysZero({ values }: Candidate): boolean {
