@@ -106,3 +106,14 @@ test("each rule has words for the first line of a failure", () => {
   const names = [...ofSpec.map(({ name }) => name), ...Object.keys(others)];
   expect(names.filter((name) => describeOffence(name, step) === undefined)).toEqual([]);
 });
+
+test.each([[[]], [["--verbose"]]])(
+  "with %j, a missing certificate has a command that runs",
+  async (flags) => {
+    const renamed = readExample("three-servers").replaceAll('"commitIndex"', '"commit"');
+    const cwd = saveFiles({ "a.ndjson": renamed });
+    const args = ["a.ndjson", "--read", "state.commitIndex=comit", ...flags];
+    const text = (await check(args, { cwd, columns: "0" })).join("\n");
+    expect(text).toMatch(/^no certificate: .*then run: (npx lockstep|node \S+) check /m);
+  },
+);

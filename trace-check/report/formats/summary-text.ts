@@ -47,7 +47,7 @@ export function passText(result: CheckResult, options: TextOptions): string {
     ...meaningLines(result),
     ...describeExpectations(result),
     ...(isVerbose ? [] : listExpected(result)),
-    ...describeUncertified(result, isVerbose),
+    ...describeUncertified(result, isVerbose, style),
     ...(wasAllowed ? allowed : []),
     ...describeLimits(result, isVerbose),
     ...littleSeen(result),
@@ -72,7 +72,7 @@ export function failureSummary(result: CheckResult, options: TextOptions): strin
   const hasTraces = result.traces > 0;
   const lines = [
     ...(isShort ? offerMore(result) : []),
-    ...(hasTraces ? describeUncertified(result, isVerbose) : []),
+    ...(hasTraces ? describeUncertified(result, isVerbose, style) : []),
     ...(hasTraces ? describeLimits(result, isVerbose) : []),
     ...(hasTraces ? allowedLines(result.allowed).map(printable) : []),
     ...littleSeen(result),
@@ -142,7 +142,18 @@ function warnOfUnread(result: CheckResult): readonly string[] {
 }
 
 /** For each cause: one trace without a certificate, how many more there are, and the next step. */
-function describeUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
+function describeUncertified(
+  result: CheckResult,
+  isVerbose: boolean,
+  style: Style,
+): readonly string[] {
+  // A reason may end in a command, which the reader copies.
+  return listUncertified(result, isVerbose).map((line) =>
+    line.replace(/(?<=then run: ).+/, (command) => style.command(command)),
+  );
+}
+
+function listUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
   // A rejected assumption has its place in the line `assumed`.
   const uncertified = result.uncertified.filter(({ assumption }) => assumption === undefined);
   if (isVerbose) return uncertifiedLines({ uncertified });
