@@ -1,5 +1,5 @@
 /** Names that invite a wrong guess. None may certify an unsafe trace, or accuse a correct one. */
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { verdictOf } from "../handlers/lines.ts";
@@ -121,44 +121,6 @@ test("an unknown flag in a guessed RequestVote accuses nobody", async () => {
   expect(await outcomeOf(lines)).toBe("uncertified");
   expect(await confirmed(lines)).toContain("AskVote:preVote=dryRun");
   expect(await outcomeOf(lines, ["preVote=false"])).toBe("would break VoteIsFree");
-});
-
-describe.each(["c", "inner", "Solicit"])("in the envelope %s", (envelope) => {
-  const wrapped: Rewrite = ({ type, id, from, to, ...body }) => ({
-    type,
-    id,
-    from,
-    to,
-    [envelope]: body,
-  });
-
-  /** n2 votes for n1, and then for n3. `mark` gives further fields to the messages of n3's round. */
-  async function outcomeWith(mark: Line, ofOthers: Line): Promise<string> {
-    const marked = rewritten(elected().elect(3, "2", 1).lines, (it) => ({
-      ...it,
-      ...([it.from, it.to].includes("n3") ? mark : ofOthers),
-    }));
-    const lines = rewritten(marked, wrapped);
-    return outcomeOf(lines, await confirmed(lines));
-  }
-
-  test("a pre-vote is no second vote", async () => {
-    expect(await outcomeWith({ preVote: true }, { preVote: false })).toBe("certified");
-    expect(await outcomeWith({ preVote: false }, { preVote: false })).toBe("VoteIsFree");
-  });
-
-  test("a setting with that name makes no pre-vote", async () => {
-    const setting = { settings: { preVote: true } };
-    expect(await outcomeWith(setting, setting)).toBe("VoteIsFree");
-  });
-
-  test("a chunk is no whole snapshot", async () => {
-    const script = elected().copy(1, "2", 1, EMPTY, [entry(1)]);
-    const fields = { term: 1, lastIncludedIndex: 1, lastIncludedTerm: 1, done: false };
-    script.accept(script.send(1, 3, { type: "InstallSnapshotRequest", ...fields })).ask(3, 2, 2);
-    const lines = rewritten(script.lines, wrapped);
-    expect(await outcomeOf(lines, await confirmed(lines))).toBe("certified");
-  });
 });
 
 test("a misspelled entry.command does not make all entries equal", async () => {

@@ -1,7 +1,7 @@
 /** Guesses which unknown path is a missing field: by its name, or else by its values. */
 
 import { KINDS, listFields } from "../../../kernel/canonical.ts";
-import { REQUEST_TERM, type Rule, writePath } from "../../../kernel/notation.ts";
+import { REQUEST_TERM, type Rule } from "../../../kernel/notation.ts";
 import { typeNamed } from "../../lenient/messages.ts";
 import type { Census, Group } from "../census.ts";
 import { writeLabel } from "../spellings.ts";
@@ -15,6 +15,7 @@ import {
   listOpenObjects,
 } from "./candidates.ts";
 import { FIELD_NAMES } from "./field-names.ts";
+import { findFlag } from "./flags.ts";
 import { type Evidence, type Guess, isAnswer, makeGuess } from "./guess.ts";
 import { writeSource } from "./source.ts";
 
@@ -29,9 +30,6 @@ const WORTH_A_TRIAL = ["snapshotIndex", "log", "command"];
 const MAY_SHOW_FAULT = "matchIndex currentTerm votedFor role log commitIndex lastApplied".split(
   " ",
 );
-
-/** Only its whole name suggests such a flag. If it is not read, a correct server looks wrong. */
-const MARKS = ["preVote", "done"];
 
 /** With learners and pre-candidates. */
 const MAX_ROLES = 6;
@@ -70,8 +68,8 @@ export function guessFields(
   const byValues: Guess[] = [];
   const taken = new Set<string>();
   for (const gap of listGaps(group, census)) {
-    const options = listCandidates(gap.field, objects)
-      .filter(({ path }) => !taken.has(path))
+    const candidates = listCandidates(gap.field, objects).filter(({ path }) => !taken.has(path));
+    const options = candidates
       .flatMap((candidate) => makeOption(gap, candidate, census) ?? [])
       .filter(({ guess }) => isAllowed(guess));
 
@@ -82,6 +80,9 @@ export function guessFields(
       guesses.push(guessByName(gap, named, options));
       continue;
     }
+
+    const flag = guessFlags(gap, candidates).find(isAllowed);
+    if (flag !== undefined) guesses.push(flag);
 
     for (const guess of guessByValues(gap, options))
       (guess.evidence === "none" ? guesses : byValues).push(guess);
@@ -171,10 +172,12 @@ export function isStated(
   return [...mapping.stated].some((rule) => rule.field === field && settles(rule));
 }
 
-function makeOption(gap: Gap, candidate: Candidate, census: Census): Option | undefined {
-  const { field, patterns, prefix } = gap;
-  const { path } = candidate;
-  const words = MARKS.includes(field) ? nameInEnvelope(candidate, gap) : candidate.words;
+function makeOption(
+  { field, patterns, prefix }: Gap,
+  candidate: Candidate,
+  census: Census,
+): Option | undefined {
+  const { path, words } = candidate;
   const isPayload = field === "command" && census.mapping.payloads.includes(path);
   const rank = isPayload ? 0 : patterns.findIndex((pattern) => pattern.test(words));
 
@@ -184,16 +187,6 @@ function makeOption(gap: Gap, candidate: Candidate, census: Census): Option | un
 
   const example = values.findLast((it) => it && measure(it) !== 0) ?? values[0];
   return { ...candidate, rank, guess: makeGuess(`${prefix}${field}=${source}`, example, "none") };
-}
-
-/** The object that has the term of a message is its envelope. Its name says nothing about a flag. */
-function nameInEnvelope({ path, words }: Candidate, { sightings }: Group): string {
-  const names = path.split(".");
-  const envelope = names.slice(0, -1).join(".");
-  const readsTermThere = ({ field, source }: Rule) =>
-    field === "term" && source.paths.some((it) => writePath(it.slice(0, -1)) === envelope);
-  const isBesideTerm = sightings.some(({ plan }) => plan.rules.some(readsTermThere));
-  return isBesideTerm ? splitName(names.at(-1) ?? "") : words;
 }
 
 function isAlwaysZero({ values }: Candidate): boolean {
@@ -258,6 +251,14 @@ function weighName(gap: Gap, named: Option): Evidence {
   const isOfSnapshot = field === "snapshotIndex" || field === "snapshotTerm";
   if (isOfSnapshot && (named.rank > 0 || mayCountBytes(gap, named))) return "values";
   return named.guess.source.word === undefined ? "name" : "values";
+}
+
+function guessFlags({ field, prefix, sightings }: Gap, candidates: readonly Candidate[]): Guess[] {
+  return candidates.flatMap((candidate) => {
+    const flag = findFlag(field, candidate, sightings.length);
+    const example = candidate.values[0]?.[0];
+    return flag ? makeGuess(`${prefix}${field}=${flag.source}`, example, flag.evidence) : [];
+  });
 }
 
 function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {

@@ -13,6 +13,8 @@ type Topic = (typeof TOPICS)[number];
 
 const PRE_VOTE = /\bprev (request )?(vote|elect)|\b(poll|straw|trial|dry)|vote probe|probe vote/;
 const OTHER_TRAFFIC = /\b(client|forward\w*|propos\w*|read|command|timeout|fetch|pull)\b/;
+/** The words of `preVote` also begin with "prev". */
+const BEFORE_ENTRIES = /\bprev\b(?! vote| election)/;
 const ANSWERS = [POSITIVE, NEGATIVE, /^(vote|reply)$/];
 
 /** All that the guess depends on. It has no value, so many messages share it. */
@@ -139,7 +141,7 @@ function guessWithoutTopic(signs: Signs): MessageKind | undefined {
   if (asked !== undefined) return `${asked}Response`;
   if (signs.request !== undefined && !hasPlace) return undefined;
 
-  if (has(/\bprev\b/) || (has(/\bentries$/) && has(/term/))) return "AppendEntriesRequest";
+  if (has(BEFORE_ENTRIES) || (has(/\bentries$/) && has(/term/))) return "AppendEntriesRequest";
   if (has(/\bsnapshot\b.*(index|term)/)) return "InstallSnapshotRequest";
 
   const answers = signs.hasAnswer || (signs.isNamedReply && has(/term/));
