@@ -52,10 +52,8 @@ describe.each(Object.entries(ENVELOPES))("in an envelope, %s", (_, wrap) => {
   });
 
   test("a setting with that name clears no second vote", async () => {
-    // Without a leader, nothing would show that these are votes.
-    const { lines } = new Script().elect(1, "2", 1).elect(3, "2", 1).copy(1, "2", 1, EMPTY, []);
-    const logged = rewritten(lines, (it) => ({ ...it, settings: { preVote: true } }));
-    expect(["VoteIsFree", "no verdict"]).toContain(await check(logged));
+    const setting = { settings: { preVote: true } };
+    expect(await check(voteTwice(setting, setting))).toBe("VoteIsFree");
   });
 
   test("a chunk is no whole snapshot", async () => {
@@ -70,11 +68,13 @@ describe.each(Object.entries(ENVELOPES))("in an envelope, %s", (_, wrap) => {
   });
 });
 
-test("a setting with that name leaves a correct run certified", async () => {
-  const { lines } = new Script().elect(1, "2", 1).copy(1, "2", 1, EMPTY, [entry(1)]);
-  const logged = rewritten(lines, (it) => ({ ...it, settings: { preVote: true } }));
-  expect((await checkTraces({ lines: logged })).certified).toBe(true);
-});
+test.each(["beside the term", "without the term"])(
+  "a run with only pre-votes is not accused, %s",
+  async (name) => {
+    const lines = voteTwice({ preVote: true }, { preVote: true });
+    expect(await findOutcome(rewritten(lines, ENVELOPES[name] as Rewrite))).not.toBe("VoteIsFree");
+  },
+);
 
 test("a request with preVote is not taken for one with a previous entry", async () => {
   const types: Line = { RequestVoteRequest: "Canvass", RequestVoteResponse: "Ballot" };

@@ -15,7 +15,7 @@ import {
   listOpenObjects,
 } from "./candidates.ts";
 import { FIELD_NAMES } from "./field-names.ts";
-import { findFlag } from "./flags.ts";
+import { guessFlag } from "./flags.ts";
 import { type Evidence, type Guess, isAnswer, makeGuess } from "./guess.ts";
 import { writeSource } from "./source.ts";
 
@@ -81,7 +81,7 @@ export function guessFields(
       continue;
     }
 
-    const flag = guessFlags(gap, candidates).find(isAllowed);
+    const flag = candidates.flatMap((it) => guessFlag(gap.field, it, group) ?? []).find(isAllowed);
     if (flag !== undefined) guesses.push(flag);
 
     for (const guess of guessByValues(gap, options))
@@ -251,14 +251,6 @@ function weighName(gap: Gap, named: Option): Evidence {
   const isOfSnapshot = field === "snapshotIndex" || field === "snapshotTerm";
   if (isOfSnapshot && (named.rank > 0 || mayCountBytes(gap, named))) return "values";
   return named.guess.source.word === undefined ? "name" : "values";
-}
-
-function guessFlags({ field, prefix, sightings }: Gap, candidates: readonly Candidate[]): Guess[] {
-  return candidates.flatMap((candidate) => {
-    const flag = findFlag(field, candidate, sightings.length);
-    const example = candidate.values[0]?.[0];
-    return flag ? makeGuess(`${prefix}${field}=${flag.source}`, example, flag.evidence) : [];
-  });
 }
 
 function guessByValues(gap: Gap, options: readonly Option[]): readonly Guess[] {

@@ -2,42 +2,45 @@
  * Finds the flags that a message need not have. Nothing asks for a missing one, and without it a
  * correct server looks wrong. So they are found at any depth, whatever their envelope is called.
  */
+import { isIgnoring } from "../../../kernel/mapping.ts";
+import { type Rule, writePath } from "../../../kernel/notation.ts";
+import type { Group } from "../census.ts";
 import { splitName } from "../words.ts";
 import type { Candidate } from "./candidates.ts";
 import { FIELD_NAMES } from "./field-names.ts";
-import type { Evidence } from "./guess.ts";
+import { type Guess, makeGuess } from "./guess.ts";
 
 /** As numbers, these are places in a log. */
 const PLACE = /^(prev|last)$/;
 
-export interface Flag {
-  /** The right side of its entry. */
-  readonly source: string;
-  readonly evidence: Evidence;
-}
+type Fits = (words: string) => boolean | undefined;
 
-/**
- * The flag that the last name of a path suggests, or one of its values. Undefined if there is none.
- *
- * @param messages how many messages may have it
- */
-export function findFlag(field: string, candidate: Candidate, messages: number): Flag | undefined {
+/** The entry that the last name of a path suggests, or one of its values. */
+export function guessFlag(field: string, candidate: Candidate, group: Group): Guess | undefined {
   if (field !== "preVote" && field !== "done") return undefined;
   const { path } = candidate;
   const values = candidate.values.map(([value]) => value);
-  const fits = (words: string) => FIELD_NAMES.message?.[field]?.some((it) => it.test(words));
+  const fits: Fits = (words) => FIELD_NAMES.message?.[field]?.some((it) => it.test(words));
 
-  const source =
-    writeFlag(path, values, fits) ?? (field === "preVote" && writePhase(path, values, fits));
-  if (!source) return undefined;
+  const phase = field === "preVote" ? writePhase(path, values, fits) : undefined;
+  const source = writeFlag(path, values, fits) ?? phase;
+  if (source === undefined) return undefined;
+  const marksNone = values.every((it) => it === 0);
+  if (field === "preVote" && (marksNone || isSetting(path, values, group))) return undefined;
 
-  // `settings.preVote` may only say that the server has pre-votes. Then it never changes.
-  const mayBeSetting = values.length >= messages && new Set(values).size === 1;
-  if (field === "preVote" && mayBeSetting) return { source, evidence: "none" };
-  return { source, evidence: source === path ? "name" : "values" };
+  const evidence = source === path ? "name" : "values";
+  return makeGuess(`${group.prefix}${field}=${source}`, values[0], evidence);
 }
 
-type Fits = (words: string) => boolean | undefined;
+/** `options.preVote` says that a server has pre-votes. It never changes, and is beside no field of Raft. */
+function isSetting(path: string, values: readonly unknown[], { sightings }: Group): boolean {
+  if (values.length < sightings.length || new Set(values).size > 1) return false;
+
+  const envelope = path.split(".").slice(0, -1).join(".");
+  const readsThere = (rule: Rule) =>
+    !isIgnoring(rule) && rule.source.paths.some((it) => writePath(it.slice(0, -1)) === envelope);
+  return !sightings.some(({ plan }) => plan.rules.some(readsThere));
+}
 
 /** As in `"parcel":{"preVote":true}`, or with 1 for true. */
 function writeFlag(path: string, values: readonly unknown[], fits: Fits): string | undefined {
