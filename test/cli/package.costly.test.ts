@@ -149,12 +149,6 @@ describe("the package, installed elsewhere", () => {
     expect(missing).toEqual([]);
   });
 
-  test("has each released path that a user's script, model or link can name", () => {
-    const paths = readDocument("test/cli/released-paths.txt").match(/^[^#\n].*/gm) ?? [];
-    expect(paths).toContain("loggers/rafttrace.go");
-    expect(paths.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
-  });
-
   test("runs a benchmark that starts a program of its own", async () => {
     const { exitCode, stdout, stderr } = await lockstep("bench", "core", "--small", "--runs", "1");
     expect(exitCode, stderr).toBe(0);

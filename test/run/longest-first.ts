@@ -28,7 +28,6 @@ export const LONGEST = [
   "test/prove/code-proof/translation/core.long.test.ts",
   "test/fuzz/adapter/reports.long.test.ts",
   "test/fuzz/whole-servers/command.long.test.ts",
-  "test/docs/released/examples.long.test.ts",
   "test/teach/explorer/page-work.long.test.ts",
   "test/teach/exercises/check.test.ts",
   "test/docs/readme.test.ts",

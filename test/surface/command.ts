@@ -1,27 +1,18 @@
-/** `npm run surface`. It needs git's history. */
-import { cpSync } from "node:fs";
-import { RELEASES } from "../docs/released/release.ts";
-import { compareSurfaces, describeDifference } from "./compare.ts";
-import { listUnkept, locateKept, store, withCommit } from "./releases.ts";
-import { findModules, readSurface } from "./surface.ts";
+/** `npm run surface -- VERSION COMMIT` stores what the manual of a release shows. */
+import { execFileSync } from "node:child_process";
+import { withScratchFolder } from "../../src/support/scratch.ts";
+import { store } from "./stored.ts";
+import { readShownSurface } from "./surface.ts";
 
-const [version, commit] = RELEASES.at(-1) as [string, string];
-const [command, from = commit, to] = process.argv.slice(2);
+const [version, commit] = process.argv.slice(2);
 
-if (command === "store") {
-  store({ version, surface: await withCommit(commit, readSurface) });
-} else if (command === "keep") {
-  await withCommit(commit, (root) => {
-    for (const module of listUnkept({ version, surface: readSurface(root) }, readSurface("."))) {
-      cpSync(findModules(root).get(module) as string, locateKept(version, module));
-      console.log(`wrote ${locateKept(version, module)}`);
-    }
-  });
-} else if (command === "compare") {
-  const now = to === undefined ? readSurface(".") : await withCommit(to, readSurface);
-  for (const difference of compareSurfaces(await withCommit(from, readSurface), now))
-    console.log(describeDifference(difference));
-} else {
-  console.error("Usage: npm run surface -- keep | store | compare [COMMIT [COMMIT]]");
+if (version === undefined || commit === undefined) {
+  console.error("Usage: npm run surface -- VERSION COMMIT");
   process.exitCode = 2;
+} else {
+  await withScratchFolder("lockstep-release-", async (cwd) => {
+    const input = execFileSync("git", ["archive", commit], { maxBuffer: 2 ** 29 });
+    execFileSync("tar", ["-x"], { cwd, input });
+    store({ version, surface: readShownSurface(cwd) });
+  });
 }

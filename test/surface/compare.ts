@@ -1,5 +1,5 @@
 /** The differences between two surfaces that old input can meet. */
-import type { Surface } from "./surface.ts";
+import { listCodeWords, type Surface } from "./surface.ts";
 
 export interface Difference {
   readonly subject: string;
@@ -7,18 +7,14 @@ export interface Difference {
   readonly added: readonly string[];
 }
 
+const MEMBER = /^(?:readonly )?(\w+)\??[:(<]/;
 const OPTIONAL_MEMBER = /^(readonly )?\w+\?/;
 
 /** All that was removed or changed, and those additions that can break a use. */
 export function compareSurfaces(before: Surface, now: Surface): readonly Difference[] {
   const inputs = listInputTypes(before);
   const mayBreak = (subject: string, fact: string) => {
-    const [kind, name] = subject.split(" ");
-    if (kind === "module") return subject in before;
-    // Old input may have a field of its own with the name of a new one.
-    if (kind === "schema")
-      return name !== "report" && (subject in before || findParent(subject) in before);
-    if (kind !== "type" || !(subject in before)) return false;
+    if (!subject.startsWith("type ") || !(subject in before)) return false;
     return fact.startsWith("function ") || (inputs.has(subject) && !OPTIONAL_MEMBER.test(fact));
   };
 
@@ -38,8 +34,13 @@ export function describeDifference({ subject, removed, added }: Difference): str
   );
 }
 
-function findParent(field: string): string {
-  return field.replace(/\/[^/]*$/, "");
+/** Whether the notes have in backticks the name of the subject, or that of each changed member. */
+export function isNamed({ subject, removed, added }: Difference, notes: string): boolean {
+  const words = listCodeWords(notes);
+  const name = subject.split(/[ /]/).at(-1);
+  const members = [...removed, ...added].map((fact) => MEMBER.exec(fact)?.[1]);
+  const has = (word?: string) => word !== undefined && words.has(word);
+  return has(name) || (members.length > 0 && members.every(has));
 }
 
 /** The types whose values a user writes: those that a parameter leads to. We make a class's values. */

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { parse } from "yaml";
-import { listNames, listUnitTokens, outlineModule } from "../../src/tla/edits/outline.ts";
+import { listNames, listUnitTokens } from "../../src/tla/edits/outline.ts";
 import type { Model } from "../../src/tla/model-check/manifest.ts";
 
 /** The facts about each subject, such as the lines of `type lockstep-raft startServer`. */
@@ -44,8 +44,29 @@ export function readSurface(root: string, edit = (_path: string, text: string) =
   return surface;
 }
 
+/** The surface of a release, without the operators and models that its manual does not show. */
+export function readShownSurface(root: string): Surface {
+  const pages = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
+    .filter((page) => page.endsWith(".md") && page !== "contributing.md")
+    .map((page) => readFileSync(join(root, "docs", page), "utf8"));
+  const words = listCodeWords([readFileSync(join(root, "README.md"), "utf8"), ...pages].join("\n"));
+  const isShown = (subject: string) =>
+    !/^(operator|model) /.test(subject) ||
+    subject
+      .split(" ")
+      .slice(1)
+      .every((it) => words.has(it));
+  return Object.fromEntries(Object.entries(readSurface(root)).filter(([it]) => isShown(it)));
+}
+
+/** The names and flags that a page has in backticks, or in blocks of code. */
+export function listCodeWords(markdown: string): ReadonlySet<string> {
+  const code = markdown.match(/```.*?```|`[^`\n]+`/gs) ?? [];
+  return new Set(code.join(" ").match(/[\w-]+/g));
+}
+
 /** The file of each module that a model can extend. */
-export function findModules(root: string): ReadonlyMap<string, string> {
+function findModules(root: string): ReadonlyMap<string, string> {
   const paths = readdirSync(join(root, "spec"), { recursive: true, encoding: "utf8" });
   const modules = paths.filter((it) => it.endsWith(".tla") && !/^(released|tlaps)\b/.test(it));
   return new Map(modules.map((it) => [basename(it, ".tla"), join(root, "spec", it)]));
@@ -74,15 +95,16 @@ function* listTypes(reference: string): Facts {
 
 function* listOptions(commands: string, action: string): Facts {
   for (const { title, text } of splitSections(commands, "##")) {
-    yield [`options ${title}`, "exists"];
+    yield [`command ${title}`, "exists"];
     for (const [cell] of text.matchAll(/^\| `-.*? \|/gm))
       for (const [, flag, value] of cell.matchAll(/(?<=[` ])(-[\w-]+)( \w)?/g))
-        yield [`options ${title}`, `${flag}${value ? " VALUE" : ""}`];
+        yield [`option ${title} ${flag}`, value ? "takes a value" : "exists"];
     for (const [, flag, operand = "", help = ""] of text.matchAll(OPTION_WITH_VALUE))
-      for (const value of listValues(operand, help)) yield [`options ${title}`, `${flag} ${value}`];
+      for (const value of listValues(operand, help))
+        yield [`option ${title} ${flag}`, `takes ${value}`];
   }
   for (const kind of ["inputs", "outputs"])
-    for (const name in parse(action)[kind]) yield ["options action.yml", `${kind}.${name}`];
+    for (const name in parse(action)[kind]) yield [`action ${kind} ${name}`, "exists"];
 }
 
 /** An option lists its values as `tlc|both`, or in its help as `the report: text, json (for tools)`. */
@@ -107,23 +129,17 @@ function* listSubcommands(commands: string): Facts {
     // A line such as `Languages: python, go` has the values of an operand.
     const lists = beforeExamples.match(/(?<=^[A-Z]\w+: )[\w-]+(, [\w-]+)+$/gm) ?? [];
     for (const word of new Set([...words, ...lists.flatMap((it) => it.split(", "))]))
-      yield [`subcommands ${title}`, word];
+      yield [`command ${title} ${word}`, "exists"];
   }
 }
 
-function* listPackage(manifest: Record<"bin" | "scripts" | "exports", object>): Facts {
-  for (const [name, file] of Object.entries(manifest.bin)) yield ["package bin", `${name} ${file}`];
-  for (const kind of ["scripts", "exports"] as const)
-    for (const name in manifest[kind]) yield [`package ${kind}`, name];
-  for (const [name, target] of Object.entries(manifest.exports))
-    yield* listKeywords(target, "package exports", `${name} `);
+function* listPackage(manifest: Record<"bin" | "exports", object>): Facts {
+  for (const name in manifest.bin) yield [`program ${name}`, "exists"];
+  for (const path in manifest.exports) yield [`export lockstep-raft${path.slice(1)}`, "exists"];
 }
 
-/** A user's script names a model. A user's model on the same module has its count in `--expect`. */
 function* listModels(models: readonly Model[]): Facts {
-  for (const model of models)
-    for (const key of ["module", "config", "expected", "distinctStates", "depth"] as const)
-      if (model[key] !== undefined) yield [`model ${model.name}`, `${key} ${model[key]}`];
+  for (const { name, expected } of models) yield [`model ${name}`, `expected ${expected}`];
 }
 
 /** Each definition and each field is a subject. The order of a list does not count. */
@@ -143,12 +159,7 @@ function* listKeywords(node: unknown, subject: string, path = ""): Facts {
   }
 }
 
-/** A module that it extends brings names too. */
 function* listScope(module: string, text: string): Facts {
-  for (const name of listNames(text)) yield [`module ${module}`, name];
-  for (const name of outlineModule(module, text).extended)
-    yield [`module ${module}`, `EXTENDS ${name}`];
-
   const names = new Set(listNames(text));
   for (const tokens of listUnitTokens(text)) {
     const words = tokens.map((token) => token.text);
