@@ -35,6 +35,6 @@ npm install --include=dev --prefix "$tools/skeletons/typescript"
 
 # A missing tool fails here, and not for a student. This also fills Go's cache, which saves each
 # student a minute. The empty skeletons get no points.
-echo '{"stages":["elections"],"edition":3}' >"$tools/trial.json"
+echo '{"stages":["elections"]}' >"$tools/trial.json"
 node "$lockstep" lab grade "$tools/skeletons" --out "$tools/trial" --settings "$tools/trial.json" \
   --runs 1 --timeout 15 --user "$user" --packages "$tools/skeletons/typescript"

@@ -1,6 +1,7 @@
 /** `lockstep explore`: the page as a file, and served to this machine. */
 
 import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   copyFileSync,
   existsSync,
@@ -9,9 +10,10 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
+import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { EmbeddedSteps } from "../../src/teach/explorer/model/embedded.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
@@ -67,9 +69,16 @@ describe("lockstep explore", () => {
     expect([over.exitCode, readFileSync(mapping, "utf8")]).toEqual([2, `${entry}\n`]);
   });
 
-  test("--no-json undoes --json, as in the releases", async () => {
-    const args = ["explore", "--out", join(folder, "plain.html"), "--json", "--no-json"];
-    expect((await lockstepAgain(args)).stdout).toContain("plain.html: ");
+  test("answers only a request that names this machine as its Host", async () => {
+    const child = spawn(process.execPath, [MAIN, "explore", ELECTION, "--no-open", "--json"]);
+    onTestFinished(() => void child.kill());
+    const { url } = JSON.parse(`${(await once(child.stdout, "data"))[0]}`);
+    const ask = async (host: string) => {
+      const [answer] = await once(get(url, { headers: { host } }), "response");
+      return answer.resume().statusCode;
+    };
+    const hosts = [new URL(url).host, "localhost:8080", "other.example", "localhost.other.example"];
+    expect(await Promise.all(hosts.map(ask))).toEqual([200, 200, 403, 403]);
   });
 
   test("--out writes the first page of a folder that any web server can serve", async () => {

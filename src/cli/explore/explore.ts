@@ -71,7 +71,7 @@ export const exploreCommand: Command = {
   help: HELP,
   options: OPTIONS,
   run: async (args, io) => {
-    const { values, positionals } = parseWords(withLastOfOpposites(args), OPTIONS);
+    const { values, positionals } = parseWords(args, OPTIONS);
     requireNonEmpty("--out", values.out);
     requireNonEmptyPaths(positionals);
     const output = values.out === undefined ? null : outputOf(values.out);
@@ -87,7 +87,7 @@ export const exploreCommand: Command = {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
     if (output !== null) writePage(traces, output, values.json, io);
-    else await serve(traces, port, { ...values, open: !values["no-open"] }, io);
+    else await serve(traces, port, { ...values, open: values.open || !values["no-open"] }, io);
     return traces.malformed.length === 0 ? EXIT.holds : EXIT.badInput;
   },
 };
@@ -108,14 +108,6 @@ function parseReading(values: {
     read: parseReadOption(read),
     lateStart: values["late-start"],
   };
-}
-
-/** Users' scripts may undo an earlier flag: `--json` by `--no-json`, and `--no-open` by `--open`. */
-function withLastOfOpposites(args: readonly string[]): readonly string[] {
-  const isUndone = (arg: string, index: number) =>
-    (arg === "--json" && args.includes("--no-json", index)) ||
-    (arg === "--no-open" && args.includes("--open", index));
-  return args.filter((arg, index) => arg !== "--no-json" && !isUndone(arg, index));
 }
 
 /** The port to listen on; 0 for a free one. */
@@ -205,6 +197,12 @@ async function serve(
 }
 
 /**
+ * A web page can point its own name at 127.0.0.1, and then read the user's traces. Its requests
+ * have that name as their Host. Any port is right, because a tunnel may change it.
+ */
+const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/i;
+
+/**
  * Serves a page and the single file on the loopback address.
  *
  * @param port 0 for a free one
@@ -216,6 +214,11 @@ async function servePage(page: string, port: number): Promise<Server> {
     [`/${PROGRAM}`, { type: "text/javascript", body: readProgram() }],
   ]);
   const server = createServer((request, response) => {
+    if (!LOOPBACK_HOST.test(request.headers.host ?? "")) {
+      const text = "The Host header must be 127.0.0.1 or localhost.\n";
+      response.writeHead(403, { "content-type": "text/plain" }).end(text);
+      return;
+    }
     const file = files.get(request.url?.replace(/\?.*/, "") ?? "");
     if (file === undefined || (request.method !== "GET" && request.method !== "HEAD")) {
       const text = `There are only / and /${PROGRAM} here.\n`;

@@ -48,14 +48,13 @@ export function parseTest(args: readonly string[]) {
   }
   if (values.replay !== undefined && values.stage === undefined)
     throw badInput("--replay needs --stage. Copy the command that the failure printed.");
-  const { stages, hints, edition, newerScenarios } = readSettings(folder);
+  const { stages, hints, namesEarlierEdition } = readSettings(folder);
   return {
     ...values,
     // Standard output takes only one report.
     junit: values.json && values.junit === "-" ? "./-" : values.junit,
     folder,
-    edition,
-    newerScenarios,
+    namesEarlierEdition,
     language: found ?? LANGUAGES.typescript,
     stages: values.stage === undefined ? stages : [findStage(values.stage, stages, folder)],
     hasHints: hints && !values["no-hints"],

@@ -35,7 +35,7 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
   const seconds = 60 * minutes - SPARE_SECONDS;
   // One slow stage must leave time for the others.
   const { settings, grading, runs, seed } = parseGrading(values, Math.floor(seconds / 3), io);
-  const { stages, points, edition, visibility } = settings;
+  const { stages, points, visibility } = settings;
   const options = [
     ...(runs === undefined ? [] : [`--runs ${runs}`]),
     `--seed ${seed} --timeout ${grading.seconds} --stage-timeout ${grading.stageSeconds}`,
@@ -46,7 +46,7 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
     ["setup.sh", script("setup.sh")],
     ["run_autograder", script("run_autograder")],
     ["settings.sh", settingsScript(seconds, options)],
-    ["lab.json", jsonText({ stages: names, hints: grading.hasHints, points, edition, visibility })],
+    ["lab.json", jsonText({ stages: names, hints: grading.hasHints, points, visibility })],
     ["lockstep.mjs", readProgram()],
   ]);
   writeOut(out, zipOf(files), "name another --out");

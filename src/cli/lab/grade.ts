@@ -33,7 +33,7 @@ import {
   type Submission,
   studentsIn,
 } from "./submissions.ts";
-import { shareSkeleton, userNamed } from "./user.ts";
+import { keepNeededVariables, shareSkeleton, userNamed } from "./user.ts";
 
 const STAGE_SECONDS = 300;
 const UNFINISHED =
@@ -73,14 +73,12 @@ function parseGrade(args: readonly string[], io: CommandIo) {
     skipped,
     grading: { ...grading, user },
     settings,
-    hasSettings: values.settings !== undefined,
   };
 }
 
 /** Grades each student. The files have all tests that are done so far, also if the run is stopped. */
 export async function gradeLab(args: readonly string[], io: CommandIo): Promise<ExitCode> {
-  const { out, one, json, packages, students, skipped, grading, settings, hasSettings } =
-    parseGrade(args, io);
+  const { out, one, json, packages, students, skipped, grading, settings } = parseGrade(args, io);
   outFolder(out);
   tuneV8();
   const table = join(out, "grades.csv");
@@ -89,18 +87,13 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
     if (grading.user !== undefined) chmodSync(scratch, 0o755);
     const grader = new Grader(grading, packages ?? scratch, io);
     for (const source of students) {
-      const submission = inEdition(readSubmission(source), settings.edition);
+      const submission = rejectInternals(readSubmission(source));
       const { name } = submission;
-      // A student's files must not choose the edition, or anyone could choose the milder tests.
-      if (!hasSettings && "language" in submission && submission.isOfEarlierRelease)
-        io.stderr(
-          `warning: ${name} has the skeleton of an earlier release, and is graded by edition ${settings.edition}. To keep the points of a running course, give its lab.json with --settings.\n`,
-        );
       const language = "language" in submission ? submission.language : "";
       const leftOut = "language" in submission ? leftOutText(submission) : null;
       const record = (results: readonly LabResult[], ...more: readonly string[]) => {
         const notes = [...(leftOut === null ? [] : [leftOut]), ...more];
-        const grade = { ...gradeOf(name, language, results, settings), notes };
+        const grade = { ...gradeOf(name, language, results, settings.points), notes };
         const file = join(out, one ? "" : `students/${name}`, "results.json");
         writeWhole(file, jsonText(gradescopeResults(grade, settings.visibility)));
         return grade;
@@ -120,9 +113,9 @@ export async function gradeLab(args: readonly string[], io: CommandIo): Promise<
   return EXIT.holds;
 }
 
-/** From edition 3 on, code that uses the skeleton's records is not run. */
-function inEdition(submission: Submission, edition: number): Submission {
-  const problem = edition >= 3 && "internals" in submission ? submission.internals : null;
+/** Code that uses the skeleton's records is not run. */
+function rejectInternals(submission: Submission): Submission {
+  const problem = "internals" in submission ? submission.internals : null;
   return problem === null ? submission : { ...submission, problem };
 }
 
@@ -150,6 +143,8 @@ class Grader {
   readonly #grading: Grading;
   readonly #packages: string;
   readonly #io: CommandIo;
+  /** For the students' code. Only npm gets all variables, since it may need a proxy or a token. */
+  readonly #studentIo: CommandIo;
   /** The languages whose empty skeleton has started on this machine. */
   readonly #working = new Set<LanguageName>();
 
@@ -157,6 +152,7 @@ class Grader {
     this.#grading = grading;
     this.#packages = packages;
     this.#io = io;
+    this.#studentIo = { ...io, env: keepNeededVariables(io.env) };
   }
 
   async resultsOf(
@@ -169,7 +165,7 @@ class Grader {
     const noted = (results: readonly LabResult[]) =>
       results.map((result) => withFileNotes(result, submission));
     const results = await this.#inSkeleton(language, files, (folder) =>
-      resultsOf(folder, LANGUAGES[language], this.#grading, this.#io, (it) =>
+      resultsOf(folder, LANGUAGES[language], this.#grading, this.#studentIo, (it) =>
         onProgress(noted(it)),
       ),
     );
@@ -188,7 +184,7 @@ class Grader {
         strict: false,
         exec: undefined,
       };
-      await withProgram(options, this.#io, async () => {}).catch((error: unknown) => {
+      await withProgram(options, this.#studentIo, async () => {}).catch((error: unknown) => {
         throw new EnvironmentError(
           `The empty skeleton in ${name} does not start on this machine. Install its tools, and grade again.\n${messageOf(error)}`,
         );

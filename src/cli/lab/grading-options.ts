@@ -1,6 +1,6 @@
 /** The options that decide the points. `lab grade` and `lab autograder` share them. */
 import { existsSync } from "node:fs";
-import { EDITION, STAGES } from "../../teach/lab/stages.ts";
+import { STAGES } from "../../teach/lab/stages.ts";
 import { randomRunsOf, scenariosOf } from "../../teach/lab/tests.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { answerSeconds } from "../fuzz/options.ts";
@@ -8,10 +8,7 @@ import { JSON_OPTION, type OptionValues } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { OPTIONS, runsAndSeed } from "./arguments.ts";
 import type { Grading } from "./grade-one.ts";
-import { readSettingsFile } from "./settings.ts";
-
-/** For a file of settings that names no edition, so that a running course keeps its points. */
-const EDITION_OF_RELEASED_SETTINGS = 2;
+import { GETS_TODAYS_TESTS, readSettingsFile } from "./settings.ts";
 
 export const GRADING_OPTIONS = {
   "settings FILE": "a lab.json with the stages, their points and hints",
@@ -36,12 +33,8 @@ export function parseGrading(
     throw badInput(`--settings ${file} does not exist. Name a file like the lab.json of lab new.`);
   // A student's own lab.json is never read.
   // Without --settings, the empty path names no file, and the defaults apply.
-  const edition = file === undefined ? EDITION : EDITION_OF_RELEASED_SETTINGS;
-  const settings = readSettingsFile(file ?? "", STAGES, edition);
-  if (settings.edition < EDITION && !settings.namesEdition)
-    io.stderr(
-      `warning: ${file} names no edition, so edition ${edition} applies, and some unsafe solutions pass. For a new course, write "edition":${EDITION} into it.\n`,
-    );
+  const settings = readSettingsFile(file ?? "", STAGES);
+  if (settings.namesEarlierEdition) io.stderr(`note: ${file} ${GETS_TODAYS_TESTS}\n`);
   const { runs, seed } = runsAndSeed(values);
   const grading: Grading = {
     tests: settings.stages.flatMap((it) => [...scenariosOf(it), randomRunsOf(it, runs, seed)]),

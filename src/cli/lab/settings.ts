@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeText, parseTypedJson } from "../../support/typed-text.ts";
 import { isObject } from "../../support/unknown.ts";
-import { EDITION, RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
+import { RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
 import { badInput, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 
@@ -12,14 +12,17 @@ export const SETTINGS_FILE = "lab.json";
 const NAMES = STAGES.map(({ name }) => name);
 const VISIBILITIES = ["visible", "after_due_date", "after_published", "hidden"];
 
+/** A stored file may name an edition of the tests. This one had today's tests. */
+const LAST_EDITION = 3;
+
+/** For a folder or settings that were made for milder tests. */
+export const GETS_TODAYS_TESTS =
+  "was made for an earlier edition of the lab. It gets today's tests, which may be stricter.";
+
 export interface Settings {
   readonly stages: readonly Stage[];
   readonly hints: boolean;
-  readonly edition: number;
-  /** False if the edition is the default. */
-  readonly namesEdition: boolean;
-  /** How many scenarios of its stages only a later edition has. */
-  readonly newerScenarios: number;
+  readonly namesEarlierEdition: boolean;
   /** By the name of a stage: what `lab grade` gives for it. */
   readonly points: Readonly<Record<string, number>>;
   /** When Gradescope shows the results to a student; undefined for its default. */
@@ -28,20 +31,16 @@ export interface Settings {
 
 /** The text of the file for a new folder. */
 export function settingsText(hints: boolean): string {
-  return jsonText({ stages: NAMES, hints, edition: EDITION });
+  return jsonText({ stages: NAMES, hints });
 }
 
 /** A folder of the first release has no such file, and no skeleton for the later stages. */
 export function readSettings(folder: string): Settings {
-  return readSettingsFile(join(folder, SETTINGS_FILE), RAFT_STAGES, 1);
+  return readSettingsFile(join(folder, SETTINGS_FILE), RAFT_STAGES);
 }
 
-/** The last two parameters hold if the file does not name them, or does not exist. */
-export function readSettingsFile(
-  file: string,
-  defaultStages: readonly Stage[],
-  defaultEdition: number,
-): Settings {
+/** `defaultStages` apply if the file does not name stages, or does not exist. */
+export function readSettingsFile(file: string, defaultStages: readonly Stage[]): Settings {
   const wrong = (what: string) =>
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
@@ -55,7 +54,7 @@ export function readSettingsFile(
     stages = defaultStages.map(({ name }) => name),
     hints = true,
     points = {},
-    edition = defaultEdition,
+    edition = LAST_EDITION,
     visibility: givenVisibility,
     ...others
   } = value;
@@ -66,32 +65,14 @@ export function readSettingsFile(
     throw wrong(`"stages" must list one or more of ${NAMES.join(", ")}`);
   if (!arePoints(points))
     throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
-  if (typeof edition !== "number" || !Number.isInteger(edition) || edition < 1 || edition > EDITION)
-    throw wrong(`"edition" must be a number from 1 to ${EDITION}`);
+  if (edition !== 1 && edition !== 2 && edition !== LAST_EDITION)
+    throw wrong('the lab has only one edition, so remove "edition"');
   const visibility = VISIBILITIES.find((name) => name === givenVisibility);
   if (visibility !== givenVisibility)
     throw wrong(`"visibility" must be one of ${VISIBILITIES.join(", ")}`);
-  // The stages run in the lab's order, whatever their order in the file. Scenarios of a later
-  // edition are left out, so that an update of Lockstep changes no grade.
+  // The stages run in the lab's order, whatever their order in the file.
   const named = STAGES.filter(({ name }) => stages.includes(name));
-  const newer = named
-    .flatMap(({ scenarios }) => scenarios)
-    .filter((it) => (it.edition ?? 1) > edition);
-  const ofEdition = named.map((stage) => ({
-    ...stage,
-    edition,
-    scenarios: stage.scenarios.filter((scenario) => !newer.includes(scenario)),
-  }));
-  const namesEdition = "edition" in value;
-  return {
-    stages: ofEdition,
-    hints,
-    points,
-    visibility,
-    edition,
-    namesEdition,
-    newerScenarios: newer.length,
-  };
+  return { stages: named, hints, points, visibility, namesEarlierEdition: edition < LAST_EDITION };
 }
 
 function arePoints(value: unknown): value is Record<string, number> {

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
-import { EDITION } from "../../teach/lab/stages.ts";
 import {
   type LabTest,
   type Program,
@@ -23,7 +22,6 @@ import { tuneV8 } from "../tune-v8.ts";
 import type { TestOptions } from "./arguments.ts";
 import { withGradedFiles } from "./graded-copy.ts";
 import { withProgram } from "./program.ts";
-import { SETTINGS_FILE } from "./settings.ts";
 
 /** Tests the code in a lab's folder. */
 export async function testLab(options: TestOptions, io: CommandIo): Promise<ExitCode> {
@@ -93,10 +91,6 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     schedule === null
       ? stages.map(({ name }) => name).join(", ")
       : "these moves; now run all tests again";
-  if (failure === null && schedule === null && options.newerScenarios > 0)
-    say(
-      `\nnote: this folder's edition lacks newer scenarios, which grading runs unless it names that edition. To run them, write "edition":${EDITION} into its ${SETTINGS_FILE}.\n`,
-    );
   say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
   if (options.json) io.stdout(jsonText({ verdict, tests: results }));
   if (failure !== null && options.open) await openCounterexample(failure.counterexample, io);

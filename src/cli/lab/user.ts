@@ -1,4 +1,4 @@
-/** The account under which `lab grade --user` runs the students' code. */
+/** The variables and the account with which `lab grade` runs the students' code. */
 import { chmodSync, chownSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Environment } from "../../support/environment.ts";
@@ -10,6 +10,20 @@ export interface User {
   readonly ids: { readonly uid: number; readonly gid: number };
   /** All that its programs get. The grader's other variables may hold secrets. */
   readonly env: Environment;
+}
+
+/** What the three languages need to start. None of these holds a secret. */
+const NEEDED_VARIABLES = [
+  ["PATH", "LANG", "HOME", "TMPDIR"],
+  ["GOROOT", "GOCACHE", "PYENV_ROOT", "PYENV_VERSION"],
+  ["SYSTEMROOT", "COMSPEC", "PATHEXT", "TEMP", "TMP", "USERPROFILE", "APPDATA", "LOCALAPPDATA"],
+].flat();
+
+/** The grader's other variables may hold secrets, and a student sees what the code prints. */
+export function keepNeededVariables(env: Environment): Environment {
+  // Windows spells them in any case, such as `Path`.
+  const isNeeded = (name: string) => NEEDED_VARIABLES.includes(name.toUpperCase());
+  return Object.fromEntries(Object.entries(env).filter(([name]) => isNeeded(name)));
 }
 
 /** Looks the account up. @throws if there is none, or this process cannot run programs under it */

@@ -28,7 +28,7 @@ export interface Grade {
 }
 
 /**
- * Each test of a stage has an equal share of its points. From edition 3 on, a stage in which a test
+ * Each test of a stage has an equal share of its points. A stage in which a test
  * does not pass gets half of that. One failure can mean lost data, and a run ends at its first
  * failure, so a harmless one may hide an unsafe one.
  */
@@ -36,13 +36,13 @@ export function gradeOf(
   name: string,
   language: string,
   results: readonly LabResult[],
-  { points: pointsByStage, edition }: { points: PointsByStage; edition: number },
+  pointsByStage: PointsByStage,
 ): Grade {
   const stages = [...new Set(results.map(({ stage }) => stage))].map((stage) => {
     const tests = results.filter((each) => each.stage === stage);
     const passed = tests.filter(({ status }) => status === "passed").length;
     const maxPoints = pointsOfStage(stage, pointsByStage);
-    const isHalved = edition >= 3 && passed < tests.length;
+    const isHalved = passed < tests.length;
     const share = passed / tests.length / (isHalved ? 2 : 1);
     return { stage, points: rounded(maxPoints * share), maxPoints, isHalved, tests };
   });

@@ -18,9 +18,7 @@ import { type ClientName, clientNumber, type Sending } from "./clients.ts";
 export interface Scenario {
   readonly name: string;
   readonly servers?: number;
-  /** The first edition of the lab that has it. A folder keeps its edition, so that a course keeps its tests. */
-  readonly edition?: number;
-  play(script: Script, edition: number): Promise<void>;
+  play(script: Script): Promise<void>;
 }
 
 const MOST_MESSAGES = 300;

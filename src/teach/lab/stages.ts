@@ -25,19 +25,11 @@ export interface Stage {
   readonly parameters: Partial<SimulationParameters>;
   /** What its clients send besides or instead of plain commands. */
   readonly clients?: "key-value" | "reads";
-  /** The edition whose rules apply to it. By default the newest. */
-  readonly edition?: number;
 }
-
-/**
- * The edition of a new folder. A later edition adds scenarios and checks. A folder keeps its
- * edition, so that an update of Lockstep changes no grade.
- */
-export const EDITION = 3;
 
 const NO_CRASHES = { crashEvery: 0, downForGood: 0, compactEvery: 0 };
 
-/** The stages of a folder that names none. A new one here would change a running course's grades. */
+/** The stages of a folder that names none. Its skeleton has no files for the later stages. */
 export const RAFT_STAGES: readonly Stage[] = [
   {
     name: "elections",

@@ -17,7 +17,7 @@ import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world/wor
 import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";
-import { EDITION, STAGES, type Stage } from "./stages.ts";
+import { STAGES, type Stage } from "./stages.ts";
 
 /** A student's code, running. */
 export interface Program {
@@ -50,7 +50,7 @@ export function scenariosOf(stage: Stage): readonly LabTest[] {
   return stage.scenarios.map((scenario) => ({
     stage,
     name: scenario.name,
-    run: (program) => testScenario(inEdition(scenario, stage), inStage(program, stage)),
+    run: (program) => testScenario(scenario, inStage(program, stage)),
   }));
 }
 
@@ -78,10 +78,7 @@ export function replayOf(stage: Stage, schedule: Schedule): LabTest {
   return { stage, name: "the saved moves", run };
 }
 
-/**
- * Grades rest on these, so a change needs a new edition. The lab has its own checks of timers, and
- * its scenarios demand what each stage must do.
- */
+/** The lab has its own checks of timers, and its scenarios demand what each stage must do. */
 const LAB_DEMANDS: Demands = {
   following: false,
   lastEntry: false,
@@ -99,13 +96,13 @@ const LAB_DEMANDS: Demands = {
  * The program with the checker of a stage. Only the stage of reads gets the offer of reads,
  * whatever the adapter offers, because the other stages must pass without them.
  */
-function inStage(program: Program, { clients, edition = EDITION }: Stage): Program {
+function inStage(program: Program, { clients }: Stage): Program {
   const { reads = "quorum", ...offers } = program.subject.offers;
   const subject = {
     ...program.subject,
     offers: clients === "reads" ? { ...offers, reads } : offers,
     demands: LAB_DEMANDS,
-    extraChecker: () => new LabChecker({ hasService: clients === "key-value", edition }),
+    extraChecker: () => new LabChecker({ hasService: clients === "key-value" }),
   };
   return { ...program, subject };
 }
@@ -122,24 +119,14 @@ async function withRealRestarts<Result>(
   }
 }
 
-/** A scenario that knows its edition. */
-interface Played {
-  readonly servers: number | undefined;
-  play(script: Script): Promise<void>;
-}
-
-function inEdition({ servers, play }: Scenario, { edition = EDITION }: Stage): Played {
-  return { servers, play: (script) => play(script, edition) };
-}
-
-async function play(scenario: Played, subject: Subject): Promise<AdapterWorld> {
+async function play(scenario: Scenario, subject: Subject): Promise<AdapterWorld> {
   const script = new Script(subject, scenario.servers);
   await script.world.flush();
   await scenario.play(script);
   return script.world;
 }
 
-async function testScenario(scenario: Played, program: Program): Promise<TestOutcome> {
+async function testScenario(scenario: Scenario, program: Program): Promise<TestOutcome> {
   const world = await withRealRestarts(program, (subject) => play(scenario, subject));
   const failures = world.violation === null ? [] : [await explain(scenario, world, program)];
   return { failures, notes: [] };
@@ -150,7 +137,7 @@ async function testScenario(scenario: Played, program: Program): Promise<TestOut
  * cost a timeout. Nor is a scenario's own expectation, which needs all moves of the scenario.
  */
 async function explain(
-  scenario: Played,
+  scenario: Scenario,
   world: AdapterWorld,
   { subject, shrinks }: Program,
 ): Promise<Counterexample> {

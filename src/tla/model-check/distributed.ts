@@ -8,6 +8,8 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { delimiter, join } from "node:path";
+import { packageFolder } from "../../support/environment.ts";
+import { EnvironmentError } from "../../support/environment-error.ts";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { waitFor } from "../../support/processes/waiting.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
@@ -87,11 +89,15 @@ export async function runDistributed(run: DistributedRun): Promise<TlcReport> {
     const report = await withScratchFolder("lockstep-distributed-", (scratch) =>
       runOnce(run, scratch),
     );
+    if (report.problem?.includes("jdk.compiler")) throw new EnvironmentError(NEEDS_JDK);
     if (!crashedAtEnd(report)) return report;
     if (runs < MAX_ATTEMPTS && run.workers > 0) continue;
     return { ...report, problem: `${CRASH_MESSAGE}\n${report.problem}` };
   }
 }
+
+const NEEDS_JDK =
+  "This Java has no compiler. Without one, TLC's server would listen on every address. Install a JDK, or leave out --distributed.";
 
 const CRASH_MESSAGE =
   "TLC's server lost a whole search at its end, because of a bug in TLC. Run it again.";
@@ -140,23 +146,36 @@ export async function joinDistributed(
   });
 }
 
+/** How to start a class of TLC. It has no authentication, so it listens no further than the server. */
+function launch(name: "TLCServer" | "TLCWorker", { host }: ServerAddress) {
+  const main = `tlc2.tool.distributed.${name}`;
+  const hostFlag = `-Djava.rmi.server.hostname=${host}`;
+  if (host !== LOOPBACK && host !== "localhost")
+    return { main, flags: name === "TLCServer" ? [hostFlag] : [] };
+  return {
+    main: join(packageFolder(), "src", "tla", "setup", "OnLoopback.java"),
+    flags: [hostFlag, `-Dlockstep.main=${main}`],
+  };
+}
+
 function startWorker(
   { java, jar, server }: ModelChecker & { readonly server: ServerAddress },
   threads: number,
   folder: string,
   output: "shown" | "hidden" = "hidden",
 ): ChildProcess {
+  const { main, flags } = launch("TLCWorker", server);
   const worker = startChild(
     java,
     [
       "-XX:+UseParallelGC",
       ...prepareJvmFolder(folder),
-      ...(server.host === LOOPBACK ? [`-Djava.rmi.server.hostname=${LOOPBACK}`] : []),
+      ...flags,
       `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
       `-Dtlc2.tool.distributed.TLCWorker.threadCount=${threads}`,
       "-cp",
       jar,
-      "tlc2.tool.distributed.TLCWorker",
+      main,
       server.host,
     ],
     // A worker's output goes to stderr, because stdout is for the result.
@@ -168,14 +187,15 @@ function startWorker(
 }
 
 function serverJob({ java, jar, folder, model, server }: DistributedRun): TlcJob {
+  const { main, flags } = launch("TLCServer", server);
   return {
     java,
     classPath: [jar],
     folder,
-    main: "tlc2.tool.distributed.TLCServer",
+    main,
     flags: [
       "-XX:+UseParallelGC",
-      `-Djava.rmi.server.hostname=${server.host}`,
+      ...flags,
       `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
     ],
     library: specFolders().join(delimiter),

@@ -8,8 +8,8 @@ import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
 const { cwd, lab, folderWith } = labFolders();
 
-async function testedAndGraded(files: Files, edition = 3) {
-  const settings = JSON.stringify({ stages: ["elections"], edition });
+async function testedAndGraded(files: Files) {
+  const settings = JSON.stringify({ stages: ["elections"] });
   const folder = await folderWith("python", { ...files, "lab.json": settings });
   const { exitCode, stdout, stderr } = await lab("test", folder, "--runs", "1");
   const options = ["--one", "--json", "--runs", "1", "--settings", `${folder}/lab.json`];
@@ -36,12 +36,6 @@ describe.runIf(IS_HERE.python)("lab test and lab grade", LONG, () => {
     const { exitCode, text, grade } = await testedAndGraded(NEW_FIELD);
     expect([exitCode, grade.points]).toEqual([1, 0]);
     for (const each of [text, grade.notes[0]]) expect(each).toContain("your changes of node.py");
-  });
-
-  test("keep their verdicts in edition 2, with a warning", async () => {
-    const { exitCode, text } = await testedAndGraded(NEW_FIELD, 2);
-    expect(exitCode).toBe(0);
-    expect(text).toContain("your changes of node.py");
   });
 
   test("both pass a solution that does not need its extra file", async () => {

@@ -20,7 +20,7 @@ import { IS_HERE, LONG, labFolders } from "./folders.ts";
 const { cwd, lab } = labFolders();
 writeFileSync(
   join(cwd, "two.json"),
-  '{"stages":["elections","restarts"],"points":{"elections":20},"edition":3}',
+  '{"stages":["elections","restarts"],"points":{"elections":20}}',
 );
 const CAN_RUN =
   process.platform === "linux" && IS_HERE.python && spawnSync("unzip", ["-v"]).status === 0;

@@ -7,7 +7,7 @@ import { labFolders } from "./folders.ts";
 const { cwd, lab } = labFolders();
 writeFileSync(
   join(cwd, "two.json"),
-  '{"stages":["elections","restarts"],"points":{"elections":20},"edition":3}',
+  '{"stages":["elections","restarts"],"points":{"elections":20}}',
 );
 
 test("the archive has the course's settings, and the command says what to set", async () => {
@@ -19,21 +19,20 @@ test("the archive has the course's settings, and the command says what to set", 
   for (const name of ["setup.sh", "run_autograder", "lockstep.mjs"])
     expect(files[name]?.slice(0, 2)).toBe("#!");
   expect(files["settings.sh"]).toMatch(/seconds=1170\noptions=\(--seed 4711 .* 390\)/);
-  expect(JSON.parse(files["lab.json"] ?? "")).toMatchObject({ hints: false, edition: 3 });
+  expect(JSON.parse(files["lab.json"] ?? "")).toMatchObject({ hints: false });
 });
 
 test.each([
-  [null, 3, false],
-  ["{}", 2, true],
-  ['{"edition":2}', 2, false],
-])("the settings %s give edition %i", async (text, edition, warns) => {
-  writeFileSync(join(cwd, "edition.json"), text ?? "");
-  const options = text === null ? [] : ["--settings", "edition.json"];
-  const { stderr } = await lab("autograder", "--out", "e.zip", ...options);
+  ["{}", false],
+  ['{"edition":2}', true],
+  ['{"edition":3}', false],
+])("the settings %s get today's tests, with a note: %s", async (text, hasNote) => {
+  writeFileSync(join(cwd, "edition.json"), text);
+  const { stderr } = await lab("autograder", "--out", "e.zip", "--settings", "edition.json");
   const entries = entriesOfZip(readFileSync(join(cwd, "e.zip")));
   const settings = entries.find(({ path }) => path === "lab.json")?.read();
-  expect(JSON.parse(`${settings}`).edition).toBe(edition);
-  expect(stderr.includes("names no edition")).toBe(warns);
+  expect(JSON.parse(`${settings}`)).not.toHaveProperty("edition");
+  expect(stderr.includes("gets today's tests")).toBe(hasNote);
 });
 
 test.each([

@@ -32,7 +32,7 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     ],
     ["snapshots", "index <= self.snapshot_index or ", /begins inside the snapshot.* skips them/],
   ])("by an exception in %s names the rule, also in a grade", async (stage, part, rule) => {
-    const settings = { "lab.json": JSON.stringify({ stages: [stage], edition: 3 }) };
+    const settings = { "lab.json": JSON.stringify({ stages: [stage] }) };
     const folder = await folderWith("python", { ...raftWith(part, ""), ...settings });
     const { stdout } = await lab("test", folder);
     expect(stdout).toContain("IndexError");

@@ -16,7 +16,7 @@ export function write(files: Files): void {
   }
 }
 
-write({ "elections.json": '{"stages":["elections"],"points":{"elections":22},"edition":3}' });
+write({ "elections.json": '{"stages":["elections"],"points":{"elections":22}}' });
 const ELECTIONS = ["--settings", "elections.json", "--runs", "1"];
 
 /** By name: the points and the first failure. */

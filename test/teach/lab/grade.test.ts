@@ -85,9 +85,9 @@ test("a student's name and output stay text", () => {
     { stage: "s", name: "first", status: "passed", message: "" },
     { stage: "s", name: "second", status: "failed", message: '@x "<b>"\n\u001b[2J;=1' },
   ] as const;
-  const grade = gradeOf("\t=SUM(A1)", "go", results, { points: { s: 3 }, edition: 2 });
+  const grade = gradeOf("\t=SUM(A1)", "go", results, { s: 6 });
   expect(gradesCsv([grade]).split("\r\n")[1]).toBe(
-    `"'=SUM(A1)",go,1.5,3,1.5,"'@x ""<b>"" [2J;'=1"`,
+    `"'=SUM(A1)",go,1.5,6,1.5,"'@x ""<b>"" [2J;'=1"`,
   );
   expect(gradescopeResults(grade)).toMatchObject({
     tests: [{ name_format: "text", output_format: "text", status: "failed" }],
@@ -95,14 +95,13 @@ test("a student's name and output stay text", () => {
 });
 
 test.each([
-  [2, "failed", 9],
-  [3, "failed", 4.5],
-  [3, "not run", 4.5],
-  [3, "passed", 10],
-] as const)("in edition %i, a tenth test that is %s gives %d points", (edition, last, points) => {
+  ["failed", 4.5],
+  ["not run", 4.5],
+  ["passed", 10],
+] as const)("a tenth test that is %s gives %d points", (last, points) => {
   const statuses = [...new Array<"passed">(9).fill("passed"), last];
   const results = statuses.map((status) => ({ stage: "s", name: "", status, message: "" }));
-  const grade = gradeOf("", "go", results, { points: {}, edition });
+  const grade = gradeOf("", "go", results, {});
   expect(grade.points).toBe(points);
   expect(JSON.stringify(gradescopeResults(grade)).includes("half")).toBe(points < 5);
 });

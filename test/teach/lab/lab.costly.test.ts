@@ -1,10 +1,12 @@
+import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
-import { EDITION, STAGES } from "../../../src/teach/lab/stages.ts";
+import { STAGES } from "../../../src/teach/lab/stages.ts";
+import { MAIN } from "../../cli/program.ts";
 import { isLong, isSoak } from "../../sample.ts";
 import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
@@ -34,7 +36,6 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
     // Go starts fastest, so it runs all stages. The others run one of the last two.
     const stages = JSON.stringify({
       stages: [language === "python" ? "reads" : "key-value"],
-      edition: EDITION,
     });
     if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
     const runs = isSoak ? [] : ["--runs", isLong ? "5" : "1"];
@@ -65,7 +66,7 @@ test.each([
   ["[]", "it is not a JSON object"],
   ['{"hint":false}', 'there is no setting "hint"'],
   ['{"hints":"no"}', '"hints" must be true or false'],
-  ['{"edition":4}', '"edition" must be a number from 1 to 3'],
+  ['{"edition":4}', 'the lab has only one edition, so remove "edition"'],
   ['{"stages":[]}', '"stages" must list one or more of elections'],
   ['{"stages":["election"]}', '"stages" must list one or more of elections'],
   ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],
@@ -79,20 +80,36 @@ test.each([
   });
 });
 
-test.runIf(IS_HERE.python)("a folder without an edition keeps its scenarios", LONG, async () => {
+test.runIf(IS_HERE.python)("a folder of an earlier edition gets today's tests", LONG, async () => {
   const raft = replaced(solution("raft.py"), "if self.reads:", "if False:");
-  const folder = await folderWith("python", { "raft.py": raft });
-  expect((await lab("test", folder, "--stage", "reads")).stdout).toContain("waits for ever");
-  writeFileSync(join(cwd, folder, "lab.json"), '{"stages":["reads"]}');
-  expect(await lab("test", folder, "--runs", "1")).toMatchObject({
-    exitCode: 0,
-    stdout: expect.stringContaining("lacks newer scenarios"),
+  const settings = '{"stages":["reads"],"edition":1}';
+  const folder = await folderWith("python", { "raft.py": raft, "lab.json": settings });
+  expect(await lab("test", folder)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("waits for ever"),
+    stderr: expect.stringContaining("gets today's tests"),
   });
+});
+
+test.runIf(IS_HERE.python)("a submission cannot print the grader's variables", LONG, async () => {
+  const raft = 'import os\nraise RuntimeError(os.environ.get("COURSE_TOKEN", "no token"))';
+  const folder = await folderWith("python", { "raft.py": raft });
+  const env = { ...process.env, COURSE_TOKEN: "made-up" };
+  const args = [MAIN, "lab", "grade", folder, "--one", "--json"];
+  const { stdout } = spawnSync(process.execPath, args, { cwd, env, encoding: "utf8" });
+  expect(stdout).toContain("RuntimeError: no token");
 });
 
 describe("a folder of release b549071", LONG, () => {
   const OLD = join(import.meta.dirname, "b549071");
   cpSync(OLD, join(cwd, "old"), { recursive: true });
+
+  test("gets today's tests, and a note says so", async () => {
+    expect(await lab("test", "old", "--stage", "elections", "--runs", "1")).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining("gets today's tests"),
+    });
+  });
 
   test("has no later stage", async () => {
     expect(await lab("test", "old", "--stage", "key-value")).toMatchObject({

@@ -2,21 +2,9 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { IS_HERE, LONG, labFolders } from "./folders.ts";
-import { MISTAKES } from "./mistakes.ts";
+import { LONG, labFolders } from "./folders.ts";
 
 const { cwd, lab, folderWith } = labFolders();
-
-describe.runIf(IS_HERE.python)("edition 1", LONG, () => {
-  test.each(MISTAKES.filter(({ name }) => /only then notes|no commit needs/.test(name)))(
-    "has no rule against a Raft that $name",
-    async ({ files, stage }) => {
-      const settings = { "lab.json": JSON.stringify({ stages: [stage] }) };
-      const folder = await folderWith("python", { ...files, ...settings });
-      expect((await lab("test", folder)).stdout).toContain("PASSED");
-    },
-  );
-});
 
 describe("a folder of release b549071", LONG, () => {
   const OLD = join(import.meta.dirname, "b549071");

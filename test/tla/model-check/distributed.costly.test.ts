@@ -8,7 +8,14 @@ import {
 } from "../../../src/tla/model-check/distributed.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { TLC_MILLISECONDS } from "../../spec/checker.ts";
-import { checker, distribute, folder, losingJava, model } from "./distributed.setup.ts";
+import {
+  checker,
+  distribute,
+  folder,
+  listListening,
+  losingJava,
+  model,
+} from "./distributed.setup.ts";
 
 describe.skipIf(typeof checker === "string")("two workers", () => {
   test(
@@ -30,6 +37,22 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
       });
       expect(report).toMatchObject({ result: "pass", distinctStates: 512, problem: null });
       expect(await joined).toBe(0);
+    },
+    TLC_MILLISECONDS,
+  );
+
+  test.runIf(process.platform === "linux")(
+    "and their server listen only on loopback",
+    async () => {
+      const server = { host: LOOPBACK, port: await freePort() };
+      let addresses: readonly string[] = [];
+      const onWorker = () => {
+        addresses = listListening(`TLCServer.port=${server.port}\0`);
+      };
+      const { report } = await distribute("passes", { server, workers: 1, onWorker });
+      expect(report.result).toBe("pass");
+      // The registry, the server and the worker. Linux writes the bytes of 127.0.0.1 backwards.
+      expect(addresses).toEqual(new Array(3).fill(expect.stringMatching(/0100007F:/)));
     },
     TLC_MILLISECONDS,
   );

@@ -1,5 +1,13 @@
 /** What distributed.costly.test.ts and its long cases share. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
@@ -108,4 +116,27 @@ export function losingJava(times: number): string {
   ];
   writeFileSync(java, `${lines.join("\n")}\n`, { mode: 0o755 });
   return java;
+}
+
+/** On Linux: where the processes listen that have this text in their command line. */
+export function listListening(text: string): readonly string[] {
+  // A process or a descriptor may end while it is read.
+  const tryTo = <Result>(read: () => Result[]) => {
+    try {
+      return read();
+    } catch {
+      return [];
+    }
+  };
+  const open = readdirSync("/proc")
+    .filter((pid) => tryTo(() => [readFileSync(`/proc/${pid}/cmdline`)])[0]?.includes(text))
+    .flatMap((pid) =>
+      tryTo(() => readdirSync(`/proc/${pid}/fd`).map((fd) => `/proc/${pid}/fd/${fd}`)),
+    )
+    .flatMap((descriptor) => tryTo(() => [readlinkSync(descriptor)]));
+  return ["tcp", "tcp6"]
+    .flatMap((table) => tryTo(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")))
+    .map((line) => line.trim().split(/\s+/))
+    .filter((cells) => cells[3] === "0A" && open.includes(`socket:[${cells[9]}]`))
+    .map((cells) => `${cells[1]}`);
 }

@@ -30,10 +30,8 @@ export class LabChecker implements ExtraChecker {
   /** By server and index: the terms of the entries that its log has or had. */
   readonly #terms: number[][] = [];
   readonly #repeats = new RepeatsChecker();
-  readonly #edition: number;
 
-  constructor({ hasService, edition }: { hasService: boolean; edition: number }) {
-    this.#edition = edition;
+  constructor({ hasService }: { hasService: boolean }) {
     this.clients = hasService ? new ServiceClients() : undefined;
     this.#service = this.clients && new ServiceChecker(this.clients);
   }
@@ -59,9 +57,8 @@ export class LabChecker implements ExtraChecker {
     return (
       (applied === undefined ? null : checkApplied(record, before, seen)) ??
       (typeof isReset === "boolean" ? checkTimer(record, before, isReset) : null) ??
-      // A folder of an earlier edition keeps its verdicts, so it does not get the newer checks.
-      (this.#edition >= 2 ? this.#checkSent(record, sentBeforeSave) : null) ??
-      (this.#edition >= 3 ? checkLuck(record, before, noted, terms) : null) ??
+      this.#checkSent(record, sentBeforeSave) ??
+      checkLuck(record, before, noted, terms) ??
       this.#service?.check(record, service, commands) ??
       null
     );

@@ -48,13 +48,13 @@ export const ELECTIONS: readonly Scenario[] = [
   {
     name: "a vote of an earlier election does not count",
     servers: 5,
-    play: async (s, edition) => {
+    play: async (s) => {
       await s.campaign("s1", "s2");
       const late = s.delivered.filter(({ to }) => to === "s1");
       await s.campaign("s1", "s3");
       await s.deliver(late);
       // Without this, a Raft that does nothing gets the points.
-      if (edition >= 2) await s.elect("s1", "s2", "s3");
+      await s.elect("s1", "s2", "s3");
     },
   },
   {

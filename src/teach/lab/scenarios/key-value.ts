@@ -95,7 +95,6 @@ export const KEY_VALUE: readonly Scenario[] = [
   },
   {
     name: "a late copy in the log does not make a retry look new",
-    edition: 2,
     play: async (s) => {
       await twoRequests(s);
       await served(s, ["s1", "s2"], "alice");
@@ -142,7 +141,6 @@ export const KEY_VALUE: readonly Scenario[] = [
   },
   {
     name: "a snapshot grows with the data, and not with the requests",
-    edition: 2,
     play: async (s) => {
       await twoRequests(s);
       const first = await snapshotSizeAfter(s, FIRST_REQUESTS);

@@ -58,7 +58,6 @@ export const READS: readonly Scenario[] = [
   },
   {
     name: "a read is served although its first messages are lost",
-    edition: 2,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.commit("s1", "s2", "s3");
@@ -111,7 +110,6 @@ export const READS: readonly Scenario[] = [
   },
   {
     name: "the entry of another leader does not serve a read",
-    edition: 2,
     play: async (s) => {
       await leaveOneBehind(s, 1);
       await s.elect("s2", "s3");
@@ -155,7 +153,6 @@ export const READS: readonly Scenario[] = [
   {
     name: "two of four servers confirm no leader",
     servers: 4,
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2", "s3");
       await s.commit("s1", "s2", "s3");

@@ -103,7 +103,6 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a short request does not commit the entries behind it",
-    edition: 2,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.move("heartbeat", "s1");
@@ -122,7 +121,6 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a leader does not send again what a follower has acknowledged",
-    edition: 2,
     play: async (s) => {
       await leaveOneBehind(s, MOST_REPEATED + 2);
       await s.commit("s1", "s2", "s3");
@@ -136,7 +134,6 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a heartbeat needs the consistency check too",
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.propose("s1");
@@ -151,7 +148,6 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "an entry of a later term is a conflict too",
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.propose("s1");
@@ -163,7 +159,6 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a longer log of an earlier term wins no vote",
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2");
       for (let count = 0; count < 3; count++) await s.propose("s1");
@@ -180,7 +175,6 @@ export const REPLICATION: readonly Scenario[] = [
   {
     name: "two of four servers commit nothing",
     servers: 4,
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2", "s3");
       await s.propose("s1");

@@ -57,7 +57,6 @@ export const RESTARTS: readonly Scenario[] = [
   },
   {
     name: "an entry that replaces another one survives a restart",
-    edition: 3,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.propose("s1");
@@ -71,7 +70,6 @@ export const RESTARTS: readonly Scenario[] = [
   },
   {
     name: "all entries of one request survive a restart",
-    edition: 3,
     play: async (s) => {
       await leaveOneBehind(s, 3);
       // s3 restarts after each delivery, so no later call can make up for a missing save.

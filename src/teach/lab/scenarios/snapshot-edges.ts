@@ -38,7 +38,7 @@ async function goBackIntoSnapshot(s: Script, withSnapshot: "s1" | "s2"): Promise
   await s.settle("s2", "s1");
 }
 
-const SCENARIOS: readonly Scenario[] = [
+export const SNAPSHOT_EDGES: readonly Scenario[] = [
   {
     name: "a voter counts the entries of its snapshot",
     play: async (s) => {
@@ -221,5 +221,3 @@ const SCENARIOS: readonly Scenario[] = [
     },
   },
 ];
-
-export const SNAPSHOT_EDGES = SCENARIOS.map((scenario): Scenario => ({ ...scenario, edition: 3 }));

@@ -78,7 +78,6 @@ export const SNAPSHOTS: readonly Scenario[] = [
   },
   {
     name: "a late snapshot does not take the state machine back",
-    edition: 2,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.commit("s1", "s2");
