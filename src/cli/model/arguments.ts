@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { statsOf } from "../../support/folders.ts";
 import { closestName } from "../../support/suggest.ts";
 import { type Checkpoints, latestCheckpoint } from "../../tla/model-check/checkpoints.ts";
+import { isDoubtName } from "../../tla/model-check/custom/doubts.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { LOOPBACK } from "../../tla/model-check/distributed.ts";
 import { type Model, readManifest, SIZES } from "../../tla/model-check/manifest.ts";
@@ -40,7 +41,8 @@ export const COMMON_OPTIONS = {
     read rare syntax, such as labels; or, for a model of your own, both, which must agree`,
   "only-harm": `check only the safety properties of the paper's Figure 3. Leave out stricter
     ones, such as MatchIndexIsTrue, which a safe design may break`,
-  "allow PROPERTY...": "leave out just this stricter property. First prints the ones to name",
+  "allow NAME...": `leave out just this stricter property, or accept this doubt about a pass of
+    TLC. The report prints the ones to name`,
   "random-steps N": `for First and its companions: the steps of the random behaviors that look for
     harm beyond the budgets; 0 takes none (200000)`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
@@ -48,10 +50,10 @@ export const COMMON_OPTIONS = {
     model whose count of states depends on the workers)`,
   "memory MB": `the most memory for the compiled engine, which stops there and reports how far it got
     (85 % of the machine's)`,
-  distributed: `TLC's distributed mode: a server, and --workers processes that work for it; for
-    models that have only invariants: others are unsupported`,
+  distributed: `TLC's distributed mode: a server, and --workers processes that work for it, all
+    on loopback; needs a JDK; for models that have only invariants: others are unsupported`,
   "listen HOST": `like --distributed, but for workers on other machines too, which reach this one
-    by HOST`,
+    by HOST. It listens on every address`,
   "join HOST": `run a worker for the server of --listen, with --workers threads, until the server
     is done; it waits for the server. TLC's server has no authentication: use it only in a
     network that you trust`,
@@ -141,7 +143,9 @@ export function parseModelArguments(args: readonly string[]) {
     engine,
     looksOnlyForHarm: values["only-harm"] === true,
     /** The stricter properties that are not checked. */
-    allowed: values.allow ?? [],
+    allowed: (values.allow ?? []).filter((name) => !isDoubtName(name)),
+    /** The doubts that leave a pass of TLC green. */
+    acceptedDoubts: (values.allow ?? []).filter(isDoubtName),
     /** The bound of the random behaviors of a model for edits. */
     randomSteps: integerOption("--random-steps", values["random-steps"], 0, 1_000_000_000),
     ...expectationOf(values.expect ?? []),

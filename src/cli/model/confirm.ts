@@ -7,8 +7,9 @@ import { ParseError } from "../../tla/compiler/sany.ts";
 import type { Argument, SpecTree } from "../../tla/compiler/tree.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
+import { ANY_TLC_BUG, type Doubt, ENGINES_DISAGREE } from "../../tla/model-check/custom/doubts.ts";
 import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
-import { warnOfFaults } from "../../tla/model-check/custom/tlc-faults.ts";
+import { listDoubts } from "../../tla/model-check/custom/tlc-faults.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { findFile } from "../../tla/setup/spec-folders.ts";
@@ -30,6 +31,8 @@ export interface Confirmation {
   readonly confirmed: "all" | "safety" | "nothing";
   /** The same as a sentence, with the reason. */
   readonly text: string;
+  /** Why the part that is not confirmed may be wrong. */
+  readonly doubts: readonly Doubt[];
 }
 
 /** The model whose result is confirmed. */
@@ -48,120 +51,141 @@ export function secondsToRepeat({ seconds }: SearchResult): number {
   return Math.max(LEAST_SECONDS, TIMES_AS_LONG * seconds);
 }
 
+const UNREAD: Doubt = {
+  name: ANY_TLC_BUG,
+  text: "The model could not be searched for constructs that this TLC gets wrong.",
+};
+
 /**
  * Gives the compiled engine's result if it finds a violation. Otherwise it gives TLC's pass, with
- * what is confirmed, and with warnings about the rest.
+ * what is confirmed, and with the doubts about the rest.
  */
-export async function confirmPass(
-  passed: SearchResult,
-  { custom, build, readSpec }: Subject,
-): Promise<SearchResult> {
-  const begin = performance.now();
-  const conclude = (
-    confirmed: Confirmation["confirmed"],
-    text: string,
-    warnings: readonly string[],
-    { labels }: Partial<TlcReport> = {},
-  ): SearchResult => ({
-    ...passed,
-    report: {
-      ...passed.report,
-      ...(labels && { labels }),
-      warnings: [...(passed.report.warnings ?? []), ...warnings],
-    },
-    confirmation: { confirmed, text },
-  });
-  let warnOfAll = (): readonly string[] => [
-    "The model could not be searched for constructs that this TLC gets wrong.",
-  ];
-  const giveUp = (why: string, ...warnings: string[]) =>
-    conclude("nothing", `The compiled engine cannot confirm this pass: ${why}`, [
-      ...warnings,
-      ...warnOfAll(),
-    ]);
-  const doubt = (warning: string) =>
-    giveUp("the engines disagree.", `${warning} Compare them with --engine both.`);
+export async function confirmPass(passed: SearchResult, subject: Subject): Promise<SearchResult> {
+  let doubts: readonly Doubt[] = [UNREAD];
   try {
-    const spec = await readSpec();
-    const formulas = new ModelFormulas(spec, custom.configuration);
+    const spec = await subject.readSpec();
+    const formulas = new ModelFormulas(spec, subject.custom.configuration);
     const used = formulas.reach(formulas.listRoots());
-    warnOfAll = () => warnOfFaults(build, formulas, used);
-    if (custom.model.simulate !== undefined) return giveUp("TLC's behaviors are random.");
-    if (!build.isPinned && used.some((each) => formulas.nameOperator(each) === "TLCGet"))
-      return giveUp("TLCGet differs between versions of TLC, and it follows the pinned one.");
-
-    const { workers } = passed;
-    const timeoutSeconds = secondsToRepeat(passed);
-    const search = (properties: readonly string[]) => {
-      const compiled = compileModel({
-        spec,
-        configuration: { ...custom.configuration, properties },
-        namesInnerActions: true,
-      });
-      return endingAtSignal(() => exploreCompiled(compiled, { workers, timeoutSeconds }));
-    };
-    const liveness = formulas.listLiveness();
-    const safety = custom.configuration.properties.filter((name) => !liveness.includes(name));
-    const { report, whyNotLive } = await searchAllOrSafety(
-      search,
-      custom.configuration.properties,
-      safety,
-    );
-    const isSame =
-      report.result === "pass" && report.distinctStates === passed.report.distinctStates;
-    if (report.hasOwnChoices && report.result === "fail")
-      return doubt(
-        `The compiled engine finds that ${report.violated} is violated. ${report.warnings?.[0]}`,
-      );
-    if (report.hasOwnChoices && !isSame) return giveUp(report.warnings?.[0] ?? "");
-    if (report.result === "error")
-      return doubt(`The compiled engine has stopped (${report.problem}).`);
-    if (report.result === "fail") {
-      if (mayRunJava(custom, used))
-        return doubt(
-          `The compiled engine finds that ${report.violated} is violated. It does not run the Java of a module, as TLC may.`,
-        );
-      const warnings = [
-        "TLC passes this model, but it has bugs that can hide a violation.",
-        ...warnOfAll(),
-      ];
-      const seconds = (performance.now() - begin) / 1000;
-      return { engine: "compiled", workers, seconds, report: { ...report, warnings } };
-    }
-    // With a VIEW, the count can depend on the order of the search.
-    if (custom.configuration.view === null && !isSame)
-      return doubt(
-        `The compiled engine finds no violation, but ${report.distinctStates} distinct states.`,
-      );
-    if (report.isVacuous) {
-      const text = "The compiled engine has repeated the search, and has found no fair behavior.";
-      const result = conclude("safety", text, [], report);
-      return { ...result, report: { ...result.report, isVacuous: true } };
-    }
-    if (whyNotLive === null)
-      return conclude(
-        "all",
-        "The compiled engine confirms this pass.",
-        report.warnings ?? [],
-        report,
-      );
-    const text = `The compiled engine confirms this pass, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`;
-    const unchecked = listUnchecked(formulas, safety, liveness);
-    return conclude("safety", text, warnOfFaults(build, formulas, unchecked), report);
+    doubts = listDoubts(subject.build, formulas, used);
+    return await repeatSearch(passed, { ...subject, spec, formulas, used, doubts });
   } catch (error) {
-    if (error instanceof RefusedError || error instanceof ParseError) return giveUp(error.message);
-    if (error instanceof EnvironmentError) return giveUp("its memory ran out.");
+    if (error instanceof RefusedError || error instanceof ParseError)
+      return giveUp(passed, error.message, doubts);
+    if (error instanceof EnvironmentError) return giveUp(passed, "its memory ran out.", doubts);
     // Even a bug of the compiled engine must not lose TLC's result, which may have taken hours.
-    return doubt(`The compiled engine has stopped (${messageOf(error)}).`);
+    return disagree(passed, `The compiled engine has stopped (${messageOf(error)}).`, doubts);
   }
 }
 
+interface ReadSubject extends Subject {
+  readonly spec: SpecTree;
+  readonly formulas: ModelFormulas;
+  /** All expressions that the model uses, and the bugs of TLC that may apply to them. */
+  readonly used: readonly Argument[];
+  readonly doubts: readonly Doubt[];
+}
+
+async function repeatSearch(passed: SearchResult, subject: ReadSubject): Promise<SearchResult> {
+  const begin = performance.now();
+  const { custom, build, formulas, used, doubts } = subject;
+  if (custom.model.simulate !== undefined && doubts.length === 0)
+    return giveUp(passed, "TLC's behaviors are random.", doubts);
+  if (!build.isPinned && used.some((each) => formulas.nameOperator(each) === "TLCGet")) {
+    const why = "TLCGet differs between versions of TLC, and it follows the pinned one.";
+    return giveUp(passed, why, doubts);
+  }
+
+  const searched = await searchAllOrSafety(passed, subject);
+  const { report } = searched;
+  if (report.result === "pass") return describeAgreement(passed, searched, subject);
+  if (report.isTimeUp) return giveUp(passed, "its time ran out.", doubts);
+  if (report.result === "error")
+    return disagree(passed, `The compiled engine has stopped (${report.problem}).`, doubts);
+
+  const found = `The compiled engine finds that ${report.violated} is violated.`;
+  if (report.hasOwnChoices) return disagree(passed, `${found} ${report.warnings?.[0]}`, doubts);
+  if (mayRunJava(custom, used))
+    return disagree(passed, `${found} It does not run the Java of a module, as TLC may.`, doubts);
+  const warnings = [
+    "TLC passes this model, but it has bugs that can hide a violation.",
+    ...doubts.map(({ text }) => text),
+  ];
+  const seconds = (performance.now() - begin) / 1000;
+  return { engine: "compiled", workers: passed.workers, seconds, report: { ...report, warnings } };
+}
+
+/** The compiled engine's own pass decides, also if it has seen other states than TLC. */
+function describeAgreement(
+  passed: SearchResult,
+  { report, whyNotLive }: Awaited<ReturnType<typeof searchAllOrSafety>>,
+  { custom, build, formulas }: ReadSubject,
+): SearchResult {
+  const { view, properties } = custom.configuration;
+  const isRandom = custom.model.simulate !== undefined;
+  // With a VIEW, the count can depend on the order of the search.
+  const isOtherCount =
+    !isRandom && view === null && report.distinctStates !== passed.report.distinctStates;
+  const otherCount = `The compiled engine finds no violation, but ${report.distinctStates} distinct states. Compare the engines with --engine both.`;
+  const warnings = [
+    ...(passed.report.warnings ?? []),
+    ...(isOtherCount ? [otherCount] : []),
+    ...(report.warnings ?? []),
+  ];
+  const { labels, isVacuous } = report;
+  const conclude = (confirmation: Confirmation): SearchResult => ({
+    ...passed,
+    report: {
+      ...passed.report,
+      ...(labels && !isOtherCount && { labels }),
+      ...(isVacuous && { isVacuous }),
+      warnings,
+    },
+    confirmation,
+  });
+  if (isVacuous) {
+    const text = "The compiled engine has repeated the search, and has found no fair behavior.";
+    return conclude({ confirmed: "safety", text, doubts: [] });
+  }
+
+  const confirms = `The compiled engine confirms this pass${isRandom ? " with as many behaviors of its own" : ""}`;
+  if (whyNotLive === null) return conclude({ confirmed: "all", text: `${confirms}.`, doubts: [] });
+  const liveness = formulas.listLiveness();
+  const safety = properties.filter((name) => !liveness.includes(name));
+  return conclude({
+    confirmed: "safety",
+    text: `${confirms}, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`,
+    doubts: listDoubts(build, formulas, listUnchecked(formulas, safety, liveness)),
+  });
+}
+
+function giveUp(passed: SearchResult, why: string, doubts: readonly Doubt[]): SearchResult {
+  const text = `The compiled engine cannot confirm this pass: ${why}`;
+  return { ...passed, confirmation: { confirmed: "nothing", text, doubts } };
+}
+
+function disagree(passed: SearchResult, how: string, doubts: readonly Doubt[]): SearchResult {
+  const doubt = { name: ENGINES_DISAGREE, text: `${how} Compare them with --engine both.` };
+  return giveUp(passed, "the engines disagree.", [doubt, ...doubts]);
+}
+
 /** If the engine cannot check the liveness of a model, it still checks the rest. */
-async function searchAllOrSafety<Report>(
-  search: (properties: readonly string[]) => Promise<Report>,
-  all: readonly string[],
-  safety: readonly string[],
-): Promise<{ readonly report: Report; readonly whyNotLive: string | null }> {
+async function searchAllOrSafety(passed: SearchResult, { custom, spec, formulas }: ReadSubject) {
+  const { configuration, model } = custom;
+  const { simulate } = model;
+  const options = { workers: passed.workers, timeoutSeconds: secondsToRepeat(passed), simulate };
+  const search = (properties: readonly string[]) => {
+    const compiled = compileModel({
+      spec,
+      configuration: { ...configuration, properties },
+      namesInnerActions: true,
+    });
+    return endingAtSignal(() => exploreCompiled(compiled, options));
+  };
+  const all = configuration.properties;
+  const liveness = formulas.listLiveness();
+  const safety = all.filter((name) => !liveness.includes(name));
+  if (simulate !== undefined && liveness.length > 0)
+    return { report: await search(safety), whyNotLive: "Its random behaviors check only safety." };
   try {
     return { report: await search(all), whyNotLive: null };
   } catch (error) {

@@ -21,6 +21,8 @@ export interface CustomVerdict extends ModelVerdict {
   readonly ambiguity?: string;
   /** Null unless TLC has passed the model, as the only chosen engine. */
   readonly confirmation: Confirmation | null;
+  /** Present if only a doubt of `confirmation` keeps the model from being ok. */
+  readonly isInDoubt?: true;
   /** False if the compiled engine may count states differently from TLC. */
   readonly countsAsTlc: boolean;
   /** The operators that the configuration replaces: `VoteIsFree <- MyVoteIsFree`. */
@@ -50,8 +52,7 @@ export function customVerdictText(
   // `result` is what the search found. `ok` says whether that was expected, so a violation may be
   // ok.
   const hasPassed = verdict.result === "pass";
-  const isDoubtful = ok && hasPassed && verdict.warnings.length > 0;
-  const sign = isDoubtful ? "?" : mark(io, ok);
+  const sign = verdict.isInDoubt ? "?" : mark(io, ok);
   const result = customResultText(custom, verdict) + countsText(verdict);
   const engineName = engine === "tlc" ? "TLC" : "the compiled engine";
   const lines = [`${sign} ${name}: ${result}, ${duration(verdict.seconds)}, by ${engineName}`];
@@ -75,6 +76,7 @@ export function customVerdictText(
 }
 
 function customResultText({ configuration, model }: CustomModel, verdict: CustomVerdict): string {
+  if (verdict.isInDoubt) return "TLC has found no violation, but that is in doubt";
   if (verdict.result === "pass" && !verdict.ignoresSpec && model.simulate !== undefined) {
     return `nothing is violated in ${counted(model.simulate.behaviours, "random behavior")}`;
   }
@@ -125,6 +127,15 @@ function adviceLines(
   { files: named, flags, model, configuration }: CustomModel,
   verdict: CustomVerdict,
 ): readonly string[] {
+  if (verdict.isInDoubt) {
+    const allow = verdict.confirmation?.doubts.flatMap(({ name }) => ["--allow", name]) ?? [];
+    const simulate = model.simulate ? ["--simulate", `${model.simulate.behaviours}`] : [];
+    return [
+      "  Remove what keeps the compiled engine from confirming it, or set TLA2TOOLS_JAR to a TLC without the bug.",
+      "  If you have read these places, and trust TLC there:",
+      `    npx lockstep model ${quotedAll([...named, ...flags, ...simulate, ...allow])}`,
+    ];
+  }
   if (verdict.violated === "Deadlock") {
     return [
       `  No action is possible in the last state. If the spec may end there, write CHECK_DEADLOCK FALSE into ${model.config}.`,

@@ -5,6 +5,7 @@
 import { availableParallelism } from "node:os";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
+import type { Doubt } from "../../tla/model-check/custom/doubts.ts";
 import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
 import { itfOf } from "../../tla/model-check/custom/itf.ts";
 import { reasonOf } from "../../tla/model-check/custom/reason.ts";
@@ -227,6 +228,14 @@ async function verdictOf(
     problems.push(`expected ${expectedStates} distinct states, found ${found}`);
   }
   if (problems.length > 0) problems.push(...adviseEarlierText(custom));
+  const doubts = searched.confirmation?.doubts ?? [];
+  const isAccepted = ({ name }: Doubt) => options.acceptedDoubts.includes(name);
+  // With another problem, the model is red whatever becomes of the doubts.
+  const isInDoubt = problems.length === 0 && !doubts.every(isAccepted);
+  problems.push(...doubts.filter((it) => !isAccepted(it)).map(({ text }) => text));
+  const accepted = doubts
+    .filter(isAccepted)
+    .map(({ name, text }) => `${text} Accepted as ${name}.`);
   const isFirstFailure = report.result === "fail" && isAnalysed;
   const trace = isFirstFailure
     ? traceOfCounterexample(custom, verdict.violated, counterexample)
@@ -234,7 +243,13 @@ async function verdictOf(
   return {
     ...verdict,
     ...(isOtherCount && verdict.ok && { countsDiffer: true }),
-    warnings: [...warnOfEarlierText(custom), ...warnOfNameClash(custom), ...verdict.warnings],
+    warnings: [
+      ...warnOfEarlierText(custom),
+      ...warnOfNameClash(custom),
+      ...verdict.warnings,
+      ...accepted,
+    ],
+    ...(isInDoubt && { isInDoubt }),
     problems,
     ok: problems.length === 0,
     engine,

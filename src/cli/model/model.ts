@@ -77,9 +77,9 @@ Examples:
   lockstep model MyModel.cfg
   lockstep model MyModel.cfg --expect violated:ElectionSafety
 
-Exit codes: 0 every model has the expected result; 1 one has another result; 2 bad usage, an invalid
-spec, or a model that the chosen engine does not support; 3 there is no Java or no TLC, or memory
-ran out.
+Exit codes: 0 every model has the expected result; 1 one has another result, or its pass is in
+doubt; 2 bad usage, an invalid spec, or a model that the chosen engine does not support; 3 there is
+no Java or no TLC, or memory ran out.
 `;
 
 export const modelCommand: Command = {

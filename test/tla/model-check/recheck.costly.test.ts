@@ -20,7 +20,7 @@ Holds == ({} # {}) ~> (x = 9)`;
 test("a property that holds is not violated by TLC's wrong loop", async () => {
   const { code, stdout } = await check(WITH_FALSE_PREMISE, "PROPERTY Holds");
 
-  expect(stdout).toMatch(/^\? M: no violation was found.*by the compiled engine/);
+  expect(stdout).toMatch(/^✓ M: no violation was found.*by the compiled engine/);
   expect(stdout).toContain("rejects its counterexample: each property holds on that behavior");
   expect(code).toBe(0);
 });

@@ -77,14 +77,13 @@ test.for([
   ["<>([1..x -> {1}] # [1..x -> {JavaTime}])", "safety", ["#1407"]],
   ["(\\A i \\in 1..32 : SF_x(x' = i)) => <>(x = JavaTime)", "safety", ["#742"]],
   ["[](I!Can /\\ JavaTime > 0)", "nothing", ["#725"]],
-] as const)(
-  "of %s, %s is confirmed, with the warnings %j",
-  async ([property, confirmed, issues]) => {
-    const { report, confirmation } = await confirm(writeModel(property));
-    expect(confirmation?.confirmed).toBe(confirmed);
-    expect(report.warnings).toEqual(issues.map((issue) => expect.stringContaining(issue)));
-  },
-);
+] as const)("of %s, %s is confirmed, with the doubts %j", async ([property, confirmed, issues]) => {
+  const { confirmation } = await confirm(writeModel(property));
+  expect(confirmation?.confirmed).toBe(confirmed);
+  expect(confirmation?.doubts).toMatchObject(
+    issues.map((issue) => ({ name: issue.replace("#", "TlcBug") })),
+  );
+});
 
 test.for([
   ["<>(x = 0) /\\ \\E i \\in 2..33 : <>[](x = i) /\\ []<>(x > i)", "#742"],
@@ -97,32 +96,55 @@ test.for([
   });
 });
 
-test("a violation that may come from another witness of a CHOOSE is only a warning", async () => {
-  const { report } = await confirm(writeModel('[]((CHOOSE s \\in {"b", "a"} : TRUE) = "b")'));
-  expect(report).toMatchObject({
-    result: "pass",
-    warnings: [expect.stringContaining("witnesses")],
+const DISAGREE = (text: string) => ({
+  report: { result: "pass" },
+  confirmation: {
+    confirmed: "nothing",
+    doubts: [{ name: "EnginesDisagree", text: expect.stringContaining(text) }],
+  },
+});
+
+test("a violation that may come from another witness of a CHOOSE is a doubt", async () => {
+  const folder = writeModel('[]((CHOOSE s \\in {"b", "a"} : TRUE) = "b")');
+  expect(await confirm(folder)).toMatchObject(DISAGREE("witnesses"));
+});
+
+test("an error of the compiled engine is a doubt", async () => {
+  expect(await confirm(writeModel("[](<<1>>[x] = 1)"))).toMatchObject(DISAGREE("has stopped"));
+});
+
+test("a pass of the compiled engine decides, also with another count", async () => {
+  expect(await confirm(writeModel("[](x < 2)"), 1)).toMatchObject({
+    report: { warnings: [expect.stringContaining("but 2 distinct states")] },
+    confirmation: { confirmed: "all", doubts: [] },
   });
 });
 
-test("a different count, or an error, confirms nothing", async () => {
-  for (const { confirmation, report } of [
-    await confirm(writeModel("[](x < 2)"), 1),
-    await confirm(writeModel("[](<<1>>[x] = 1)")),
-  ]) {
-    expect(confirmation?.confirmed).toBe("nothing");
-    expect(report.warnings).toEqual([expect.stringContaining("--engine both")]);
-  }
-});
-
-test("a violation is only a warning if TLC may run Java in place of the text", async () => {
+test("a violation is a doubt if TLC may run Java in place of the text", async () => {
   const folder = writeModel("[](x = 0)");
   expect((await confirm(folder)).report.result).toBe("fail");
   writeFileSync(join(folder, "M.class"), "");
-  expect((await confirm(folder)).report).toMatchObject({
-    result: "pass",
-    warnings: [expect.stringContaining("P is violated")],
+  expect(await confirm(folder)).toMatchObject(DISAGREE("P is violated"));
+});
+
+test("a pass in doubt is red, until each doubt is accepted by its name", async () => {
+  const folder = writeModel("[](SubSeq(Log, 2, 3)[2] = x + RandomElement({0}))");
+  const run = (...names: string[]) =>
+    runHere(folder, ["M.cfg", ...names.flatMap((name) => ["--allow", name])]);
+  const { code, stdout } = await run("TlcBug1302");
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/^\? M: .* in doubt.*#1145/s)]);
+  expect(stdout).toContain("M.cfg --allow TlcBug1145 --allow TlcBug1302\n");
+  expect(await run("TlcBug1145", "TlcBug1302")).toMatchObject({ code: 0 });
+});
+
+test("the compiled engine decides a simulation that a bug of TLC may have passed", async () => {
+  const simulate = (property: string) =>
+    runHere(writeModel(property), ["M.cfg", "--simulate", "3"]);
+  expect(await simulate("[](SubSeq(Log, 2, 3)[2] = x)")).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/P is violated.*by the compiled engine/),
   });
+  expect(await simulate("[](Log[3] = 2)")).toMatchObject({ code: 0 });
 });
 
 test("the manifest names each model with liveness as such, so that it gets one worker", async () => {

@@ -108,7 +108,11 @@ interface SearchOptions extends Pick<Observer, "onProgress"> {
 export function exploreCompiled(
   spec: LoadedModel,
   { simulate, onProgress, timeoutSeconds = Infinity, workers = 1, megabytes }: SearchOptions = {},
-): TlcReport & { readonly countsAsTlc?: boolean; readonly hasOwnChoices?: boolean } {
+): TlcReport & {
+  readonly countsAsTlc?: boolean;
+  readonly hasOwnChoices?: boolean;
+  readonly isTimeUp?: true;
+} {
   if (simulate !== undefined) return simulateBehaviours(spec, simulate);
   const end = performance.now() + timeoutSeconds * 1000;
   const memory = new MemoryWatch(megabytes, { hasLiveness: spec.liveness !== undefined });
@@ -143,7 +147,13 @@ export function exploreCompiled(
   } catch (error) {
     if (!(error instanceof SearchTimeout)) throw memory.explained(error);
     const nothing = { violated: null, counterexample: [], depth: null, actions: new Map() };
-    return { result: "error", problem: error.message, ...nothing, ...error.progress };
+    return {
+      result: "error",
+      problem: error.message,
+      isTimeUp: true,
+      ...nothing,
+      ...error.progress,
+    };
   } finally {
     helpers?.close();
   }

@@ -2,6 +2,7 @@
 import { type Argument, parts } from "../../compiler/tree.ts";
 import { showLocation } from "../../engine/errors.ts";
 import type { TlcBuild } from "../../setup/tlc-build.ts";
+import { type Doubt, nameTlcBug } from "./doubts.ts";
 import type { ModelFormulas } from "./model-formulas.ts";
 
 /** Tests of expressions. Each takes names of operators, separated by blanks. */
@@ -80,12 +81,12 @@ export function listFaults({ version }: TlcBuild): readonly TlcFault[] {
   return FAULTS.filter(({ fixedIn }) => fixedIn === null || day < fixedIn);
 }
 
-/** A warning for each fault of the build that may apply to one of these expressions of the model. */
-export function warnOfFaults(
+/** A doubt for each fault of the build that may apply to one of these expressions of the model. */
+export function listDoubts(
   build: TlcBuild,
   formulas: ModelFormulas,
   expressions: readonly Argument[],
-): readonly string[] {
+): readonly Doubt[] {
   const name = (each: Argument) =>
     each.kind === "instantiated" ? "INSTANCE" : formulas.nameOperator(each);
   const collectNames = (roots: readonly Argument[]) => new Set(formulas.reach(roots).map(name));
@@ -101,6 +102,7 @@ export function warnOfFaults(
   return listFaults(build).flatMap(({ issue, effect, mayApply }) => {
     const found = expressions.find((each) => mayApply(each, tests));
     if (found === undefined) return [];
-    return `This TLC can ${effect} (tlaplus/tlaplus#${issue}). That may apply at ${showLocation(found.place)}.`;
+    const text = `This TLC can ${effect} (tlaplus/tlaplus#${issue}). That may apply at ${showLocation(found.place)}.`;
+    return { name: nameTlcBug(issue), text };
   });
 }
