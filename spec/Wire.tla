@@ -498,16 +498,64 @@ OwnTermIsCommitted ==
        /\ c.since <= LastOld(c.term) => IsQuorum(Holders(c.term, c.event, LastOld(c.term) + 1), c.now)
 
 -----------------------------------------------------------------------------
+(* How a server knows that it may apply an entry *)
+
+Applied  == {n \in Events : E[n].kind = "applied"}
+Commands == {n \in Applied : E[n].command # NoCommand}
+
+\* What a server could know once, it can know again after a restart.
+FirstApplied == {n \in Applied : \A k \in Before(n, Applied) : E[k].index # E[n].index \/ E[k].command # E[n].command}
+
+\* The terms in which the server of n has led before n.
+LedBefore(n) == {E[k].term : k \in Before(n, Logged("sent", {"Entries"}))}
+Covers(k, i) == IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in Answers[k] : End(j) >= i
+
+\* A message of an unknown type may carry a commit in any form, but only one that its sender may know.
+Opaque(kind) == {n \in Logged(kind, {"Other"}) : E[n].hasContent}
+MayKnow(n, i) ==
+  \/ E[n].server \in Loners \/ Before(n, Opaque("received")) # {}
+  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
+
+\* Nothing pairs such a receipt with one send.  So any send of its type counts, and none may be missing.
+MayTell(k, i) ==
+  LET alike(kind) == {j \in Opaque(kind) : E[j].from = E[k].from /\ E[j].of = E[k].of}
+  IN  \/ alike("sent") = {} \/ \E j \in By(E[k].server, alike("received")) : ~IsWholeAt(j)
+      \/ \E j \in alike("sent") : MayKnow(j, i)
+
+\* A server learns of a commit from a message that reports it, or from an "Ack" in a term that it does not lead.
+IsTold(n, i) ==
+  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
+  \/ \E k \in Before(n, Opaque("received")) : MayTell(k, i)
+  \/ \E k \in Before(n, Logged("received", {"Ack"})) :
+       \E t \in TermsOf(k) \ LedBefore(k) :
+         IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in InTerm(t, Answers[k]) : End(j) >= i
+
+\* Or it has counted the acknowledgements itself, in its last term as a leader or before.
+HasCounted(n, i) ==
+  /\ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
+  /\ LedBefore(n) # {} /\ Knows(Max(LedBefore(n)), n, i)
+
+\* The events in which the leader of t applies an entry by its own count.
+LOCAL Counted(t) ==
+  {n \in By(Leader(t), FirstApplied) :
+     Leader(t) \notin Loners /\ ~IsTold(n, E[n].index) /\ HasCounted(n, E[n].index) /\ Max(LedBefore(n)) = t}
+
+-----------------------------------------------------------------------------
 (* Promises (sections 5.3 and 5.4.1) *)
+
+\* A leader shows a commit in a request, or by applying the entry.
+LOCAL ShownCommits(t) == Claims(t) \cup Counted(t)
+LOCAL CommitIn(n)     == IF E[n].kind = "applied" THEN E[n].index ELSE E[n].commit
 
 \* A leader that has counted itself must keep the entry, as a follower must.
 CountsItself(t, n) ==
-  LET i == E[n].commit
+  LET i == CommitIn(n)
   IN  i > Inherited(t) /\ Knows(t, n, i) /\ ~Commit(Followers(t, n, OwnFrom(t, i)), t, OwnFrom(t, i))
 
 Promise(s, t) ==
   Max({-1} \cup {Promised(n) : n \in SurelyIn(t, By(s, Logged("sent", {"Ack"})))}
-           \cup (IF s \in Leaders(t) THEN {E[n].commit : n \in {k \in Claims(t) : CountsItself(t, k)}} ELSE {}))
+           \cup (IF s \in Leaders(t) THEN {CommitIn(n) : n \in {k \in ShownCommits(t) : CountsItself(t, k)}} ELSE {}))
 
 \* A promise ends where a later leader may have had another log, if the server has heard that leader.
 HasHeard(s, t, n) ==
@@ -591,8 +639,8 @@ LosesCommitted(n) ==
   /\ \E t \in Led :
        \/ \E j \in Before(n, SurelyIn(t, SentAcks)) :
             LooksAfter(n, j, t) /\ EndIn(n, t) < Min({Promised(j), Standing(t)})
-       \/ \E j \in Before(n, Claims(t)) :
-            LooksAfter(n, j, t) /\ EndIn(n, t) < E[j].commit /\ CountsItself(t, j)
+       \/ \E j \in Before(n, ShownCommits(t)) :
+            LooksAfter(n, j, t) /\ EndIn(n, t) < CommitIn(j) /\ CountsItself(t, j)
 
 KeepsPromise ==
   /\ \A n \in Logged("sent", {"Ask"}) : IsUpToDate(n, n) /\ ~ForgetsSnapshotTerm(n) /\ ~KeepsConflictingTail(n)
@@ -603,47 +651,8 @@ LogIsUpToDate == \A n \in SentYes : E[n].type = "Vote" /\ Answers[n] # {} => \E 
 -----------------------------------------------------------------------------
 (* Harm (section 5.4) *)
 
-Applied  == {n \in Events : E[n].kind = "applied"}
-Commands == {n \in Applied : E[n].command # NoCommand}
-
-\* What a server could know once, it can know again after a restart.
-FirstApplied == {n \in Applied : \A k \in Before(n, Applied) : E[k].index # E[n].index \/ E[k].command # E[n].command}
-
-\* The terms in which the server of n has led before n.
-LedBefore(n) == {E[k].term : k \in Before(n, Logged("sent", {"Entries"}))}
-Covers(k, i) == IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in Answers[k] : End(j) >= i
-
-\* A message of an unknown type may carry a commit in any form, but only one that its sender may know.
-Opaque(kind) == {n \in Logged(kind, {"Other"}) : E[n].hasContent}
-MayKnow(n, i) ==
-  \/ E[n].server \in Loners \/ Before(n, Opaque("received")) # {}
-  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
-  \/ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
-
-\* Nothing pairs such a receipt with one send.  So any send of its type counts, and none may be missing.
-MayTell(k, i) ==
-  LET alike(kind) == {j \in Opaque(kind) : E[j].from = E[k].from /\ E[j].of = E[k].of}
-  IN  \/ alike("sent") = {} \/ \E j \in By(E[k].server, alike("received")) : ~IsWholeAt(j)
-      \/ \E j \in alike("sent") : MayKnow(j, i)
-
-\* A server learns of a commit from a message that reports it, or from an "Ack" in a term that it does not lead.
-IsTold(n, i) ==
-  \/ \E k \in Before(n, Logged("received", OfLeader \cup {"Commit"})) : E[k].commit >= i
-  \/ \E k \in Before(n, Opaque("received")) : MayTell(k, i)
-  \/ \E k \in Before(n, Logged("received", {"Ack"})) :
-       \E t \in TermsOf(k) \ LedBefore(k) :
-         IF E[k].matchIndex >= 0 THEN E[k].matchIndex >= i ELSE \E j \in InTerm(t, Answers[k]) : End(j) >= i
-
-\* Or it has counted the acknowledgements itself, in its last term as a leader or before.
-HasCounted(n, i) ==
-  /\ \E k \in Before(n, Logged("received", {"Ack"})) : Covers(k, i)
-  /\ LedBefore(n) # {} /\ Knows(Max(LedBefore(n)), n, i)
-
 \* What the leader of t has rightly called committed, or has applied by its own count.
-Decided == [t \in Led |-> Max({Standing(t)} \cup
-  {E[n].index : n \in {k \in By(Leader(t), FirstApplied) :
-                         /\ Leader(t) \notin Loners /\ E[k].index \in (Start + 1) .. CommittedBy(t)
-                         /\ ~IsTold(k, E[k].index) /\ HasCounted(k, E[k].index) /\ Max(LedBefore(k)) = t}})]
+Decided == [t \in Led |-> Max({Standing(t)} \cup ({E[n].index : n \in Counted(t)} \cap (Start + 1) .. CommittedBy(t)))]
 
 \* The last entry that the leader of t has decided or believed, and that of the leaders before t.
 Called(t) == At(Log[t], Min({Max({Decided[t], Believed(t)}), LastIndex(Log[t])}))

@@ -13,7 +13,7 @@ import {
   describeSets,
   namesOf,
 } from "./context.ts";
-import { shortened } from "./phrases.ts";
+import { contrastLogged } from "./phrases.ts";
 
 /**
  * The answer that was rejected, with its request. Only AnswerIsCommitted can be false without a
@@ -58,9 +58,10 @@ function otherCommand(context: CallContext): Diagnosis {
   const { server } = context;
   const { request, index } = subjectOf(context);
   const logged = commandAt(server, index);
-  const entry = `That entry is of term ${server.termAt(index)}${logged === undefined ? "" : `, with the command ${shortened(logged)}`}.`;
+  const [stored, requested] = contrastLogged(logged, request.command ?? "");
+  const entry = `That entry is of term ${server.termAt(index)}${logged === undefined ? "" : `, with the command ${stored}`}.`;
   const found = index === 0 ? "No entry has index 0." : entry;
-  const facts = `${answerText(context)} Its command is ${shortened(request.command ?? "")}. ${found}`;
+  const facts = `${answerText(context)} Its command is ${requested}. ${found}`;
   const should =
     "check that the committed entry is the one that it appended for this client: another leader may have replaced it";
   return ["AnswerHoldsCommand", facts, should];

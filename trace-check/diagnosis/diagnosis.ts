@@ -9,7 +9,7 @@ import { CLIENT_DIAGNOSERS } from "./clients.ts";
 import type { CallContext, Diagnosis } from "./context.ts";
 import { ELECTION_DIAGNOSERS } from "./elections.ts";
 import { neverSent } from "./never-sent.ts";
-import { entriesAfter, shortened } from "./phrases.ts";
+import { contrastLogged, entriesAfter } from "./phrases.ts";
 import { keptConflict, REPLICATION_DIAGNOSERS, wronglyAccepted } from "./replication.ts";
 
 /**
@@ -104,7 +104,7 @@ function diagnoseMismatch(
   { name, part, expected, actual, message }: Mismatch,
 ): Diagnosis {
   const { who, server } = context;
-  const [right, wrong] = [expected, actual].map((value) => shortened(String(value ?? "nothing")));
+  const [right, wrong] = contrastLogged(expected, actual);
   // Without a message, the value is one of the state. Otherwise it is in a message that was sent.
   if (message === undefined) {
     const facts = `By the earlier lines and the messages, ${part} is ${right}. This line has ${wrong}.`;

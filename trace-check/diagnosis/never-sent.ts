@@ -5,7 +5,7 @@ import type { Call, LoggedMessage } from "../read/handlers/call.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import { routeOf } from "../search/safe-raft/matching.ts";
 import { messageData } from "./call-json.ts";
-import { hasSameFields, shortened } from "./phrases.ts";
+import { contrastLogged, hasSameFields } from "./phrases.ts";
 
 const SENDERS = {
   PreVote: "the handlers of pre-votes",
@@ -57,8 +57,12 @@ export function neverSent(checker: CallChecker, call: Call): LoggingMistake {
     const remedy = "Log each call before its messages leave, and do not lose the end of a file.";
     return [`${from} sends it on ${where}, which needs calls that come after this one.`, remedy];
   }
-  const valuesOf = (of: typeof sent) =>
-    fields.map((name) => `${name} ${shortened(JSON.stringify(of[name]))}`).join(" and ");
-  const facts = `${from} sent no such message. The nearest one, on ${where}, has ${valuesOf(sent)}. The one that ${to} received has ${valuesOf(receivedData)}.`;
+  const pairs = fields.map((name) =>
+    contrastLogged(JSON.stringify(sent[name]), JSON.stringify(receivedData[name])).map(
+      (value) => `${name} ${value}`,
+    ),
+  );
+  const [asSent, asReceived] = [0, 1].map((end) => pairs.map((pair) => pair[end]).join(" and "));
+  const facts = `${from} sent no such message. The nearest one, on ${where}, has ${asSent}. The one that ${to} received has ${asReceived}.`;
   return [facts, LOG_UNCHANGED];
 }

@@ -1,12 +1,12 @@
 /** What the sentences about a call share with those about a step. */
-import { truncate } from "../../src/support/text.ts";
+import { contrast } from "../../src/support/contrast.ts";
 import { fieldsOf } from "../read/files/fields.ts";
 
 const MAX_LOGGED_LENGTH = 200;
 
-/** A value of the program, cut so that a sentence about a call stays readable. */
-export function shortened(value: string): string {
-  return truncate(value, MAX_LOGGED_LENGTH);
+/** Two values that differ, cut so that a sentence about a call stays readable. */
+export function contrastLogged(one: unknown, other: unknown): [string, string] {
+  return contrast(String(one ?? "nothing"), String(other ?? "nothing"), MAX_LOGGED_LENGTH);
 }
 
 /** Whether two records have the same values in these fields. */

@@ -69,6 +69,18 @@ const ERASED_BY: Readonly<Record<string, string>> = {
   AppendEntriesRequest: "EntriesAgree",
 };
 
+/** Applies if a restart has put an entry of an old log behind a snapshot of a later term. */
+function oldEntryReturns({ who, call }: CallContext): Diagnosis | null {
+  const { snapshotIndex = 0, snapshotTerm = 0, log, lastLogIndex = 0, lastLogTerm } = call.state;
+  const index = log === undefined ? lastLogIndex : snapshotIndex + 1;
+  const term = log === undefined ? lastLogTerm : log.entries[index - log.from]?.term;
+  // A log that a snapshot has emptied may show the term 0.
+  if (!call.isRestart || index <= snapshotIndex || !term || term >= snapshotTerm) return null;
+  const facts = `${who} restarted with entry ${index} of term ${term}. That entry cannot follow its snapshot, which ends with entry ${snapshotIndex} of term ${snapshotTerm}.`;
+  const should = "remove replaced entries from its disk, or skip them when it loads its log";
+  return ["RecoveredLog", facts, should];
+}
+
 /** The server has lost or erased entries that it had acknowledged. */
 function brokenPromise(context: CallContext): Diagnosis {
   const { who, server, call, args } = context;
@@ -84,7 +96,7 @@ function brokenPromise(context: CallContext): Diagnosis {
         ? "RecoveredSnapshotIndex"
         : "RecoveredLog";
     const should = "store entries before it acknowledges them or counts itself for them";
-    return [rule, `${who} lost ${how}.`, should];
+    return oldEntryReturns(context) ?? [rule, `${who} lost ${how}.`, should];
   }
   const rule = ERASED_BY[call.received?.type ?? ""] ?? "KeepsPromise";
   const facts = `${who} erased ${how}. No leader showed a conflict there.`;
@@ -110,7 +122,8 @@ function acknowledgesTooMuch(context: CallContext): Diagnosis {
 }
 
 /** Applies if a restarted server has a new entry that the request of this call does not explain. */
-function entryFromDisk({ who, server, call }: CallContext): Diagnosis | null {
+function entryFromDisk(context: CallContext): Diagnosis | null {
+  const { who, server, call } = context;
   const { prevLogIndex = 0, entries = [] } = call.received ?? {};
   const { from = 1, entries: stored = [] } = call.state.log ?? {};
   // The term of the new entry, if the line shows it. Without it, only the indexes are compared.
@@ -121,7 +134,8 @@ function entryFromDisk({ who, server, call }: CallContext): Diagnosis | null {
       : entries.some((entry) => entry.term === term);
   const facts = `${who} restarted with an entry ${server.lastIndex + 1} that its last line did not have, and that no request of its term brings.`;
   const should = "come back only with entries that it had, or that its leader sent";
-  return call.isRestart && !isBrought ? ["RecoveredLog", facts, should] : null;
+  if (!call.isRestart || isBrought) return null;
+  return oldEntryReturns(context) ?? ["RecoveredLog", facts, should];
 }
 
 /** A follower has an entry that no request has brought. */

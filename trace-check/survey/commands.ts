@@ -8,7 +8,7 @@ import { readApplied, readEntry } from "../read/handlers/read-entry.ts";
 import type { Doubted } from "../verdict/doubt.ts";
 import type { Unknown } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
-import { valueText } from "../violations/invariants/violation.ts";
+import { contrastValues } from "../violations/invariants/violation.ts";
 
 /** The first entries and applied values settle it. Each of one kind meets each of the other. */
 const MAX_ENTRIES = 2000;
@@ -57,10 +57,11 @@ export class CommandForms implements Unknown {
     const [applied] = this.#applied.values();
     const [entry] = this.#entries.keys();
     if (applied === undefined || entry === undefined) throw new RangeError("nothing differs");
+    const [command, content] = contrastValues(applied.json, entry);
     return new Question(applied, {
       cause: "decodedCommand",
       field: "applied",
-      problem: `no applied command equals any entry. This line applies ${valueText(applied.json)}, and the first entry is ${valueText(entry)}`,
+      problem: `no applied command equals any entry. This line applies ${command}, and the first entry is ${content}`,
       withoutOptions: ["Log each applied command as it stands in its entry, before you decode it"],
     });
   }

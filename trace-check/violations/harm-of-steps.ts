@@ -4,7 +4,7 @@ import { obtain } from "../../src/support/collections.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { SeenHarm } from "../verdict/findings.ts";
-import { valueText } from "./invariants/violation.ts";
+import { contrastValues } from "./invariants/violation.ts";
 
 /** What the events so far have logged of one server. */
 interface Logged {
@@ -46,7 +46,8 @@ export function findHarmInSteps({ trace, locationOf }: LoadedTrace): SeenHarm | 
 
       const other = locationOf(first.position);
       const where = other.file === file ? `line ${other.line}` : `${other.file}:${other.line}`;
-      const text = `${subject} is ${valueText(json)} here, and ${valueText(first.json)} on ${where}.`;
+      const [here, there] = contrastValues(json, first.json);
+      const text = `${subject} is ${here} here, and ${there} on ${where}.`;
       return { file, line, rule, text };
     }
   }

@@ -25,6 +25,7 @@ const IMPORT_OF_LABRPC = /^\s*(?:import\s+)?(?:\w+\s+)?"([^"\n]*\/)?labrpc"/m;
 const IMPORT_OF_SYNC = /^(\s*(?:import\s+)?(?:\w+\s+)?)"sync"(?=\s*(?:$|\/\/))/m;
 const CLIENT_END = /^type ClientEnd struct \{/m;
 const CALL = /^func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+)[^,]*, (\w+) [^)]*\) bool \{/m;
+const TESTER_CALL = /^func \((\w+) \*RPCClnt\) RPCMarshall\(.*\) bool \{/m;
 const NO_NETWORK = /dial tcp|module lookup disabled|toolchain not available|proxyconnect/;
 
 /**
@@ -54,13 +55,15 @@ export async function buildHost(folder: string, scratch: string, userEnv: Env): 
     .map((line) => line.split("\t"));
   // A package outside a module and GOPATH has no path by which it can be imported.
   const [path = ""] = packages.at(-1) ?? [];
+  const findPackage = (name: string) => packages.find(([it = ""]) => basename(it) === name)?.[1];
   const host = readPackageFile("src/fuzz/labrpc/host.go");
   const files = {
     ...layout.files,
     [join(folder, HOST_FOLDER, "main.go")]: host.replace("LOCKSTEP_RAFT_PACKAGE", () =>
       path.startsWith("_") ? ".." : path,
     ),
-    ...divertedCalls(packages.find(([name = ""]) => basename(name) === "labrpc")?.[1], folder),
+    ...divertedCalls(findPackage("labrpc"), folder),
+    ...silenceAnnotations(findPackage("sockrpc")),
   };
   const build = async (name: string, added: Files, ...args: string[]) => {
     const program = join(scratch, `${name}.exe`);
@@ -138,6 +141,17 @@ function divertedCalls(labrpc: string | undefined, folder: string): Files {
   throw new SolutionError(
     `The Raft in ${folder} imports no package labrpc with the lab's ClientEnd and its Call. For another network, log its messages (loggers/go.md).`,
   );
+}
+
+/**
+ * Since 2026, `tester.Annotate` calls the tester through a client that only the lab's own daemon
+ * sets. Here that client is nil, and a call of it does nothing. Every line keeps its number.
+ */
+function silenceAnnotations(sockrpc: string | undefined): Files {
+  const silence = (file: string) =>
+    readFileSync(file, "utf8").replace(TESTER_CALL, "$& if $1 == nil { return true };");
+  const files = sockrpc === undefined ? [] : goFilesIn(sockrpc);
+  return Object.fromEntries(files.map((file) => [file, silence(file)]));
 }
 
 function buildError(folder: string, output: string): Error {

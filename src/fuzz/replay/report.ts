@@ -1,6 +1,7 @@
 /** The result of `lockstep replay`, as text and as JSON. */
 
 import type { Action } from "../../core/index.ts";
+import { contrast } from "../../support/contrast.ts";
 import { RAFT_ACTIONS } from "../../trace/format.ts";
 import type { Difference, StepDivergence } from "./cluster.ts";
 import type { ReplayStep } from "./take-step.ts";
@@ -131,16 +132,17 @@ const KINDS: Readonly<Record<ReplayDivergence["kind"], string>> = {
 };
 
 function differenceLines({ name, recorded, core }: Difference): readonly string[] {
-  return [
-    `  differs   ${name}`,
-    `    recorded   ${brief(recorded)}`,
-    `    core       ${brief(core)}`,
-  ];
+  const texts = contrast(writeValue(recorded), writeValue(core), MAX_VALUE_CHARACTERS);
+  return [`  differs   ${name}`, `    recorded   ${texts[0]}`, `    core       ${texts[1]}`];
 }
 
 const MAX_VALUE_CHARACTERS = 400;
 
+function writeValue(value: unknown): string {
+  return JSON.stringify(value) ?? "nothing";
+}
+
 function brief(value: unknown): string {
-  const text = JSON.stringify(value) ?? "nothing";
+  const text = writeValue(value);
   return text.length <= MAX_VALUE_CHARACTERS ? text : `${text.slice(0, MAX_VALUE_CHARACTERS)}…`;
 }

@@ -1,6 +1,6 @@
 /** The long cases of command.test.ts. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckedRun } from "../../../src/fuzz/maelstrom/campaign.ts";
@@ -129,6 +129,13 @@ describe.skipIf(spawnSync("go", ["version"]).status !== 0)(
       const { stdout, stderr } = await fuzz(src, "--runs=1", "--for=1s");
       expect(stdout, stderr).toMatch(/^progress +passed/m);
       expect(stdout).not.toContain("FAILED");
+    });
+
+    test("since 2026, a Raft may annotate the tester's timeline", async () => {
+      const src = labWith(["go rf.tick()", 'tester.Annotate("server", "started", "")\n$&']);
+      cpSync(join(import.meta.dirname, "lab-2026"), src, { recursive: true });
+      const { verdict } = await fuzzSimulated(src, "--runs=1", "--servers=3", "--scenarios=none");
+      expect(verdict).toBe("holds");
     });
 
     test("entries that cannot be read accuse nobody", async () => {

@@ -282,3 +282,51 @@ test("the example of the manual is explained by its rule", async () => {
   const found = await explained(calls.map((line) => JSON.parse(line)));
   expect(found?.because[0]?.name).toBe("VoteIsFree");
 });
+
+describe("a restart behind a snapshot of term 2", () => {
+  const snapshot = { snapshotIndex: 2, snapshotTerm: 2 };
+  const kept = [...LOG.slice(0, 1), { term: 2, command: "new" }];
+  const ofTerm2 = { from: "n3", to: "n1", term: 2 };
+  const asks = { ...ask("n2"), from: "n3", term: 2, lastLogIndex: 1, lastLogTerm: 1 };
+  const votes = { ...vote("n2"), to: "n3", term: 2 };
+  const replaces = { ...append("n1", 1, kept.slice(1)), ...ofTerm2 };
+  const commits = { ...append("n1", 2, [], 2), ...ofTerm2, prevLogTerm: 2 };
+  const accepts = { ...acknowledge("n1", 2), to: "n3", term: 2 };
+  const first = append("n3", 0, LOG.slice(0, 1));
+  const calls = [
+    ...election(["n2", "n3"]),
+    { server: "n1", received: vote("n2"), sent: [first], state: { role: "Leader", log: LOG } },
+    { server: "n3", received: first, state: { ...FOLLOWS, log: LOG.slice(0, 1) } },
+    { server: "n3", sent: [asks], state: { currentTerm: 2, votedFor: "n3", role: "Candidate" } },
+    { server: "n2", received: asks, sent: [votes], state: { currentTerm: 2, votedFor: "n3" } },
+    { server: "n3", received: votes, sent: [replaces], state: { role: "Leader", log: kept } },
+    {
+      server: "n1",
+      received: replaces,
+      sent: [accepts],
+      state: { ...FOLLOWS, currentTerm: 2, log: kept },
+    },
+    { server: "n3", received: accepts, sent: [commits], state: { commitIndex: 2 } },
+    {
+      server: "n1",
+      received: commits,
+      state: { commitIndex: 2, lastApplied: 2, ...snapshot, log: [] },
+    },
+  ];
+  const restart = (log: readonly object[]) => [
+    ...calls,
+    { server: "n1", restarted: true, state: { ...FOLLOWS, currentTerm: 2, ...snapshot, log } },
+  ];
+
+  test("passes with an empty log", async () => {
+    expect(await explained(restart([]))).toBeNull();
+  });
+
+  test("fails by the entry of term 1 that comes back, and not by a lost one", async () => {
+    expect((await explained(restart(LOG.slice(2))))?.because[0]).toMatchObject({
+      name: "RecoveredLog",
+      facts:
+        "n1 restarted with entry 3 of term 1. That entry cannot follow its snapshot, which ends with entry 2 of term 2.",
+    });
+  });
+});

@@ -12,6 +12,14 @@ export const acknowledged = (committed = 2) =>
     .copy(1, "2", 1, EMPTY, [entry(1), entry(1)])
     .commit(1, 1, [2, 1], committed);
 
+/** No message shows this commit. The leader of five needs its own copy, unless three followers have one. */
+const appliedByLeader = (hasThree: boolean) =>
+  new Script("12345")
+    .elect(1, "23", 1)
+    .copy(1, hasThree ? "234" : "23", 1, EMPTY, [entry(1), entry(1)])
+    .apply(1, 1, "set 1")
+    .apply(1, 2, "set 1");
+
 /** By default, n2 says that it has one entry. */
 const preVote = (
   script: Script,
@@ -82,6 +90,21 @@ export const LOSSES: readonly Twins[] = [
         .copy(1, isSafe ? "23" : "2", 1, EMPTY, [entry(1), entry(1)]);
       return preVote(script.commit(1, 1, [2, 1]).restart(1), 2, { server: 1 });
     },
+  ],
+  [
+    "LogIsUpToDate",
+    "a leader keeps an entry that it has applied by counting itself",
+    (isSafe) => and(appliedByLeader(isSafe).restart(1), (it) => it.accept(it.ask(5, 1, 2))),
+  ],
+  [
+    "KeepsPromise",
+    "a leader's campaign has the entries that it has applied by counting itself",
+    (isSafe) => and(appliedByLeader(isSafe).restart(1), (it) => it.ask(1, 5, 2)),
+  ],
+  [
+    "KeepsPromise",
+    "a leader's pre-vote has the entries that it has applied by counting itself",
+    (isSafe) => preVote(appliedByLeader(isSafe).restart(1), 2, { server: 1 }),
   ],
   [
     "KeepsPromise",

@@ -3,6 +3,7 @@
  * violates.
  */
 
+import { contrast } from "../../../src/support/contrast.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { failedConjuncts } from "../../../src/tla/engine/failed-conjuncts.ts";
 import { Len } from "../../../src/tla/engine/runtime.ts";
@@ -63,12 +64,16 @@ function falseGuard({ walk, before, names, recordOf }: StepContext): ExplainedCo
     const { comparison, operands = [] } = guard;
     const texts = failed.values
       // The spec calls the servers s1, s2 and so on. The report has the names of the trace.
-      .map((value) => show(value).replace(/"(s\d+)"/g, (all, it) => names.serverNamed(it) ?? all))
-      .map((text) => truncate(text, MAX_VALUE_LENGTH));
+      .map((value) => show(value).replace(/"(s\d+)"/g, (all, it) => names.serverNamed(it) ?? all));
+    const [left = "", right = ""] = texts;
     const values =
       comparison !== undefined && texts.length === 2
-        ? texts.join(` ${AS_WRITTEN[comparison] ?? comparison} `)
-        : operands.map((name, position) => `${name} = ${texts[position]}`).join(", ");
+        ? contrast(left, right, MAX_VALUE_LENGTH).join(` ${AS_WRITTEN[comparison] ?? comparison} `)
+        : operands
+            .map(
+              (name, position) => `${name} = ${truncate(`${texts[position]}`, MAX_VALUE_LENGTH)}`,
+            )
+            .join(", ");
     const { place, text } = locateConjunct(guard);
     return { place, text, values: values || null };
   }

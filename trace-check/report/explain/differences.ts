@@ -1,5 +1,6 @@
 /** Describes each difference between an event and the spec in a sentence. */
 
+import { contrast } from "../../../src/support/contrast.ts";
 import { counted, withArticle } from "../../../src/support/counted.ts";
 import { joined, truncate } from "../../../src/support/text.ts";
 import { LOGGED_VARIABLES } from "../../../src/trace/protocol/index.ts";
@@ -11,7 +12,7 @@ import {
   entryText,
   firstDifference,
   isByPeer,
-  quoteValue,
+  quoteBoth,
   without,
 } from "./text.ts";
 
@@ -65,11 +66,12 @@ export function differencesIn(
   // leaves as it was.
   const values = (own: Value, other: Value, before: unknown) => {
     const verb = JSON.stringify(own) === JSON.stringify(before) ? verbs.keep : verbs.give;
-    return `spec ${verb} ${quoteValue(own)}, the trace says ${quoteValue(other)}.`;
+    const [bySpec, inTrace] = quoteBoth(own, other);
+    return `spec ${verb} ${bySpec}, the trace says ${inTrace}.`;
   };
   const [right, wrong, before] = [list(expected), list(actual), Reflect.get(state, name)];
   if (name === "sent") return messageDifferences(right, wrong, verbs);
-  if (name === "read") return both(fieldsText(expected), fieldsText(actual));
+  if (name === "read") return both(...contrastFields(expected, actual));
   if (name === "votesGranted") return both(joined(right) || "nobody", joined(wrong) || "nobody");
   if (isByPeer(name)) {
     return differingFields(expected, actual).flatMap(([peer, own, other]) =>
@@ -79,7 +81,8 @@ export function differencesIn(
   if (name !== "log") return single(`The ${values(expected, actual, before)}`);
   const position = firstDifference(right, wrong);
   const [own, other] = [right[position], wrong[position]];
-  if (own && other) return both(entryText(own), entryText(other), `At index ${position + 1} the`);
+  if (own && other)
+    return both(entryText(own, other), entryText(other, own), `At index ${position + 1} the`);
   // No entry differs where both logs have one, so only their lengths do.
   const size = ({ length }: typeof right) =>
     length ? counted(length, "entry", "entries") : "none";
@@ -141,13 +144,11 @@ function fieldDifferences(expected: Value, actual: Value, verbs: Verbs): Message
   };
   const [names, others] = [Object.keys(recordOf(expected)), Object.keys(recordOf(actual))];
   if (names.join() !== others.join())
-    return [
-      differs("", fieldsText(expected), fieldsText(actual), new Set([...names, ...others]).size),
-    ];
-  const json = (value: Value) => truncate(JSON.stringify(value), MAX_MESSAGE_LENGTH);
-  return differingFields(expected, actual).map(([field, own, other]) =>
-    differs(field, `${field} ${json(own)}`, json(other)),
-  );
+    return [differs("", ...contrastFields(expected, actual), new Set([...names, ...others]).size)];
+  return differingFields(expected, actual).map(([field, own, other]) => {
+    const texts = contrast(JSON.stringify(own), JSON.stringify(other), MAX_MESSAGE_LENGTH);
+    return differs(field, `${field} ${texts[0]}`, texts[1]);
+  });
 }
 
 /** The same difference for several receivers is reported and counted once. */
@@ -165,9 +166,17 @@ function joinReceivers(differences: readonly MessageDifference[]): readonly Even
   });
 }
 
-/** The fields of a message, without its type, sender and receiver. */
+function contrastFields(one: Value, other: Value): [string, string] {
+  return contrast(joinFields(one), joinFields(other), MAX_MESSAGE_LENGTH);
+}
+
 function fieldsText(record: Value): string {
+  return truncate(joinFields(record), MAX_MESSAGE_LENGTH);
+}
+
+/** The fields of a message, without its type, sender and receiver. */
+function joinFields(record: Value): string {
   const { type: _type, from: _from, to: _to, ...fields } = recordOf(record);
   const texts = Object.entries(fields).map(([name, value]) => `${name} ${JSON.stringify(value)}`);
-  return truncate(joined(texts), MAX_MESSAGE_LENGTH);
+  return joined(texts);
 }

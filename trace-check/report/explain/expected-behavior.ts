@@ -167,6 +167,7 @@ function expectedLog(expected: readonly Value[], actual: readonly Value[]): stri
   const position = firstDifference(expected, actual);
   if (position < 0)
     return `have a log of ${counted(expected.length, "entry", "entries")} and not of ${actual.length}`;
-  const there = actual[position] ? entryText(actual[position]) : "end before it";
-  return `have at index ${position + 1} of its log ${entryText(expected[position] ?? null)}, and not ${there}`;
+  const [own = null, other] = [expected[position], actual[position]];
+  const there = other ? entryText(other, own) : "end before it";
+  return `have at index ${position + 1} of its log ${entryText(own, other ?? null)}, and not ${there}`;
 }

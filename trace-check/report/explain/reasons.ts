@@ -10,7 +10,7 @@ import type { Deviations } from "./deviations.ts";
 import type { Meaning, Words } from "./meanings.ts";
 import { EXPLAINED_RULES, forbidsWhereTrue } from "./rules/index.ts";
 import type { SpecialCase } from "./special-cases.ts";
-import { quoteValue } from "./text.ts";
+import { quoteBoth } from "./text.ts";
 
 /** A rule, guard or property that rejects the event, or a variable that differs. */
 export interface Reason {
@@ -164,7 +164,8 @@ function requirementText({
     return list(expected)
       .map((voters) => quorumText(voters, actual))
       .join(" ");
-  return `It needs ${quoteValue(expected)}, and there is ${quoteValue(actual)}.`;
+  const [needed, found] = quoteBoth(expected, actual);
+  return `It needs ${needed}, and there is ${found}.`;
 }
 
 /** How many of a set of voters agree, and how many must. */

@@ -1,4 +1,5 @@
 /** Helpers that compare the values of an engine, and format values and sentences. */
+import { contrast } from "../../../src/support/contrast.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { VARIABLE, type VariableName } from "../../../src/trace/protocol/index.ts";
 import type { Value } from "../../search/steps/engine.ts";
@@ -28,11 +29,22 @@ export function without(some: readonly Value[], others: readonly Value[]): Value
   return some.filter((each) => !others.some((other) => isSame(each, other)));
 }
 
-/** An entry in words. The spec fills a gap in a logged change with entries of term 0. */
-export function entryText(entry: Value): string {
+/**
+ * An entry in words. The spec fills a gap in a logged change with entries of term 0.
+ *
+ * @param other the entry from which it differs
+ */
+export function entryText(entry: Value, other: Value): string {
   const { term, command } = recordOf(entry);
   if (term === 0) return "a gap";
-  return `${command === null ? "the empty entry" : `the command ${oneLine(command, MAX_VALUE_LENGTH)}`} of term ${term}`;
+  if (command === null) return `the empty entry of term ${term}`;
+  const [own] = contrast(String(command), String(recordOf(other).command), MAX_VALUE_LENGTH);
+  return `the command ${oneLine(own, MAX_VALUE_LENGTH)} of term ${term}`;
+}
+
+/** Two values that differ, as `quoteValue` writes them, around their first difference. */
+export function quoteBoth(one: Value, other: Value): [string, string] {
+  return contrast(writeValue(one), writeValue(other), MAX_VALUE_LENGTH);
 }
 
 /**
@@ -40,8 +52,12 @@ export function entryText(entry: Value): string {
  * truncated.
  */
 export function quoteValue(value: Value): string {
+  return truncate(writeValue(value), MAX_VALUE_LENGTH);
+}
+
+function writeValue(value: Value): string {
   if (value === null) return "nobody";
-  return truncate(typeof value === "string" ? value : JSON.stringify(value), MAX_VALUE_LENGTH);
+  return typeof value === "string" ? value : JSON.stringify(value);
 }
 
 /** A command on one line. It adds no quotes, because most commands have their own. */

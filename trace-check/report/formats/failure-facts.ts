@@ -1,4 +1,5 @@
 /** The details of a failure, which only a full report has. */
+import { contrast } from "../../../src/support/contrast.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import type { Finding } from "../../search/steps/engine.ts";
@@ -69,13 +70,11 @@ function sidesText({ name, expected, actual }: Finding): readonly string[] {
   const isList = isLong && Array.isArray(expected) && Array.isArray(actual);
   // One more item makes the lists differ, also if `expected` is a prefix of `actual`.
   const commonLength = isList ? firstDifference([...expected, "its end"], actual) : 0;
-  const [own, other] = [expected, actual].map((side) => {
-    const text = truncate(
-      JSON.stringify(commonLength > 0 ? list(side).slice(commonLength) : side),
-      MAX_VALUE_LENGTH,
-    );
-    return commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text;
-  });
+  const write = (side: typeof expected) =>
+    JSON.stringify(commonLength > 0 ? list(side).slice(commonLength) : side);
+  const [own, other] = contrast(write(expected), write(actual), MAX_VALUE_LENGTH).map((text) =>
+    commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text,
+  );
   return [name, `expected by the spec   ${own}`, `actual in the trace    ${other}`];
 }
 

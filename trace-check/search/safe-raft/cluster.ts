@@ -148,7 +148,7 @@ export class Server extends ServerView {
   listedFrom = 0;
   /** Its last lists whose indexes no lastApplied has fixed, the latest first. */
   readonly movableLists: { recorded: RecordedCall; applied: readonly AppliedValue[] }[] = [];
-  /** Since its last restart, by any message but a request for a vote. */
+  /** Since its last restart, by any message that it may not disregard. */
   largestTermReceived = 0;
   /** The index of the last snapshot that it received, and of the last that replaced its log. */
   snapshotReceived = 0;

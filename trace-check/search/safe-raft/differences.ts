@@ -76,13 +76,16 @@ function readRejectedTerm({ preVotes }: TakenCall["call"]): number | undefined {
 }
 
 /** Notes a server that goes on in its term, although an earlier call has brought a larger one. */
-function noteIgnoredTerm({ cluster: { notes }, call, server }: TakenCall): void {
+function noteIgnoredTerm({ cluster: { notes }, call, server, before }: TakenCall): void {
   const { received, sent, isRestart } = call;
   if (isRestart) server.largestTermReceived = 0;
-  if (sent.length > 0 && server.largestTermReceived > highestTerm(server))
+  const wins = server.role === "Leader" && before.role !== "Leader";
+  if ((sent.length > 0 || wins) && server.largestTermReceived > highestTerm(server))
     notes.add("LargerTermIgnored");
-  // Section 6 lets a server disregard a candidate while it has a leader.
-  if (received !== null && received.type !== "RequestVoteRequest")
+  if (received === null) return;
+  // Section 6 lets a server disregard a candidate while it has a leader. A candidate has none.
+  const hasNoLeader = server.role === "Candidate" && !server.heard.leader;
+  if (received.type !== "RequestVoteRequest" || hasNoLeader)
     server.largestTermReceived = Math.max(server.largestTermReceived, received.term);
 }
 

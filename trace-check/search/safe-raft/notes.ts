@@ -9,7 +9,7 @@ export const NOTES = {
   TermIsLarger: ["5.1", "answered a message of a larger term without adopting that term"],
   LargerTermIgnored: [
     "5.1",
-    "got a message of a larger term, did not adopt that term, and sent again later",
+    "got a message of a larger term, did not adopt that term, and later sent again or won its election",
   ],
   TermWithoutElection: ["5.1", "raised its term without an election or a message of that term"],
   VoteInLargerTerm: ["5.1", "has a vote for a server that has not asked for it in this term"],

@@ -7,7 +7,7 @@ import {
 } from "../../read/handlers/call.ts";
 import { carries, entryJson, hasNoContent, maySkip } from "../../read/handlers/entries.ts";
 import { type Disagreement, isNoOp, type SequencePoint } from "./sequences.ts";
-import { Violation, valueText } from "./violation.ts";
+import { contrastValues, Violation, valueText } from "./violation.ts";
 
 /** A log, as far as it is known. */
 export interface KnownLog {
@@ -223,6 +223,7 @@ export function noMatchViolation(call: Call, results: readonly NoMatch[]): Viola
     each.count > best.count ? each : best,
   );
   const where = index === null ? "Like the other servers" : `As entry ${index}`;
-  const facts = `${where}, ${call.server} had to apply ${valueText(expected)}. It applied ${valueText(actual)}.`;
+  const [right, wrong] = contrastValues(expected, actual);
+  const facts = `${where}, ${call.server} had to apply ${right}. It applied ${wrong}.`;
   return new Violation("AppliedInOrder", call, facts, [expected, actual]);
 }

@@ -24,7 +24,7 @@ import { joinedTypes } from "../../read/handlers/entry-types.ts";
 import { mayWrap } from "../../read/handlers/wrapping.ts";
 import { InitialEntries } from "./initial-entries.ts";
 import { OfferedBatches } from "./offered-batches.ts";
-import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
+import { contrastValues, lineText, type Origin, originOf, Violation } from "./violation.ts";
 
 /** A command that an answer, or a list of applied commands, claims to be at an index. */
 interface ClaimedCommand extends Origin {
@@ -217,7 +217,8 @@ export class Committed {
     const isSameTerm = termsAgree(entry, known);
     if (!isSameTerm || !agrees(known, entry) || (inLog && !haveSameFields(inLog, entry))) {
       const [first, second] = [entryJson(inLog ?? known), entryJson(entry)];
-      const facts = `${slot.server} shows ${valueText(first)} as committed at index ${index} (${lineText(slot, call)}). ${call.server} shows ${valueText(second)} there.`;
+      const [earlier, later] = contrastValues(first, second);
+      const facts = `${slot.server} shows ${earlier} as committed at index ${index} (${lineText(slot, call)}). ${call.server} shows ${later} there.`;
       throw new Violation("OneEntryPerIndex", call, facts, [first, second]);
     }
     if (place === "log") slot.inLog ??= entry;
@@ -358,10 +359,11 @@ function wrongCommandAt(
   call: Call,
 ) {
   const { json } = claimed.value;
+  const [command, shown] = contrastValues(json, entry);
   const did = claimed.isAnswer
-    ? `told a client that ${valueText(json)} is committed at index ${index}`
-    : `applied ${valueText(json)} at index ${index}`;
-  const facts = `${claimed.server} ${did} (${lineText(claimed, call)}). ${logged.server} shows ${valueText(entry)} as committed there (${lineText(logged, call)}).`;
+    ? `told a client that ${command} is committed at index ${index}`
+    : `applied ${command} at index ${index}`;
+  const facts = `${claimed.server} ${did} (${lineText(claimed, call)}). ${logged.server} shows ${shown} as committed there (${lineText(logged, call)}).`;
   const property = claimed.isAnswer ? "AcknowledgedIsCommitted" : "OneEntryPerIndex";
   return new Violation(property, call, facts, logged === call ? [json, entry] : [entry, json]);
 }

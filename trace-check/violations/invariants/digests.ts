@@ -1,6 +1,6 @@
 /** Checks OneStatePerIndex. */
 import type { Call } from "../../read/handlers/call.ts";
-import { lineText, type Origin, Violation, valueText } from "./violation.ts";
+import { contrastValues, lineText, type Origin, Violation } from "./violation.ts";
 
 export class Digests {
   /** By index, the first line with a digest of a state machine. */
@@ -29,7 +29,8 @@ export class Digests {
     if (first === undefined || first.digest === digest) return null;
 
     const when = index === 0 ? "Before its first entry" : `After entry ${index}`;
-    const facts = `${when}, the state machine of ${server} has the digest ${valueText(digest)}. That of ${first.server} has ${valueText(first.digest)} (${lineText(first, call)}).`;
+    const [own, other] = contrastValues(digest, first.digest);
+    const facts = `${when}, the state machine of ${server} has the digest ${own}. That of ${first.server} has ${other} (${lineText(first, call)}).`;
     const violation = new Violation("OneStatePerIndex", call, facts, [first.digest, digest]);
     if (this.#firsts.size > 1 || index > 0) throw violation;
     this.#atZero = violation;

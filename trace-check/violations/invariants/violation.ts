@@ -1,4 +1,5 @@
 /** What the invariant check reports. The properties are those of spec/Outcome.tla. */
+import { contrast } from "../../../src/support/contrast.ts";
 import type { Call } from "../../read/handlers/call.ts";
 
 /** By property: the section of the paper, and what must hold. */
@@ -83,4 +84,9 @@ const MAX_VALUE_TEXT = 200;
 export function valueText(json: string | null): string {
   if (json === null) return "nothing";
   return json.length > MAX_VALUE_TEXT ? `${json.slice(0, MAX_VALUE_TEXT)}…` : json;
+}
+
+/** Two values that should be equal, around their first difference. */
+export function contrastValues(one: string | null, other: string | null): [string, string] {
+  return contrast(one ?? "nothing", other ?? "nothing", MAX_VALUE_TEXT);
 }

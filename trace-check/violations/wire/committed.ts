@@ -7,8 +7,9 @@ import { carries, entryJson } from "../../read/handlers/entries.ts";
 import type { At } from "../../read/wire/format.ts";
 import { NO_INDEX } from "../../read/wire/format.ts";
 import { highestBelief, highestStandingClaim } from "./commit-claims.ts";
+import { contrastCommands } from "./contrast.ts";
 import type { Applied, Claim, WireServer } from "./facts.ts";
-import { type Ended, Leadership } from "./leaders.ts";
+import { type Ended, Leadership, mayCommitUnseen } from "./leaders.ts";
 import { type CarriedEntry, type LogPoint, nameOf } from "./logs.ts";
 
 /** How much may be committed when a term ends. */
@@ -86,11 +87,10 @@ export class Commits {
    * @param reach how much may be committed when the term ends
    */
   #decidedBy(server: WireServer, term: number, reach: number): Claim | undefined {
-    const { members, start } = this.#ended;
+    const { start } = this.#ended;
     const tenure = server.tenure(term);
     let highest = highestStandingClaim(this.#ended.facts, tenure);
-    // A single voter may have committed the entry in a later term, without a message.
-    if (members.mayLeadAlone.has(server.name) || server.missing.hides(term + 1)) return highest;
+    if (mayCommitUnseen(this.#ended, server, term)) return highest;
     for (const applied of tenure.counted) {
       const isHigher = applied.index > Math.max(start, highest?.index ?? NO_INDEX);
       if (isHigher && !applied.isEarly && applied.index <= reach) highest = applied;
@@ -188,7 +188,7 @@ export class Commits {
       const [first, second] = all.filter(({ command }) => command !== undefined);
       const other = all.find((it) => it.command && it.command.json !== first?.command?.json);
       if (first && second && other) {
-        const [one, two] = [first, other].map((it) => commandText(it.command?.json));
+        const [one, two] = contrastCommands(first.command?.json, other.command?.json);
         const text = `${first.server} applies ${one} at index ${index}, and ${other.server} applies ${two}`;
         const term = this.#ended.facts.lastTerm;
         const finding = { term, at: other.at, evidence: [first.at], text, isBetweenApplied: true };
@@ -298,7 +298,8 @@ export class Commits {
     const { term, point, shown } = other;
     const { command: own, fields } = shown.entry;
     const content = own ?? (fields && entryJson({ fields }));
-    const text = `${server} applies ${commandText(command.json)} at index ${index}, but the committed ${nameOf(point)} has ${commandText(content)}`;
+    const [applied, committed] = contrastCommands(command.json, content);
+    const text = `${server} applies ${applied} at index ${index}, but the committed ${nameOf(point)} has ${committed}`;
     // The cause of a wrong entry may lie in a later term than its commit, and should be named
     // first.
     const late = Math.max(term, shownTerm);

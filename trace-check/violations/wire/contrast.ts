@@ -1,19 +1,17 @@
-/** Shows two entries that should be equal. */
-import { truncate } from "../../../src/support/text.ts";
+/** Shows two entries or commands that should be equal. */
+import { contrast } from "../../../src/support/contrast.ts";
 import type { LoggedEntry } from "../../read/handlers/call.ts";
 
 const MAX_LENGTH = 80;
-/** Of a long common beginning, so many characters stay. */
-const CONTEXT = 30;
 
 /** Both contents, around their first difference. */
 export function contrastEntries(one: LoggedEntry, other: LoggedEntry): string {
-  const [first, second] = [writeContent(one), writeContent(other)];
-  let common = 0;
-  while (common < first.length && first[common] === second[common]) common++;
-  const cut = (text: string) =>
-    truncate(common > 2 * CONTEXT ? `…${text.slice(common - CONTEXT)}` : text, MAX_LENGTH);
-  return `${cut(first)} and ${cut(second)}`;
+  return contrast(writeContent(one), writeContent(other), MAX_LENGTH).join(" and ");
+}
+
+/** Two commands or digests as JSON, around their first difference. */
+export function contrastCommands(one = "nothing", other = "nothing"): [string, string] {
+  return contrast(one, other, MAX_LENGTH);
 }
 
 function writeContent({ command, fields, types, configuration }: LoggedEntry): string {

@@ -202,7 +202,8 @@ function accuse(
   const isEmpty = claimed.term === 0 && claimed.index <= Math.max(0, facts.numbering.empty);
   const end = isEmpty ? "is empty" : `ends with ${nameOf(claimed)}`;
   const does = isOwn ? "claims a log that" : `votes for ${candidate}, whose log`;
-  const text = `${server.name} has acknowledged ${nameOf(kept)}, and in term ${term} it ${does} ${end}`;
+  const isCounted = server.tenures.get(kept.term)?.ownCounts.includes(kept.promise);
+  const text = `${server.name} has ${isCounted ? "counted itself for" : "acknowledged"} ${nameOf(kept)}, and in term ${term} it ${does} ${end}`;
   const rule = isOwn ? "KeepsPromise" : "LogIsUpToDate";
   const evidence = [...eventsOf(kept.promise), request.at];
   facts.findings.add({

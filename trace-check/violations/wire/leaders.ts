@@ -252,8 +252,13 @@ export class Leadership {
   #checkApplied(applied: Applied): void {
     const { index } = applied;
     applied.isEarly = !this.#isCommitted(index);
-    if (!applied.isEarly) return;
     const term = this.#term;
+    if (!applied.isEarly) {
+      const isOwnCommit =
+        index > this.#inherited && !mayCommitUnseen(this.#ended, this.#server, term);
+      if (isOwnCommit) this.#noteCommit(index, applied.at);
+      return;
+    }
     const followers = this.#followersWith(index);
     const who = followers.length === 0 ? "no follower has" : `only ${joined(followers)}`;
     const text =
@@ -393,6 +398,11 @@ export class Leadership {
     if (index === firstOwn || lacksOldQuorum || !this.#hasQuorum(firstOwn))
       accuse("OwnTermIsCommitted", this.#evidence, ", before it has committed in its term");
   }
+}
+
+/** Whether a leader may also have committed in a later term: as a single voter, or in missing lines. */
+export function mayCommitUnseen({ members }: Ended, server: WireServer, term: number): boolean {
+  return members.mayLeadAlone.has(server.name) || server.missing.hides(term + 1);
 }
 
 /** `QuorumsMeet` has a name for each kind of change. */

@@ -6,7 +6,7 @@
 import { firstPosition } from "../../../src/support/collections.ts";
 import { type MessageEvent, NO_INDEX, type OtherEvent } from "../../read/wire/format.ts";
 import { highestStandingClaim } from "./commit-claims.ts";
-import { type Claim, eventsOf, type ShownEnd, type WireServer } from "./facts.ts";
+import { type Claim, eventsOf, type ShownEnd, type Tenure, type WireServer } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 
 /**
@@ -45,7 +45,7 @@ export function checkLosses(ended: Ended, server: WireServer): void {
 
   for (const [term, { acknowledgements, ownCounts }] of server.tenures) {
     const leader = leaders.get(term)?.server;
-    const commit = leader && highestStandingClaim(ended.facts, leader.tenure(term));
+    const commit = leader && findCommit(ended, leader.tenure(term), ownCounts.at(-1));
     const promises = leader === server ? ownCounts : acknowledgements;
     if (commit === undefined || promises.length === 0) continue;
 
@@ -57,6 +57,12 @@ export function checkLosses(ended: Ended, server: WireServer): void {
         accuse(ended, server, end, { lost, term, promise, commit });
     }
   }
+}
+
+/** @param counted the server's own last commit. A leader may apply more than it calls committed. */
+function findCommit({ facts }: Ended, ofLeader: Tenure, counted: Claim | undefined) {
+  const claim = highestStandingClaim(facts, ofLeader);
+  return counted && counted.index > (claim?.index ?? NO_INDEX) ? counted : claim;
 }
 
 /** The first entry of a term's leader that a log with this end lacks. */

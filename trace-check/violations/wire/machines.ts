@@ -6,6 +6,7 @@ import { entryJson, isEmptyCommand, maySkip } from "../../read/handlers/entries.
 import type { AppliedEvent } from "../../read/wire/format.ts";
 import { AppliedForms } from "./command-forms.ts";
 import { type Commits, commandText } from "./committed.ts";
+import { contrastCommands } from "./contrast.ts";
 import type { Facts } from "./facts.ts";
 import type { Ended } from "./leaders.ts";
 import { isSameVoters, votersText } from "./members.ts";
@@ -20,7 +21,8 @@ export function checkDigest(facts: Facts, { server, at, index, stateDigest }: Ap
   const first = obtain(facts.digests, index, () => ({ server, at, stateDigest }));
   facts.hasComparedDigests ||= first.at !== at;
   if (first.stateDigest === stateDigest) return;
-  const text = `after index ${index}, the state machine of ${server} has the digest ${commandText(stateDigest)}, and that of ${first.server} has ${commandText(first.stateDigest)}`;
+  const [own, other] = contrastCommands(stateDigest, first.stateDigest);
+  const text = `after index ${index}, the state machine of ${server} has the digest ${own}, and that of ${first.server} has ${other}`;
   facts.findings.add({
     rule: "OneStatePerIndex",
     term: LAST,

@@ -1,8 +1,10 @@
 /** Checks a key-value service against a model that executes each committed request once. */
+
 import { isObject } from "../../../fuzz/targets/adapter/protocol/answer.ts";
 import { AdapterError } from "../../../fuzz/targets/adapter/protocol/protocol.ts";
 import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
+import { contrast } from "../../../support/contrast.ts";
 import { excerpt } from "../../../support/text.ts";
 import { parseRequest, type Reply, type ServiceClients } from "../clients.ts";
 
@@ -89,7 +91,7 @@ export class ServiceChecker {
     const lastChecked = this.#checked[host.serverIndex] ?? 0;
     this.#checked[host.serverIndex] = host.applied;
     if (key === undefined) return null;
-    const [has, should] = [data[key], right[key]].map(shown);
+    const [has, should] = showBoth(data[key], right[key]);
     const explanation = `after entry ${host.applied}, the key ${excerpt(key)} of ${host.id} is ${has}. It should be ${should}.`;
     // If the server has just loaded a snapshot and applied nothing since, the snapshot is the
     // cause.
@@ -122,12 +124,13 @@ export class ServiceChecker {
     const { client, number, result } = reply;
     const right = this.#results.get(client)?.[number - 1];
     if (result === right) return null;
-    const did = `${server} replied ${shown(result)} to request ${number} of ${client}`;
+    const [replied, due] = showBoth(result, right);
+    const did = `${server} replied ${replied} to request ${number} of ${client}`;
     const late = this.#lateCopies.get(client);
     if (right !== undefined && late !== undefined) {
       return {
         property: "ReplyIsRight",
-        explanation: `${did}. The result of that request was ${shown(right)}. Since then, entry ${late.index} has repeated the earlier request ${late.number}.`,
+        explanation: `${did}. The result of that request was ${due}. Since then, entry ${late.index} has repeated the earlier request ${late.number}.`,
         advice:
           "In {onApply}, a request with a lower number must neither run nor change the session. A retry gets the result from the session (chapter 8; §8).",
       };
@@ -141,15 +144,26 @@ export class ServiceChecker {
         }
       : {
           property: "ReplyIsRight",
-          explanation: `${did}. The result of that request was ${shown(right)}.`,
+          explanation: `${did}. The result of that request was ${due}.`,
           advice:
             "Keep the last result of each client in its session, and give it to a retry. Put it into the snapshot too (chapter 8; §8).",
         };
   }
 }
 
+const MAX_VALUE_LENGTH = 100;
+
+function writeValue(value: unknown): string {
+  return JSON.stringify(value) ?? "missing";
+}
+
 function shown(value: unknown): string {
-  return value === undefined ? "missing" : excerpt(JSON.stringify(value), 100);
+  return excerpt(writeValue(value), MAX_VALUE_LENGTH);
+}
+
+function showBoth(one: unknown, other: unknown): readonly string[] {
+  const texts = contrast(writeValue(one), writeValue(other), MAX_VALUE_LENGTH);
+  return texts.map((text) => excerpt(text, MAX_VALUE_LENGTH));
 }
 
 function replyText({ client, number, result }: Reply): string {

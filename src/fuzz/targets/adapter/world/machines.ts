@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
+import { contrast } from "../../../../support/contrast.ts";
 import { excerpt } from "../../../../support/text.ts";
 import type { Violation } from "../../../moves/violation.ts";
 import { writeExactly } from "../protocol/protocol.ts";
 import type { AdapterHost } from "./host.ts";
+
+const MAX_MACHINE_LENGTH = 300;
 
 /**
  * Compares the servers' state machines. This finds wrong contents of a snapshot, which the checker
@@ -22,8 +25,8 @@ export class StateMachines {
       return null;
     }
     if (isDeepStrictEqual(first.machine, machine)) return null;
-    const actual = excerpt(writeExactly(machine));
-    const expected = excerpt(writeExactly(first.machine));
+    const texts = contrast(writeExactly(machine), writeExactly(first.machine), MAX_MACHINE_LENGTH);
+    const [actual, expected] = texts.map((text) => excerpt(text));
     const explanation = `after entry ${applied} the state machine of ${id} is ${actual}, but that of ${first.id} was ${expected}`;
     return { property: "StateMachinesAgree", explanation };
   }
