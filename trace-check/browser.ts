@@ -6,7 +6,7 @@
 
 export { parseJson } from "./read/files/json.ts";
 export { hasTraceExtension, isTraceInFolder } from "./read/files/recognize.ts";
-export { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./read/files/source.ts";
+export { incompleteGzipNotice, invalidGzip, type Source } from "./read/files/source.ts";
 export { type MalformedTrace, malformedBy, type TraceToCheck } from "./read/files/traces.ts";
 export type { Call } from "./read/handlers/call.ts";
 export { Events } from "./read/steps/events.ts";

@@ -1,8 +1,8 @@
 /** The shape of one command of `lockstep`. */
 
+import { EncodingError } from "../support/encodings.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { remedyOf } from "../support/system-error.ts";
-import { EncodingError } from "../support/typed-text.ts";
 import type { OptionTable } from "./option-table.ts";
 
 /** Exit codes of every command. */

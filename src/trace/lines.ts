@@ -1,4 +1,5 @@
 import { isAscii, isUtf8 } from "node:buffer";
+import { encodingOf, isGzip } from "../support/encodings.ts";
 import { FormatError, WHOLE_VALUE } from "./error.ts";
 import { MAX_LINE_BYTES } from "./format.ts";
 
@@ -86,10 +87,9 @@ function decode(line: Buffer): string {
 
 /** The error for bytes that are not UTF-8, with a guess at what they are. */
 function notUtf8(line: Uint8Array): FormatError {
-  const isGzip = line[0] === 0x1f && line[1] === 0x8b;
-  if (isGzip) return new FormatError(WHOLE_VALUE, "the file is compressed", "Decompress it first");
-  const isUtf16 = (line[0] === 0xff && line[1] === 0xfe) || (line[0] === 0xfe && line[1] === 0xff);
-  if (isUtf16) {
+  if (isGzip(line))
+    return new FormatError(WHOLE_VALUE, "the file is compressed", "Decompress it first");
+  if (encodingOf(line) !== "utf-8") {
     return new FormatError(
       WHOLE_VALUE,
       "the file is in UTF-16",

@@ -13,7 +13,8 @@ test.for([
   ["{\n\n// why\n}", "line 3: remove the comment"],
   ['{"a":{},\r\n"b":"C:\\data"}', 'line 2: "C:\\data"} is unexpected'],
   ['{"a":[\ntrue\n\n', "line 2: the text ends too early"],
+  ["[".repeat(100_000), "line 1: [[[["],
   ["{}\n{}", "line 2: {} is unexpected"],
-] as const)("the mistake in %j has a line and a cause", ([text, message]) => {
+] as const)("mistake %# has a line and a cause", ([text, message]) => {
   expect(() => parseTypedJson(text)).toThrow(message);
 });

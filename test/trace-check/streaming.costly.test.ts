@@ -62,7 +62,6 @@ test.each(
     "in UTF-16": Buffer.from(`\ufeff${text}`, "utf16le"),
     "behind a logger's prefix": text.replace(/^\{/gm, "12:00 INFO {"),
     "in snake case": text.replaceAll('"prevLogIndex"', '"prev_log_index"'),
-    "compressed twice": gzipSync(gzipSync(text)),
     "in UTF-16 with CR alone": Buffer.from(
       `\ufeff${text}`.replaceAll("\n", "\r").replace('"name":"', "$&上"),
       "utf16le",

@@ -10,7 +10,7 @@ import { PRODUCTS, ROOT, reportReadFiles } from "./derived.mjs";
  * The modules that ask for their own address. Each gets that of its file in dist, so it finds the
  * package and its threads as it does there. The build fails if one is missing here.
  */
-const WITH_OWN_ADDRESS = /[\\/](environment|up-to-date|threads|quoted|program)\.ts$/;
+const WITH_OWN_ADDRESS = /[\\/](environment|on-demand|up-to-date|threads|quoted|program)\.ts$/;
 
 /** @type {import("esbuild").Plugin} */
 const adaptModules = {

@@ -2,7 +2,7 @@
 // only Node. This is plain JavaScript, because it is part of the build; see prepare.mjs.
 // @ts-check
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
@@ -120,6 +120,43 @@ const separateSpecs = {
   },
 };
 
+/** Those of src/support/on-demand.ts. */
+const ON_DEMAND = ["adm-zip", "jsonc-parser"];
+
+/**
+ * Makes a package a part of its own.
+ * @param {string} name
+ * @returns the files that it is made of
+ */
+async function separatePackage(name) {
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: [name],
+    bundle: true,
+    write: false,
+    metafile: true,
+    platform: "node",
+    mainFields: ["module", "main"],
+    minify: true,
+  });
+  parts[name] = packed(`const module = {};${outputFiles[0]?.text};return module.exports`);
+  return Object.keys(metafile.inputs);
+}
+
+/** @type {import("esbuild").Plugin} */
+const loadPackagesFromParts = {
+  name: "load-packages-from-parts",
+  setup({ onLoad }) {
+    onLoad({ filter: /support[\\/]on-demand\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(
+        "createRequire(import.meta.url)(name)",
+        "runPart(name, { require: createRequire(import.meta.url) })",
+      ),
+      loader: "ts",
+    }));
+  },
+};
+
 /**
  * Tree-sitter calls `import("module")`, which code from `runPart` cannot do.
  * @type {import("esbuild").Plugin}
@@ -152,7 +189,7 @@ async function program(name) {
     minify: true,
     define: { "import.meta.url": "BUNDLE_URL" },
     logLevel: "warning",
-    plugins: [leaveOut, separateSpecs, staticImports],
+    plugins: [leaveOut, separateSpecs, loadPackagesFromParts, staticImports],
   });
   const code = outputFiles[0]?.text ?? "";
   // Any other import copies the fields of its module. A module that loads on demand has none to
@@ -166,8 +203,8 @@ async function program(name) {
  * @param {string} folder
  */
 function readLicence(folder) {
-  const file = join(ROOT, folder, "LICENSE");
-  if (existsSync(file)) return readFileSync(file, "utf8");
+  const file = namesIn(folder, "isFile").find((name) => /^LICENSE(\.md)?$/.test(name));
+  if (file !== undefined) return readFileSync(join(ROOT, folder, file), "utf8");
   const { license, author } = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
   return `By ${author}, under the ${license} licence.\n`;
 }
@@ -175,6 +212,7 @@ function readLicence(folder) {
 const check = await program("only-check");
 const { code, inputs } = await program("single-file");
 parts.all = packed(code);
+for (const name of ON_DEMAND) inputs.push(...(await separatePackage(name)));
 
 const { version, engines } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const dependencies = inputs.flatMap(

@@ -6,6 +6,7 @@ import { entriesOfZip, ZipError } from "../../support/zip.ts";
 /** An archive may keep the whole path from a student's machine. */
 export const MAX_DEPTH = 10;
 export const NOT_OF_STUDENTS = /^(\..*|__MACOSX|__pycache__|node_modules)$/;
+const LEADS_OUT = /^\/|^[a-z]:|(^|\/)\.\.(\/|$)/i;
 const MAX_FILE_BYTES = 1 << 20;
 const MAX_ARCHIVE_BYTES = 64 << 20;
 const MAX_UNPACKED_BYTES = 16 << 20;
@@ -64,7 +65,10 @@ export function filesInZip(file: string, name: string): readonly HandedFile[] {
   const zip = readOrdinary(file, MAX_ARCHIVE_BYTES);
   if (zip === null) throw problem("is not an ordinary file of at most 64 MiB");
   let unpacked = 0;
-  return unlessInvalid(() => entriesOfZip(zip))
+  const entries = unlessInvalid(() => entriesOfZip(zip));
+  if (entries.some(({ path }) => LEADS_OUT.test(path)))
+    throw problem("has a path that leads out of its folder");
+  return entries
     .filter(({ path }) => isSearched(path.split("/")))
     .map(({ path, isFile, size, read }) => ({
       path: `${name}/${path}`,

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeText, parseTypedJson } from "../../support/typed-text.ts";
-import { isObject } from "../../support/unknown.ts";
+import { errorText, isObject } from "../../support/unknown.ts";
 import { RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
-import { badInput, messageOf } from "../command.ts";
+import { badInput } from "../command.ts";
 import { jsonText } from "../io.ts";
 
 export const SETTINGS_FILE = "lab.json";
@@ -47,7 +47,7 @@ export function readSettingsFile(file: string, defaultStages: readonly Stage[]):
   try {
     if (existsSync(file)) value = parseTypedJson(decodeText(readFileSync(file)));
   } catch (error) {
-    throw wrong(`the file cannot be read (${messageOf(error)})`);
+    throw wrong(`the file cannot be read (${errorText(error)})`);
   }
   if (!isObject(value)) throw wrong("it is not a JSON object");
   const {

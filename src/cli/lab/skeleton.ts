@@ -1,6 +1,8 @@
 /** The files of a skeleton, and whether a student has changed them. */
 import { createHash } from "node:crypto";
+import { encodingOf } from "../../support/encodings.ts";
 import { packageFilesIn, readPackageFile } from "../../support/environment.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import type { LANGUAGES } from "../../teach/lab/languages.ts";
 import { writeOut } from "../out-folder.ts";
 
@@ -47,17 +49,13 @@ export function writeWith(
 
 /** Some editors on Windows save text as UTF-16. Any other encoding is the compiler's business. */
 export function contentOf(bytes: Buffer): string | Buffer {
-  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return isWide ? new TextDecoder("utf-16le").decode(bytes) : bytes;
+  return encodingOf(bytes) === "utf-8" ? bytes : decodeText(bytes);
 }
 
 /** A file's text without what an editor or git changes unasked: line ends, and a byte order mark. */
 export function plainText(content: string | Buffer): string {
-  const text = typeof content === "string" ? content : contentOf(content).toString();
-  return text
-    .replace(/^\uFEFF/, "")
-    .replace(/\r\n?/g, "\n")
-    .trimEnd();
+  const text = typeof content === "string" ? content : decodeText(content);
+  return text.replace(/\r\n?/g, "\n").trimEnd();
 }
 
 /** Whether a file is as this release writes it, as an earlier one wrote it, or neither. */

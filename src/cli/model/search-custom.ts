@@ -4,6 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
 import type { SpecTree } from "../../tla/compiler/tree.ts";
 import {
@@ -175,11 +176,12 @@ async function runWithJars(run: Omit<TlcRun, "coverage">, custom: CustomModel): 
  * TLC ignores a configuration that starts with a byte order mark, so it gets a copy without one.
  */
 async function runWithoutByteOrderMark(run: TlcRun): Promise<TlcReport> {
-  const text = await readFile(resolve(run.folder, run.model.config), "utf8");
-  if (!text.startsWith("\uFEFF")) return await runTlc(run);
+  const bytes = await readFile(resolve(run.folder, run.model.config));
+  const text = decodeText(bytes);
+  if (text === bytes.toString()) return await runTlc(run);
   return await withScratchFolder("lockstep-cfg-", async (folder) => {
     const config = join(folder, basename(run.model.config));
-    await writeFile(config, text.slice(1));
+    await writeFile(config, text);
     return await runTlc({ ...run, model: { ...run.model, config } });
   });
 }

@@ -7,7 +7,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { EncodingError } from "../../support/typed-text.ts";
+import { EncodingError } from "../../support/encodings.ts";
 import { isAccepted, readAccepted } from "../edits/accepted.ts";
 import { DERIVED_MARK, outlineModule } from "../edits/outline.ts";
 import { RefusedError } from "../engine/errors.ts";

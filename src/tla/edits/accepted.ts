@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
+import { decodeText } from "../../support/typed-text.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
@@ -66,7 +67,7 @@ function readTable<Row>(
   isValid: (value: unknown, field: string) => boolean,
 ): Readonly<Record<string, Row>> {
   try {
-    const table = JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
+    const table = JSON.parse(decodeText(readFileSync(file)));
     for (const [key, row] of Object.entries<object>(table)) {
       const wrong = Object.entries(row).find(([field, value]) => !isValid(value, field));
       if (wrong !== undefined) throw new Error(`"${wrong[0]}" of "${key}" is not valid`);

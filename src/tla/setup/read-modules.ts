@@ -1,6 +1,6 @@
 /** Finds and reads the modules that a root module needs, without Java. */
 import { readFileSync } from "node:fs";
-import { EncodingError, encodingOf } from "../../support/typed-text.ts";
+import { EncodingError, encodingOf } from "../../support/encodings.ts";
 import { findFile } from "./spec-folders.ts";
 
 /** A module as it was read. */

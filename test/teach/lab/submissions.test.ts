@@ -36,6 +36,17 @@ function gradedIn(source: string): string {
   return "problem" in found ? found.problem : `${found.files.get("raft.py")}`;
 }
 
+/** An archive of one file, with a path that our own writer would correct. */
+function withPath(path: string): Buffer {
+  const plain = "x".repeat(path.length);
+  return Buffer.from(
+    zip({ [plain]: RAFT })
+      .toString("latin1")
+      .replaceAll(plain, path),
+    "latin1",
+  );
+}
+
 /** An archive of one file, with a field of its header in the directory changed. */
 function withField(offset: number, value: number, content = RAFT): Buffer {
   const bytes = zip({ "raft.py": content });
@@ -51,7 +62,7 @@ test.each<[string, Contents]>([
   ],
   ["a copy for Windows", { "a/raft.py": RAFT, "b/raft.py": forWindows(RAFT) }],
   ["an archive with an older version", { "raft.py": RAFT, "old.zip": zip({ "raft.py": "old" }) }],
-  ["a skeleton, in an archive", { "raft.py": EMPTY, "a.ZIP": zip({ "x\\raft.py": RAFT }) }],
+  ["a skeleton, in an archive", { "raft.py": EMPTY, "a.ZIP": withPath("x\\raft.py") }],
   ["what macOS adds", { "a.zip": zip({ "./raft.py": RAFT, "__MACOSX/raft.py": "x" }) }],
 ])("a solution is found beside %s", (_, files) => {
   expect(gradedIn(folderOf(files))).toBe(RAFT);
@@ -94,12 +105,12 @@ test.each([
 describe("a zip archive", () => {
   const many = Array.from({ length: 17 }, (_, at) => [`${at}/raft.py`, " ".repeat(1 << 20)]);
   test.each([
-    ["leads out of its folder", zip({ "../raft.py": RAFT })],
-    ["leads out of its folder", zip({ "raft.py": RAFT, "a\\..\\..\\x": "" })],
-    ["leads out of its folder", zip({ [join(cwd, "raft.py")]: RAFT })],
+    ["leads out of its folder", withPath("../raft.py")],
+    ["leads out of its folder", withPath("a\\..\\..\\x")],
+    ["leads out of its folder", withPath(join(cwd, "raft.py"))],
     ["is not a zip archive", Buffer.from(RAFT)],
     ["is damaged", zip({ "raft.py": RAFT }).subarray(40)],
-    ["is damaged", withField(16, 0)],
+    ["is damaged", zip({ "raft.py": RAFT }).fill(0, 14, 18)],
     ["is damaged", withField(24, 10, " ".repeat(2 << 20))],
     ["is encrypted", withField(8, 1)],
     ["not an ordinary file", withField(38, 0o120777 * 0x10000)],

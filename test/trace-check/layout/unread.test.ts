@@ -1,10 +1,13 @@
 /** What the check does not read, or cannot know at the start of a trace. */
+import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
-import { afterAll, expect, test } from "vitest";
+import { constants, gunzipSync, gzipSync } from "node:zlib";
+import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { bytesOf } from "../../../trace-check/read/files/bytes.ts";
+import type { Notices } from "../../../trace-check/read/files/notices.ts";
 import { written } from "../clients/cases.ts";
 import { HEADER, standingOf } from "../handlers/lines.ts";
 
@@ -12,6 +15,8 @@ const folder = mkdtempSync(join(tmpdir(), "lockstep-unread-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const textOf = (lines: readonly object[]) => lines.map((it) => `${JSON.stringify(it)}\n`).join("");
+
+const digestOf = (number: number) => createHash("sha256").update(`${number}`).digest("hex");
 
 async function passOf(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
   const report = await checkTraces(traces, { engine: "compiled", strict: true });
@@ -25,6 +30,47 @@ test.each([0, 8])("two members of gzip with %i zeros between them", async (zeros
   const [first, second] = [gzipSync(textOf(lines.slice(0, 3))), gzipSync(textOf(lines.slice(3)))];
   writeFileSync(file, Buffer.concat([first, Buffer.alloc(zeros), second]));
   expect((await passOf(file)).includes("bytes were not read")).toBe(zeros > 0);
+});
+
+describe("a file of gzip with many pieces", () => {
+  const text = Array.from({ length: 20_000 }, (_, at) => `${digestOf(at)}\n`).join("");
+  const packed = gzipSync(text);
+  const read = async (content: Uint8Array) => {
+    const notices: string[] = [];
+    const collector = { add: (notice: string) => void notices.push(notice) } as Notices;
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of bytesOf({ file: "a.gz", content }, collector)) chunks.push(chunk);
+    return { text: `${Buffer.concat(chunks)}`, notices: JSON.stringify(notices) };
+  };
+
+  test("gives all that it has if it is cut, with a notice", async () => {
+    const cut = packed.subarray(0, -1000);
+    expect(await read(packed)).toEqual({ text, notices: "[]" });
+    expect(await read(cut)).toEqual({
+      text: `${gunzipSync(cut, { finishFlush: constants.Z_SYNC_FLUSH })}`,
+      notices: expect.stringContaining("is incomplete"),
+    });
+  });
+
+  test("is an error if it is damaged", async () => {
+    const damaged = Buffer.from(packed).fill(0xff, 100_000, 100_100);
+    await expect(read(damaged)).rejects.toThrow("cannot be decompressed");
+  });
+
+  test("names the bytes after zeros", async () => {
+    const { notices } = await read(Buffer.concat([packed, Buffer.alloc(8), packed]));
+    expect(notices).toContain(`the last ${8 + packed.length} bytes were not read`);
+  });
+});
+
+test("a trace that is compressed twice does not pass, and the report says why", async () => {
+  const file = join(folder, "twice.ndjson.gz");
+  writeFileSync(file, gzipSync(gzipSync(textOf(written().lines))));
+  const report = await checkTraces(file);
+  expect([report.passed, JSON.stringify(report)]).toEqual([
+    false,
+    expect.stringContaining("compressed twice"),
+  ]);
 });
 
 test("a link to a folder, and a rotated part", async () => {

@@ -1,6 +1,7 @@
 /** A rotated part is found by its lines, whatever its name. Other files beside a trace stay out. */
-import { brotliCompressSync, deflateRawSync, gzipSync } from "node:zlib";
+import { brotliCompressSync, gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { zipOf } from "../../../src/support/zip.ts";
 import { checkTraces, listTraces } from "../../../trace-check/index.ts";
 import { good, saveFiles, toText, voteTwice } from "./traces.ts";
 
@@ -215,27 +216,8 @@ test("a call with only a state is a part, and a server's status is not", async (
   expect(await listParts(header + call(""), files)).toEqual(["part"]);
 });
 
-/** An archive with these files. Lockstep reads no checksum. */
 function zip(...contents: readonly Content[]): Buffer {
-  let members = Buffer.alloc(0);
-  const entries = contents.map((content) => {
-    const packed = deflateRawSync(content);
-    const [header, entry] = [Buffer.alloc(31), Buffer.alloc(47)];
-    header.write("PK\x03\x04");
-    header.writeUInt16LE(1, 26);
-    entry.write("PK\x01\x02");
-    entry.writeUInt16LE(8, 10);
-    entry.writeUInt32LE(packed.length, 20);
-    entry.writeUInt16LE(1, 28);
-    entry.writeUInt32LE(members.length, 42);
-    members = Buffer.concat([members, header, packed]);
-    return entry;
-  });
-  const end = Buffer.alloc(22);
-  end.write("PK\x05\x06");
-  end.writeUInt16LE(entries.length, 10);
-  end.writeUInt32LE(members.length, 16);
-  return Buffer.concat([members, ...entries, end]);
+  return zipOf(new Map(contents.map((content, at) => [`${at}.log`, content])));
 }
 
 function tar(content: Content): Buffer {

@@ -5,18 +5,22 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { pipeline } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
-import { constants, createGunzip } from "node:zlib";
+import { createGunzip } from "node:zlib";
+import { isGzip } from "../../../src/support/encodings.ts";
 import { statsOf } from "../../../src/support/folders.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { cannotRead } from "../../../src/trace/reader.ts";
 import type { Notices } from "./notices.ts";
-import { incompleteGzipNotice, invalidGzip, isGzip, type Source } from "./source.ts";
+import { incompleteGzipNotice, invalidGzip, type Source } from "./source.ts";
 import { WHOLE_FILE } from "./traces.ts";
 
-const CHUNK_BYTES = 256 * 1024;
+/** How many bytes a reader gets at a time, at most. */
+export const CHUNK_BYTES = 256 * 1024;
+
+/** These can unpack to a thousand times as many, which are then all in memory. */
+const PACKED_PIECE_BYTES = 16 * 1024;
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -26,8 +30,14 @@ type Bytes = AsyncIterable<Uint8Array>;
  * @param notices collects notices about the file
  * @throws TraceFormatError
  */
-export function bytesOf(source: Source, notices?: Notices): Bytes {
-  return unzipped(() => storedBytesOf(source), source.file, notices);
+export async function* bytesOf(source: Source, notices?: Notices): Bytes {
+  let isZipped: boolean | undefined;
+  for await (const bytes of storedBytesOf(source)) {
+    isZipped ??= isGzip(bytes);
+    if (isZipped) break;
+    yield bytes;
+  }
+  if (isZipped) yield* gunzip(source, notices);
 }
 
 /** A pipe can be read only once, so its bytes are kept in memory. */
@@ -61,51 +71,42 @@ async function* storedBytesOf({ file, content }: Source): Bytes {
 }
 
 /**
- * Decompresses bytes if they begin like gzip, and otherwise passes them on.
- *
- * @param open reads them from the start
+ * Gives all that a compressed file has, with a notice if that is not the whole. An error discards
+ * the buffer of a stream, so this takes each chunk out before it writes more.
  */
-async function* unzipped(open: () => Bytes, file: string, notices?: Notices): Bytes {
-  let isZipped: boolean | undefined;
-  for await (const bytes of open()) {
-    isZipped ??= isGzip(bytes);
-    if (isZipped) break;
-    yield bytes;
-  }
-  if (!isZipped) return;
-  try {
-    // The content may be compressed again. An incomplete file gives all that it has.
-    yield* unzipped(() => gunzip(open, constants.Z_SYNC_FLUSH), file, notices);
-  } catch (error) {
-    if (error instanceof TraceFormatError) throw error;
-    invalidGzip(file, error);
-  }
-  if (notices !== undefined) await noteUnreadBytes(open, file, notices);
-}
-
-/** An error of the pipeline reaches the reader of the stream, so the callback has nothing to do. */
-function gunzip(open: () => Bytes, finishFlush: number) {
-  return pipeline(open(), createGunzip({ finishFlush }), () => {});
-}
-
-/**
- * Adds a notice if a compressed file is incomplete, or has bytes that zlib does not read. An error
- * discards a stream's buffer, so this needs a stream of its own.
- */
-async function noteUnreadBytes(open: () => Bytes, file: string, notices: Notices): Promise<void> {
-  const whole = gunzip(open, constants.Z_FINISH);
-  try {
-    await finished(whole.resume(), { writable: false });
-  } catch {
-    notices.add(incompleteGzipNotice(file));
-    return;
-  }
-  // zlib ends without an error at a zero byte after a member, whatever follows it.
+async function* gunzip(source: Source, notices?: Notices): Bytes {
+  const { file } = source;
+  const unpacked: Buffer[] = [];
+  const stream = createGunzip().on("data", (bytes) => unpacked.push(bytes));
+  let resume = () => {};
+  const ended = finished(stream, { writable: false }).catch(() => resume());
   let size = 0;
-  for await (const bytes of open()) size += bytes.length;
-  if (whole.bytesWritten >= size) return;
-  const rest = `the last ${size - whole.bytesWritten} bytes were not read`;
-  notices.add(
-    `${file}: ${rest}, because zeros come before them. Compress the original lines again, and check those`,
-  );
+  try {
+    for await (const bytes of storedBytesOf(source)) {
+      // zlib ends without an error at a zero byte after a member, whatever follows it.
+      for (let at = 0; at < bytes.length && stream.bytesWritten === size + at; ) {
+        const piece = bytes.subarray(at, at + PACKED_PIECE_BYTES);
+        await new Promise<void>((resolve) => {
+          resume = resolve;
+          stream.write(piece, () => resolve());
+        });
+        if (stream.errored) invalidGzip(file, stream.errored);
+        yield* unpacked.splice(0);
+        at += piece.length;
+      }
+      size += bytes.length;
+    }
+    stream.end();
+    await ended;
+    yield* unpacked;
+    if (stream.errored) notices?.add(incompleteGzipNotice(file));
+    else if (stream.bytesWritten < size)
+      notices?.add(describeRest(file, size - stream.bytesWritten));
+  } finally {
+    stream.destroy();
+  }
+}
+
+function describeRest(file: string, bytes: number): string {
+  return `${file}: the last ${bytes} bytes were not read, because zeros come before them. Compress the original lines again, and check those`;
 }

@@ -2,8 +2,8 @@
  * Reads the lines of a file. It may be compressed, in UTF-16, unfinished, or have any line ends.
  */
 
+import { encodingOf } from "../../../src/support/encodings.ts";
 import { requireHeap } from "../../../src/support/heap.ts";
-import { encodingOf } from "../../../src/support/typed-text.ts";
 import { FormatError, TraceFormatError } from "../../../src/trace/error.ts";
 import { LineSplitter } from "../../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";

@@ -1,5 +1,6 @@
 /** Where the bytes of a trace come from. */
 
+import { isGzip } from "../../../src/support/encodings.ts";
 import { errorText } from "../../../src/support/unknown.ts";
 import { invalid, NeedsUnpacking, WHOLE_FILE } from "./traces.ts";
 
@@ -11,13 +12,6 @@ export interface Source {
   readonly endLine?: number;
 }
 
-const GZIP_MAGIC = [0x1f, 0x8b];
-
-/** Whether a file that begins with these bytes is compressed. */
-export function isGzip(first: Uint8Array): boolean {
-  return GZIP_MAGIC.every((byte, position) => first[position] === byte);
-}
-
 /** By the program that unpacks it: how a file begins that Lockstep cannot unpack. */
 const PACKED = {
   zstd: [0x28, 0xb5, 0x2f, 0xfd],
@@ -27,8 +21,12 @@ const PACKED = {
   zip: [0x50, 0x4b, 0x03, 0x04],
 };
 
-/** @throws NeedsUnpacking if a file begins with the bytes of another compression than gzip */
+/** @throws NeedsUnpacking if these bytes are still compressed. One layer of gzip is already undone. */
 export function requireUnpacked(file: string, first: Uint8Array): void {
+  if (isGzip(first)) {
+    const twice = { problem: "the file is compressed twice", remedy: "Unpack it once" };
+    throw new NeedsUnpacking({ file, line: WHOLE_FILE }, { ...twice, filter: "gzip -dc" });
+  }
   for (const [program, magic] of Object.entries(PACKED)) {
     if (!magic.every((byte, position) => first[position] === byte)) continue;
     throw new NeedsUnpacking(

@@ -1,10 +1,11 @@
 /** Looks into the archives beside a trace. Most have only a program's own logs. */
 import { createReadStream } from "node:fs";
-import { open } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { pipeline } from "node:stream";
-import { createBrotliDecompress, createInflateRaw } from "node:zlib";
-import { bytesOf } from "../files/bytes.ts";
-import { isGzip, requireUnpacked } from "../files/source.ts";
+import { createBrotliDecompress } from "node:zlib";
+import { entriesOfZip } from "../../../src/support/zip.ts";
+import { bytesOf, CHUNK_BYTES } from "../files/bytes.ts";
+import { requireUnpacked } from "../files/source.ts";
 import { splitAnyLines } from "./records.ts";
 
 type Bytes = AsyncIterable<Uint8Array>;
@@ -18,11 +19,8 @@ const MAX_UNPACKED_BYTES = 2 ** 30;
 /** A file with such a name is packed, or holds other files. */
 const ARCHIVE_NAME = /\.(tgz|tar(\.\w+)?|7z|br|zip)$/i;
 
-/** The places in the records of a zip archive. */
-const ZIP_END = { mark: "PK\x05\x06", size: 22, maxComment: 0xffff, count: 10, start: 16 };
-const ZIP_ENTRY = { size: 46, flags: 8, method: 10, packedSize: 20, lengths: 28, start: 42 };
-const ZIP_HEADER = { size: 30, lengths: 26 };
-const [STORED, DEFLATED, ENCRYPTED, ZIP64_COUNT] = [0, 8, 1, 0xffff];
+/** A zip archive is read into memory, and so is one of its files at a time. */
+const MAX_ZIP_BYTES = 256 * 2 ** 20;
 
 /** Whether the name is that of an archive. */
 export function isArchiveName(file: string): boolean {
@@ -80,55 +78,24 @@ function requirePlain(file: string, block: Buffer): void {
   requireUnpacked(file, block);
   // The header of a file in a tar archive begins with its name. Brotli has no mark of its own.
   const [name = ""] = block.toString("latin1", 0, 100).split("\0", 1);
-  if (isGzip(block) || /\.(br|7z)$/i.test(name)) throw new RangeError("it is packed again");
+  if (/\.(br|7z)$/i.test(name)) throw new RangeError("it is packed again");
 }
 
 /**
  * The bytes of each file in a zip archive.
  *
- * @throws Error if the archive is damaged, encrypted, or has more than 4 GB or 65,534 files
+ * @throws Error if the archive is damaged or encrypted, or too large for the memory
  */
 export async function* listZipMembers(file: string): AsyncGenerator<Bytes> {
-  const handle = await open(file);
-  const read = async (position: number, size: number) => {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(size), 0, size, position);
-    return buffer.subarray(0, bytesRead);
-  };
-  try {
-    const tailSize = ZIP_END.size + ZIP_END.maxComment;
-    const tail = await read(Math.max(0, (await handle.stat()).size - tailSize), tailSize);
-    const endAt = tail.lastIndexOf(ZIP_END.mark, undefined, "latin1");
-    const count = tail.readUInt16LE(endAt + ZIP_END.count);
-    if (endAt < 0 || count === ZIP64_COUNT) throw new RangeError("it has no plain list of files");
-
-    let position = tail.readUInt32LE(endAt + ZIP_END.start);
-    for (let number = 0; number < count; number++) {
-      const entry = await read(position, ZIP_ENTRY.size);
-      const name = await read(position + ZIP_ENTRY.size, entry.readUInt16LE(ZIP_ENTRY.lengths));
-      if (/\.(br|7z)$/i.test(String(name))) throw new RangeError("it is packed again");
-      const headerAt = entry.readUInt32LE(ZIP_ENTRY.start);
-      const header = await read(headerAt, ZIP_HEADER.size);
-      const start = headerAt + ZIP_HEADER.size + sumLengths(header, ZIP_HEADER.lengths, 2);
-      if (entry.readUInt32LE(ZIP_ENTRY.packedSize) > 0) yield unpackEntry(file, entry, start);
-      position += ZIP_ENTRY.size + sumLengths(entry, ZIP_ENTRY.lengths, 3);
-    }
-  } finally {
-    await handle.close();
+  if ((await stat(file)).size > MAX_ZIP_BYTES) throw new RangeError("the archive is too large");
+  for (const { path, size, read } of entriesOfZip(await readFile(file))) {
+    if (size > MAX_ZIP_BYTES) throw new RangeError("a file in it is too large");
+    if (/\.(br|7z)$/i.test(path)) throw new RangeError("it is packed again");
+    yield splitBytes(read());
   }
 }
 
-/** The sum of some 16-bit lengths that follow each other. */
-function sumLengths(record: Buffer, at: number, count: number): number {
-  return count === 0 ? 0 : record.readUInt16LE(at) + sumLengths(record, at + 2, count - 1);
-}
-
-function unpackEntry(file: string, entry: Buffer, start: number): Bytes {
-  const method = entry.readUInt16LE(ZIP_ENTRY.method);
-  const isEncrypted = (entry.readUInt16LE(ZIP_ENTRY.flags) & ENCRYPTED) !== 0;
-  if (isEncrypted || (method !== STORED && method !== DEFLATED))
-    throw new RangeError("Lockstep cannot unpack it");
-
-  const end = start + entry.readUInt32LE(ZIP_ENTRY.packedSize) - 1;
-  const stored = createReadStream(file, { start, end });
-  return method === STORED ? stored : pipeline(stored, createInflateRaw(), () => {});
+/** A reader makes a string of each chunk. */
+async function* splitBytes(bytes: Buffer): Bytes {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
 }

@@ -1,5 +1,5 @@
 /** Reads the JSON objects of a file that may be anything: a trace, a program's log, or an archive. */
-import { encodingOf } from "../../../src/support/typed-text.ts";
+import { encodingOf } from "../../../src/support/encodings.ts";
 import { isObject } from "../../../src/support/unknown.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { MAX_LINE_BYTES } from "../../../src/trace/format.ts";

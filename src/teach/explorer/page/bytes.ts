@@ -1,19 +1,13 @@
 /** `trace-check/read/files/bytes.ts` for a browser. The build puts this module in its place. */
-import {
-  incompleteGzipNotice,
-  invalidGzip,
-  isGzip,
-  type Source,
-} from "../../../../trace-check/browser.ts";
+import { incompleteGzipNotice, invalidGzip, type Source } from "../../../../trace-check/browser.ts";
+import { isGzip } from "../../../support/encodings.ts";
 
 /** The decompressed bytes of a source. In a page, every source has its content in memory. */
 export async function* bytesOf(
   { file, content = new Uint8Array() }: Source,
   notices?: { add(text: string): unknown },
 ): AsyncIterable<Uint8Array> {
-  let bytes = content;
-  while (isGzip(bytes)) bytes = await gunzip(file, bytes, notices);
-  yield bytes;
+  yield isGzip(content) ? await gunzip(file, content, notices) : content;
 }
 
 /** Content in memory can be read any number of times. */
