@@ -60,9 +60,9 @@ Sent == messages' \ messages
 CalmStepIsAllowed == TRUE
 NextAllowsStep    == IF Next THEN TRUE ELSE FALSE
 
-\* MCFirst.cfg sets both to TRUE.  A .cfg without those lines keeps the states of release 0.10.0.
-KeepsResponses   == FALSE  \* see React
-MaySendPartOfLog == FALSE  \* see SendsMostOfLog
+\* A .cfg may set these to FALSE, for a smaller search.
+KeepsResponses   == TRUE  \* see React
+MaySendPartOfLog == TRUE  \* see SendsMostOfLog
 
 \* In place of SYMMETRY: servers that have done nothing are alike, so they join in this order.
 Order == <<s1, s2, s3>>
@@ -151,11 +151,6 @@ WithoutPastMessages == INSTANCE Raft WITH messages <-
   {m \in messages : left.surprises > 0 \/ ~HasTypeOfRaft(m) \/ m.term = currentTerm[m.from]}
 
 ViewOfVars == <<WithoutPastMessages!vars, left, inFlight, isIdeal>>
-
-\* The same for a .cfg of release 0.10.0.  It has only the variables of these three groups.
-View ==
-  <<persistentVars, volatileVars, historyVars, left, inFlight, isIdeal,
-    {m \in messages : left.surprises > 0 \/ m.term = currentTerm[m.from]}>>
 
 -----------------------------------------------------------------------------
 (* Properties, beside those of RaftProperties.tla *)

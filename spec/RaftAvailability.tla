@@ -344,12 +344,4 @@ CommitIsEnabled ==
   \A c \in Working :
     HasOwnEntry(c) /\ commitIndex[c] < Index /\ (\A p \in Working \ {c} : EntryIsCounted(c, p))
       => Achieves(AdvanceCommitIndex(c, Index), commitIndex[c] >= Index)
-
------------------------------------------------------------------------------
-(* Names of earlier releases, for modules that extend this one *)
-
-MayTimeOut         == NeedsTimeout
-BestTimesOut       == \E s \in Working : TimesOut(s) /\ HasBestLog(s)
-OneRequestIsEnough == ReplicationIsEnabled
-MajorityIsEnough   == CommitIsEnabled
 =============================================================================

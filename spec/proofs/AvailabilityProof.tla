@@ -16,10 +16,6 @@ THEOREM RoundStepsAreEnabled ==
 
 THEOREM MajorityEnablesCommit == TrackedSpec => []CommitIsEnabled
 
-\* Their names in earlier releases.
-OneRound     == RoundStepsAreEnabled
-SlowMinority == MajorityEnablesCommit
-
 ProofInit == TrackedInit
 ProofNext == TrackedNext
 

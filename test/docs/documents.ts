@@ -29,7 +29,6 @@ export const PAGES: readonly string[] = [
   "spec/TRACE.md",
   "spec/CLAIMS.md",
   "spec/REDUCTION.md",
-  "spec/released/README.md",
   ...["core", "trace", "tla", "prove", "fuzz", "teach", "server", "cli", "support"].map(
     (folder) => `src/${folder}/README.md`,
   ),

@@ -5,7 +5,6 @@ export const LONGEST = [
   "test/tools/wrong-edits.long.test.ts",
   "test/spec/edits.long.test.ts",
   "test/cli/bench/small.test.ts",
-  "test/spec/released/models.long.test.ts",
   "test/docs/book/designs.long.test.ts",
   "test/peers/etcd.long.test.ts",
   "test/peers/ratis.long.test.ts",

@@ -8,7 +8,7 @@ const PATHS: string[] = JSON.parse(readFileSync(".vscode/settings.json", "utf8")
   "tlaplus.moduleSearchPaths"
 ];
 const FILES = readdirSync("spec", { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith(".tla") && !path.startsWith("released"))
+  .filter((path) => path.endsWith(".tla"))
   .map((path) => join("spec", path));
 const OURS = new Set(FILES.map((file) => basename(file)));
 

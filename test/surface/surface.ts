@@ -68,7 +68,7 @@ export function listCodeWords(markdown: string): ReadonlySet<string> {
 /** The file of each module that a model can extend. */
 function findModules(root: string): ReadonlyMap<string, string> {
   const paths = readdirSync(join(root, "spec"), { recursive: true, encoding: "utf8" });
-  const modules = paths.filter((it) => it.endsWith(".tla") && !/^(released|tlaps)\b/.test(it));
+  const modules = paths.filter((it) => it.endsWith(".tla") && !it.startsWith("tlaps"));
   return new Map(modules.map((it) => [basename(it, ".tla"), join(root, "spec", it)]));
 }
 
@@ -79,6 +79,8 @@ function splitSections(page: string, mark: string) {
 
 function* listTypes(reference: string): Facts {
   for (const entry of splitSections(reference, "##")) {
+    // Their values are the wording of reports.
+    if (entry.title === "Constants that are not exported") continue;
     const [again = ""] = /^It also exports these.*/m.exec(entry.text) ?? [];
     for (const [, name] of again.matchAll(/`(\w+)`[,.]/g))
       yield [`type ${entry.title} ${name}`, "exported"];

@@ -29,9 +29,6 @@ const PACKED = {
   "spec/generated": /\.(tla|cfg)$/,
   "spec/models": /\.(tla|cfg|json)$/,
   "spec/models/forgotten": /\.(tla|cfg)$/,
-  ...Object.fromEntries(
-    namesIn("spec/released", "isDirectory").map((name) => [`spec/released/${name}`, /\.tla$/]),
-  ),
   "src/tla/compiler": /\.java$/,
   "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/fuzz/labrpc": /\.go$/,

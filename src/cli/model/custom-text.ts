@@ -17,8 +17,6 @@ import { type WithoutOverrides, withoutOverridesText } from "./without-overrides
 /** One engine's result for a custom model. */
 export interface CustomVerdict extends ModelVerdict {
   readonly engine: "tlc" | "compiled";
-  /** Present if the result depends on the release of SafeRaft. It names the line to add. */
-  readonly ambiguity?: string;
   /** Null unless TLC has passed the model, as the only chosen engine. */
   readonly confirmation: Confirmation | null;
   /** Present if only a doubt of `confirmation` keeps the model from being ok. */
@@ -44,11 +42,6 @@ export function customVerdictText(
   io: CommandIo,
 ): string {
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
-  if (verdict.ambiguity !== undefined) {
-    const headline = `? ${name}: the release of its SafeRaft is ambiguous: ${verdict.ambiguity}`;
-    return `${[headline, ...verdict.problems].join("\n  ")}\n`;
-  }
-
   // `result` is what the search found. `ok` says whether that was expected, so a violation may be
   // ok.
   const hasPassed = verdict.result === "pass";

@@ -9,6 +9,7 @@ import type { Doubt } from "../../tla/model-check/custom/doubts.ts";
 import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
 import { itfOf } from "../../tla/model-check/custom/itf.ts";
 import { reasonOf } from "../../tla/model-check/custom/reason.ts";
+import { adviseOnMiddleSets } from "../../tla/model-check/custom/safe-raft.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
 import {
@@ -21,13 +22,6 @@ import { jsonText, withoutLayout } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import type { ModelArguments } from "./arguments.ts";
 import { COUNTS_MAY_DIFFER, type CustomVerdict, customVerdictText } from "./custom-text.ts";
-import {
-  adviseEarlierText,
-  checkWithEarlierTexts,
-  warnOfEarlierText,
-  warnOfNameClash,
-  warnOfSlowSearch,
-} from "./earlier-release.ts";
 import { dropAllowed, dropsProperties, NO_HARM_FOUND } from "./early-signs.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
 import {
@@ -60,16 +54,14 @@ export async function checkCustomModel(options: ModelArguments, io: CommandIo): 
 }
 
 async function checkAndReport(
-  given: CustomModel,
+  custom: CustomModel,
   options: ModelArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
   if (options.out !== null) outFolder(options.out);
   if (options.expected === null || options.expected === "pass")
-    announceIgnored(given.model, io, given);
-  const { custom, verdicts, printed } = await checkWithEarlierTexts(given, (each) =>
-    runEngines(each, options, io, each !== given),
-  );
+    announceIgnored(custom.model, io, custom);
+  const { verdicts, printed } = await runEngines(custom, options, io);
   const disagreement = disagreementOf(verdicts, custom.configuration.properties);
   const texts = verdicts.map((verdict, index) => {
     const text = customVerdictText(custom, verdict, io);
@@ -90,27 +82,14 @@ async function checkAndReport(
     io.stdout(texts.join(""));
   }
   if (verdicts.some(({ result, ok }) => result === "fail" && !ok)) return EXIT.violated;
-  if (verdicts.some(({ result, ambiguity }) => result === "error" || ambiguity))
-    return EXIT.badInput;
+  if (verdicts.some(({ result }) => result === "error")) return EXIT.badInput;
   return disagreement === null && verdicts.every(({ ok }) => ok) ? EXIT.holds : EXIT.violated;
 }
 
-/**
- * The verdict of each chosen engine, and the states of the first one's counterexample.
- *
- * @param isTrial whether an earlier text is only being tried, so a surprise is not analysed
- */
-async function runEngines(
-  custom: CustomModel,
-  options: ModelArguments,
-  io: CommandIo,
-  isTrial: boolean,
-) {
-  for (const line of warnOfSlowSearch(custom)) io.stderr(`note: ${line}\n`);
-  if (custom.earlier)
-    io.stderr(`${custom.model.name}: with SafeRaft of release ${custom.earlier.release}\n`);
-
-  // TLC must come first: `disagreementOf` relies on that order.
+/** The verdict of each chosen engine, and the states of the first one's counterexample. */
+async function runEngines(custom: CustomModel, options: ModelArguments, io: CommandIo) {
+  const advice = adviseOnMiddleSets(custom);
+  if (advice !== null) io.stderr(`note: ${advice}\n`);
   const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
   const verdicts: CustomVerdict[] = [];
   let printed: readonly PrintedState[] = [];
@@ -137,15 +116,13 @@ async function runEngines(
     ).catch((error: unknown) => {
       // The failure of the second engine must not hide a violation that the first has found.
       if (verdicts[0]?.result === "fail") return describeFailure(engine, messageOf(error));
-      for (const line of adviseEarlierText(custom)) io.stderr(`note: ${line}\n`);
       throw error;
     });
     const isFirst = verdicts.length === 0;
     if (isFirst) printed = searched.report.counterexample;
-    const isAnalysed = isFirst && !(isTrial && options.expected === null);
-    verdicts.push(await verdictOf(custom, options, searched, isAnalysed, io));
+    verdicts.push(await verdictOf(custom, options, searched, isFirst, io));
   }
-  return { custom, verdicts, printed };
+  return { verdicts, printed };
 }
 
 function describeFailure(engine: SearchResult["engine"], problem: string): SearchResult {
@@ -227,7 +204,6 @@ async function verdictOf(
     const found = report.distinctStates ?? "none: the search did not run";
     problems.push(`expected ${expectedStates} distinct states, found ${found}`);
   }
-  if (problems.length > 0) problems.push(...adviseEarlierText(custom));
   const doubts = searched.confirmation?.doubts ?? [];
   const isAccepted = ({ name }: Doubt) => options.acceptedDoubts.includes(name);
   // With another problem, the model is red whatever becomes of the doubts.
@@ -243,12 +219,7 @@ async function verdictOf(
   return {
     ...verdict,
     ...(isOtherCount && verdict.ok && { countsDiffer: true }),
-    warnings: [
-      ...warnOfEarlierText(custom),
-      ...warnOfNameClash(custom),
-      ...verdict.warnings,
-      ...accepted,
-    ],
+    warnings: [...verdict.warnings, ...accepted],
     ...(isInDoubt && { isInDoubt }),
     problems,
     ok: problems.length === 0,

@@ -1,4 +1,4 @@
-/** A user's own module may have the name of one of ours, which a later release has added. */
+/** A user's own module may have the name of one of ours. */
 import { readFileSync } from "node:fs";
 import { findFile, specFolders } from "../setup/spec-folders.ts";
 import { findHome } from "./accepted.ts";

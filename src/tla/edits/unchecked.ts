@@ -275,8 +275,7 @@ class Comparison {
         [...this.#uses.scope(name).values()].some((each) => each.module === module);
       return digests !== undefined || Object.keys(accepted).some(imports) ? "spec" : "other";
     }
-    // The text of an earlier release is not an edit.
-    if (digests === undefined || dirname(dirname(file)) === join(home, "released")) return "other";
+    if (digests === undefined) return "other";
     const same = this.#uses.units.filter((each) => each.module === module && !this.#isEdited(each));
     return 2 * same.length > Object.keys(digests).length ? "variant" : "other";
   }

@@ -9,8 +9,7 @@ import { requireUtf8 } from "../../setup/read-modules.ts";
 import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { describeMissingModule, ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
-import { avoidNameClashes } from "./name-clashes.ts";
-import { chooseRelease } from "./releases.ts";
+import { requireCurrentSafeRaft } from "./safe-raft.ts";
 import type { CustomModel } from "./types.ts";
 
 /** The files are not a model. The message says what to do. */
@@ -86,7 +85,8 @@ export function findCustomModel(
   if (ignored !== null)
     throw new NoModelError(describeMissingModule(custom) ?? `${config}: ${ignored}`);
   try {
-    return avoidNameClashes(chooseRelease(custom));
+    requireCurrentSafeRaft(custom);
+    return custom;
   } catch (error) {
     throw error instanceof RefusedError ? new NoModelError(`${config}: ${error.message}`) : error;
   }

@@ -1,13 +1,14 @@
 /** What the text of a model of SafeRaft shows without a search. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";
-import { readReleaseLine } from "../../../src/tla/model-check/custom/release-line.ts";
+import { findCustomModel } from "../../../src/tla/model-check/custom/find-model.ts";
+import { adviseOnMiddleSets } from "../../../src/tla/model-check/custom/safe-raft.ts";
 import { describeModel } from "../../../src/tla/model-check/describe-model.ts";
 import { findUnusedOverrides } from "../../../src/tla/model-check/unused-overrides.ts";
-import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-reading-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -65,20 +66,36 @@ Computed == SUBSET {}`;
   );
 });
 
+function findModel(settings: string) {
+  writeFileSync(join(folder, "M.tla"), "---- MODULE M ----\nEXTENDS SafeRaft\nStop == FALSE\n====");
+  writeFileSync(join(folder, "M.cfg"), settings);
+  return findCustomModel([join(folder, "M.cfg")]);
+}
+
 test.each([
-  ["\\* SafeRaft: v0.6.0", "0.6.0"],
-  ["(* saferaft: release 0.5 *)", "0.6.0"],
-  ["\\* SafeRaft: 0.7.0, as in the paper", "0.7.0"],
-  ["\\* SafeRaft: 0.8.0", "current"],
-  ["\\* SafeRaft: 0.10.0", "current"],
-  ["\\* SafeRaft: Current\r\n", "current"],
-  ["\\* SafeRaft: 3 servers", null],
-  ["\\* SafeRaft: current terms are bounded", null],
-])("the comment %j chooses %s", (line, text) => {
-  expect(readReleaseLine(line)).toBe(text);
+  ["\\* SafeRaft: v0.6.0", true],
+  ["(* saferaft: release 0.5 *)", true],
+  ["\\* SafeRaft: 0.7.0, as in the paper", true],
+  ["\\* SafeRaft: 0.8.0", false],
+  ["\\* SafeRaft: 0.10.0", false],
+  ["\\* SafeRaft: current", false],
+  ["\\* SafeRaft: 3 servers", false],
+])("the comment %j is rejected: %s", (comment, isRejected) => {
+  const find = () => findModel(`SPECIFICATION Spec\n${comment}\n`);
+  if (isRejected) expect(find).toThrow("has only the current text");
+  else expect(find).not.toThrow();
 });
 
-test("an unknown release is rejected, and so are two", () => {
-  expect(() => readReleaseLine("\\* SafeRaft: 99.0.0")).toThrow("no SafeRaft of release 99.0.0");
-  expect(() => readReleaseLine("\\* SafeRaft: 0.6.0\n\\* SafeRaft: current")).toThrow("Remove one");
+test("with its own copy of SafeRaft, a model may keep that comment", () => {
+  copyFileSync(specFile("SafeRaft.tla"), join(folder, "SafeRaft.tla"));
+  onTestFinished(() => rmSync(join(folder, "SafeRaft.tla")));
+  expect(() => findModel("SPECIFICATION Spec \\* SafeRaft: 0.6.0")).not.toThrow();
+});
+
+test.each([
+  ["SPECIFICATION Spec", true],
+  ["SPECIFICATION Spec CONSTANT MiddleSets = {{}}", false],
+  ["INIT Init NEXT Stop", false],
+])("%s gets advice on MiddleSets: %s", (settings, isSlow) => {
+  expect(adviseOnMiddleSets(findModel(settings)) !== null).toBe(isSlow);
 });
