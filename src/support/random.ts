@@ -60,6 +60,13 @@ export class Random {
     return item;
   }
 
+  /** The items in a random order. It draws one number for each. */
+  shuffled<Item>(items: readonly Item[]): Item[] {
+    const shuffled: Item[] = [];
+    for (const item of items) shuffled.splice(this.below(shuffled.length + 1), 0, item);
+    return shuffled;
+  }
+
   /** One of the items, with a chance in proportion to its weight. Some weight must be positive. */
   pickWeighted<Item>(
     items: readonly Item[],

@@ -15,7 +15,7 @@ const PRIVATE_WORDS: readonly (readonly [RegExp, string])[] = [
   [/\b(first|earlier|next|new|same|last|former|previous|each) life\b/, "incarnation"],
 ];
 
-/** Users rely on these names of exports, fields, rules and models. */
+/** Users rely on these names of exports, fields, rules and models, or the release notes have them. */
 const RELEASED_NAMES = [
   "HandlerJudge",
   "notJudged",

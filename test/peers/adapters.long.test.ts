@@ -15,7 +15,7 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "../../src/fuzz/targets/adapter/search/campaign.ts";
-import { OpenQuestion } from "../../src/fuzz/targets/adapter/world/checked-trace.ts";
+import { OpenQuestion } from "../../src/fuzz/targets/adapter/world/checks/checked-trace.ts";
 import type { Subject } from "../../src/fuzz/targets/adapter/world/world.ts";
 import { chooseCount, isSoak, SEED_OFFSET } from "../sample.ts";
 import { StoredSeeds } from "../stored-seeds.ts";

@@ -5,7 +5,7 @@ import { fuzzRaft } from "../../src/check.ts";
 import * as answers from "../../src/fuzz/targets/adapter/protocol/answer.ts";
 import { OFFERS, readOffers } from "../../src/fuzz/targets/adapter/protocol/offers.ts";
 import { AdapterError } from "../../src/fuzz/targets/adapter/protocol/protocol.ts";
-import { withoutShownMembers } from "../../src/fuzz/targets/adapter/world/shown-members.ts";
+import { withoutShownMembers } from "../../src/fuzz/targets/adapter/world/checks/shown-members.ts";
 import { MESSAGE_NAMES, MESSAGE_TYPES } from "../../trace-check/read/lenient/messages.ts";
 import { alone } from "../fuzz/adapter/alone.mjs";
 import { type Request, smallRaft } from "../fuzz/adapter/small-raft.ts";

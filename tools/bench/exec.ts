@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { adapterParameters, runSeed } from "../../src/fuzz/targets/adapter/faults/run.ts";
 import { ChildAdapter } from "../../src/fuzz/targets/adapter/protocol/child.ts";
 import { ADAPTER_SIZES, connectAdapter } from "../../src/fuzz/targets/adapter/search/campaign.ts";
-import type { CheckMode } from "../../src/fuzz/targets/adapter/world/checked-trace.ts";
+import type { CheckMode } from "../../src/fuzz/targets/adapter/world/checks/checked-trace.ts";
 import { packageFolder } from "../../src/support/environment.ts";
 import { EnvironmentError } from "../../src/support/environment-error.ts";
 import { LANGUAGES } from "../../src/teach/lab/languages.ts";

@@ -10,7 +10,7 @@ import { fieldsOf } from "../read/files/fields.ts";
 import { linesOf } from "../read/files/lines.ts";
 import type { Source } from "../read/files/source.ts";
 import { invalid, WHOLE_FILE } from "../read/files/traces.ts";
-import { convertTables } from "../read/mapping/released.ts";
+import { convertTables } from "./certificate-tables.ts";
 
 const FORMAT = "lockstep-certificate";
 const VERSION = 2;

@@ -5,7 +5,7 @@ import { renderPlayer } from "../../fuzz/targets/adapter/counterexample/countere
 import type { FuzzReport } from "../../fuzz/targets/adapter/search/campaign.ts";
 import { NONE_TRIED } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import { gapLines, reachLines } from "../../fuzz/targets/adapter/search/reach.ts";
-import { formatRequests } from "../../fuzz/targets/adapter/world/request-counts.ts";
+import { formatRequests } from "../../fuzz/targets/adapter/world/checks/request-counts.ts";
 import { verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
 import { describeTable } from "./cause-reports.ts";

@@ -5,11 +5,20 @@ import { MAX_SERVERS } from "./cluster.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import { formatMove, type Move, parseMove, serversOf } from "./move.ts";
 import { faultFreeParameters, type SimulationParameters } from "./parameters.ts";
-import { CLOSING_PHASES, DELIVERY_ORDERS, type Schedule } from "./schedule.ts";
+import { CLOSING_PHASES, DELIVERY_ORDERS, type Schedule, type StoredDemand } from "./schedule.ts";
 
 const FORMAT = "lockstep-schedule";
 const VERSION = 1;
 const FIELDS = ["format", "version", "forgotten", "adapter", "healingSeed", "dials", "moves"];
+
+/** The demands that each flag of a file stands for. A file without the flag does not have them. */
+const DEMANDS_OF_FLAG: Readonly<Record<string, readonly StoredDemand[]>> = {
+  demandsFollowing: ["following"],
+  demandsLastEntry: ["lastEntry", "presentLeader"],
+};
+
+/** A stored name of an exception may end with a line of our own code, which has moved since. */
+const OWN_LINE = /(?<=:\d+ at function-adapter\.[jt]s):\d+$/;
 
 /** A text is not a valid schedule. */
 export class ScheduleFormatError extends Error {
@@ -26,12 +35,20 @@ export function formatSchedule(schedule: Schedule): string {
     format: FORMAT,
     version: VERSION,
     forgotten,
-    adapter,
+    adapter: adapter && formatAdapter(adapter),
     healingSeed,
     dials: parameters,
     moves: moves.map(formatMove),
   };
   return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+function formatAdapter(adapter: NonNullable<Schedule["adapter"]>): object {
+  const { seed, heals, staysDown, demands = [], ...others } = adapter;
+  const flags = Object.entries(DEMANDS_OF_FLAG)
+    .filter(([, named]) => named.every((each) => demands.includes(each)))
+    .map(([flag]) => [flag, true]);
+  return { seed, heals, staysDown, ...Object.fromEntries(flags), ...others };
 }
 
 /** The same on one line, and without the parameters that have their default. */
@@ -85,20 +102,24 @@ function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
   if (value === undefined) return {};
   if (isObject(value) && Number.isSafeInteger(value.seed) && typeof value.heals === "boolean") {
     const staysDown = value.staysDown === true && { staysDown: true };
+    const demands = Object.entries(DEMANDS_OF_FLAG).flatMap(([flag, named]) =>
+      value[flag] === true ? named : [],
+    );
     return {
       adapter: {
         seed: Number(value.seed),
         heals: value.heals,
         ...staysDown,
-        ...(value.demandsFollowing === true && { demandsFollowing: true }),
-        ...(value.demandsLastEntry === true && { demandsLastEntry: true }),
+        ...(demands.length > 0 && { demands }),
         ...(value.order !== undefined && {
           order: parseWord("order", value.order, DELIVERY_ORDERS),
         }),
         ...(value.closingPhase !== undefined && {
           closingPhase: parseWord("closingPhase", value.closingPhase, CLOSING_PHASES),
         }),
-        ...(value.skips !== undefined && { skips: parseNames("skips", value.skips) }),
+        ...(value.skips !== undefined && {
+          skips: parseNames("skips", value.skips).map((name) => name.replace(OWN_LINE, "")),
+        }),
         ...(value.allow !== undefined && { allow: parseNames("allow", value.allow) }),
       },
     };

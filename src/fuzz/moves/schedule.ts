@@ -18,6 +18,9 @@ export const DELIVERY_ORDERS = ["asSent", "byTurns", "backwards", "shuffled"] as
 
 export type DeliveryOrder = (typeof DELIVERY_ORDERS)[number];
 
+/** The demands that a replay has only if its schedule names them. */
+export type StoredDemand = "following" | "lastEntry" | "presentLeader";
+
 /** An execution that needs no seed: the parameters of a cluster, and all its moves. */
 export interface Schedule {
   readonly parameters: SimulationParameters;
@@ -33,9 +36,8 @@ export interface Schedule {
     readonly heals: boolean;
     /** Whether the servers that the moves leave down stay down then. Otherwise `downForGood` counts. */
     readonly staysDown?: boolean;
-    /** What is demanded then. `targets/adapter/world/demands.ts` translates these flags. */
-    readonly demandsFollowing?: boolean;
-    readonly demandsLastEntry?: boolean;
+    /** What is demanded then, beside basic progress. See `Demands` of the adapter. */
+    readonly demands?: readonly StoredDemand[];
     /** The order of delivery in that phase; "asSent" if it is absent. */
     readonly order?: DeliveryOrder;
     /** If the phase is the closing one of its run: which kind. */

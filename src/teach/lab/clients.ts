@@ -1,5 +1,5 @@
 /** The clients of the stage key-value. Each sends one request at a time, and retries it. */
-import type { ExtraClients } from "../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { ExtraClients } from "../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { AdapterHost } from "../../fuzz/targets/adapter/world/host.ts";
 import type { MoveRecord } from "../../fuzz/targets/adapter/world/move-record.ts";
 import type { ClientRequest } from "../../fuzz/targets/adapter/world/requests.ts";

@@ -12,7 +12,7 @@ import {
   replayReport,
   runAdapterCampaign,
 } from "../../fuzz/targets/adapter/search/campaign.ts";
-import type { Demands } from "../../fuzz/targets/adapter/world/demands.ts";
+import type { Demands } from "../../fuzz/targets/adapter/world/checks/demands.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { LabChecker } from "./checks/lab-checker.ts";
 import { NewProcesses, type Process } from "./new-processes.ts";

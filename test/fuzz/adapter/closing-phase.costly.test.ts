@@ -6,7 +6,7 @@ import {
   connectAdapter,
   runAdapterCampaign,
 } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
-import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/request-counts.ts";
+import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/checks/request-counts.ts";
 import type { Raft } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 

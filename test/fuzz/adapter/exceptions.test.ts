@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { parseSchedule } from "../../../src/fuzz/moves/schedule-file.ts";
 import { nameException, namePlace } from "../../../src/fuzz/targets/adapter/protocol/exceptions.ts";
-import { Skips } from "../../../src/fuzz/targets/adapter/world/skips.ts";
+import { Skips } from "../../../src/fuzz/targets/adapter/world/checks/skips.ts";
 
 test.each([
   "assertion failed at line LINE: VALUE",
@@ -49,10 +50,15 @@ test.each([
   ["does not fit another line of the Raft", throwAt(6), false],
   ["does not fit another caller", throwAt(5, "main.js:28"), false],
 ])("a name that release 0.12.0 has written %s", (_, explanation, fits) => {
-  const skips = new Skips(
-    ["NeverThrows: Error: full at raft.js:5 at function-adapter.js:28"],
-    ["NeverThrows@raft.js:5@function-adapter.js:28"],
-  );
+  const stored = {
+    seed: 1,
+    heals: false,
+    skips: ["NeverThrows: Error: full at raft.js:5 at function-adapter.js:28"],
+    allow: ["NeverThrows@raft.js:5@function-adapter.js:28"],
+  };
+  const file = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {}, moves: [] };
+  const { adapter } = parseSchedule(JSON.stringify({ ...file, adapter: stored }));
+  const skips = new Skips(adapter?.skips, adapter?.allow);
   expect(skips.findAllowedPlace(explanation) !== undefined).toBe(fits);
   expect(skips.skipException(explanation)).toBe(fits);
 });

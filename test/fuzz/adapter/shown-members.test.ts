@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { NEW_SERVER, type Summary } from "../../../src/fuzz/targets/adapter/protocol/answer.ts";
+import { ShownMembers } from "../../../src/fuzz/targets/adapter/world/checks/shown-members.ts";
 import { AdapterHost } from "../../../src/fuzz/targets/adapter/world/host.ts";
 import { Members } from "../../../src/fuzz/targets/adapter/world/members.ts";
-import { ShownMembers } from "../../../src/fuzz/targets/adapter/world/shown-members.ts";
 import { play, type Raft } from "./replays.ts";
 import { smallRaft } from "./small-raft.ts";
 
@@ -83,14 +83,12 @@ test("voters that are only the peers get a note, unless another state has listed
   );
 });
 
-test("a run compares an adapter's members, and notes those that it cannot read", async () => {
+test("a run compares an adapter's members, and rejects those that it cannot read", async () => {
   const run = (configuration: unknown) => runShowing(() => configuration);
 
   expect((await run({ voters: ["s2", "s1"] })).notes).toEqual([]);
-  expect((await run({ voters: [1, 2] })).notes.join()).toContain("was not compared");
-  expect((await run({ voters: ["s1"], votersOutgoing: ["s2"] })).notes.join()).toContain(
-    "was not compared",
-  );
+  for (const malformed of [{ voters: [1, 2] }, { voters: ["s1"], votersOutgoing: ["s2"] }])
+    await expect(run(malformed)).rejects.toThrow("Give only lists with the names of servers");
   await expect(run({ voters: ["s1"] })).rejects.toThrow(
     "s1 uses the voters {s1}, but its log gives the voters {s1, s2}",
   );

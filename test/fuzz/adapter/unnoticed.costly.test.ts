@@ -1,7 +1,7 @@
 /** Rafts that break no rule: they wait for the next command, reject a request, or never answer. */
 import { describe, expect, test } from "vitest";
 import { fuzzRaft } from "../../../src/check.ts";
-import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/request-counts.ts";
+import { listNeverDone } from "../../../src/fuzz/targets/adapter/world/checks/request-counts.ts";
 import { alone } from "./alone.mjs";
 import type { Raft } from "./replays.ts";
 import { ELECTION, failureOf } from "./searches.ts";
@@ -56,12 +56,10 @@ test("a leader that steps down at each check of its quorum fails, but not an old
   );
 });
 
-test("an offer that never works gets a question, or a note after very few runs", async () => {
+test("an offer that never works gets a question, also after few runs", async () => {
   const raft = alone();
   const ignoring: Raft = (call) => ({ ...raft(call as never), offers: { snapshots: true } });
-  const { notes } = await fuzzRaft(ignoring, { servers: [1], runs: 9 });
-  expect(notes).toContainEqual(expect.stringContaining("no snapshot was taken"));
-  await expect(fuzzRaft(ignoring, { servers: [1], runs: 10 })).rejects.toThrow(
+  await expect(fuzzRaft(ignoring, { servers: [1], runs: 9 })).rejects.toThrow(
     /^The search has no verdict. The adapter offers "snapshots", but no snapshot was taken/,
   );
 });

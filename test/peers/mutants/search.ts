@@ -15,7 +15,7 @@ import {
   adapterTarget,
   connectAdapter,
 } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
-import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checked-trace.ts";
+import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checks/checked-trace.ts";
 
 export interface Budget {
   readonly calls: number;

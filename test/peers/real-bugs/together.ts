@@ -17,7 +17,7 @@ import {
   ADAPTER_SIZES,
   connectAdapter,
 } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
-import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checked-trace.ts";
+import { OpenQuestion } from "../../../src/fuzz/targets/adapter/world/checks/checked-trace.ts";
 import { PLANTED } from "../go-driver.ts";
 import type { Variant } from "./libraries.ts";
 

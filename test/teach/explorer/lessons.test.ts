@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { Random } from "../../../src/support/random.ts";
 import { figure7Logs } from "../../../src/teach/explorer/lessons/figure-7-logs.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { explainAction } from "../../../src/teach/explorer/model/explain.ts";
 import { playLesson } from "../../../src/teach/explorer/model/script.ts";
 import { centresOf, partitionLines, STAGE } from "../../../src/teach/explorer/page/geometry.ts";
-import { shuffled } from "../../../src/teach/explorer/page/shuffled.ts";
 import { CLAIMS, claimsIn, definitions, momentAt } from "./lesson-claims.ts";
 
 describe("each lesson", () => {
@@ -115,7 +115,9 @@ test("every kind of claim is made somewhere, and a wrong one is found", () => {
 });
 
 test("shuffling gives every order, and loses no answer", () => {
-  const orders = new Set(Array.from({ length: 300 }, () => shuffled(["a", "b", "c"]).join("")));
+  const orders = new Set(
+    Array.from({ length: 300 }, (_, seed) => new Random(seed).shuffled(["a", "b", "c"]).join("")),
+  );
   expect([...orders].sort()).toEqual(["abc", "acb", "bac", "bca", "cab", "cba"]);
 });
 

@@ -3,7 +3,7 @@
 import { ACTIONS } from "../../../trace-check/kernel/actions.ts";
 import type { Certificate, Matches, Move, Start } from "../../../trace-check/kernel/certificate.ts";
 import type { Fields } from "../../../trace-check/kernel/json.ts";
-import { convertTables } from "../../../trace-check/read/mapping/released.ts";
+import { convertTables } from "../../../trace-check/search/certificate-tables.ts";
 
 /** A file of a trace, as it is stored. */
 export interface TraceFile {

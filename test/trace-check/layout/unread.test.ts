@@ -7,7 +7,7 @@ import { constants, gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { bytesOf } from "../../../trace-check/read/files/bytes.ts";
-import type { Notices } from "../../../trace-check/read/files/notices.ts";
+import { Notices } from "../../../trace-check/read/files/notices.ts";
 import { written } from "../clients/cases.ts";
 import { HEADER, standingOf } from "../handlers/lines.ts";
 
@@ -36,11 +36,10 @@ describe("a file of gzip with many pieces", () => {
   const text = Array.from({ length: 20_000 }, (_, at) => `${digestOf(at)}\n`).join("");
   const packed = gzipSync(text);
   const read = async (content: Uint8Array) => {
-    const notices: string[] = [];
-    const collector = { add: (notice: string) => void notices.push(notice) } as Notices;
+    const notices = new Notices();
     const chunks: Uint8Array[] = [];
-    for await (const chunk of bytesOf({ file: "a.gz", content }, collector)) chunks.push(chunk);
-    return { text: `${Buffer.concat(chunks)}`, notices: JSON.stringify(notices) };
+    for await (const chunk of bytesOf({ file: "a.gz", content }, notices)) chunks.push(chunk);
+    return { text: `${Buffer.concat(chunks)}`, notices: JSON.stringify([...notices]) };
   };
 
   test("gives all that it has if it is cut, with a notice", async () => {

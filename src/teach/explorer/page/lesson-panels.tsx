@@ -1,6 +1,7 @@
 /** The list of lessons, and the current page of the open lesson. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
+import { Random } from "../../../support/random.ts";
 import { text } from "../../../tla/engine/generated/explained-raft.ts";
 import { CHAPTERS, LESSONS } from "../lessons/index.ts";
 import type { Question } from "../lessons/lesson.ts";
@@ -17,7 +18,6 @@ import {
 import { highlighted } from "./marked-text.tsx";
 import { Options } from "./options.tsx";
 import { playCounterexample } from "./play.ts";
-import { shuffled } from "./shuffled.ts";
 import { type PageState, type Reading, store } from "./store.ts";
 import { spaced, stepSentence } from "./words.ts";
 
@@ -210,7 +210,10 @@ interface QuestionProps {
 function QuestionBox({ question, reading }: QuestionProps) {
   const given = reading.answers.get(reading.page);
   const chosen = given === undefined ? undefined : question.answers[given];
-  const answers = useMemo(() => shuffled([...question.answers.entries()]), [question]);
+  const answers = useMemo(
+    () => new Random(Math.random() * 2 ** 32).shuffled([...question.answers.entries()]),
+    [question],
+  );
   return (
     <fieldset class="question">
       <legend>{highlighted(question.ask, 0, PROPERTY)}</legend>

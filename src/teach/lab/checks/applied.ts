@@ -4,7 +4,7 @@ import {
   type Summary,
   withNormalizedNames,
 } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /**

@@ -3,7 +3,7 @@ import {
   type Summary,
   withNormalizedNames,
 } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { LikelyCause } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { LikelyCause } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 const SENDING =

@@ -3,7 +3,7 @@ import type { Fields, Summary } from "../../../fuzz/targets/adapter/protocol/ans
 import type {
   AdvisedViolation,
   ExtraChecker,
-} from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+} from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { checkApplied } from "./applied.ts";

@@ -6,7 +6,7 @@ import {
   type Summary,
   withNormalizedNames,
 } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 const HARM = "That did no harm in this run, but it can lose committed entries in another.";

@@ -1,6 +1,6 @@
 /** Two usual mistakes in reads. The general advice asks for what the student already does. */
 import { withNormalizedNames } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { LikelyCause } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { LikelyCause } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** Null unless the last move has served a read, and one of the two mistakes shows. */

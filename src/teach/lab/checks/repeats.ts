@@ -1,6 +1,6 @@
 /** Finds a leader whose messages grow with its log, because it sends what a follower already has. */
 import { withNormalizedNames } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** A request may repeat this many entries that the follower has acknowledged. */

@@ -3,7 +3,7 @@
  * message that such a crash would turn into a broken promise.
  */
 import { withNormalizedNames } from "../../../fuzz/targets/adapter/protocol/answer.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord, Packet } from "../../../fuzz/targets/adapter/world/move-record.ts";
 
 /** @param sentBeforeSave the positions in `sent` of the messages that left before the save */

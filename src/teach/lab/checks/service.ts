@@ -2,7 +2,7 @@
 
 import { isObject } from "../../../fuzz/targets/adapter/protocol/answer.ts";
 import { AdapterError } from "../../../fuzz/targets/adapter/protocol/protocol.ts";
-import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/extra-checker.ts";
+import type { AdvisedViolation } from "../../../fuzz/targets/adapter/world/checks/extra-checker.ts";
 import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record.ts";
 import { contrast } from "../../../support/contrast.ts";
 import { excerpt } from "../../../support/text.ts";

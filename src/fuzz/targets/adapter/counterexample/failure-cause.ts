@@ -9,9 +9,9 @@ import { isHarm } from "../../../engine/table.ts";
 import { replay } from "../faults/replay.ts";
 import { identifyStall } from "../progress/stalls.ts";
 import { nameException } from "../protocol/exceptions.ts";
-import { PRE_VOTE_NAMES } from "../world/pre-vote-rules.ts";
-import { IGNORES_FAILED_WRITE } from "../world/skips.ts";
-import { nameNarrowDemand } from "../world/stall-causes.ts";
+import { PRE_VOTE_NAMES } from "../world/checks/pre-vote-rules.ts";
+import { IGNORES_FAILED_WRITE } from "../world/checks/skips.ts";
+import { nameNarrowDemand } from "../world/checks/stall-causes.ts";
 import type { AdapterWorld, MoveRecord, Subject } from "../world/world.ts";
 
 /**

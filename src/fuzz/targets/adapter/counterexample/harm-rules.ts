@@ -6,8 +6,8 @@
 import { HandlerChecker, listWaivedRules } from "../../../../../trace-check/index.ts";
 import { TraceFormatError } from "../../../../trace/error.ts";
 import { isHarm } from "../../../engine/table.ts";
-import type { RunTrace } from "../world/checked-trace.ts";
-import { listRules } from "../world/skips.ts";
+import type { RunTrace } from "../world/checks/checked-trace.ts";
+import { listRules } from "../world/checks/skips.ts";
 
 /**
  * The other rules that a run breaks up to its harm, also those that the user allows. The check is

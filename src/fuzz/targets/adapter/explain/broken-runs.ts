@@ -4,7 +4,7 @@
  */
 
 import { type Adapter, AdapterError } from "../protocol/protocol.ts";
-import { OpenQuestion } from "../world/checked-trace.ts";
+import { OpenQuestion } from "../world/checks/checked-trace.ts";
 
 /** After so many in a row, the adapter is broken and not the runs. */
 const MAX_IN_A_ROW = 50;

@@ -9,8 +9,8 @@ import type { Schedule } from "../../../moves/schedule.ts";
 import { replay, scheduleOf } from "../faults/replay.ts";
 import { SEPARATE_DEMANDS } from "../progress/phase.ts";
 import { PROGRESS_LIMITS } from "../progress/progress.ts";
-import { BASIC_DEMANDS, listRules } from "../world/skips.ts";
-import { nameNarrowDemand } from "../world/stall-causes.ts";
+import { BASIC_DEMANDS, listRules } from "../world/checks/skips.ts";
+import { nameNarrowDemand } from "../world/checks/stall-causes.ts";
 import type { AdapterWorld, Subject } from "../world/world.ts";
 
 const UP_TO_THE_ROOTS = { ...PROGRESS_LIMITS, lastProperty: "FollowersCatchUp" };

@@ -11,7 +11,7 @@ import {
   type ProgressLimits,
 } from "../progress/progress.ts";
 import { subsetsOf } from "../progress/quorums.ts";
-import { limitToSchedule, storeDemands } from "../world/demands.ts";
+import { limitToSchedule, storeDemands } from "../world/checks/demands.ts";
 import { AdapterWorld, type Subject } from "../world/world.ts";
 
 /**

@@ -21,7 +21,7 @@ import {
 } from "../progress/progress.ts";
 import { minoritiesOf } from "../progress/quorums.ts";
 import type { AdapterOffers } from "../protocol/protocol.ts";
-import { listStoredOrder } from "../world/demands.ts";
+import { listStoredOrder } from "../world/checks/demands.ts";
 import { AdapterWorld, type MoveRecord, type Subject } from "../world/world.ts";
 import { chooseClosingPhase, closeRun } from "./closing-phase.ts";
 import { listHardMinorities } from "./hard-endings.ts";

@@ -6,8 +6,8 @@
  * counted, and only a server that has ignored the leader fails.
  */
 import type { Summary } from "../protocol/answer.ts";
+import { describeStall, type Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
-import { describeStall, type Stall } from "../world/stall-causes.ts";
 import type { AdapterWorld, MoveRecord } from "../world/world.ts";
 
 /** The property that such a server violates. */

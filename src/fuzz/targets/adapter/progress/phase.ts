@@ -1,10 +1,10 @@
 /** One phase without faults, which runs until something that is demanded has happened. */
 
+import { nameStallCase } from "../world/checks/skips.ts";
+import { describeStall, type Stall } from "../world/checks/stall-causes.ts";
+import { addWay } from "../world/checks/stall-ways.ts";
 import type { AdapterHost } from "../world/host.ts";
 import type { ClientRequest } from "../world/requests.ts";
-import { nameStallCase } from "../world/skips.ts";
-import { describeStall, type Stall } from "../world/stall-causes.ts";
-import { addWay } from "../world/stall-ways.ts";
 import type { AdapterWorld } from "../world/world.ts";
 import { FaultFreeRun, HEARTBEAT } from "./fault-free.ts";
 import { identifyStall } from "./stalls.ts";

@@ -1,9 +1,9 @@
 /** What a phase without faults demands of changes of members. */
 
 import { counted } from "../../../../support/counted.ts";
-import type { ChangeRequest } from "../world/change-requests.ts";
+import type { ChangeRequest } from "../world/checks/change-requests.ts";
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import type { Phase } from "./phase.ts";
 
 /** A change completes. With the offer `answersChanges`, its client learns that. */

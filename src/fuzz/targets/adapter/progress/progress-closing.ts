@@ -1,8 +1,8 @@
 /** What the closing phase of a run demands. `faults/closing-phase.ts` explains it, and leads up to it. */
 
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
 import type { ClientRequest } from "../world/requests.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, type Phase } from "./phase.ts";
 import { expectLastEntry } from "./progress-last-entry.ts";

@@ -5,8 +5,8 @@
  * committed.
  */
 
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import type { Phase } from "./phase.ts";
 

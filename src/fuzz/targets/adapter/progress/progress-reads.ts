@@ -1,7 +1,7 @@
 /** What a phase without faults demands of reads. */
 
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { ClientRequest } from "../world/requests.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import { isAcknowledged, type Phase } from "./phase.ts";
 

@@ -4,9 +4,9 @@
  * any heartbeat has reached it. The others must reject them, so that s3 begins no new term.
  */
 import { electionTicksOf } from "../protocol/offers.ts";
+import { describeStall, type Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
 import type { Packet } from "../world/move-record.ts";
-import { describeStall, type Stall } from "../world/stall-causes.ts";
 import type { Phase } from "./phase.ts";
 import { canDoWithout } from "./quorums.ts";
 import { awaitSteadyLeader } from "./steady-leader.ts";

@@ -4,7 +4,7 @@
  * to fill that queue. This needs the offer `longSeries`, because an adapter may keep its log in a
  * fixed array, or may not show the snapshots that its Raft takes of a long log.
  */
-import type { Stall } from "../world/stall-causes.ts";
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { Phase } from "./phase.ts";
 
 /** Without snapshots the log grows, and an adapter may show all of it in each answer. */

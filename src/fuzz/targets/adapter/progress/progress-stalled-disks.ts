@@ -4,8 +4,9 @@
  * example, the leader's disk stalls, and its heartbeats keep the followers from an election. It must
  * then commit by their copies, or make way.
  */
+
+import type { Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
-import type { Stall } from "../world/stall-causes.ts";
 import type { Phase } from "./phase.ts";
 import { listSpareVoters } from "./quorums.ts";
 import { awaitSteadyLeader } from "./steady-leader.ts";

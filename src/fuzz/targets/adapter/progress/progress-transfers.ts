@@ -4,8 +4,8 @@
  * loses. One miss may be chance, and six in a row fail the run.
  */
 
+import { describeStall, type Stall } from "../world/checks/stall-causes.ts";
 import type { AdapterHost } from "../world/host.ts";
-import { describeStall, type Stall } from "../world/stall-causes.ts";
 import { HEARTBEAT } from "./fault-free.ts";
 import type { Phase } from "./phase.ts";
 import { expectEachRead } from "./progress-reads.ts";

@@ -4,8 +4,8 @@
  * another `FollowersCatchUp`. In both, the same rejection repeats at the end, so they get one
  * cause.
  */
-import type { Stall } from "../world/stall-causes.ts";
-import { findReplicationSymptom } from "../world/symptoms.ts";
+import type { Stall } from "../world/checks/stall-causes.ts";
+import { findReplicationSymptom } from "../world/checks/symptoms.ts";
 import type { AdapterWorld } from "../world/world.ts";
 
 /** If a follower gets no entries, chance decides which of these is missed first. */

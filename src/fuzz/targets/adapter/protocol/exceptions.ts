@@ -35,9 +35,9 @@ const OWN_LINE = /(?<=:\d+(?:@| at )function-adapter\.[jt]s):\d+$/;
 
 /**
  * The form in which two names are compared. If the function of `fuzzRaft` throws by itself, its caller
- * is our own code. That line moves between releases, and a stored name must still fit.
+ * is our own code. That line moves with our edits, and a stored name must still fit.
  */
-export function dropOwnLine(name: string): string {
+function dropOwnLine(name: string): string {
   return name.replace(OWN_LINE, "");
 }
 
@@ -92,5 +92,5 @@ export function fitsPlace(name: string, explanation: string): boolean {
 
 /** Its message without values, and its place. */
 export function nameException(explanation: string): string {
-  return [nameMessage(explanation), ...listPlaces(explanation)].join(" at ");
+  return dropOwnLine([nameMessage(explanation), ...listPlaces(explanation)].join(" at "));
 }

@@ -13,8 +13,8 @@ import { nameRoot } from "../explain/root-stalls.ts";
 import { PROGRESS_PROPERTIES } from "../progress/progress.ts";
 import { isPlaceName, namePlace } from "../protocol/exceptions.ts";
 import { AdapterError, Interrupted } from "../protocol/protocol.ts";
-import { OWN_CHECKS } from "../world/own-checks.ts";
-import { NARROW_DEMANDS } from "../world/stall-causes.ts";
+import { OWN_CHECKS } from "../world/checks/own-checks.ts";
+import { NARROW_DEMANDS } from "../world/checks/stall-causes.ts";
 import type { Subject } from "../world/subject.ts";
 
 /** What `--allow` takes in a search, besides the rules and the safe designs. */

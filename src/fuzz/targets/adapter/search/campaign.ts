@@ -24,15 +24,15 @@ import { emptySchedule } from "../faults/run.ts";
 import { readAnswer } from "../protocol/answer.ts";
 import { readOffers } from "../protocol/offers.ts";
 import { type Adapter, AdapterError, withContext } from "../protocol/protocol.ts";
-import { type CheckMode, OpenQuestion } from "../world/checked-trace.ts";
-import { SEARCH_DEMANDS } from "../world/demands.ts";
+import { type CheckMode, OpenQuestion } from "../world/checks/checked-trace.ts";
+import { SEARCH_DEMANDS } from "../world/checks/demands.ts";
 import {
   formatRequests,
   joinRequests,
   listNeverDone,
   type RequestCounts,
-} from "../world/request-counts.ts";
-import { listRules } from "../world/skips.ts";
+} from "../world/checks/request-counts.ts";
+import { listRules } from "../world/checks/skips.ts";
 import type { Subject } from "../world/world.ts";
 import { listAllowedDemands } from "./allowing.ts";
 import { isSampled, type RunCertificates, WaitingTraces } from "./certified-runs.ts";
@@ -55,9 +55,6 @@ import {
 
 /** Many Rafts do not support one or two servers, so those must be asked for. */
 export const ADAPTER_SIZES: readonly number[] = [3, 3, 3, 3, 3, 4, 4, 5];
-
-/** A shorter search only tries the protocol. Programs for earlier releases do so with unfinished offers. */
-const RUNS_FOR_A_QUESTION = 10;
 
 /**
  * Which runs to make. A campaign is all runs of one search. For example, with `seed: 5` and `runs:
@@ -207,7 +204,6 @@ export function adapterTarget(
         notes.set("disk", 'No server was restarted, because no answer had "disk".');
 
       const neverDone = listNeverDone(subject.demands.workingOffers ? requests : {});
-      const mayAsk = failures.length === 0 && totals.runs >= RUNS_FOR_A_QUESTION;
       if (failures.length === 0 && describeMostEnded(totals) !== null) {
         const lines = [
           "The search has no verdict, because most runs ended early.",
@@ -216,7 +212,7 @@ export function adapterTarget(
         ];
         throw new OpenQuestion(lines.join("\n"));
       }
-      if (mayAsk && neverDone.questions.length > 0) {
+      if (failures.length === 0 && neverDone.questions.length > 0) {
         const lines = [
           `The search has no verdict. ${neverDone.questions.join("\n")}`,
           `Nothing else went wrong in ${counted(totals.runs, "run")}.`,

@@ -22,7 +22,7 @@ import { replay } from "../faults/replay.ts";
 import { PROGRESS_PROPERTIES } from "../progress/progress.ts";
 import { listPlaces } from "../protocol/exceptions.ts";
 import { AdapterError, Interrupted } from "../protocol/protocol.ts";
-import { listRules } from "../world/skips.ts";
+import { listRules } from "../world/checks/skips.ts";
 import type { Subject } from "../world/world.ts";
 
 /** The first shrinking gets this share of the time, and the search for harm this share of the rest. */

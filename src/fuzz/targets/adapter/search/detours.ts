@@ -11,8 +11,8 @@ import type { Plan } from "../../../moves/planner.ts";
 import type { Counterexample } from "../counterexample/counterexample.ts";
 import { SEPARATE_DEMANDS } from "../progress/phase.ts";
 import { PROGRESS_PROPERTIES } from "../progress/progress.ts";
-import { OWN_CHECKS } from "../world/own-checks.ts";
-import { IGNORES_FAILED_WRITE, nameStallCase } from "../world/skips.ts";
+import { OWN_CHECKS } from "../world/checks/own-checks.ts";
+import { IGNORES_FAILED_WRITE, nameStallCase } from "../world/checks/skips.ts";
 
 /** A cause may end this share of the runs. Those runs may show another bug with its property. */
 const TOLERATED_SHARE = 0.08;
@@ -38,7 +38,7 @@ interface Obstacle {
   readonly needs: readonly Move["type"][];
 }
 
-/** The narrowest name by which a run goes past a failure. See `world/skips.ts`. */
+/** The narrowest name by which a run goes past a failure. See `world/checks/skips.ts`. */
 function nameSkip(key: string, property: string): string | null {
   if (SEPARATE_DEMANDS.includes(property)) return property;
   if (OWN_CHECKS.includes(property)) return OWN_CHECKS.includes(key) ? key : property;

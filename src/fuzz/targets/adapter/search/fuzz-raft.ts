@@ -19,7 +19,7 @@ import { TriedSenders } from "../faults/senders.ts";
 import { adaptFunction } from "../protocol/function-adapter.ts";
 import { defaultRunsFor, MAX_DEFAULT_RUNS } from "../protocol/offers.ts";
 import { type AdapterAnswer, type AdapterRequest, Interrupted } from "../protocol/protocol.ts";
-import { addReplay } from "../world/checked-trace.ts";
+import { addReplay } from "../world/checks/checked-trace.ts";
 import type { Subject } from "../world/subject.ts";
 import { adviseAllowing, findFaultInNames, withStoredNames } from "./allowing.ts";
 import {

@@ -12,9 +12,9 @@ import { scheduleOf } from "../faults/replay.ts";
 import { runPlan } from "../faults/run.ts";
 import { makesOffer, OFFERS_OF_A_RUN, type Offer } from "../protocol/offers.ts";
 import { AdapterError } from "../protocol/protocol.ts";
-import { OpenQuestion } from "../world/checked-trace.ts";
-import type { RequestCounts } from "../world/request-counts.ts";
-import { listRules } from "../world/skips.ts";
+import { OpenQuestion } from "../world/checks/checked-trace.ts";
+import type { RequestCounts } from "../world/checks/request-counts.ts";
+import { listRules } from "../world/checks/skips.ts";
 import type { AdapterWorld, Subject } from "../world/world.ts";
 import { certifyRun, isSampled, type RunCertificates, type Sampling } from "./certified-runs.ts";
 

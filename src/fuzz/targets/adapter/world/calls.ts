@@ -1,7 +1,7 @@
 import { electionTicksOf } from "../protocol/offers.ts";
 import { AdapterError, writeExactly } from "../protocol/protocol.ts";
+import { skipsExceptions } from "./checks/skips.ts";
 import type { MoveRecord } from "./move-record.ts";
-import { skipsExceptions } from "./skips.ts";
 import type { Subject } from "./subject.ts";
 
 /** Calls in one write. Their answers are in memory together. */

@@ -20,26 +20,26 @@ import {
 } from "../protocol/answer.ts";
 import { readCommitQuorum, readWitnesses, updateOffers } from "../protocol/offers.ts";
 import type { AdapterOffers, ClientAnswer } from "../protocol/protocol.ts";
-import { ChangeRequests } from "./change-requests.ts";
-import { NO_VERDICT, OpenQuestion, RunTrace } from "./checked-trace.ts";
-import type { Demands } from "./demands.ts";
-import type { AdvisedViolation, ExtraChecker } from "./extra-checker.ts";
+import { ChangeRequests } from "./checks/change-requests.ts";
+import { NO_VERDICT, OpenQuestion, RunTrace } from "./checks/checked-trace.ts";
+import type { Demands } from "./checks/demands.ts";
+import type { AdvisedViolation, ExtraChecker } from "./checks/extra-checker.ts";
+import { StateMachines } from "./checks/machines.ts";
+import { OwnChecks } from "./checks/own-checks.ts";
+import { PendingWork } from "./checks/pending-work.ts";
+import { RequestTally } from "./checks/request-tally.ts";
+import { withoutShownMembers } from "./checks/shown-members.ts";
+import { listRules, Skips } from "./checks/skips.ts";
+import { nameNarrowDemand } from "./checks/stall-causes.ts";
+import { noteUnseenSnapshot } from "./checks/unseen-snapshot.ts";
 import { AdapterHost } from "./host.ts";
-import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
-import { OwnChecks } from "./own-checks.ts";
-import { PendingWork } from "./pending-work.ts";
 import { ReadService } from "./read-service.ts";
-import { RequestTally } from "./request-tally.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
-import { withoutShownMembers } from "./shown-members.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
-import { listRules, Skips } from "./skips.ts";
-import { nameNarrowDemand } from "./stall-causes.ts";
 import type { Senders, Subject } from "./subject.ts";
 import { TimerResets } from "./timer-resets.ts";
-import { noteUnseenSnapshot } from "./unseen-snapshot.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
 

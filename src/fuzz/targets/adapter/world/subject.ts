@@ -1,9 +1,9 @@
 import type { Deadline } from "../../../engine/deadline.ts";
 import type { Fields } from "../protocol/answer.ts";
 import type { Adapter, AdapterOffers } from "../protocol/protocol.ts";
-import type { CheckMode } from "./checked-trace.ts";
-import type { Demands } from "./demands.ts";
-import type { ExtraChecker } from "./extra-checker.ts";
+import type { CheckMode } from "./checks/checked-trace.ts";
+import type { Demands } from "./checks/demands.ts";
+import type { ExtraChecker } from "./checks/extra-checker.ts";
 
 /** Gives `from` to the messages of an adapter that needs it. See `faults/senders.ts`. */
 export interface Senders {

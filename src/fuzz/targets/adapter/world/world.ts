@@ -7,11 +7,11 @@ import { AnswerReader } from "../protocol/answer-reader.ts";
 import { electionTicksOf, offersMove } from "../protocol/offers.ts";
 import { AdapterError, type AnyRequest, withContext, writeExactly } from "../protocol/protocol.ts";
 import { type CallResult, Calls } from "./calls.ts";
+import { IGNORES_FAILED_WRITE } from "./checks/skips.ts";
 import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";
 import { type MoveRecord, newRecord, type Packet } from "./move-record.ts";
 import type { ClientRequest } from "./requests.ts";
-import { IGNORES_FAILED_WRITE } from "./skips.ts";
 import type { Subject } from "./subject.ts";
 
 export type { MoveRecord, Packet, Subject };

@@ -12,6 +12,7 @@ import {
   type Letter,
   listSuccessors,
   type Move,
+  type MoveKind,
   readField,
   type Step,
   takeMove,
@@ -29,7 +30,7 @@ export interface Past {
 const MAX_REACTIONS = 8;
 const MAX_DELIVERIES = 24;
 
-const WITH_PEER = ["replicate", "slice", "resume", "handover", "toggle"];
+const WITH_PEER: readonly MoveKind[] = ["replicate", "slice", "resume", "handover", "toggle"];
 
 export class Behavior implements Past {
   readonly origin: State;
@@ -84,8 +85,8 @@ export class Behavior implements Past {
   }
 
   /** The servers try it in turn, until one can. */
-  #begin(kind: string): boolean {
-    const servers = this.#shuffle(this.#servers);
+  #begin(kind: MoveKind): boolean {
+    const servers = this.#random.shuffled(this.#servers);
     if (this.#lastActive !== undefined && this.#random.happens(this.#mix.persists))
       servers.unshift(this.#lastActive);
     for (const server of new Set(servers)) {
@@ -110,14 +111,16 @@ export class Behavior implements Past {
       this.#take({ kind: "command", server, choice: this.#random.next() });
   }
 
-  #listMoves(kind: string, server: Value): Move[] {
+  #listMoves(kind: MoveKind, server: Value): Move[] {
     const random = this.#random;
     const move = { kind, server, choice: random.next() };
     if (kind === "change") return [{ ...move, voters: setOf(this.#drawServers()) }];
     if (!WITH_PEER.includes(kind)) return [move];
     if (apply(this.state.role as Value, server) !== "Leader") return [];
 
-    const peers = this.#shuffle(this.#servers).filter((it) => it !== server || kind === "toggle");
+    const peers = this.#random
+      .shuffled(this.#servers)
+      .filter((it) => it !== server || kind === "toggle");
     if (kind !== "slice") return peers.map((peer) => ({ ...move, peer }));
     const length = asFunction(apply(this.state.log as Value, server)).list().length;
     const index = random.between(0, length);
@@ -137,7 +140,11 @@ export class Behavior implements Past {
   /** Any step of the spec. It is drawn by its effect, or old messages would crowd out the rest. */
   #surprise(): void {
     const [spec, state, random] = [this.#spec, this.state, this.#random];
-    const move = { kind: "surprise", server: random.pick(this.#servers), choice: random.next() };
+    const move: Move = {
+      kind: "surprise",
+      server: random.pick(this.#servers),
+      choice: random.next(),
+    };
     const successors = listSuccessors(spec, state, move);
     const effects = new Set(successors.map((next) => describeEffect(spec, state, next)));
     effects.delete("");
@@ -181,7 +188,8 @@ export class Behavior implements Past {
     const step = takeMove(this.#spec, this.state, move, successors);
     if (step === null) return null;
     this.steps.push(step);
-    for (const message of this.#shuffle(step.sent)) this.#inFlight.push({ message, sender: move });
+    for (const message of this.#random.shuffled(step.sent))
+      this.#inFlight.push({ message, sender: move });
     return step;
   }
 
@@ -203,12 +211,6 @@ export class Behavior implements Past {
 
   /** One or more. */
   #drawServers(): Value[] {
-    return this.#shuffle(this.#servers).slice(this.#random.below(this.#servers.length));
-  }
-
-  #shuffle(items: readonly Value[]): Value[] {
-    const shuffled: Value[] = [];
-    for (const item of items) shuffled.splice(this.#random.below(shuffled.length + 1), 0, item);
-    return shuffled;
+    return this.#random.shuffled(this.#servers).slice(this.#random.below(this.#servers.length));
   }
 }

@@ -29,7 +29,7 @@ const INITIATIVES = [
   ["handover", 150, 2],
 ] as const;
 
-const OF_EXTENSIONS = ["change", "toggle", "compact", "read", "handover"];
+const OF_EXTENSIONS: readonly Initiative[] = ["change", "toggle", "compact", "read", "handover"];
 
 /** The rates are in a thousand. */
 export interface Mix {

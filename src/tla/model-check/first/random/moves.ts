@@ -7,9 +7,26 @@ import { elements } from "../../../engine/sets.ts";
 import type { CompiledSpec, State } from "../../../engine/spec.ts";
 import type { Value } from "../../../engine/values.ts";
 
+/** What `RandomMoveIs` of those modules takes. */
+export type MoveKind =
+  | "timeout"
+  | "replicate"
+  | "slice"
+  | "resume"
+  | "command"
+  | "restart"
+  | "deliver"
+  | "react"
+  | "surprise"
+  | "change"
+  | "toggle"
+  | "compact"
+  | "read"
+  | "handover";
+
 /** It says what a server tries, and not the result. So it keeps its meaning if earlier moves go. */
 export interface Move {
-  readonly kind: string;
+  readonly kind: MoveKind;
   readonly server: Value;
   readonly peer?: Value;
   readonly index?: number;

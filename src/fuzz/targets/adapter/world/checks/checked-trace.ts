@@ -8,11 +8,11 @@ import {
   type LineFailure,
   Question,
   readWords,
-} from "../../../../../trace-check/index.ts";
-import { excerpt, LONG_EXCERPT } from "../../../../support/text.ts";
-import { TraceFormatError } from "../../../../trace/error.ts";
-import type { Violation } from "../../../moves/violation.ts";
-import { AdapterError, writeExactly } from "../protocol/protocol.ts";
+} from "../../../../../../trace-check/index.ts";
+import { excerpt, LONG_EXCERPT } from "../../../../../support/text.ts";
+import { TraceFormatError } from "../../../../../trace/error.ts";
+import type { Violation } from "../../../../moves/violation.ts";
+import { AdapterError, writeExactly } from "../../protocol/protocol.ts";
 
 /** "off" only records: for runs that were checked before, and for the benchmark. */
 export type CheckMode = "safety" | "strict" | "off";

@@ -1,5 +1,5 @@
 /** A stall is a missed demand of progress. These are its causes, as data and in words. */
-import { counted } from "../../../../support/counted.ts";
+import { counted } from "../../../../../support/counted.ts";
 
 /**
  * What is missing when a demand of progress is missed. For example, after 40 election timeouts

@@ -1,7 +1,7 @@
 /** How the lab adds its own checks and clients to the runs of an adapter. */
-import type { Violation } from "../../../moves/violation.ts";
-import type { Fields, Summary } from "../protocol/answer.ts";
-import type { MoveRecord } from "./move-record.ts";
+import type { Violation } from "../../../../moves/violation.ts";
+import type { Fields, Summary } from "../../protocol/answer.ts";
+import type { MoveRecord } from "../move-record.ts";
 import type { Stall } from "./stall-causes.ts";
 
 export interface AdvisedViolation extends Violation {

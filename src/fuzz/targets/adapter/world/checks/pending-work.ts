@@ -2,8 +2,8 @@
  * Notices a `flush` or an `apply` that finds nothing to do. Several such calls may be queued
  * together. If an earlier call has ended their work, a replay skips them, and so takes another course.
  */
-import type { Fields } from "../protocol/answer.ts";
-import type { MoveRecord } from "./move-record.ts";
+import type { Fields } from "../../protocol/answer.ts";
+import type { MoveRecord } from "../move-record.ts";
 
 const KINDS = {
   flush: { field: "pendingWrites", piece: "write" },

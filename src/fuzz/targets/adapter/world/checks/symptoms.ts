@@ -1,6 +1,6 @@
 /** A symptom is a delivery that brings no progress, such as a rejected vote. It counts if it repeats. */
-import { withNormalizedNames } from "../protocol/answer.ts";
-import type { MoveRecord } from "./move-record.ts";
+import { withNormalizedNames } from "../../protocol/answer.ts";
+import type { MoveRecord } from "../move-record.ts";
 
 const MIN_TIMES = 3;
 const MAX_DESCRIBED = 4;

@@ -11,14 +11,8 @@
  *
  * A saved schedule may also name a whole rule, or the message of an exception from any place.
  */
-import { type AllowedRule, isAllowable } from "../../../../../trace-check/index.ts";
-import {
-  dropOwnLine,
-  EXCEPTION,
-  fitsPlace,
-  nameException,
-  nameMessage,
-} from "../protocol/exceptions.ts";
+import { type AllowedRule, isAllowable } from "../../../../../../trace-check/index.ts";
+import { EXCEPTION, fitsPlace, nameException, nameMessage } from "../../protocol/exceptions.ts";
 import { nameNarrowDemand, type Stall } from "./stall-causes.ts";
 
 /** A server that throws again after each restart would keep its run from ending. */
@@ -92,9 +86,8 @@ export class Skips {
 
   /** Whether the run goes on after this exception. */
   skipException(explanation: string): boolean {
-    const name = dropOwnLine(nameException(explanation));
     const isKnown =
-      this.#names.some((each) => dropOwnLine(each) === name) || this.has(nameMessage(explanation));
+      this.#names.includes(nameException(explanation)) || this.has(nameMessage(explanation));
     if (!isKnown || this.#exceptions.length === MAX_EXCEPTIONS) return false;
     this.#exceptions.push(explanation);
     return true;

@@ -3,11 +3,11 @@
  * `--allow` takes each way by itself. For example, a sole voter that never counts its own vote is
  * `LeaderIsElected@votesNotCounted`. A voter that never answers still fails then.
  */
-import { isMajority } from "./members.ts";
-import type { MoveRecord } from "./move-record.ts";
+import { isMajority } from "../members.ts";
+import type { MoveRecord } from "../move-record.ts";
+import type { AdapterWorld } from "../world.ts";
 import type { CatchUpWay, ElectionWay, Stall } from "./stall-causes.ts";
 import { listRepeated, readVoteReplies } from "./symptoms.ts";
-import type { AdapterWorld } from "./world.ts";
 
 /** The stall with its way, if its demand has ways. Call it at the deadline. */
 export function addWay(world: AdapterWorld, property: string, stall: Stall): Stall {

@@ -1,9 +1,9 @@
 /** The changes of members that have an id, and whether their answers are true. */
-import type { ClientAnswer } from "../protocol/protocol.ts";
+import type { ClientAnswer } from "../../protocol/protocol.ts";
+import type { AdapterHost } from "../host.ts";
+import type { Configuration, Members } from "../members.ts";
+import type { MoveRecord } from "../move-record.ts";
 import type { AdvisedViolation } from "./extra-checker.ts";
-import type { AdapterHost } from "./host.ts";
-import type { Configuration, Members } from "./members.ts";
-import type { MoveRecord } from "./move-record.ts";
 
 /** The property that a false answer violates. */
 export const CHANGE_ANSWER_IS_TRUE = "ChangeAnswerIsTrue";

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { contrast } from "../../../../support/contrast.ts";
-import { excerpt } from "../../../../support/text.ts";
-import type { Violation } from "../../../moves/violation.ts";
-import { writeExactly } from "../protocol/protocol.ts";
-import type { AdapterHost } from "./host.ts";
+import { contrast } from "../../../../../support/contrast.ts";
+import { excerpt } from "../../../../../support/text.ts";
+import type { Violation } from "../../../../moves/violation.ts";
+import { writeExactly } from "../../protocol/protocol.ts";
+import type { AdapterHost } from "../host.ts";
 
 const MAX_MACHINE_LENGTH = 300;
 

@@ -3,7 +3,7 @@
  * For example, an adapter offers `handover`, and a stable leader is asked 30 times, but no transfer
  * ever elects its target. The search then has no verdict, and asks why.
  */
-import { counted } from "../../../../support/counted.ts";
+import { counted } from "../../../../../support/counted.ts";
 
 /** A kind of request. One call `change` may ask for several kinds. */
 export type RequestKind =

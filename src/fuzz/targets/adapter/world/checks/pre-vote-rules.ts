@@ -7,14 +7,14 @@ import {
   PRE_VOTE_RULES,
   type PreVoteRule,
   PreVoteWatch,
-} from "../../../../../trace-check/index.ts";
-import { electionTicksOf } from "../protocol/offers.ts";
-import type { AdapterOffers } from "../protocol/protocol.ts";
+} from "../../../../../../trace-check/index.ts";
+import { electionTicksOf } from "../../protocol/offers.ts";
+import type { AdapterOffers } from "../../protocol/protocol.ts";
+import type { AdapterHost } from "../host.ts";
+import { isMajority, type Members } from "../members.ts";
+import type { MoveRecord } from "../move-record.ts";
+import type { Situation } from "../situations.ts";
 import type { AdvisedViolation } from "./extra-checker.ts";
-import type { AdapterHost } from "./host.ts";
-import { isMajority, type Members } from "./members.ts";
-import type { MoveRecord } from "./move-record.ts";
-import type { Situation } from "./situations.ts";
 
 /** The offer `stickyLeader` demands these, and `preVotes` all others. */
 const OF_A_STICKY_LEADER: readonly PreVoteRule[] = [

@@ -3,12 +3,17 @@
  * when they decide an election or a commit, and few runs get that far.
  */
 
-import { excerpt } from "../../../../support/text.ts";
-import { type Fields, isObject, normalizeName, withNormalizedNames } from "../protocol/answer.ts";
-import { writeExactly } from "../protocol/protocol.ts";
+import { excerpt } from "../../../../../support/text.ts";
+import {
+  type Fields,
+  isObject,
+  normalizeName,
+  withNormalizedNames,
+} from "../../protocol/answer.ts";
+import { AdapterError, writeExactly } from "../../protocol/protocol.ts";
+import type { AdapterHost } from "../host.ts";
+import type { Configuration, Members } from "../members.ts";
 import type { AdvisedViolation } from "./extra-checker.ts";
-import type { AdapterHost } from "./host.ts";
-import type { Configuration, Members } from "./members.ts";
 
 export const MEMBERS_MATCH_LOG = "MembersMatchLog";
 
@@ -99,16 +104,15 @@ export class ShownMembers {
     return null;
   }
 
-  /** An adapter for release 0.9.0 may have such a field in its own form. So that is no error. */
+  /** @throws AdapterError if the field has another form, since the check would then be off */
   #read(field: Field, value: unknown): Shown | null {
     const shown = readShown(value, this.#servers);
-    if (shown !== null && this.#members.knowsLogs) return shown;
-
-    const remedy =
-      shown === null
-        ? `It is ${excerpt(writeExactly(value))}. Give only lists with the names of servers, as in {"voters":["s1","s2"],"learners":[]}`
-        : 'Give "log" in place of "lastLogIndex"';
-    this.#noteUnread(field, remedy);
+    if (shown === null)
+      throw new AdapterError(
+        `A state's "${field}" is ${excerpt(writeExactly(value))}. Give only lists with the names of servers, as in {"voters":["s1","s2"],"learners":[]}. Or leave the field out.`,
+      );
+    if (this.#members.knowsLogs) return shown;
+    this.#noteUnread(field, 'Give "log" in place of "lastLogIndex"');
     return null;
   }
 

@@ -1,14 +1,14 @@
 /** What the simulator checks in single answers, besides the specification. A run can go past each. */
-import type { Call } from "../../../../../trace-check/index.ts";
-import type { SimulationParameters } from "../../../moves/parameters.ts";
-import type { Fields } from "../protocol/answer.ts";
-import type { ClientAnswer } from "../protocol/protocol.ts";
+import type { Call } from "../../../../../../trace-check/index.ts";
+import type { SimulationParameters } from "../../../../moves/parameters.ts";
+import type { Fields } from "../../protocol/answer.ts";
+import type { ClientAnswer } from "../../protocol/protocol.ts";
+import type { AdapterHost } from "../host.ts";
+import type { MoveRecord } from "../move-record.ts";
 import { CHANGE_ANSWER_IS_TRUE, type ChangeRequests } from "./change-requests.ts";
 import type { RunTrace } from "./checked-trace.ts";
 import type { Demands } from "./demands.ts";
 import type { AdvisedViolation } from "./extra-checker.ts";
-import type { AdapterHost } from "./host.ts";
-import type { MoveRecord } from "./move-record.ts";
 import { PRE_VOTE_NAMES, PreVoteRules, type WatchedCluster } from "./pre-vote-rules.ts";
 import { MEMBERS_MATCH_LOG, ShownMembers } from "./shown-members.ts";
 import type { Skips } from "./skips.ts";

@@ -1,5 +1,10 @@
 /** What a Raft must do besides safety and basic progress. A search, the lab and a replay differ here. */
-import { DELIVERY_ORDERS, type DeliveryOrder, type Schedule } from "../../../moves/schedule.ts";
+import {
+  DELIVERY_ORDERS,
+  type DeliveryOrder,
+  type Schedule,
+  type StoredDemand,
+} from "../../../../moves/schedule.ts";
 
 /**
  * A demand is something that a Raft must do, although no rule of the specification says so. Most
@@ -51,12 +56,12 @@ type Stored = NonNullable<Schedule["adapter"]>;
  * own failure, or pass once that is corrected.
  */
 export function limitToSchedule(demands: Demands, stored: Partial<Stored> = {}): Demands {
+  const has = (name: StoredDemand) => demands[name] && stored.demands?.includes(name) === true;
   return {
     ...demands,
-    following: demands.following && stored.demandsFollowing === true,
-    // Release 0.9.0 added these two, and stores one flag for both.
-    lastEntry: demands.lastEntry && stored.demandsLastEntry === true,
-    presentLeader: demands.presentLeader && stored.demandsLastEntry === true,
+    following: has("following"),
+    lastEntry: has("lastEntry"),
+    presentLeader: has("presentLeader"),
     orders: listStoredOrder(stored),
   };
 }
@@ -66,11 +71,12 @@ export function listStoredOrder({ order = "asSent" }: Partial<Stored>): readonly
   return [order];
 }
 
-/** The flags that give the replay of a stall the same demands, and so the same moves. */
+/** The demands with which the replay of a stall makes the same moves. */
 export function storeDemands(demands: Demands, failed: string | undefined): Partial<Stored> {
-  return {
-    // This demand only watches, so no other failure needs it.
-    ...(failed === "LeaderIsFollowed" && { demandsFollowing: true }),
-    ...(demands.lastEntry && { demandsLastEntry: true }),
-  };
+  const stored: StoredDemand[] = [];
+  // This demand only watches, so no other failure needs it.
+  if (failed === "LeaderIsFollowed") stored.push("following");
+  if (demands.lastEntry) stored.push("lastEntry");
+  if (demands.presentLeader) stored.push("presentLeader");
+  return stored.length === 0 ? {} : { demands: stored };
 }

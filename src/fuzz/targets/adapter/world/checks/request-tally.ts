@@ -1,11 +1,11 @@
 /** Counts the requests of one run by their kind, and what came of them. */
-import type { Summary } from "../protocol/answer.ts";
+import type { Summary } from "../../protocol/answer.ts";
+import type { AdapterHost } from "../host.ts";
+import type { Configuration, Members } from "../members.ts";
+import type { MoveRecord } from "../move-record.ts";
+import type { ClientRequest } from "../requests.ts";
 import type { RunTrace } from "./checked-trace.ts";
-import type { AdapterHost } from "./host.ts";
-import type { Configuration, Members } from "./members.ts";
-import type { MoveRecord } from "./move-record.ts";
 import type { RequestCount, RequestCounts, RequestKind } from "./request-counts.ts";
-import type { ClientRequest } from "./requests.ts";
 
 interface Cluster {
   readonly hosts: readonly AdapterHost[];

@@ -2,9 +2,9 @@
  * A slip of an adapter: one call appends an entry, commits it and compacts it. No answer shows that
  * entry, so the checker may take its commit for a wrong one.
  */
-import type { Summary } from "../protocol/answer.ts";
-import type { Members } from "./members.ts";
-import type { MoveRecord } from "./move-record.ts";
+import type { Summary } from "../../protocol/answer.ts";
+import type { Members } from "../members.ts";
+import type { MoveRecord } from "../move-record.ts";
 
 /**
  * Sets the `slip` of a move whose snapshot goes beyond the log before it. Only a leader that needs no
