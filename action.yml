@@ -28,12 +28,6 @@ inputs:
   options:
     description: More options of lockstep check or lockstep fuzz, with blanks between them.
     default: ""
-  require-certificate:
-    description: Whether the step fails if the verdict is UNCERTIFIED. Otherwise that is a warning.
-    default: "false"
-  no-assumptions:
-    description: Whether each trace needs a certificate without an assumption. Only for a check of traces.
-    default: "false"
   minimise:
     description: Whether to keep a short form of each trace that fails.
     default: "true"
@@ -44,12 +38,18 @@ inputs:
     description: The folder for the reports.
     default: lockstep-reports
   artifact:
-    description: The name of the artifact that keeps the reports of a failure. A name that is taken gets a suffix. Empty for none.
+    description: The name of the artifact that keeps the reports and the traces of a failure. A name that is taken gets a suffix. Empty for none.
     default: lockstep-${{ github.job }}-${{ strategy.job-index }}
+  require-certificate:
+    description: It names the default, and changes nothing.
+    default: "true"
+  no-assumptions:
+    description: The same.
+    default: "true"
 
 outputs:
   exit-code:
-    description: 0 if it passed, 1 for a divergence or a missing certificate that is required, 2 for bad input, 3 if the machine lacks something.
+    description: 0 if it passed or each cause is accepted, 1 for FAILED or UNCERTIFIED, 2 for bad input, 3 if the machine lacks something.
     value: ${{ steps.check.outputs.exit-code }}
   reports:
     description: The absolute path of the folder with the reports.
@@ -72,8 +72,6 @@ runs:
         LOCKSTEP_MAELSTROM: ${{ inputs.maelstrom }}
         LOCKSTEP_LABRPC: ${{ inputs.labrpc }}
         LOCKSTEP_OPTIONS: ${{ inputs.options }}
-        LOCKSTEP_REQUIRE_CERTIFICATE: ${{ inputs.require-certificate }}
-        LOCKSTEP_NO_ASSUMPTIONS: ${{ inputs.no-assumptions }}
         LOCKSTEP_MINIMISE: ${{ inputs.minimise }}
         LOCKSTEP_REPORTS: ${{ inputs.reports }}
         LOCKSTEP_ARTIFACT: ${{ inputs.artifact }}

@@ -126,7 +126,7 @@ public final class RaftChaos {
     if (first == 0 || last < first) {
       throw new IllegalArgumentException("The seeds are " + text + ". Ask for at least one run, or set LOCKSTEP_SEEDS to 7 or 1-500.");
     }
-    List<String> command = new ArrayList<>(List.of("node", RaftTrace.findLockstep(), "check", "--no-assumptions"));
+    List<String> command = new ArrayList<>(List.of("node", RaftTrace.findLockstep(), "check"));
     Path traces = Files.createDirectories(Path.of(readVariable("LOCKSTEP_TRACES", "traces")).toAbsolutePath());
     Path folder = Files.createTempDirectory(traces, "chaos-");
 
@@ -145,7 +145,8 @@ public final class RaftChaos {
         : describeIdleness(commits, count, hasNetwork);
 
     command.addAll(check);
-    command.add(folder.toString());
+    Path json = Files.createTempFile("lockstep-", ".json");
+    command.addAll(List.of("--report=json=" + json, folder.toString()));
     // Standard error has the check's progress. It matters only if there is no report.
     Path errors = Files.createTempFile("lockstep-", ".txt");
     Process process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
@@ -154,8 +155,8 @@ public final class RaftChaos {
     boolean holds = process.waitFor() == 0;
     if (report.isEmpty()) report = Files.readString(errors);
     Files.delete(errors);
-    Matcher named = Pattern.compile("seed-(\\d+)").matcher(report);
-    if (!holds && error == null && named.find()) redSeed = Integer.parseInt(named.group(1));
+    Matcher named = Pattern.compile("/seed-(\\d+)[^/]*$").matcher(takeFirstRed(json));
+    if (error == null && named.find()) redSeed = Integer.parseInt(named.group(1));
     if (!holds || !problem.isEmpty()) {
       throw new AssertionError("The chaos test failed.\n" + problem + report + "\nThe traces and their steps are in " + folder
           + "\nA seed fixes the plan, but not the threads, so a failure may need several tries."
@@ -169,6 +170,17 @@ public final class RaftChaos {
       for (Path file : files.collect(Collectors.toList())) Files.delete(file);
     }
     Files.delete(folder);
+  }
+
+  /** Removes a JSON report, and gives the name of the trace that the text report explains first. */
+  private static String takeFirstRed(Path json) throws IOException, InterruptedException {
+    // Java's library reads no JSON, and Node.js is there anyway.
+    String script = "JSON.parse(fs.readFileSync(process.argv[1], 'utf8') || '{}').firstRed ?? ''";
+    Process process = new ProcessBuilder("node", "-p", script, json.toString()).start();
+    String name = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    process.waitFor();
+    Files.delete(json);
+    return name.strip();
   }
 
   /** Why a pass would say too little. Empty if it would not. */

@@ -377,31 +377,30 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   /**
-   * Throws an AssertionError with Lockstep's report, unless these traces are PASSED without a named
-   * assumption. Close them first. It runs Node.js on the file that the variable LOCKSTEP names, or on
-   * a lockstep.mjs in the current folder or above it. A pass prints its verdict.
+   * Throws an AssertionError with Lockstep's report, unless these traces pass. Close them first. It
+   * runs Node.js on the file that the variable LOCKSTEP names, or on a lockstep.mjs in the current
+   * folder or above it. A pass prints the report too. To accept an assumption,
+   * name it in the header's field "allow".
    */
-  public static void checkWithoutAssumptions(String... paths) throws IOException, InterruptedException {
-    runCheck("--no-assumptions", paths);
-  }
-
-  /** Like {@link #checkWithoutAssumptions}, but an assumption is only printed. */
-  public static void checkCertified(String... paths) throws IOException, InterruptedException {
-    runCheck("--require-certificate", paths);
-  }
-
-  private static void runCheck(String option, String... paths) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("node", findLockstep(), "check", "--engine", "compiled", option));
+  public static void check(String... paths) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("node", findLockstep(), "check", "--engine", "compiled"));
     for (String path : paths) command.add(new File(path).getAbsolutePath());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
     String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int exitCode = process.waitFor();
     if (exitCode != 0) throw new AssertionError("lockstep check ended with exit code " + exitCode + ":\n" + report);
-    // An indented line continues the one before it.
-    java.util.stream.Stream.of(report.split("\n(?! )"))
-        .filter(line -> line.startsWith("PASSED") || line.startsWith("assumed"))
-        .forEach(line -> System.out.println("lockstep check: " + line));
+    System.out.print("lockstep check: " + report);
+  }
+
+  /** The same as {@link #check}. */
+  public static void checkCertified(String... paths) throws IOException, InterruptedException {
+    check(paths);
+  }
+
+  /** The same as {@link #check}. */
+  public static void checkWithoutAssumptions(String... paths) throws IOException, InterruptedException {
+    check(paths);
   }
 
   static String findLockstep() throws IOException {

@@ -15,7 +15,16 @@
 // Copy this file beside the logger; it needs nothing else but Node.js.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { inspect } from "node:util";
@@ -56,7 +65,7 @@ export async function chaosTest(
 ) {
   const settings = readOptions(options);
   const seeds = chooseSeeds(settings.runs);
-  const command = [findLockstep(), "check", "--no-assumptions", ...settings.check];
+  const command = [findLockstep(), "check", ...settings.check];
   const traces = process.env.LOCKSTEP_TRACES || "traces";
   mkdirSync(traces, { recursive: true });
   const folder = mkdtempSync(resolve(traces, "chaos-"));
@@ -76,9 +85,9 @@ export async function chaosTest(
   }
   problem ||= describeIdleness(seen.commits, count, seen.network);
 
-  const { holds, report } = await runNode([...command, folder]);
+  const { holds, report, firstRedSeed } = await checkFolder(command, folder);
   if (!holds || problem !== "") {
-    const seed = redSeed || (!holds && /seed-(\d+)/.exec(report)?.[1]) || seeds.first;
+    const seed = redSeed || firstRedSeed || seeds.first;
     const again = `To run this seed again: LOCKSTEP_SEEDS=${seed} ${commandOfTest()}`;
     const kept = `The traces and their steps are in ${folder}\n${THREADS}`;
     throw new Error(`The chaos test failed.\n${problem}${report}\n${kept}\n${again}`);
@@ -92,6 +101,17 @@ export async function chaosTest(
   ];
   console.log(report + notes.flatMap((note) => (note ? `chaos: ${note}` : [])).join("\n"));
   if (!process.env.LOCKSTEP_TRACES) rmSync(folder, { recursive: true });
+}
+
+/** The text of the check, and from its JSON the seed of the trace that this text explains first. */
+async function checkFolder(/** @type {string[]} */ command, /** @type {string} */ folder) {
+  const file = `${folder}.json`;
+  writeFileSync(file, "");
+  const result = await runNode([...command, `--report=json=${file}`, folder]);
+  // It stays empty if the check cannot start.
+  const { firstRed = "" } = JSON.parse(readFileSync(file, "utf8") || "{}");
+  rmSync(file);
+  return { ...result, firstRedSeed: /\/seed-(\d+)[^/]*$/.exec(firstRed)?.[1] };
 }
 
 /** Why a pass would say too little. Empty if it would not. */

@@ -20,6 +20,7 @@ import asyncio
 import collections
 import gc
 import inspect
+import json
 import os
 import pathlib
 import re
@@ -70,7 +71,7 @@ def chaos_test(play, *, ordered, runs=12, offers=(), names=("n1", "n2", "n3", "n
         raise TypeError(f"check is {check!r}. Give a list of arguments, such as {check.split()!r}.")
     if len(names) != 5 or len(set(map(str, names))) != 5:
         raise ValueError(f"names is {names!r}. Give five different names.")
-    seeds, command = _choose_seeds(runs), ["node", _find_lockstep(), "check", "--no-assumptions", *check]
+    seeds, command = _choose_seeds(runs), ["node", _find_lockstep(), "check", *check]
     traces = os.environ.get("LOCKSTEP_TRACES") or "traces"
     os.makedirs(traces, exist_ok=True)
     folder = os.path.abspath(tempfile.mkdtemp(prefix="chaos-", dir=traces))
@@ -93,10 +94,10 @@ def chaos_test(play, *, ordered, runs=12, offers=(), names=("n1", "n2", "n3", "n
     if not problems and not has_network:
         problems.append("No message has met the network's faults. Pass each one through run.arrivals or run.call.")
 
-    result = subprocess.run([*command, folder], capture_output=True, encoding="utf-8")
+    result, first_red = _check_folder(command, folder)
     report = result.stdout or result.stderr
     if result.returncode != 0 or problems:
-        named = re.search(r"seed-(\d+)", report) if result.returncode != 0 else None
+        named = re.search(r"/seed-(\d+)[^/]*$", first_red)
         again = f"LOCKSTEP_SEEDS={red_seed or (named[1] if named else seeds[0])} {_command_of_test()}"
         end = f"The traces and their steps are in {folder}\n{_THREADS}\nTo run this seed again: {again}"
         raise AssertionError("\n".join(["The chaos test failed.", *problems, report, end]))
@@ -534,6 +535,16 @@ class _Random:
 
     def pick(self, choices):
         return choices[self.below(len(choices))]
+
+
+def _check_folder(command, folder):
+    """Gives the ended check, and from its JSON the name of the trace that its text explains first."""
+    with open(f"{folder}.json", "w+", encoding="utf-8") as file:
+        result = subprocess.run([*command, f"--report=json={file.name}", folder], capture_output=True, encoding="utf-8")
+        # It stays empty if the check cannot start.
+        report = json.loads(file.read() or "{}")
+    os.remove(file.name)
+    return result, report.get("firstRed", "")
 
 
 def _choose_seeds(runs):

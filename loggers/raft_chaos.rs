@@ -133,11 +133,12 @@ impl<Name: Clone + Display> ChaosTest<Name> {
         };
 
         let mut command = process::Command::new("node");
-        command.arg(lockstep).args(["check", "--no-assumptions"]).args(&self.check).arg(&folder);
+        let json = format!("{}.json", folder.display());
+        command.arg(lockstep).arg("check").args(&self.check).arg(format!("--report=json={json}")).arg(&folder);
         let output = command.output().expect("lockstep check needs Node on the PATH");
         let report = String::from_utf8_lossy(if output.stdout.is_empty() { &output.stderr } else { &output.stdout });
+        let named = take_red_seed(&json);
         if !output.status.success() || !problem.is_empty() {
-            let named = report.split("seed-").skip(1).find_map(|rest| rest.split('.').next()?.parse().ok());
             let seed = error.map(|(seed, _)| seed).or(named).unwrap_or(first);
             let test = thread::current()
                 .name()
@@ -160,6 +161,16 @@ impl<Name: Clone + Display> ChaosTest<Name> {
             let _ = fs::remove_dir_all(folder);
         }
     }
+}
+
+/// Removes a JSON report, and gives the seed of the trace that the text report explains first.
+fn take_red_seed(json: &str) -> Option<u32> {
+    // This file needs no crate, and Node.js is there anyway.
+    let script = "JSON.parse(fs.readFileSync(process.argv[1], 'utf8') || '{}').firstRed ?? ''";
+    let output = process::Command::new("node").args(["-p", script, json]).output();
+    let _ = fs::remove_file(json);
+    let name = String::from_utf8(output.ok()?.stdout).ok()?;
+    name.rsplit('/').next()?.strip_prefix("seed-")?.split('.').next()?.parse().ok()
 }
 
 /// One cluster under the faults of one seed. Its clones are the same run, and any thread may call them.

@@ -130,15 +130,15 @@ func (c Chaos) test(test NetworkTest, play func(*ChaosRun)) error {
 		problem = "No message has met the network's faults. Wrap each call with the node that run.Network.Start gives.\n"
 	}
 
-	arguments := append(append([]string{findLockstep(), "check", "--no-assumptions"}, c.Check...), folder)
+	arguments := append(append([]string{findLockstep(), "check"}, c.Check...), "--report=json="+folder+".json", folder)
 	report, err := exec.Command("node", arguments...).Output()
 	if ended, isExit := err.(*exec.ExitError); isExit && len(report) == 0 {
 		report = ended.Stderr
 	} else if err != nil && !isExit {
 		report = []byte(err.Error())
 	}
-	if named := regexp.MustCompile(`seed-(\d+)`).FindSubmatch(report); err != nil && named != nil && !hadError {
-		redSeed, _ = strconv.Atoi(string(named[1]))
+	if named := regexp.MustCompile(`/seed-(\d+)[^/]*$`).FindStringSubmatch(takeFirstRed(folder + ".json")); named != nil && !hadError {
+		redSeed, _ = strconv.Atoi(named[1])
 	}
 	if err != nil || problem != "" {
 		return fmt.Errorf("%s%s\nThe traces and their steps are in %s\nA seed fixes the plan, but not the threads, so a failure may need several tries.\nTo run this seed again: %s", problem, report, folder, again(redSeed))
@@ -154,6 +154,16 @@ func (c Chaos) test(test NetworkTest, play func(*ChaosRun)) error {
 		return nil
 	}
 	return os.RemoveAll(folder)
+}
+
+// takeFirstRed removes a JSON report, and gives the name of the trace that the text report explains first.
+// That is empty if no trace is red, or if the check could not start.
+func takeFirstRed(file string) string {
+	var report struct{ FirstRed string }
+	text, _ := ioutil.ReadFile(file)
+	_ = json.Unmarshal(text, &report)
+	_ = os.Remove(file)
+	return report.FirstRed
 }
 
 // prepare checks the options, adds the defaults, and gives the seeds.

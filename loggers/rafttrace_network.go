@@ -43,10 +43,8 @@ var errNoReply = errors.New("rafttrace: no reply")
 
 // Network logs the calls between servers, and disturbs them. Any goroutine may call its methods.
 type Network struct {
-	// RequireCertificate lets the verdict UNCERTIFIED fail the test of CheckedNetwork.
-	RequireCertificate bool
-	// NoAssumptions lets a named assumption fail that test too. It includes RequireCertificate.
-	NoAssumptions bool
+	// These two name the default, and change nothing.
+	RequireCertificate, NoAssumptions bool
 
 	trace  *WireTrace
 	closed chan struct{}
@@ -131,13 +129,7 @@ func CheckedNetwork(test NetworkTest, servers []string, more ...Header) *Network
 	network := NewNetwork(trace)
 	test.Cleanup(func() {
 		must(network.Close())
-		if network.NoAssumptions {
-			CheckWithoutAssumptions(test, file.Name())
-		} else if network.RequireCertificate {
-			CheckCertified(test, file.Name())
-		} else {
-			Check(test, file.Name())
-		}
+		Check(test, file.Name())
 		if !test.Failed() {
 			must(os.Rename(file.Name(), filepath.Join(folder, name+".ndjson")))
 		}

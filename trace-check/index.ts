@@ -38,9 +38,10 @@ export {
   joinAllowed,
   proofWarning,
 } from "./report/formats/allowed.ts";
-export { describeAssumptions } from "./report/formats/assumptions.ts";
+export { describeAssumptions, toUncertified } from "./report/formats/assumptions.ts";
 export {
   type CertificateCounts,
+  describeNextStep,
   listUncertified,
   type UncertifiedTrace,
 } from "./report/formats/certification.ts";
@@ -117,10 +118,12 @@ export { checkExactSteps, decodeExactSteps } from "./steps/exact-steps.ts";
 export { checkSteps, loadSteps, openSteps } from "./steps/steps.ts";
 export { describeAssumed } from "./verdict/assumed.ts";
 export {
+  ASSUMPTIONS,
   type Assumption,
   assumeNoTrace,
   explainAssumption,
 } from "./verdict/assumptions.ts";
+export { listOpenCauses } from "./verdict/contract.ts";
 export { Question } from "./verdict/question.ts";
 export { checkForViewer, recordingOfChecked, type ViewerOptions } from "./viewer.ts";
 export { OUTCOME_PROPERTIES } from "./violations/invariants/violation.ts";

@@ -24,7 +24,7 @@ export type { ExplainedConjunct } from "./report/explain/diagnose.ts";
 export type { Explanation, RowCause, WithMeaning } from "./report/explain/explain.ts";
 export type { Meaning, Words } from "./report/explain/meanings.ts";
 export type { Reason, Reasons } from "./report/explain/reasons.ts";
-export type { UncertifiedTrace } from "./report/formats/certification.ts";
+export type { CertifiedLines, UncertifiedTrace } from "./report/formats/certification.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
 export type { RecordedCall, Recording, ServerChange } from "./report/formats/recording.ts";
 export type { CheckResult, MappingProposal, OtherFailure } from "./report/formats/result.ts";

@@ -644,50 +644,35 @@ type Test interface {
 }
 
 // Check fails a test with Lockstep's report, unless these traces pass. It runs Node.js on the file that
-// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints its
-// verdict, and what it has assumed. The verdict UNCERTIFIED goes to the test's log, and does not fail it.
+// the variable LOCKSTEP names, or on a lockstep.mjs in the current folder or above it. A pass prints the
+// report too. To accept an assumption, name it in the header, as in Header{"allow": []string{"fallenTerm"}}.
 func Check(test Test, paths ...string) {
-	test.Helper()
-	runCheck(test, nil, paths)
-}
-
-// CheckCertified is like Check, but the verdict UNCERTIFIED fails the test too.
-func CheckCertified(test Test, paths ...string) {
-	test.Helper()
-	runCheck(test, []string{"--require-certificate"}, paths)
-}
-
-// CheckWithoutAssumptions is like CheckCertified, but a pass that needs a named assumption fails the test too.
-func CheckWithoutAssumptions(test Test, paths ...string) {
-	test.Helper()
-	runCheck(test, []string{"--no-assumptions"}, paths)
-}
-
-func runCheck(test Test, options []string, paths []string) {
 	test.Helper()
 	program := findLockstep()
 	if program == "" {
 		test.Fatalf("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.")
 		return
 	}
-	arguments := append([]string{program, "check", "--engine", "compiled"}, options...)
-	arguments = append(append(arguments, "--"), paths...)
+	arguments := append([]string{program, "check", "--engine", "compiled", "--"}, paths...)
 	report, err := exec.Command("node", arguments...).CombinedOutput()
 	if err != nil {
 		test.Fatalf("lockstep check: %v\n%s", err, report)
 		return
 	}
-	// An indented line continues the one before it.
-	for _, line := range strings.Split(strings.ReplaceAll(string(report), "\n  ", "\x00"), "\n") {
-		if strings.HasPrefix(line, "PASSED") || strings.HasPrefix(line, "assumed") {
-			// The test's log would show it only with -v.
-			fmt.Println("lockstep check:", strings.ReplaceAll(line, "\x00", "\n  "))
-		}
-	}
-	logger, hasLog := test.(interface{ Logf(string, ...interface{}) })
-	if hasLog && strings.Contains(string(report), "UNCERTIFIED") {
-		logger.Logf("lockstep check:\n%s", report)
-	}
+	// The test's log would show it only with -v.
+	fmt.Printf("lockstep check: %s", report)
+}
+
+// CheckCertified is the same as Check.
+func CheckCertified(test Test, paths ...string) {
+	test.Helper()
+	Check(test, paths...)
+}
+
+// CheckWithoutAssumptions is the same as Check.
+func CheckWithoutAssumptions(test Test, paths ...string) {
+	test.Helper()
+	Check(test, paths...)
 }
 
 func findLockstep() string {
@@ -1400,9 +1385,17 @@ func (e *encoder) field(_ string, value reflect.Value, depth int) (interface{}, 
 	return e.part(value, depth)
 }
 
+// commandContent writes an empty slice or map as nil, because gob and protobuf decode it as nil.
+func (e *encoder) commandContent(value reflect.Value, depth int, item writer) (interface{}, error) {
+	if inner := target(value); (inner.Kind() == reflect.Slice || inner.Kind() == reflect.Map) && inner.Len() == 0 {
+		return nil, nil
+	}
+	return content(value, depth, item, e.key, e.field)
+}
+
 // declared writes a value whose type is known from its place.
 func (e *encoder) declared(value reflect.Value, depth int) (interface{}, error) {
-	whole, err := content(value, depth, e.part, e.key, e.field)
+	whole, err := e.commandContent(value, depth, e.part)
 	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct && !e.ignoresTypes {
 		fields["$type"], err = e.fullName(target(value).Type())
 	}
@@ -1418,7 +1411,7 @@ var (
 
 // named writes a value with the name of its type. The items of a list may be the commands of a batch.
 func (e *encoder) named(value reflect.Value, depth int) (interface{}, error) {
-	whole, err := content(value, depth, e.named, e.key, e.field)
+	whole, err := e.commandContent(value, depth, e.named)
 	inner := target(value)
 	if err != nil || e.ignoresTypes || !inner.IsValid() || plainPackages[inner.Type().PkgPath()] && inner.Type().Name() != "" {
 		return whole, err

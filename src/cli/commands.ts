@@ -38,7 +38,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "check",
     summary: "Compare recorded traces with the spec.",
     use: VERDICT,
-    common: ["mapping", "write-mapping", "require-certificate", "no-assumptions", "report", "open"],
+    common: ["mapping", "write-mapping", "allow", "expect", "report", "open"],
     load: async () => (await import("./check/check.ts")).checkCommand,
   },
   {

@@ -2,15 +2,22 @@
 
 import { readFileSync } from "node:fs";
 import {
+  ASSUMPTIONS,
+  type Assumption,
+  assumeNoTrace,
   describeAssumed,
   describeAssumptions,
+  describeNextStep,
   explainAssumption,
+  listOpenCauses,
   listTraces,
   printable,
+  toUncertified,
   type Verified,
   verifyFiles,
 } from "../../trace-check/index.ts";
 import { TraceFormatError } from "../trace/error.ts";
+import { allowOption } from "./check/allow.ts";
 import { engineNamed } from "./check/engine.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
@@ -24,6 +31,7 @@ const OPTIONS = {
     or TLC as well, so that Lockstep's compiler need not be trusted. TLC needs Java`,
   "late-start": `accept a certificate for a trace that begins in a running cluster, as lockstep
     check --late-start writes it`,
+  "allow NAME...": "accept a certificate that needs this assumption",
   verbose: "also list the unread values",
   json: "one JSON document: certified, engine, traces[]",
 };
@@ -45,8 +53,8 @@ Examples:
   lockstep verify --engine tlc traces/ all.certificate
 
 Exit codes: 0 every trace is certified; 1 the certificate does not explain a trace, which alone
-shows no bug, or the trace breaks a rule; 2 a file is missing or damaged; 3 the machine lacks
-something.
+shows no bug, or it needs an assumption that is not allowed, or the trace breaks a rule; 2 a file is
+missing or damaged; 3 the machine lacks something.
 `;
 
 const RENEWED =
@@ -54,6 +62,11 @@ const RENEWED =
 
 const BREAKS_RULE =
   "the kernel accepts the certificate, but the logged lines break this rule. For the whole report, run lockstep check on the same traces";
+
+/** A verdict that is not certified may have the assumptions that nobody has accepted. */
+type Concluded =
+  | Extract<Verified, { isCertified: true }>
+  | (Extract<Verified, { isCertified: false }> & { readonly assumptions?: readonly Assumption[] });
 
 export const verifyCommand: Command = {
   name: "verify",
@@ -69,14 +82,15 @@ export const verifyCommand: Command = {
         "name a trace and its certificate: lockstep verify TRACE CERTIFICATE (see --help).",
       );
     const engine = oneOf("engine", values.engine ?? "compiled", ["compiled", "tlc"]);
-    const { sources, malformed } = await listTraces(paths.slice(0, -1));
+    const allow = allowOption(values.allow, findFaultInAssumptions);
+    const { sources, malformed, unreadTraces } = await listTraces(paths.slice(0, -1));
     if (malformed[0] !== undefined) throw badInput(printable(malformed[0].message));
     const tlc = engine === "tlc" ? engineNamed("tlc", 1, io) : undefined;
     // The path of the copy would mean nothing to the reader.
     const copy = paths.find((path) => !positionals.includes(path));
     const nameInput = ({ file }: { readonly file: string }) =>
       file === copy ? { file: "stdin", content: readFileSync(file) } : { file };
-    const traces = await verifyFiles(
+    const verified = await verifyFiles(
       sources.map(nameInput),
       nameInput({ file: certificate }),
       tlc,
@@ -86,6 +100,12 @@ export const verifyCommand: Command = {
     ).catch((error) => {
       throw error instanceof TraceFormatError ? badInput(printable(error.message)) : error;
     });
+    const traces = [
+      ...verified.map((each) => applyContract(each, allow)),
+      ...unreadTraces.flatMap(
+        (file) => rejectAssumptions(file, [assumeNoTrace(file)], allow) ?? [],
+      ),
+    ];
     const certified = traces.length > 0 && traces.every(({ isCertified }) => isCertified);
     if (values.json) io.stdout(jsonText({ certified, engine, traces: traces.map(asJson) }));
     else
@@ -95,12 +115,39 @@ export const verifyCommand: Command = {
   },
 };
 
-function asJson({ isCertified: certified, ...others }: Verified) {
+function findFaultInAssumptions(names: readonly string[]): readonly string[] | null {
+  const other = names.find((name) => !Object.hasOwn(ASSUMPTIONS, name));
+  if (other === undefined) return null;
+  return [`${JSON.stringify(other)} is not an assumption`, "Use the name that the report gives"];
+}
+
+/** A certificate counts only if each of its assumptions is allowed. */
+function applyContract(verdict: Verified, allow: readonly string[]): Concluded {
+  if (!verdict.isCertified) return verdict;
+  const assumptions = verdict.assumptions?.map(explainAssumption) ?? [];
+  const names = [...allow, ...(verdict.allow ?? [])];
+  return rejectAssumptions(verdict.trace, assumptions, names) ?? verdict;
+}
+
+function rejectAssumptions(
+  trace: string,
+  all: readonly Assumption[],
+  allow: readonly string[],
+): Concluded | null {
+  const open = listOpenCauses({ assumptions: all }, allow);
+  const assumptions = all.filter(({ name }) => open.includes(name));
+  const [first] = assumptions;
+  if (first === undefined) return null;
+  const { file, line, seen: reason } = first;
+  return { trace, isCertified: false, file, line, reason, assumptions };
+}
+
+function asJson({ isCertified: certified, ...others }: Concluded) {
   return { certified, ...others };
 }
 
 function linesOf(
-  verdict: Verified,
+  verdict: Concluded,
   engine: string,
   isVerbose: boolean,
   io: CommandIo,
@@ -112,7 +159,11 @@ function linesOf(
         `${styled(io, "red", "FAILED")}  ${printable(`${file}:${line}  ${reason}`)}`,
         `  note: ${BREAKS_RULE}`,
       ];
-    return [`${styled(io, "yellow", "UNCERTIFIED")}  ${printable(`${file}:${line}  ${reason}`)}`];
+    const steps = verdict.assumptions?.map((it) => describeNextStep(toUncertified(file, it)));
+    return [
+      `${styled(io, "yellow", "UNCERTIFIED")}  ${printable(`${file}:${line}  ${reason}`)}`,
+      ...(steps ?? []).map((it) => `  ${it}`),
+    ];
   }
   const { trace, steps, values, unread, readAs, assumed } = verdict;
   const count = withCommas(unread.reduce((sum, each) => sum + each.count, 0));

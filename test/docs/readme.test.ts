@@ -71,7 +71,8 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
 const SLOW = ["npm start", "npx lockstep fuzz"];
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk)|Commit=decided/;
+const FINDS_BUG =
+  /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk|behind-its-end)|Commit=decided/;
 
 /** These ask a question, and end with 2. */
 const ASKS = /without-log|check \S*(own-names|begins-late)|=decidd/;

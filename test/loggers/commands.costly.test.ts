@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -21,7 +21,12 @@ async function expectVerdicts(program: string, script: string, atLeast: number):
   const home = join(folder, script);
   for (const source of ["cases/commands", "../../loggers"])
     cpSync(resolve(import.meta.dirname, source), home, { recursive: true });
-  const { status, stderr } = spawnSync(program, [script], { cwd: home, encoding: "utf8" });
+  const args = program === "go" ? ["run", "-trimpath", script] : [script];
+  if (program === "go") {
+    cpSync(join(home, "rafttrace.go"), join(home, "rafttrace/rafttrace.go"));
+    writeFileSync(join(home, "go.mod"), "module example.test/run\n\ngo 1.21\n");
+  }
+  const { status, stderr } = spawnSync(program, args, { cwd: home, encoding: "utf8" });
   expect(status, stderr).toBe(0);
   const traces = readdirSync(home).filter((file) => file.endsWith(".ndjson"));
   expect(traces.length).toBeGreaterThanOrEqual(atLeast);
@@ -46,3 +51,8 @@ describe.for([
     expectVerdicts(program, `logs.${ending}`, 19),
   );
 });
+
+test.runIf(spawnSync("go", ["version"]).status === 0)(
+  "the logger for Go logs an empty value as gob decodes it",
+  () => expectVerdicts("go", "empty.go", 10),
+);

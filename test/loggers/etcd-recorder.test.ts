@@ -98,7 +98,7 @@ test.for([
     part.close();
 
     expect(part.stranger).toBe(stranger);
-    expect(await checkTraces(folder, { noAssumptions: true })).toMatchObject({ accepted: true });
+    expect(await checkTraces(folder)).toMatchObject({ accepted: true });
   }),
 );
 

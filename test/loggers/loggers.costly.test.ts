@@ -90,7 +90,7 @@ const TRIED_TESTS = sample(Object.entries(USERS_TESTS), ([name]) => name !== "go
 
 describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) => {
   const define = test.runIf(LANGUAGES[name]?.isHere);
-  define("fails for a planted bug, and for a certificate that it requires", () => {
+  define("fails for a planted bug, unless its rule is allowed", () => {
     const home = afterCommands(`users-${name}`, "cases/users", []);
     for (const file of readdirSync(LOGGERS)) if (file.endsWith(".go")) rmSync(join(home, file));
     copyFileSync(resolve(HERE, "../../dist/lockstep.mjs"), join(home, "lockstep.mjs"));
@@ -101,14 +101,14 @@ describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) =>
     };
     expect(outcome({ REQUIRE: "1" })).toEqual([
       0,
-      expect.stringMatching(/^lockstep check: PASSED: 1 trace, certified.*\n(?!means)/m),
+      expect.stringMatching(/^lockstep check: PASSED: 1 trace, certified.*\nmeans: /m),
     ]);
     const failure = expect.stringMatching(/\(IsMajority\)[\s\S]*trace\.ndjson:3\b/);
     expect(outcome({ BUG: "1" })).toEqual([1, failure]);
     const allowed = { BUG: "1", ALLOW: "IsMajority" };
     const uncertified = expect.stringContaining("UNCERTIFIED");
     expect(outcome(allowed)).toEqual([0, uncertified]);
-    expect(outcome({ ...allowed, REQUIRE: "1" })).toEqual([1, uncertified]);
+    expect(outcome({ ...allowed, REQUIRE: "1" })).toEqual([0, uncertified]);
   });
 });
 
@@ -141,7 +141,7 @@ test("the logger for TypeScript compiles with strict types", async () => {
   });
 });
 
-describe("a check prints the assumptions of a pass, and can reject them", () => {
+describe("a check rejects an assumption, and prints one that is allowed", () => {
   const ASSUMED = "test/trace-check/assumptions/samples/fallenTerm.ndjson";
   const CLEAN = "docs/examples/one-write.ndjson";
 
@@ -170,10 +170,14 @@ describe("a check prints the assumptions of a pass, and can reject them", () => 
         return [status === 0, `${stdout}${stderr}`];
       };
 
-      expect(check(ASSUMED, "print")).toEqual([
+      const allowed = join(cwd, "allowed.ndjson");
+      const text = readFileSync(ASSUMED, "utf8");
+      writeFileSync(allowed, text.replace("{", '{"allow":["fallenTerm"],'));
+      expect(check(allowed, "print")).toEqual([
         true,
-        expect.stringMatching(/^lockstep check: PASSED.*\r?\nlockstep check: assumed: fallenTerm/),
+        expect.stringMatching(/^lockstep check: PASSED.*\nassumed: fallenTerm/s),
       ]);
+      expect(check(ASSUMED, "print")).toEqual([false, expect.stringContaining("fallenTerm")]);
       expect(check(ASSUMED, "reject")).toEqual([false, expect.stringContaining("fallenTerm")]);
       expect(check(CLEAN, "reject")).toEqual([true, expect.stringContaining("PASSED")]);
     },
@@ -183,11 +187,11 @@ describe("a check prints the assumptions of a pass, and can reject them", () => 
     const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
 
-    await assertCertified(CLEAN, { noAssumptions: true });
-    await expect(assertCertified(ASSUMED, { noAssumptions: true })).rejects.toThrow("fallenTerm");
+    await assertCertified(CLEAN);
+    await expect(assertCertified(ASSUMED)).rejects.toThrow("fallenTerm");
     expect(warn).not.toHaveBeenCalled();
 
-    await assertCertified(ASSUMED);
+    await assertCertified(ASSUMED, { allow: ["fallenTerm"] });
     expect(warn).toHaveBeenCalledWith(
       expect.stringMatching(/^lockstep check: assumed: fallenTerm/),
     );

@@ -45,7 +45,7 @@ const createResult = (): WireResult => ({ acted: 0, otherLines: 0, undecided: 0,
  * find no certificate for what a correct sole voter did unseen. No bug gets the credit for those.
  */
 async function check({ lines, hasSoleVoter }: Run, result: WireResult): Promise<void> {
-  const { rows, malformed } = await checkTraces({ lines }, { noAssumptions: true });
+  const { rows, malformed } = await checkTraces({ lines });
   const [row] = rows;
   if (row === undefined || malformed.some(({ isInternal }) => isInternal))
     throw new Error(`a trace was not checked: ${malformed[0]?.message}`);

@@ -1,14 +1,15 @@
 /** The recorder on a real etcd of five members. Each recording begins while clients write. */
+
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { checkTraces } from "../../src/check.ts";
 import { MAIN } from "../cli/program.ts";
 import { readDocument } from "../docs/documents.ts";
 import { listSeeds } from "../sample.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { randomFrom } from "../trace-check/damage/correct-runs.ts";
 import { describeVerdict } from "../trace-check/late/cuts.ts";
 import { EtcdCluster, type Member, waitFor } from "./etcd-cluster.ts";

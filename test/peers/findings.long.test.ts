@@ -1,12 +1,13 @@
 /** The long cases of findings.test.ts. */
+
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { checkTraces } from "../../trace-check/index.ts";
 import { lockstep } from "../cli/program.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { buildDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 
 const PAGE = readDocument("test/peers/findings/README.md");

@@ -40,7 +40,7 @@ async function runJob(program: string, job: number, { known = "", planted = "" }
   const out = newFolder();
   const flags = ["-suite", "-runs", `${TESTS_PER_JOB}`, "-seed", `${job * TESTS_PER_JOB + 1}`];
   const counts = await drive<Record<string, number>>(program, out, flags, planted);
-  const { rows } = await checkTraces(out, { noAssumptions: true, expect: `${known}\n${UNSENT}` });
+  const { rows } = await checkTraces(out, { expect: `${known}\n${UNSENT}` });
   rmSync(out, { recursive: true });
 
   for (const what of ["leader", "restart", "snapshot installed", "command"])

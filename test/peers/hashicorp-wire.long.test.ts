@@ -1,10 +1,11 @@
 /** The messages of hashicorp/raft, whose goroutines run freely. See hashicorp-raft/README.md. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { checkTraces } from "../../trace-check/index.ts";
 import { chooseCount, SEED_OFFSET, thin } from "../sample.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { buildPatchedDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "./plants.ts";
 import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";

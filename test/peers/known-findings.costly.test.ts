@@ -1,10 +1,11 @@
 /** A report names a known finding, and the trace still fails. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../trace-check/index.ts";
 import { reportSections } from "../../trace-check/report/formats/sections.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 
 test.each([
   ["recorded/hashicorp-wire-old-term.ndjson.gz", /hashicorp.*old term/],

@@ -1,12 +1,14 @@
 /** The manual's recipe for Rafts that pull, on kafka-raft from Maven Central. It needs Java 17. */
+
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type CheckReport, checkTraces } from "../../src/check.ts";
+import type { CheckReport } from "../../src/check.ts";
 import { listSeeds } from "../sample.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { describeVerdict } from "../trace-check/late/cuts.ts";
 import { runJava } from "./ratis-driver.ts";
 

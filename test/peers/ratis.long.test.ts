@@ -1,11 +1,12 @@
 /** Fresh runs of Apache Ratis. They need Maven. */
+
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { checkTraces } from "../../trace-check/index.ts";
 import { chooseCount, SEED_OFFSET } from "../sample.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { RATIS_CORRECTIONS } from "./ratis-corrections.ts";
 import { buildRatis, countEvents, driveRatis, runJava } from "./ratis-driver.ts";
 

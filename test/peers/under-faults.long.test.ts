@@ -1,10 +1,12 @@
 /** Fresh runs of other people's Rafts under faults. */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type CheckTracesOptions, checkTraces } from "../../trace-check/index.ts";
+import type { CheckTracesOptions } from "../../trace-check/index.ts";
 import { chooseCount, SEED_OFFSET } from "../sample.ts";
+import { checkTraces } from "../trace-check/assuming.ts";
 import { linesOf } from "../trace-check/handlers/lines.ts";
 import {
   buildDriver,

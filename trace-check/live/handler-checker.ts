@@ -19,6 +19,7 @@ import { basisOf } from "../search/calls/summary.ts";
 import type { AllowedRule } from "../search/safe-raft/allowed.ts";
 import type { Difference } from "../search/safe-raft/notes.ts";
 import type { Outcome } from "../stages/outcome.ts";
+import { listOpenCauses } from "../verdict/contract.ts";
 import { Guessed, Question } from "../verdict/question.ts";
 import { LogEnds } from "./log-ends.ts";
 import { makePlain } from "./plain-line.ts";
@@ -197,10 +198,13 @@ export class HandlerChecker {
     return this.#outcome && "ready" in this.#outcome ? this.#outcome.ready : null;
   }
 
-  /** After `finish`: whether the verdict is PASSED. A simulated run usually seeks no certificate. */
+  /** After `finish`: whether it has a certificate whose assumptions are all allowed. A simulated run usually seeks no certificate. */
   get certified(): boolean {
     const hasAllLines = this.#checkedUpTo === this.#lines.last;
-    return IS_SPEC_PROVED && hasAllLines && this.#outcome?.part.counts.certifiedTraces === 1;
+    const counts = this.#outcome?.part.counts;
+    if (!IS_SPEC_PROVED || !hasAllLines || counts?.certifiedTraces !== 1) return false;
+    const allow = this.allowed.map(({ rule }) => rule);
+    return listOpenCauses(counts, allow).length === 0;
   }
 
   /** The allowed rules. The proof covers the verdict only if each has a count of 0. */

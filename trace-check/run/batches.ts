@@ -27,6 +27,7 @@ import { checkExecution } from "../stages/stages.ts";
 import { checkExactSteps } from "../steps/exact-steps.ts";
 import { stepCounter } from "../steps/step-counter.ts";
 import { faultsOf, type LoadedSteps, loadSteps, loadStepsBefore } from "../steps/steps.ts";
+import { ACCEPTABLE_CAUSES } from "../verdict/contract.ts";
 import { findHarmInSteps } from "../violations/harm-of-steps.ts";
 import type { CheckedTrace, CheckOptions } from "./check-options.ts";
 import { type Sequel, showCalls, showCounted, unpackTrace } from "./checked-trace.ts";
@@ -71,8 +72,12 @@ const TLC_NEEDS_VERIFY =
 const MAX_ENGINE_FAULTS = 3;
 
 /** Names a trace that has not been read. */
-export function nameByFile(file: string, execution: string | null = null): Named {
-  return { name: file, file, row: nameRow(file, execution) };
+export function nameByFile(
+  file: string,
+  execution: string | null = null,
+  files: readonly string[] = [],
+): Named {
+  return { name: file, file, row: nameRow(file, execution, files) };
 }
 
 /** Sends traces to the engine in batches, and adds up the results. */
@@ -137,6 +142,7 @@ export class Check {
       read: entries,
       mapping,
       mappingFile,
+      hasExpectations: this.#options.hasExpectations,
       rules: this.#rules,
       minimises: this.#options.minimise !== undefined,
     }));
@@ -151,7 +157,8 @@ export class Check {
       const answer = isOver() ? null : await answers[position];
       const [file = ""] = item.files;
       const checked = answer?.failure && unpackTrace(answer.failure);
-      if (answer) await this.#report(nameByFile(file, item.execution), answer.counts, checked);
+      const named = nameByFile(file, item.execution, item.files);
+      if (answer) await this.#report(named, answer.counts, checked);
       else await read(item);
     }
   }
@@ -171,12 +178,14 @@ export class Check {
     return [];
   }
 
-  #nameTrace([first]: readonly Section[]): Named {
+  #nameTrace(sections: readonly Section[]): Named {
+    const [first] = sections;
     if (first === undefined) throw new RangeError("a trace has no section");
     const { name, file, header } = first;
     const row = nameRow(
       this.#rowNames.get(first) ?? file,
       executionKey(header.value, this.#options),
+      sections.map((it) => it.file),
     );
     return { name, file, row };
   }
@@ -187,7 +196,8 @@ export class Check {
       this.tally.add({ notes: [LATE_START_IS_UNUSED] });
     if ((format === "steps" || from) && (read?.length || mapping))
       this.tally.add({ notes: [MAPPING_IS_UNUSED] });
-    if (format === "steps" && allow?.length) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
+    const hasRule = allow?.some((name) => !ACCEPTABLE_CAUSES.includes(name));
+    if (format === "steps" && hasRule) this.tally.add({ notes: [ALLOW_NEEDS_CALLS] });
   }
 
   /** Reads the sections of one execution, and checks them or adds them to the batch. */
@@ -357,6 +367,8 @@ export class Check {
       questions: trace.questions,
       uncertified: all.uncertified,
       assumptions: all.assumptions,
+      certifiedLines: all.certifiedLines,
+      allow: all.allowed?.map(({ rule }) => rule),
       isCertified: all.certifiedTraces === 1 && !all.uncertified?.length,
     });
     this.tally.add({

@@ -25,8 +25,10 @@ export interface ConformanceOptions extends CommandOptions {
   readonly strict?: boolean | undefined;
   /** Whether the cluster may have run before the first line of each trace. */
   readonly lateStart?: boolean | undefined;
-  /** Rules of SafeRaft that may be false. They are counted, and the check goes on. */
+  /** Rules of SafeRaft that may be false, assumptions, and causes of a missing certificate. */
   readonly allow?: readonly string[] | undefined;
+  /** Whether an expectation may accept a failure. The lines around that are then certified. */
+  readonly hasExpectations?: boolean | undefined;
 }
 
 /** Which checker gets an execution. The header of its first section decides. */

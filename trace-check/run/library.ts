@@ -35,7 +35,7 @@ export interface CheckTracesOptions {
   readonly strict?: boolean;
   /** Whether the cluster may have run before the first line. The report's `assumed` names the start. */
   readonly lateStart?: boolean;
-  /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
+  /** Assumptions to accept, and rules of SafeRaft that may be false. If a rule is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
   /** Single settings of a mapping, such as `leaderCommit=decided`. */
   readonly read?: readonly string[];
@@ -45,9 +45,9 @@ export interface CheckTracesOptions {
   readonly from?: "etcd-raft";
   /** Whether to count what each rule answered. */
   readonly coverage?: boolean;
-  /** Whether `passed` is false if the verdict is UNCERTIFIED. */
+  /** It names the default, and changes nothing. */
   readonly requireCertificate?: boolean;
-  /** The same, and a trace whose certificate needs an assumption is UNCERTIFIED. */
+  /** The same. */
   readonly noAssumptions?: boolean;
   /** The text of a file of expectations. It changes `accepted`, and neither `passed` nor `certified`. */
   readonly expect?: string;
@@ -65,15 +65,15 @@ export async function checkTraces(
 }
 
 /**
- * Does what `lockstep check --require-certificate` does. Unless that would exit with 0, it rejects
- * with an error whose message is the command's text. A pass prints each named assumption to standard
- * error. With `noAssumptions`, such a pass rejects too.
+ * Does what `lockstep check` does. Unless that would exit with 0, it rejects
+ * with an error whose message is the command's text. A pass prints each accepted assumption to
+ * standard error.
  */
 export async function assertCertified(
   traces: string | TraceLines | readonly (string | TraceLines)[],
-  options: Omit<CheckTracesOptions, "requireCertificate"> = {},
+  options: CheckTracesOptions = {},
 ): Promise<CheckReport> {
-  const result = await runCheck(traces, { ...options, requireCertificate: true });
+  const result = await runCheck(traces, options);
   const columns = chooseColumns(process.env.LOCKSTEP_COLUMNS, undefined);
   // The error has no field with the report, because test runners would print all of it.
   if (verdictOf(result) !== "holds") throw new Error(layOut(textReport(result), columns));
@@ -93,8 +93,6 @@ async function runCheck(
     mapping,
     from,
     coverage = false,
-    requireCertificate = false,
-    noAssumptions = false,
     expect,
   }: CheckTracesOptions,
 ): Promise<CheckResult> {
@@ -120,10 +118,11 @@ async function runCheck(
     allow,
     read,
     mapping: entries,
+    hasExpectations: expectations !== undefined,
     from,
   });
   const paths = sources.map((source) => (typeof source === "string" ? source : source.file));
-  return concludeRun(result, { paths, expectations, requireCertificate, noAssumptions });
+  return concludeRun(result, { paths, expectations, allow });
 }
 
 /** @throws TypeError */

@@ -8,9 +8,21 @@ export function nameFile(file: string): string {
   return file.replaceAll("\\", "/").replace(/^(\.\/)+/, "");
 }
 
-/** @param key the result of `executionKey` */
-export function nameRow(name: string, key: string | null = null): RowName {
-  return { name: nameFile(name), ...(key !== null && { execution: JSON.parse(key)[1] }) };
+/**
+ * @param key the result of `executionKey`
+ * @param all the files that have lines of the trace
+ */
+export function nameRow(
+  name: string,
+  key: string | null = null,
+  all: readonly string[] = [],
+): RowName {
+  const files = [...new Set(all)];
+  return {
+    name: nameFile(name),
+    ...(key !== null && { execution: JSON.parse(key)[1] }),
+    ...(files.length > 1 && { files }),
+  };
 }
 
 /** Each section of one file with its name. The groups under one header follow each other. */

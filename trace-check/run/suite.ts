@@ -4,14 +4,9 @@
  */
 
 import { adviseSetUp, failsAtFirstLeader, MARK_SET_UP } from "../report/explain/set-up.ts";
-import { rejectAssumptions } from "../report/formats/assumptions.ts";
-import {
-  type CheckResult,
-  hasCheckedNothing,
-  requireCertificate,
-  requireCoverage,
-} from "../report/formats/result.ts";
+import { type CheckResult, hasCheckedNothing, requireCoverage } from "../report/formats/result.ts";
 import type { Expectation, TraceRow } from "../report/formats/rows.ts";
+import { applyContract, listRedCauses } from "./accept.ts";
 import { acceptsAll, compileEntry, prepareEntries, reviewEntries } from "./expectations.ts";
 import { nameFile } from "./row-names.ts";
 
@@ -19,9 +14,7 @@ export interface SuiteOptions {
   /** The files and folders that the user has named. */
   readonly paths: readonly string[];
   readonly expectations?: readonly Expectation[] | undefined;
-  readonly requireCertificate?: boolean;
-  /** It requires a certificate too. */
-  readonly noAssumptions?: boolean;
+  readonly allow?: readonly string[] | undefined;
   readonly requireCoverage?: boolean;
 }
 
@@ -30,9 +23,7 @@ export function concludeRun(checked: CheckResult, options: SuiteOptions): CheckR
   const [firstPath = ""] = options.paths;
   let result = setQuietApart(checked);
   if (options.requireCoverage) result = requireCoverage(result, firstPath);
-  if (options.noAssumptions) result = rejectAssumptions(result);
-  if (options.requireCertificate || options.noAssumptions)
-    result = requireCertificate(result, firstPath);
+  result = applyContract(result, options.allow ?? [], firstPath);
 
   const isOneFile = result.rows.length === 1 && result.rows[0]?.name === nameFile(firstPath);
   return isOneFile && !options.expectations
@@ -66,7 +57,7 @@ function setQuietApart(result: CheckResult): CheckResult {
 
 function applyExpectations(
   result: CheckResult,
-  { expectations, paths }: SuiteOptions,
+  { expectations, paths, allow = [] }: SuiteOptions,
 ): CheckResult {
   if (hasCheckedNothing(result)) return result;
 
@@ -80,7 +71,9 @@ function applyExpectations(
     const used = entries.filter(({ expects }) => row.causes.some((cause) => expects(row, cause)));
     for (const { entry } of used) entry.matches++;
 
-    const open = row.causes.filter((cause) => !used.some(({ expects }) => expects(row, cause)));
+    const open = listRedCauses(row, allow).filter(
+      (cause) => !used.some(({ expects }) => expects(row, cause)),
+    );
     if (used.length > 0 && open.length === 0) {
       const reasons = new Set(used.map(({ entry }) => entry.reason));
       return { ...row, accepted: true, expected: [...reasons].join("; ") };

@@ -41,6 +41,8 @@ export type Verified = Verdict & {
   readonly rule?: string;
   /** What `check` asks, if it has no verdict for a trace that the kernel has accepted. */
   readonly question?: string;
+  /** The names in the field `allow` of its headers. Left out if they have none. */
+  readonly allow?: readonly string[];
 };
 
 /** One run of one cluster. */
@@ -94,7 +96,11 @@ export async function verifyFiles(
       ? { ...found, sections: [...markLateStart(found.sections)] }
       : found;
     const candidates = byLength.get(execution.ends.at(-1) ?? 0) ?? (all.length === 1 ? all : []);
-    verdicts.push({ trace: nameOf(execution), ...(await bestVerdict(execution, candidates, tlc)) });
+    const verdict = await bestVerdict(execution, candidates, tlc);
+    const allow = execution.sections
+      .flatMap(({ header }) => fieldsOf(header.value).allow)
+      .filter((name) => typeof name === "string");
+    verdicts.push({ trace: nameOf(execution), ...verdict, ...(allow.length > 0 && { allow }) });
   }
   return verdicts;
 }

@@ -10,6 +10,8 @@ export type StageOptions = Omit<ChecksOptions, "effort"> &
     readonly skipsCertificates?: boolean | undefined;
     /** Whether Lockstep itself has logged the messages and the restarts. */
     readonly omitsNothing?: boolean | undefined;
+    /** Whether an expectation may accept a failure. The lines around that are then certified. */
+    readonly hasExpectations?: boolean | undefined;
   };
 
 /** Resolved options. No check of the execution does more than their `effort`. */

@@ -16,6 +16,7 @@ import { isClear, parseEntries, surveyNames } from "../survey/names/survey.ts";
 import { type Probe, type Probed, readExecution, toTrial } from "../survey/names/trial.ts";
 import type { Settled } from "../survey/numbering.ts";
 import { findOwnFirstIndex } from "../survey/own-first-index.ts";
+import { listOpenCauses } from "../verdict/contract.ts";
 import { type Decision, decide } from "../verdict/decide.ts";
 import { type Unknown, weigh } from "../verdict/findings.ts";
 import { writeInOneLine } from "./advice.ts";
@@ -25,6 +26,7 @@ import { addAdvice } from "./next-step.ts";
 import { resolveOptions, type Settings, type StageOptions } from "./options.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { Progress } from "./progress.ts";
+import { examineRest, skipRest } from "./rest.ts";
 
 /** A verdict, and what it rests on. */
 interface Decided {
@@ -52,7 +54,33 @@ export function* checkExecution(logged: readonly Section[], options: StageOption
     : addAssumptions(checked.part, names.assumptions);
   const notes = [...names.notes, ...checked.notes];
   const outcome = yield* report(decision, { ...checked, part, notes });
-  return yield* addAdvice(outcome, { logged, execution, settings }, decideExecution);
+  const advised = yield* addAdvice(outcome, { logged, execution, settings }, decideExecution);
+  return mayBeAccepted(advised, options) ? yield* addRest(advised, execution, settings) : advised;
+}
+
+/** Whether a name may make it green, although it has no certificate. */
+function mayBeAccepted(outcome: Outcome, options: StageOptions): boolean {
+  if (options.skipsCertificates || options.isSimulated) return false;
+  if (options.hasExpectations) return true;
+  const missing = outcome.part.stuck?.cause;
+  const allowed =
+    "ready" in outcome ? outcome.ready.counts.allowed : outcome.checker.cluster.allowed.all;
+  const names = allowed.map(({ rule }) => rule);
+  return missing !== undefined && listOpenCauses({ missing }, names).length === 0;
+}
+
+/** Adds what the lines around the failure, or around the end of the certificate, assume. */
+function* addRest(outcome: Outcome, { sections }: Execution, settings: Settings): Work<Outcome> {
+  const { part, broken } = outcome;
+  const stop = broken ?? part.stuck;
+  if (stop === undefined) return outcome;
+
+  const options = limitEffort(settings, EFFORT.certificate);
+  const rest =
+    settings.from === undefined
+      ? yield* examineRest(sections, stop, (piece) => checkLines(openExecution(piece), options))
+      : skipRest(sections);
+  return { ...outcome, part: { ...part, counts: { ...part.counts, ...rest } } };
 }
 
 /** The stages before the report. @throws TraceFormatError if a header or a mapping is invalid */

@@ -19,8 +19,7 @@ const LOG_MORE =
 
 /** By cause: the next step, in sentences without the last full stop. */
 export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
-  allowedRule:
-    "A trace that needs --allow cannot be certified. To accept it in CI, list allowedRule in the --expect file",
+  allowedRule: "Make sure that your design is safe without this rule",
   guessedName: "Put your names into a mapping. An expectation would leave this trace unchecked",
   unloggedSend:
     "Log each message as sent before it leaves. If each server writes its own file, give their headers the same execution, and check them together",

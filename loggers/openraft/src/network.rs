@@ -15,16 +15,7 @@ use tokio::time::Instant;
 pub struct Network<C: Supported> {
     shared: Arc<Shared<C>>,
     path: PathBuf,
-    demand: Demand,
-}
-
-/// What the check at the end of a test requires.
-enum Demand {
-    /// A chaos test checks all its traces itself.
-    Nothing,
-    NoFailure,
-    Certificate,
-    NoAssumptions,
+    allowed: Vec<&'static str>,
 }
 
 /// One incarnation of a server. It wraps that server's transport and state machine.
@@ -73,7 +64,7 @@ impl<C: Supported> Network<C> {
         let servers: BTreeSet<C::NodeId> = run.servers.iter().cloned().collect();
         let cluster = describe_cluster(servers.clone(), run.changes_voters.then_some(servers));
         let shared = share(cluster, run.trace.clone(), Some((run.clone(), election_timeout / 10)));
-        Network { shared, path: PathBuf::new(), demand: Demand::Nothing }
+        Network { shared, path: PathBuf::new(), allowed: Vec::new() }
     }
 
     fn open(name: &str, servers: BTreeSet<C::NodeId>, first_voters: Option<BTreeSet<C::NodeId>>) -> Self {
@@ -85,7 +76,13 @@ impl<C: Supported> Network<C> {
         let open =
             if cluster.do_voters_change { WireTrace::open_with_changing_voters } else { WireTrace::open_with_voters };
         let trace = open(&path.to_string_lossy(), &all, None, &voters).expect("the trace cannot be written");
-        Network { shared: share(cluster, Arc::new(trace), None), path, demand: Demand::Certificate }
+        Network { shared: share(cluster, Arc::new(trace), None), path, allowed: Vec::new() }
+    }
+
+    /// Accepts an assumption or a rule by its name, as `lockstep check --allow` does.
+    pub fn allow(mut self, name: &'static str) -> Self {
+        self.allowed.push(name);
+        self
     }
 
     /// Replaces `Debug` as the text of a command. Two commands must have the same text exactly if they are equal.
@@ -125,20 +122,18 @@ impl<C: Supported> Network<C> {
         self.shared.lock().is_running[server] = false;
     }
 
-    /// Cuts all servers off, and checks the trace. It panics with the report unless the verdict is PASSED.
+    /// Cuts all servers off, and checks the trace. It panics with the report unless that passes.
+    pub fn check(self) {
+        drop(self)
+    }
+
+    /// The same as [`Network::check`].
     pub fn check_certified(self) {
         drop(self)
     }
 
-    /// Like [`Network::check_certified`], but it also panics if the pass needs a named assumption.
-    pub fn check_without_assumptions(mut self) {
-        self.demand = Demand::NoAssumptions;
-        drop(self)
-    }
-
-    /// Like [`Network::check_certified`], but the verdict UNCERTIFIED is only printed.
-    pub fn check(mut self) {
-        self.demand = Demand::NoFailure;
+    /// The same as [`Network::check`].
+    pub fn check_without_assumptions(self) {
         drop(self)
     }
 }
@@ -153,13 +148,9 @@ impl<C: Supported> Drop for Network<C> {
             }
         } else if let Some(problem) = self.shared.cluster.problem.get() {
             panic!("Lockstep has no verdict: {problem}");
-        } else {
-            match self.demand {
-                Demand::Nothing => {}
-                Demand::NoFailure => raft_trace::check(&self.path),
-                Demand::Certificate => raft_trace::check_certified(&self.path),
-                Demand::NoAssumptions => raft_trace::check_without_assumptions(&self.path),
-            }
+        } else if self.shared.chaos.is_none() {
+            // A chaos test checks all its traces itself.
+            raft_trace::check_allowing(&self.path, &self.allowed);
         }
     }
 }

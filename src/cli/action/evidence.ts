@@ -1,7 +1,8 @@
 /** Keeps the files of a failure with its reports, wherever `--out` has put them. */
-import { cpSync, lstatSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, isAbsolute, join, relative, sep } from "node:path";
 import { parseArgs } from "node:util";
+import type { TraceRow } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
 import { LABRPC_FOLDER, MAELSTROM_FOLDER } from "../fuzz/maelstrom-options.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
@@ -10,6 +11,7 @@ import { type Inputs, REPORTS } from "./inputs.ts";
 /** What the JSON reports of `check` and `fuzz --exec` say about files. */
 interface Report {
   readonly divergences?: readonly { readonly minimal: { readonly file: string } | null }[];
+  readonly rows?: readonly TraceRow[];
   readonly failures?: readonly { scheduleFile?: string | null; traceFile?: string | null }[];
 }
 
@@ -37,9 +39,18 @@ export function watchEvidence(inputs: Inputs): () => readonly string[] {
 /** A copy keeps its path if it can, because the commands in the reports name the file by it. */
 function keep(file: string, folder: string): readonly string[] {
   const keepsPath = isVisibleIn(".", file);
-  const copy = keepsPath ? relative(".", file) : join("saved", basename(file));
-  cpSync(file, join(folder, copy), { recursive: true, filter: isFileOrFolder });
+  const copy = keepsPath ? relative(".", file) : findFreeName(basename(file), folder);
+  // A trace may be named by a link, and the link alone would be useless in the artifact.
+  cpSync(realpathSync(file), join(folder, copy), { recursive: true, filter: isFileOrFolder });
   return keepsPath ? [] : ["", `The artifact has \`${file}\` as \`${copy}\`.`];
+}
+
+/** The traces of two folders may have the same name. */
+function findFreeName(name: string, folder: string): string {
+  for (let number = 1; ; number++) {
+    const copy = join(number === 1 ? "saved" : `saved-${number}`, name.replace(/^\.+/, ""));
+    if (!statsOf(join(folder, copy))) return copy;
+  }
 }
 
 /** A node for Maelstrom may leave a socket or a link in its folder. */
@@ -75,8 +86,17 @@ function savedFiles({ job, options }: Inputs): readonly string[] {
 /** The files that the JSON report names. None if the report is missing or empty. */
 function namedFiles(reportFile: string): readonly string[] {
   if (!statsOf(reportFile)?.size) return [];
-  const { divergences = [], failures = [] }: Report = JSON.parse(readFileSync(reportFile, "utf8"));
+  const report: Report = JSON.parse(readFileSync(reportFile, "utf8"));
+  const { divergences = [], failures = [], rows = [] } = report;
   const minimal = divergences.map((divergence) => divergence.minimal?.file);
   const saved = failures.flatMap(({ scheduleFile, traceFile }) => [scheduleFile, traceFile]);
-  return [...minimal, ...saved].filter((file) => typeof file === "string");
+  return [...minimal, ...saved, ...listRedTraces(rows)].filter((file) => typeof file === "string");
+}
+
+/** A path that cannot be read has a red row too, and no file to keep. */
+function listRedTraces(rows: readonly TraceRow[]): readonly string[] {
+  return rows
+    .filter(({ accepted }) => !accepted)
+    .flatMap(({ files = [], causes }) => [...files, ...causes.map(({ file }) => file)])
+    .filter((file) => statsOf(file)?.isFile());
 }

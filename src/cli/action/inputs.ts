@@ -31,8 +31,6 @@ export interface Inputs {
   readonly labrpc: string;
   readonly options: readonly string[];
   readonly minimises: boolean;
-  readonly requiresCertificate: boolean;
-  readonly rejectsAssumptions: boolean;
   /** The folder that is uploaded. The user and other steps may have files in it too. */
   readonly reports: string;
   /** The name under which the reports of a failure are uploaded. Empty for no upload. */
@@ -46,8 +44,6 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     input(name)
       .split(separator)
       .filter((item) => item !== "");
-  // A misspelled value must not switch a demand off.
-  const isDemanded = (name: string) => !["", "false"].includes(input(name).toLowerCase());
   const targets = { exec: input("EXEC"), maelstrom: input("MAELSTROM"), labrpc: input("LABRPC") };
   return {
     job: FUZZ_JOBS.find((job) => targets[job] !== "") ?? "check",
@@ -58,8 +54,6 @@ export function inputsOf(env: NodeJS.ProcessEnv): Inputs {
     ...targets,
     options: listed("OPTIONS", /\s+/),
     minimises: input("MINIMISE") === "true",
-    requiresCertificate: isDemanded("REQUIRE_CERTIFICATE"),
-    rejectsAssumptions: isDemanded("NO_ASSUMPTIONS"),
     reports: input("REPORTS"),
     artifact: input("ARTIFACT"),
   };
@@ -72,7 +66,6 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
   const reports = Object.entries(REPORTS).map(
     ([format, name]) => `--report=${format}=${join(inputs.reports, name)}`,
   );
-  const required = inputs.requiresCertificate ? ["--require-certificate"] : [];
   const mapping = inputs.mapping === "" ? [] : [`--mapping=${inputs.mapping}`];
   const expect = inputs.expect === "" ? [] : [`--expect=${inputs.expect}`];
   const late = inputs.lateStart ? ["--late-start"] : [];
@@ -81,8 +74,6 @@ export function argumentsOf(inputs: Inputs, sarifFile: string): readonly string[
     ...mapping,
     ...expect,
     ...late,
-    ...required,
-    ...(inputs.rejectsAssumptions ? ["--no-assumptions"] : []),
     ...inputs.options,
     "--format=github",
     ...reports,

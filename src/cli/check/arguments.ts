@@ -41,8 +41,8 @@ export const CHECK_OPTIONS = {
   "late-start": `the cluster may have run before the first line of a wire trace or a handler trace. A
     pass names the start that it assumes`,
   strict: "fail also where a handler trace differs safely from the paper",
-  "allow RULE...": `do not fail where a wire trace or a handler trace breaks RULE; only count it.
-    Such a trace is at best UNCERTIFIED. Harm, such as two leaders, still fails`,
+  "allow NAME...": `accept an assumption, or a rule that a wire trace or a handler trace breaks. The
+    check counts that rule, and goes on. Harm, such as two leaders, still fails`,
   "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
     spelling is an error`,
   "write-mapping FILE": `guess which of your names mean Raft's term, prevLogIndex and so on, and
@@ -51,9 +51,6 @@ export const CHECK_OPTIONS = {
   "read FIELD=PATH...": `say what one of your names means, as a line of --mapping does:
     term=epoch for a field, or sync=AppendEntriesRequest for a type of message`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
-  "require-certificate": "exit with 1 if the verdict is UNCERTIFIED",
-  "no-assumptions": `the same, and a trace is UNCERTIFIED if it passes only by an assumption that
-    could hide a bug. See docs/assumptions.md`,
   "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
     exit code, and never a verdict. See docs/expectations.md`,
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
@@ -79,6 +76,8 @@ export const CHECK_OPTIONS = {
   "require-coverage": `fail unless the traces test the whole spec: each action must occur, and
     each rule's condition must be both true and false somewhere`,
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
+  "require-certificate": "the default; it changes nothing",
+  "no-assumptions": "the same",
 };
 
 export type CheckArguments = Readonly<ReturnType<typeof parseCheckArguments>>;
@@ -132,8 +131,6 @@ export function parseCheckArguments(args: readonly string[]) {
     lint: values.lint,
     countRules: values.coverage || values["require-coverage"],
     requireCoverage: values["require-coverage"],
-    requireCertificate: values["require-certificate"],
-    noAssumptions: values["no-assumptions"],
     expectations: readExpectations(values.expect, [
       ...fileReports.map(({ file }) => file),
       values.certificate,
@@ -165,8 +162,6 @@ function requireCompatibleWithLint(
     "resume",
     "report",
     "require-coverage",
-    "require-certificate",
-    "no-assumptions",
     "expect",
     "certificate",
     "coverage",

@@ -73,8 +73,8 @@ ${optionsHelp(OPTIONS)}
 Examples:
   lockstep check traces/
   lockstep check node1.ndjson node2.ndjson node3.ndjson
-  lockstep check --no-assumptions traces/
-  lockstep check --no-assumptions --expect expected.txt traces/
+  lockstep check --allow uncheckedHeartbeat traces/
+  lockstep check --expect expected.txt traces/
   lockstep check --write-mapping raft.mapping traces/
   lockstep check --mapping raft.mapping traces/
   lockstep check --read leaderCommit=decided --read success=status=ok traces/
@@ -87,12 +87,13 @@ Examples:
   lockstep check --history cluster-42/history.jsonl
 
 The verdict is PASSED if each trace has a certificate, and FAILED if the logged values show harm or
-a broken rule. It is UNCERTIFIED if nothing fails and no certificate was found. A trace that does
-not say enough gets NO VERDICT, with a question. One without votes and entries has NOTHING TO CHECK.
+a broken rule. It is UNCERTIFIED if nothing fails, and a certificate is missing or needs an
+assumption. A trace that does not say enough gets NO VERDICT, with a question. One without votes and
+entries has NOTHING TO CHECK.
 
-Exit codes: 0 PASSED or UNCERTIFIED, or all else is expected; 1 a trace diverges, or the required
-coverage or certificate is missing; 2 a trace is malformed, a path is missing, or there is nothing
-to check; 3 --engine tlc or both finds no Java or no TLC, or Lockstep itself failed on a trace.
+Exit codes: 0 PASSED, or each cause is accepted by its name; 1 FAILED or UNCERTIFIED, or the
+required coverage is missing; 2 a trace is malformed, a path is missing, or there is nothing to
+check; 3 --engine tlc or both finds no Java or no TLC, or Lockstep itself failed on a trace.
 `;
 
 export const checkCommand: Command = {
@@ -211,6 +212,7 @@ async function checkFiles(
     read,
     mapping,
     mappingFile: options.mappingFile,
+    hasExpectations: options.expectations !== undefined,
     freeFile: findFreeMappingFile(),
     engine: engineNamed(engine, options.workers, io),
     countRules: options.countRules,
@@ -257,6 +259,7 @@ async function checkFiles(
     spec:
       specDigest() +
       (strict ? " strict" : "") +
+      (check.hasExpectations ? " --expect" : "") +
       (lateStart ? " --late-start" : "") +
       allowText(allow.toSorted()) +
       read.map((text) => ` --read ${text}`).join("") +

@@ -8,6 +8,7 @@ import {
   uncertifiedReport,
 } from "../../../trace-check/index.ts";
 import {
+  isAccepted,
   type RunCertificates,
   whyUncertified,
 } from "../../fuzz/targets/adapter/search/certified-runs.ts";
@@ -23,20 +24,14 @@ export interface PassedRuns {
   readonly certificates: RunCertificates;
   readonly allowed: readonly AllowedRule[];
   readonly endedEarly?: readonly EarlyEnd[] | undefined;
-  readonly requiresCertificate: boolean;
 }
 
 /** The text names at most this many runs without a certificate. */
 const MAX_NAMED = 3;
 
-/** Whether `--require-certificate` fails the command. */
-export function lacksRequiredCertificate(passed: PassedRuns): boolean {
-  return passed.requiresCertificate && whyUncertified(passed) !== null;
-}
-
 /** The field `certificates` of the JSON report. */
 export function certificatesJson(passed: PassedRuns) {
-  return { ...passed.certificates, isMissing: lacksRequiredCertificate(passed) };
+  return { ...passed.certificates, isMissing: !isAccepted(passed) };
 }
 
 /** How many runs were certified, and where the first others end. */
@@ -51,7 +46,7 @@ export function certificateLines({ runs, certificates }: PassedRuns): readonly s
 }
 
 function reservation(passed: PassedRuns): string {
-  const required = passed.requiresCertificate ? ", and a certificate is required" : "";
+  const required = isAccepted(passed) ? "" : ", and a certificate is required";
   return `but ${whyUncertified(passed)}${required}`;
 }
 
@@ -79,7 +74,7 @@ export function describePass(
     text: headline,
   };
   const reports: readonly ReportedFailure[] = listed.length > 0 ? listed : [general];
-  return passed.requiresCertificate
-    ? { headline, failures: reports }
-    : { headline, failures: [], uncertified: reports };
+  return isAccepted(passed)
+    ? { headline, failures: [], uncertified: reports }
+    : { headline, failures: reports };
 }

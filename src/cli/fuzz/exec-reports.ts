@@ -3,7 +3,7 @@ import { allowedLines, type ReportedFailure } from "../../../trace-check/index.t
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import { renderPlayer } from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import type { FuzzReport } from "../../fuzz/targets/adapter/search/campaign.ts";
-import { NONE_TRIED } from "../../fuzz/targets/adapter/search/certified-runs.ts";
+import { isAccepted, NONE_TRIED } from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import { gapLines, reachLines } from "../../fuzz/targets/adapter/search/reach.ts";
 import { formatRequests } from "../../fuzz/targets/adapter/world/checks/request-counts.ts";
 import { verdictWord } from "../io.ts";
@@ -13,7 +13,6 @@ import {
   certificateLines,
   certificatesJson,
   describePass,
-  lacksRequiredCertificate,
   type PassedRuns,
   passLine,
 } from "./certificates.ts";
@@ -31,13 +30,12 @@ export interface EndedRuns {
   readonly report: FuzzReport;
   /** One for each of the report's failures. */
   readonly saved: readonly SavedCounterexample[];
-  readonly requiresCertificate: boolean;
   readonly isVerbose: boolean;
 }
 
 /** What the runs of an adapter have shown. */
 export function makeAdapterResult(ended: EndedRuns): FuzzResult {
-  const { report, saved, requiresCertificate } = ended;
+  const { report, saved } = ended;
   const { runs, allowed, endedEarly, certificates = NONE_TRIED } = report;
   if (saved.length > 0) {
     const failures = saved.map(({ json }) => json);
@@ -45,13 +43,13 @@ export function makeAdapterResult(ended: EndedRuns): FuzzResult {
     return { verdict: "violated", findings: describeFailures(ended), document, allowed };
   }
 
-  const passed = { runs, allowed, endedEarly, certificates, requiresCertificate };
+  const passed = { runs, allowed, endedEarly, certificates };
   return {
     verdict: "holds",
     findings: describePassedRuns(ended, passed),
     document: { ...report, certificates: certificatesJson(passed) },
     allowed,
-    lacksCertificate: lacksRequiredCertificate(passed),
+    lacksCertificate: !isAccepted(passed),
   };
 }
 

@@ -42,8 +42,8 @@ ${optionsHelp(COMMON_OPTIONS)}
 For your own Raft, in any language (docs/fuzzing.md):
 ${optionsHelp(EXEC_OPTIONS)}
 
-For an unchanged node of Maelstrom (docs/maelstrom.md); --keep-going, --allow,
---require-certificate and --timeout work here too:
+For an unchanged node of Maelstrom (docs/maelstrom.md); --keep-going, --allow and --timeout work
+here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
 For an unchanged MIT lab solution (docs/labrpc.md); the options of --maelstrom work too:

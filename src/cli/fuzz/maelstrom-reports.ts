@@ -5,7 +5,10 @@ import { OPERATIONS } from "../../fuzz/maelstrom/answers.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import type { NodeFailure } from "../../fuzz/maelstrom/causes.ts";
 import { SCENARIO_NAMES } from "../../fuzz/maelstrom/fault-scenarios.ts";
-import type { RunCertificates } from "../../fuzz/targets/adapter/search/certified-runs.ts";
+import {
+  isAccepted,
+  type RunCertificates,
+} from "../../fuzz/targets/adapter/search/certified-runs.ts";
 import type { CommandIo, RunVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
@@ -15,7 +18,6 @@ import {
   certificateLines,
   certificatesJson,
   describePass,
-  lacksRequiredCertificate,
   type PassedRuns,
   passLine,
 } from "./certificates.ts";
@@ -49,7 +51,6 @@ export interface NodeRuns {
   readonly isInterrupted: boolean;
   /** Runs are tried only if all of them have passed. */
   readonly certificates: RunCertificates;
-  readonly requiresCertificate: boolean;
   /** Without it, the report counts only the faults. It names each gap in any case. */
   readonly isVerbose?: boolean;
 }
@@ -73,7 +74,7 @@ export function makeNodeResult(ended: NodeRuns): FuzzResult {
     findings: causes?.length ? describeCauses(ended, causes) : describeRuns(ended),
     document: documentOf(ended),
     allowed: allowedIn(runs),
-    lacksCertificate: verdict === "holds" && lacksRequiredCertificate(passedRuns(ended)),
+    lacksCertificate: verdict === "holds" && !isAccepted(passedRuns(ended)),
     // The user can correct unread messages with --read.
     needsOtherInput: verdict === "undecided" && isUnread && !isInterrupted,
   };

@@ -63,7 +63,7 @@ function buildAndRun(
 async function runAll(
   settings: MaelstromOptions,
   lab: BuiltSolution | null,
-  { allow, args, requiresCertificate, keepsGoing, duration }: FuzzOptions,
+  { allow, args, keepsGoing, duration }: FuzzOptions,
   io: CommandIo,
 ): Promise<NodeRuns> {
   outFolder(settings.out);
@@ -124,7 +124,6 @@ async function runAll(
     allow,
     args,
     isInterrupted,
-    requiresCertificate,
     certificates: NONE_TRIED,
   };
   if (verdictOf(result) !== "holds") return result;

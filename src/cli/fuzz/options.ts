@@ -83,10 +83,9 @@ export const COMMON_OPTIONS = {
 export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
   strict: "fail also where the Raft differs from the paper in a safe way",
-  "allow RULE...":
-    "accept a failure that you know, by the name that its report gives: a rule, a safe design, a liveness check or the place of an exception. The proof covers no run that breaks a rule",
-  "require-certificate": `exit with 1 if a run is UNCERTIFIED. To save time, --exec looks for a
-    certificate only in every tenth run, and within a tenth of the time`,
+  "allow NAME...":
+    "accept a failure that you know, by the name that its report gives: a rule, a safe design, an assumption, a liveness check or the place of an exception. The proof covers no run that breaks a rule",
+  "require-certificate": "the default; it changes nothing",
   "harm-moves N": `after a broken rule, try up to N more steps to cause harm, such as a lost
     entry (100000; with --replay 0)`,
   "explain-for DURATION": `time for shrinking a failure and for the search for harm (1m for each
@@ -170,7 +169,6 @@ export function parseOptions(args: readonly string[]) {
     keepsGoing: values["keep-going"],
     isStrict: values.strict,
     allow: allowOption(values.allow, name === "exec" ? findFaultInNames : undefined),
-    requiresCertificate: values["require-certificate"],
     opens: values.open,
     ...reportOptions(values, REPORT_FORMATS),
     /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */

@@ -1,6 +1,6 @@
 /** The result for our own Raft: of a campaign, of a replay, and of whole servers. */
 import type { ReportedFailure } from "../../../trace-check/index.ts";
-import { UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
+import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../tla/engine/unproved.ts";
 import type { CommandIo } from "../command.ts";
 import { RESERVATION, verdictWord } from "../io.ts";
 import { counted } from "../progress.ts";
@@ -39,13 +39,10 @@ function describeRuns(parts: OwnParts, plain: CommandIo): Findings {
   const made = counted(runs, "run");
   if (verdict === "holds") {
     const notes = text.trimEnd().split("\n");
-    return {
-      headline: `${word}: ${made}${RESERVATION}`,
-      failures: [],
-      passed: made,
-      notes,
-      textOf,
-    };
+    const headline = `${word}: ${made}${RESERVATION}`;
+    if (IS_SPEC_PROVED) return { headline, failures: [], passed: made, notes, textOf };
+    const failure = { kind: "uncertified", file: "", line: 0, title: "no certificate", text };
+    return { headline, failures: [failure], passed: null, notes, textOf };
   }
 
   // An undecided run is a failure here, so that no CI server shows it as a pass.

@@ -1,5 +1,6 @@
 /** What each target of `lockstep fuzz` returns, and the exit code that follows from it. */
 import type { AllowedRule, Outline } from "../../../trace-check/index.ts";
+import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import {
   type CommandError,
   type CommandIo,
@@ -21,7 +22,7 @@ export interface FuzzResult {
   readonly document: object;
   /** The rules of `--allow`, and how often each was false. */
   readonly allowed: readonly AllowedRule[];
-  /** Whether the runs hold, but lack a certificate that `--require-certificate` demands. */
+  /** Whether the runs hold, but one lacks a certificate, and no name accepts that. */
   readonly lacksCertificate?: boolean;
   /** Whether the runs are undecided for a reason that the user can correct with an option. */
   readonly needsOtherInput?: boolean;
@@ -47,7 +48,7 @@ export interface Findings extends Pick<Outline, "failures" | "uncertified" | "no
 export function chooseExitCode(result: FuzzResult, reportError: CommandError | null): ExitCode {
   if (result.needsOtherInput) return EXIT.badInput;
   if (result.verdict !== "holds") return exitCodeOfVerdict(result.verdict);
-  if (result.lacksCertificate) return EXIT.violated;
+  if (result.lacksCertificate || !IS_SPEC_PROVED) return EXIT.violated;
   // A lost file must not hide a failure. But it keeps a pass from exiting with 0.
   return (reportError ?? result.traceError)?.exitCode ?? EXIT.holds;
 }

@@ -64,16 +64,41 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
     expect(uploadedRuns()).toMatchObject([{ results: [] }]);
   });
 
-  test("UNCERTIFIED fails the page's step, and is a warning without the input", async () => {
-    const inputs = { traces: "sub/traces", options: "--allow VoteIsFree" };
-    const onItsLine = { file: "sub/traces/bad.ndjson", line: "5", title: "no certificate" };
-    const required = await runAction({ ...checks, with: { ...checks.with, ...inputs } });
-    expect(required.exitCode).toBe(1);
-    expect(required.annotations[0]).toMatchObject({ name: "error", properties: onItsLine });
-    expect(required.summary).toContain("UNCERTIFIED: a certificate is required");
-    const released = await runAction({ ...checks, with: inputs });
-    expect(released.exitCode).toBe(0);
-    expect(released.annotations[0]).toMatchObject({ name: "warning", properties: onItsLine });
+  test("UNCERTIFIED fails the page's step, and is a warning if its cause is allowed", async () => {
+    cpSync(join(ROOT, "docs/examples/wire-behind-its-end.ndjson"), inRepository("open.ndjson"));
+    const inputs = { traces: "open.ndjson\ntraces", "require-certificate": "false" };
+    const onItsLine = { file: "open.ndjson", line: "16", title: "no certificate" };
+    const red = await runAction({ ...checks, with: inputs });
+    expect(red.exitCode).toBe(1);
+    expect(red.annotations[0]).toMatchObject({ name: "error", properties: onItsLine });
+    expect(existsSync(join(red.artifact, "open.ndjson"))).toBe(true);
+    expect(existsSync(join(red.artifact, "traces"))).toBe(false);
+    const allowed = await runAction({
+      ...checks,
+      with: { ...inputs, options: "--allow shortenedLog" },
+    });
+    expect(allowed.exitCode).toBe(0);
+    expect(allowed.annotations[0]).toMatchObject({ name: "warning", properties: onItsLine });
+  });
+
+  test("the artifact has each file of a red trace, also of a server that is not accused", async () => {
+    const text = readFileSync(join(ROOT, "docs/examples/wire-votes-twice.ndjson"), "utf8");
+    const [header, ...lines] = text
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    const servers = [...new Set(lines.map(({ server }) => server))];
+    for (const server of servers) {
+      const own = [{ ...header, execution: "x" }, ...lines.filter((it) => it.server === server)];
+      writeFileSync(
+        inRepository(`${server}.ndjson`),
+        own.map((it) => JSON.stringify(it)).join("\n"),
+      );
+    }
+    const files = servers.map((server) => `${server}.ndjson`);
+    const { exitCode, artifact } = await runAction(failingCheck({ traces: files.join("\n") }));
+    expect(exitCode).toBe(1);
+    expect(files.filter((file) => !existsSync(join(artifact, file)))).toEqual([]);
   });
 
   test("the input mapping gives a trace in other names its verdict", async () => {

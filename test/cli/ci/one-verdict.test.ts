@@ -130,8 +130,8 @@ test.each<[string, number, ...string[]]>([
   ["a pass", 0, valid],
   ["a pass of steps", 0, saved(steps)],
   ["a pass with an allowed rule", 0, notEnabled, "--allow=IsMajority"],
-  ["a required certificate", 0, valid, "--require-certificate"],
-  ["a missing certificate", 1, valid, notEnabled, "--allow=IsMajority", "--require-certificate"],
+  ["the options that name the default", 0, valid, "--require-certificate", "--no-assumptions"],
+  ["a missing certificate", 1, valid, "docs/examples/wire-behind-its-end.ndjson"],
   ["a step that is not allowed", 1, notEnabled],
   ["another result, with orders in a command", 1, trace(changesEntry)],
   [
@@ -201,7 +201,7 @@ const THROWS = saved(
 );
 
 test.each<[string, number, string, string, ...string[]]>([
-  ["a pass", 0, MISBEHAVING, "1", "--require-certificate"],
+  ["a pass", 0, MISBEHAVING, "1"],
   ["a step that is not allowed", 1, MISBEHAVING, "3"],
   ["an exception with orders in it", 1, `/bin/sh "${THROWS}"`, "3"],
   ["an adapter that does not start", 2, "printf '::error::a\\n##[group]b' >&2", "3"],

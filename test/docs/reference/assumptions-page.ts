@@ -13,12 +13,12 @@ export function assumptionsPage(): string {
   ];
   return page(
     "# Assumptions",
-    "A follower accepts a heartbeat behind an entry that it never got. Perhaps it does not compare `prevLogTerm`, which is a bug. Perhaps it answers each heartbeat with success, and no leader counts such a reply, which is safe. The lines are the same. So the trace passes, and the line `assumed` names the *assumption* `uncheckedHeartbeat`, with the first line that needs it. A trace without such a line does not get that name.",
-    "## Reject them in CI",
-    "With `check --no-assumptions`, such a trace is UNCERTIFIED, and the exit code is 1. The option includes `--require-certificate`. The library has `noAssumptions`, and the Action has `no-assumptions`.",
-    "Look for the bug first. If the safe design is yours, name the assumption in [the `--expect` file](expectations.md#expected-failures), for one trace or for all. That also accepts the bug of its row.",
+    "A follower accepts a heartbeat behind an entry that it never got. Perhaps it does not compare `prevLogTerm`, which is a bug. Perhaps it answers each heartbeat with success, and no leader counts such a reply, which is safe. The lines are the same. So the trace is UNCERTIFIED, with exit code 1, and the line `assumed` names the *assumption* `uncheckedHeartbeat`, with the first line that needs it. A trace without such a line does not get that name.",
+    "## Accept one",
+    "Look for the bug first. If the safe design is yours, add `--allow uncheckedHeartbeat`. The trace is then PASSED, and the report still names the assumption. That also accepts the bug of its row. `verify`, the fuzzers, the library and a header's field `allow` take the same names.",
+    "To accept it only in some traces, or to keep your reason beside it, use [the `--expect` file](expectations.md#expected-failures):",
     "```text\n*  uncheckedHeartbeat  # our followers answer a heartbeat at once, and the leader only renews its timer\n```",
-    "`verify` names assumptions too, and so do the fuzzers, for the runs that they certify. In JSON, the report and each row have the list `assumptions`.",
+    "The fuzzers see assumptions only in the runs that they certify. In JSON, the report and each row have the list `assumptions`.",
     "## The list",
     "This page is generated from [the checker's list](../trace-check/verdict/assumptions.ts).",
     table(

@@ -47,7 +47,7 @@ const ALONE = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
 
 test("a search certifies at least one run, and counts those that it has tried", async () => {
   const json = join(folder, "report.json");
-  const args = ["--servers=1", "--runs=3", "--require-certificate", `--report=json=${json}`];
+  const args = ["--servers=1", "--runs=3", `--report=json=${json}`];
   const { exitCode, stdout } = await fuzz(ALONE, ...args);
   const { tried, certified } = JSON.parse(readFileSync(json, "utf8")).certificates;
   expect([exitCode, certified, tried > 0]).toEqual([0, tried, true]);
@@ -61,9 +61,9 @@ test("a replayed run is certified too", async () => {
   expect(allowed.exitCode).toBe(0);
   expect(allowed.stdout).toMatch(/certified 0 of 1 run tried\nno certificate: seed-1.ndjson:\d+: /);
   expect(allowed.stdout).toMatch(/^UNCERTIFIED {2}nothing went wrong, but an allowed rule/m);
-  const required = ["--allow=IsMajority", "--require-certificate", "--format=junit"];
-  const { exitCode, stdout } = await fuzz(ALONE, "--replay", file, ...required);
-  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('<failure message="uncertified')]);
+  const junit = ["--allow=IsMajority", "--format=junit"];
+  const { exitCode, stdout } = await fuzz(ALONE, "--replay", file, ...junit);
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('<skipped message="uncertified')]);
   // Without its moves, the schedule breaks no rule.
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), moves: [] }));
   expect((await fuzz(ALONE, "--replay", file)).stdout).toMatch(
@@ -79,12 +79,12 @@ test("a run that lockstep check does not pass is not certified", async () => {
 const WAS_FALSE = [{ rule: "IsMajority", count: 1, first: null }];
 
 test.each([
-  ["no run was certified", NONE_TRIED, []],
-  ["1 run has no certificate", { ...ONE, tried: 2 }, []],
-  ["an allowed rule was false", ONE, WAS_FALSE],
-])("the verdict is UNCERTIFIED if %s", (why, certificates, allowed) => {
-  const passed = { runs: 9, certificates, allowed, requiresCertificate: false };
-  expect(passLine(passed, "fine", QUIET)).toBe(`UNCERTIFIED  fine, but ${why}`);
-  expect(describePass(passed, "fine").failures).toEqual([]);
-  expect(describePass({ ...passed, requiresCertificate: true }, "fine").failures).toHaveLength(1);
+  ["no run was certified", NONE_TRIED, [], 1],
+  ["1 run has no certificate", { ...ONE, tried: 2 }, [], 0],
+  ["1 run has no certificate", { ...ONE, tried: 2, unaccepted: 1 }, WAS_FALSE, 1],
+  ["an allowed rule was false", ONE, WAS_FALSE, 0],
+])("the verdict is UNCERTIFIED if %s", (why, certificates, allowed, failures) => {
+  const passed = { runs: 9, certificates, allowed };
+  expect(passLine(passed, "fine", QUIET)).toContain(`UNCERTIFIED  fine, but ${why}`);
+  expect(describePass(passed, "fine").failures).toHaveLength(failures);
 });

@@ -112,12 +112,9 @@ test("no pass comes of no run, or of a signal", async () => {
   await expect(result).rejects.toThrow("enough");
 });
 
-test("a certificate can be required", async () => {
+test("an allowed rule needs no certificate", async () => {
   const file = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {} };
   const replay = JSON.stringify({ ...file, moves: ["timeout s1"] });
   const options = { replay, allow: ["IsMajority"] };
   expect((await fuzzRaft(alone(), options)).notes.join()).toContain("UNCERTIFIED");
-  await expect(fuzzRaft(alone(), { ...options, requireCertificate: true })).rejects.toThrow(
-    "a certificate is required",
-  );
 });

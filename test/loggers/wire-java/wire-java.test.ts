@@ -1,4 +1,5 @@
 /** The wire logger for Java, and its network with faults. WireCases.java writes the traces. */
+
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/index.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { readDocument } from "../../docs/documents.ts";
+import { breaksNoRule } from "../../trace-check/assuming.ts";
 
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
@@ -75,9 +77,10 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
     ["not-whole", "malformed"],
     ["not-whole-request", "malformed"],
   ])("the verdict on %s is: %s", async (name, verdict) => {
-    const { passed, divergences, malformed } = await checkTraces(join(home, `${name}.ndjson`));
+    const report = await checkTraces(join(home, `${name}.ndjson`));
+    const { divergences, malformed } = report;
     const failure = malformed.length > 0 ? "malformed" : divergences[0]?.property;
-    expect(passed ? "passes" : failure).toBe(verdict);
+    expect(breaksNoRule(report) ? "passes" : failure).toBe(verdict);
   });
 
   test("numbers the lines of each server, from any thread", () => {

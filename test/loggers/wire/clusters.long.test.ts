@@ -1,9 +1,10 @@
 /** The wrapper for hashicorp/raft works out the clusters of a test. */
+
 import { cpSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { hashicorpWithLoggers } from "../../peers/go-driver.ts";
+import { checkTraces } from "../../trace-check/assuming.ts";
 import { newFolder, run } from "./folder.ts";
 
 test("each cluster gets its own trace, and no test fails", { timeout: 900_000 }, async () => {

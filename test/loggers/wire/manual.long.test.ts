@@ -1,12 +1,13 @@
 /** The long cases of manual.test.ts. */
+
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { readDocument } from "../../docs/documents.ts";
 import { buildPatchedDriver, hashicorpWithLoggers, PLANTED } from "../../peers/go-driver.ts";
 import { HASHICORP_WIRE_CORRECTIONS } from "../../peers/plants.ts";
 import { HASHICORP_WIRE_PLANTS } from "../../peers/wire-plants.ts";
+import { checkTraces } from "../../trace-check/assuming.ts";
 import { newFolder, run, withLoggers } from "./folder.ts";
 import { applyDiff, diffOf } from "./manual.ts";
 

@@ -10,10 +10,11 @@
  *   restarted SERVER;  endSetUp VOTERS;  beginForced;  endForced VOTERS
  *   object            logs one command of a class in three messages, and as applied
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../trace-check/index.ts";
+import { checkTraces } from "../../trace-check/assuming.ts";
 import { has, run, withLoggers } from "./folder.ts";
 
 type Call = readonly (string | number)[];

@@ -3,11 +3,12 @@
  * entry to n2 50 times. Meanwhile n3 asks for votes until another thread restarts it. Then the file
  * is opened again, and n2 applies the entry: in wrong.ndjson with another command.
  */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../trace-check/index.ts";
 import { isLong, sample } from "../../sample.ts";
+import { checkTraces } from "../../trace-check/assuming.ts";
 import { has, run, withLoggers } from "./folder.ts";
 
 const hasGo = has("go", "version");

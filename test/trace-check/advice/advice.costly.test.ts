@@ -191,17 +191,14 @@ test("a proposal finds the payload beside a logger's class, and a failure shows 
 });
 
 test("a trace that may need entry.payload gets that advice, and no proposed expectation", async () => {
-  const { rows } = await checkTraces(
-    { lines: applyRecord("set 0") },
-    { mapping: "", requireCertificate: true },
-  );
+  const { rows } = await checkTraces({ lines: applyRecord("set 0") }, { mapping: "" });
   expect(rows).toMatchObject([{ causes: [{ cause: "unmatchedCommand" }] }]);
   expect(rows[0]?.entry).toBeUndefined();
 });
 
 test.for(["NO_VERDICT", "unconfirmedGuess"])("%s also accepts a guessed name", async (name) => {
   const trace = { name: "TestA", lines: rewritten(CORRECT, renamed("voteGranted", "ok")) };
-  const options = { requireCertificate: true, expect: `TestA ${name} # own names` };
+  const options = { expect: `TestA ${name} # own names` };
   expect(await checkTraces(trace, options)).toMatchObject({
     accepted: true,
     rows: [{ verdict: "UNCERTIFIED" }],

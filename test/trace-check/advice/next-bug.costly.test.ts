@@ -1,7 +1,8 @@
 /** The law of advice: whoever follows all of it still sees the next bug. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { chooseCount, isLong, SEED_OFFSET } from "../../sample.ts";
+import { checkTraces } from "../assuming.ts";
 import { saveFiles } from "../suite/traces.ts";
 import { drawProgram, type Program, type Recording } from "./programs.ts";
 import { TrustingUser } from "./trusting-user.ts";

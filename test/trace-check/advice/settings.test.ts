@@ -11,7 +11,7 @@ import { EMPTY, entry, names, Script } from "../wire/script.ts";
 const findSample = (name: string) => join(import.meta.dirname, "samples", name);
 
 async function checkOne(trace: Parameters<typeof checkTraces>[0], options?: CheckTracesOptions) {
-  const report = await checkTraces(trace, { noAssumptions: true, ...options });
+  const report = await checkTraces(trace, { ...options });
   const [row] = report.rows;
   return { ...row, setting: row?.causes[0]?.setting, next: report.uncertified[0]?.next };
 }

@@ -39,7 +39,6 @@ export class TrustingUser {
       writeFileSync(join(this.#folder, `test_${at}.ndjson`), toText(withHeader));
     }
     return await checkTraces(this.#folder, {
-      noAssumptions: true,
       lateStart: this.#lateStart,
       read: [...this.#read],
       expect: this.expectations.join("\n"),

@@ -21,29 +21,27 @@ import { check } from "../reports/run-check.ts";
 import { good, saveFiles, toText, voteTwice } from "../suite/traces.ts";
 
 const NAMES = Object.keys(ASSUMPTIONS);
-const STRONG = { noAssumptions: true };
 const locate = (name: string) => join(import.meta.dirname, "samples", `${name}.ndjson`);
 const read = (name: string) => readFileSync(locate(name), "utf8");
 
 test.for(NAMES.filter((name) => name !== "unreadTrace"))(
-  "%s is red with the option, green by its own expectation, and named by verify",
+  "%s is red, green by its own name, and named by verify",
   async (name) => {
     const file = locate(name);
     const isGreenWith = async (names: readonly string[]) =>
-      (await checkTraces(file, { ...STRONG, expect: `* ${names.join()} # ours` })).accepted;
+      (await checkTraces(file, { expect: `* ${names.join()} # ours` })).accepted;
     expect(await isGreenWith([name])).toBe(true);
     expect(await isGreenWith(["unexplainedLine", ...NAMES.filter((it) => it !== name)])).toBe(
       false,
     );
-    expect(await checkTraces(locate(`${name}.twin`), STRONG)).toMatchObject({ certified: true });
+    expect(await checkTraces(locate(`${name}.twin`))).toMatchObject({ certified: true });
+
+    expect(await checkTraces(file)).toMatchObject({ accepted: false, passed: false });
+    const others = NAMES.filter((it) => it !== name);
+    expect(await checkTraces(file, { allow: others })).toMatchObject({ accepted: false });
 
     const certificate = join(saveFiles({}), "certificate");
-    const { exitCode, stdout } = await check(
-      "--require-certificate",
-      "--certificate",
-      certificate,
-      file,
-    );
+    const { exitCode, stdout } = await check(`--allow=${name}`, "--certificate", certificate, file);
     expect(exitCode).toBe(0);
     expect(stdout).toContain(`assumed: ${name} in ${file}:`);
     expect(stdout).not.toContain("no action needed");
@@ -63,25 +61,25 @@ test.for([
   { name: "test.out", content: `starting\n${toText(voteTwice())}`, exitCode: 1 },
   { name: "bad.ndjson.disabled", content: toText(voteTwice()), exitCode: 0 },
   { name: "server.log", content: "started\n", exitCode: 0 },
-])("with the option, the unread $name gives $exitCode", async ({ name, content, exitCode }) => {
+])("the unread $name gives $exitCode", async ({ name, content, exitCode }) => {
   const folder = saveFiles({ "good.ndjson": toText(good()), [name]: content });
   const resume = ["--resume", join(saveFiles({}), "journal")];
-  expect(await check("--require-certificate", folder)).toMatchObject({ exitCode: 0 });
-  expect(await check("--no-assumptions", folder)).toMatchObject({ exitCode });
-  expect(await check("--no-assumptions", ...resume, folder)).toMatchObject({ exitCode });
-  const expected = await checkTraces(folder, { ...STRONG, expect: `${name} unreadTrace # none` });
+  expect(await check("--allow=unreadTrace", folder)).toMatchObject({ exitCode: 0 });
+  expect(await check(folder)).toMatchObject({ exitCode });
+  expect(await check(...resume, folder)).toMatchObject({ exitCode });
+  const expected = await checkTraces(folder, { expect: `${name} unreadTrace # none` });
   expect(expected.accepted).toBe(true);
 });
 
-test("the option demands a certificate, and accepts a declared late start", async () => {
-  const exitWith = async (...args: string[]) => (await check("--no-assumptions", ...args)).exitCode;
+test("a missing certificate is red, and a declared late start is not", async () => {
+  const exitWith = async (...args: string[]) => (await check(...args)).exitCode;
   expect(await exitWith("docs/examples/wire-behind-its-end.ndjson")).toBe(1);
   expect(await exitWith("--late-start", "docs/examples/wire-begins-late.ndjson")).toBe(0);
 });
 
 test("an expectation for one trace leaves the same assumption red in another", async () => {
   const folder = saveFiles({ "a.ndjson": read("fallenTerm"), "b.ndjson": read("fallenTerm") });
-  const { rows } = await checkTraces(folder, { ...STRONG, expect: "a fallenTerm # known" });
+  const { rows } = await checkTraces(folder, { expect: "a fallenTerm # known" });
   expect(rows.map(({ accepted }) => accepted)).toEqual([true, false]);
 });
 
@@ -89,7 +87,7 @@ test("a report with an expected failure still has the limits of its passes", asy
   const folder = saveFiles({
     "a.ndjson": read("fallenTerm"),
     "b.ndjson": toText(voteTwice()),
-    "expected.txt": "b FAILED # on purpose",
+    "expected.txt": "b FAILED # on purpose\na fallenTerm # ours",
   });
   const { exitCode, stdout } = await check("--expect", join(folder, "expected.txt"), folder);
   expect(exitCode).toBe(0);
@@ -98,11 +96,9 @@ test("a report with an expected failure still has the limits of its passes", asy
 });
 
 test("a fuzzer's report names an assumption once", async () => {
-  const one = await certifyRun({ file: locate("fallenTerm") });
+  const one = await certifyRun({ file: locate("fallenTerm") }, ["fallenTerm"]);
   const certificates = joinCertificates(one, one);
-  expect(
-    certificateLines({ runs: 2, certificates, allowed: [], requiresCertificate: false }),
-  ).toEqual([
+  expect(certificateLines({ runs: 2, certificates, allowed: [] })).toEqual([
     "certified 2 of 2 runs tried",
     expect.stringMatching(/^assumed: fallenTerm in \S+:12: /),
   ]);

@@ -1,6 +1,7 @@
 /** Only words can show a change of the members that the logger has not marked. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { EMPTY, Script } from "../wire/script.ts";
 
 /** The servers are n1 to n3, or 1 to 3. */

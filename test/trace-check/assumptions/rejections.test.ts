@@ -197,7 +197,7 @@ const TWINS: readonly [title: string, write: (isSafe: boolean) => Script][] = [
 ];
 
 test.for(TWINS)("%s; its twin needs rejectedAfterAck", async ([, write]) => {
-  expect(await checkTraces(write(true), { noAssumptions: true })).toMatchObject({
+  expect(await checkTraces(write(true))).toMatchObject({
     certified: true,
   });
   expect(await checkTraces(write(false))).toMatchObject({
@@ -239,7 +239,7 @@ test.for([
   expect(proposed).toMatch(/^AppendEntriesResponse:lastLogIndex=\? .* Write topIndex if /m);
 
   const mapping = proposed.replace("lastLogIndex=?", `lastLogIndex=${row.answer}`);
-  expect(await checkTraces(folder, { mapping })).toMatchObject({
+  expect(await checkTraces(folder, { mapping, allow: ["rejectedAfterAck"] })).toMatchObject({
     rows: [{ verdict: row.verdict }],
   });
 });
@@ -261,7 +261,7 @@ async function propose(run: Script): Promise<string> {
 }
 
 const findVerdict = async (run: Script, mapping: string) =>
-  (await checkTraces(run, { mapping, noAssumptions: true })).rows[0]?.verdict;
+  (await checkTraces(run, { mapping })).rows[0]?.verdict;
 
 test.for([
   ["FAILED", "AppendEntriesReply", { have: 0 }, "AppendEntriesReply:lastLogIndex=have"],

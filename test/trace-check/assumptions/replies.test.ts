@@ -74,7 +74,7 @@ const TWINS: readonly [title: string, assumption: string, write: (isSafe: boolea
 ];
 
 test.for(TWINS)("%s; its twin needs %s", async ([, name, write]) => {
-  expect(await checkTraces(write(true), { noAssumptions: true })).toMatchObject({
+  expect(await checkTraces(write(true))).toMatchObject({
     certified: true,
   });
   expect(await checkTraces(write(false))).toMatchObject({ assumptions: [{ name }] });

@@ -9,7 +9,8 @@ import { saveFiles } from "../suite/traces.ts";
 const SAMPLE = join(import.meta.dirname, "samples", "unreadDigest.ndjson");
 
 async function listAssumed(text: string) {
-  const { assumptions = [], rows } = await checkTraces(saveFiles({ "a.ndjson": text }));
+  const folder = saveFiles({ "a.ndjson": text });
+  const { assumptions = [], rows } = await checkTraces(folder, { allow: ["unreadDigest"] });
   expect(rows).toMatchObject([{ verdict: "PASSED" }]);
   return assumptions.map(({ name }) => name);
 }
@@ -24,7 +25,7 @@ test.for([
   expect(proposed).toMatch(/^applied\.stateDigest=\? /m);
 
   const mapping = proposed.replace("stateDigest=?", `stateDigest=${row.answer}`);
-  const { rows } = await checkTraces(SAMPLE, { mapping, noAssumptions: true });
+  const { rows } = await checkTraces(SAMPLE, { mapping });
   expect(rows).toMatchObject([{ verdict: row.verdict }]);
 });
 

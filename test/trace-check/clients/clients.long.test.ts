@@ -1,6 +1,7 @@
 /** The long cases of clients.test.ts. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { SAFE, UNSAFE } from "./cases.ts";
 
 test("TLC takes the same steps, and fails at the same ones", { timeout: 600_000 }, async () => {

@@ -1,7 +1,8 @@
 /** Reads and answers in handler traces. */
+
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
+import { checkTraces } from "../assuming.ts";
 import { committed, filesOf, HEADER, standingOf, verdictOf } from "../handlers/lines.ts";
 import { oldReply, SAFE, UNSAFE, written } from "./cases.ts";
 import { withoutIds } from "./scripted-run.ts";

@@ -1,8 +1,9 @@
 /** Traces with clients that this test did not write. */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, linesOf, reportOn, verdictOf } from "../handlers/lines.ts";
 import { oldReply } from "./cases.ts";
 import { withoutIds } from "./scripted-run.ts";

@@ -1,6 +1,7 @@
 /** What the check does where a missing field leaves it a choice. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import {
   acknowledge,
   ask,

@@ -1,8 +1,9 @@
 /** Leaving out an optional field never turns a correct run into a failure. */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { listSeeds, sampled } from "../../sample.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, linesOf, verdictOf } from "../handlers/lines.ts";
 import { fullRun, type Line, randomFrom } from "./correct-runs.ts";
 import { extentsOf, leftOut, OMISSIONS } from "./left-out.ts";

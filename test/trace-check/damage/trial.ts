@@ -1,8 +1,10 @@
 /** Gives the checker damaged copies of correct runs, and compares its verdicts with the oracle. */
+
 import { deepEqual, equal } from "node:assert/strict";
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { HandlerChecker } from "../../../src/check.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { correctRun, type Line, randomFrom } from "./correct-runs.ts";
 import { damaged } from "./damage.ts";
@@ -34,9 +36,11 @@ async function tried(lines: readonly Line[], copy: number, harms: readonly strin
   if (copy % 10 !== 0) return verdict;
   // Reading costs more than checking, so only every tenth copy is read from one file or several.
   const isOneFile = copy % 20 === 0;
-  const { passed, malformed } = await checkTraces(isOneFile ? { lines } : filesOf(lines), {
+  const report = await checkTraces(isOneFile ? { lines } : filesOf(lines), {
     allow,
   });
+  const { malformed } = report;
+  const passed = breaksNoRule(report);
   deepEqual(
     malformed.filter(({ isInternal }) => isInternal),
     [],
@@ -57,7 +61,7 @@ export class Trial {
   /** Tries the correct run of a seed, and damaged copies of it. */
   async add(seed: number, copies: number): Promise<void> {
     const correct = correctRun(seed);
-    const { passed } = await checkTraces(filesOf(correct));
+    const passed = breaksNoRule(await checkTraces(filesOf(correct)));
     if (!passed || checked(correct, []) !== "passes" || harmsIn(correct).length > 0)
       this.faults.push(`seed ${seed}: the correct run is rejected`);
     for (let copy = 0; copy < copies; copy++) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { SAFE, sample } from "./designs.setup.ts";
 import { TWINS } from "./twins.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, verdictOf, verdictOfFiles } from "../handlers/lines.ts";
 import { SAFE, sample } from "./designs.setup.ts";
 import { Script } from "./script.ts";

@@ -1,6 +1,8 @@
 /** Two safe habits get a certificate with no assumption. Each has twins that do not. */
+
 import { describe, expect, test } from "vitest";
-import { type CheckReport, checkTraces } from "../../../src/check.ts";
+import type { CheckReport } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { acknowledge, append, election, reportOn, standingOf, vote } from "../handlers/lines.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";

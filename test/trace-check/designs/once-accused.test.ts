@@ -1,7 +1,8 @@
 /** Safe runs that are easily accused pass, and their unsafe twins fail. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { hasJava } from "../../support/java.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { Script } from "./script.ts";
 

@@ -1,10 +1,11 @@
 /** The traces that etcd's raft writes itself, with a change of the members. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { configurationAfter } from "../../../trace-check/read/etcd-raft/configuration.ts";
+import { checkTraces } from "../assuming.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 

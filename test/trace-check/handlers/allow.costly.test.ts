@@ -1,14 +1,16 @@
 /**
  * `--allow RULE`: the rule is counted, the check continues, and every report warns about the proof.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { HandlerChecker } from "../../../src/check.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
 import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
+import { checkTraces } from "../assuming.ts";
 import { UNSAFE } from "../clients/cases.ts";
 import { check } from "../reports/run-check.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";

@@ -1,7 +1,9 @@
 /** Short executions by handler, written by hand. */
+
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { type CheckReport, type CheckTracesOptions, checkTraces } from "../../../src/check.ts";
+import type { CheckReport, CheckTracesOptions } from "../../../src/check.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 
 export const HEADER = { format: "lockstep-raft-handlers", version: 1, servers: ["n1", "n2", "n3"] };
 
@@ -14,8 +16,11 @@ export function reportOn(
 }
 
 /** "passes", the rule that fails, or the message of a malformed trace. */
-export function verdictOf({ passed, divergences, malformed }: CheckReport): string {
-  return passed ? "passes" : (malformed[0]?.message ?? divergences[0]?.property ?? "");
+export function verdictOf(report: CheckReport): string {
+  const { divergences, malformed } = report;
+  return breaksNoRule(report)
+    ? "passes"
+    : (malformed[0]?.message ?? divergences[0]?.property ?? "");
 }
 
 /**
@@ -23,7 +28,7 @@ export function verdictOf({ passed, divergences, malformed }: CheckReport): stri
  * counts follow as requests+entries.
  */
 export function standingOf(report: CheckReport): string {
-  if (!report.passed) return verdictOf(report);
+  if (!breaksNoRule(report)) return verdictOf(report);
   const { undecided = 0, undecidedEntries = 0 } = report.basis;
   const counts = undecided + undecidedEntries > 0 ? ` ${undecided}+${undecidedEntries}` : "";
   return `${report.certified ? "certified" : "uncertified"}${counts}`;

@@ -73,9 +73,9 @@ test.each([
     {},
   ],
 ])("the report names %s as ignored", async (name, calls, header) => {
-  const { passed, notes } = await reportOn([...elected, ...calls], header);
-  expect(passed).toBe(true);
-  expect(notes.join("\n")).toMatch(new RegExp(`ignored, because .*: ${name}`));
+  const report = await reportOn([...elected, ...calls], header);
+  expect(verdictOf(report)).toBe("passes");
+  expect(report.notes.join("\n")).toMatch(new RegExp(`ignored, because .*: ${name}`));
 });
 
 test("a header is spelled like any line", async () => {

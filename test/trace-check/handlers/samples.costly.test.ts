@@ -1,10 +1,11 @@
 /** How the samples are explained, and that TLC gives them the same verdicts. */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { checkPaths } from "../../../trace-check/index.ts";
+import { checkTraces } from "../assuming.ts";
 import { check } from "../reports/run-check.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../tlc.ts";
 import { verdictOf } from "./lines.ts";

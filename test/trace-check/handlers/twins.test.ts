@@ -1,7 +1,9 @@
 /** What the checker accepts, each beside an unsafe twin that it rejects. */
+
 import { expect, test } from "vitest";
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { HandlerChecker } from "../../../src/check.ts";
 import { hasJava } from "../../support/java.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, HEADER, leading, reportOn, verdictOf, verdictOfFiles } from "./lines.ts";
 import { TWINS } from "./twins.ts";
 

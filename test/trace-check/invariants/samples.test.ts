@@ -1,10 +1,12 @@
 /** Unsafe runs that the mapping to SafeRaft lets through, each beside its safe twin. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { HandlerChecker } from "../../../src/check.ts";
 import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";
 import { outcomeOf } from "./invariants-alone.ts";

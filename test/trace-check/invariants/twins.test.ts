@@ -1,6 +1,7 @@
 /** Each case has a plain form, and a twin that may hide harm in the way that it is logged. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { HEADER, reportOn, standingOf } from "../handlers/lines.ts";
 import { outcomeOf } from "./invariants-alone.ts";
 

@@ -1,6 +1,7 @@
 /** Missing lines excuse only what lies within their bound, and what fits into them. */
+
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { listSeeds, sample } from "../../sample.ts";
+import { checkTraces } from "../assuming.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { ALL_TWINS } from "../wire/twins-of-state.ts";
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { EMPTY, entry } from "../wire/script.ts";
 import { describeVerdict, numberLines } from "./cuts.ts";

@@ -1,7 +1,8 @@
 /** No cut and no lost line turns a failure into a pass, while the lines that prove it remain. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { isSoak, listSeeds } from "../../sample.ts";
+import { checkTraces } from "../assuming.ts";
 import { type Line, type Random, randomFrom } from "../damage/correct-runs.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { cutUnevenly, describeVerdict, loseSome, numberLines } from "./cuts.ts";

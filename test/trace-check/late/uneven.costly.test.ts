@@ -1,6 +1,7 @@
 /** The lines of each server begin at a different moment. */
+
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, HEADER } from "../handlers/lines.ts";
 import { entry, Script } from "../wire/script.ts";

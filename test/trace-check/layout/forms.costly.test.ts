@@ -2,12 +2,13 @@
  * Many ways to log lists, entries and requests. Each one that may hide harm fails, or is not
  * certified.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { MAX_CLOSED } from "../../../trace-check/violations/invariants/recent.ts";
+import { checkTraces } from "../assuming.ts";
 import { written } from "../clients/cases.ts";
 import type { ScriptedRun } from "../clients/scripted-run.ts";
 import { filesOf, standingOf, verdictOf } from "../handlers/lines.ts";

@@ -1,6 +1,7 @@
 /** A run that passes the rules only by a guess is not certified. Its twin needs no guess. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { written } from "../clients/cases.ts";
 import { ScriptedRun } from "../clients/scripted-run.ts";
 import { fullRun, type Line } from "../damage/correct-runs.ts";

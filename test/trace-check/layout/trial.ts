@@ -1,5 +1,7 @@
 /** Compares the verdicts on the layouts of one run with the verdict on its one file. */
-import { type CheckReport, checkTraces } from "../../../src/check.ts";
+
+import type { CheckReport } from "../../../src/check.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 import type { Line, Random } from "../damage/correct-runs.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { concatenated, reordered, withIdleLines } from "./layouts.ts";
@@ -7,7 +9,7 @@ import { concatenated, reordered, withIdleLines } from "./layouts.ts";
 const OPTIONS = { engine: "compiled" } as const;
 
 const summaryOf = (report: CheckReport) =>
-  `${report.passed ? "passes" : "fails"}, ${report.basis.undecided ?? 0} not decided`;
+  `${breaksNoRule(report) ? "passes" : "fails"}, ${report.basis.undecided ?? 0} not decided`;
 
 export class LayoutTrial {
   /** How many runs had each pair of verdicts: in one file, and in separate files. */
@@ -29,17 +31,18 @@ export class LayoutTrial {
     };
     for (const [layout, other] of Object.entries(others)) {
       // Of two verdicts that differ, the pass must count a request, and have no certificate.
-      const pass = one.passed ? one : other;
-      const isSilent = one.passed !== other.passed && (pass.certified || !pass.basis.undecided);
-      const isAccusation = one.passed && !other.passed && layout !== "reordered";
+      const pass = breaksNoRule(one) ? one : other;
+      const isSilent =
+        breaksNoRule(one) !== breaksNoRule(other) && (pass.certified || !pass.basis.undecided);
+      const isAccusation = breaksNoRule(one) && !breaksNoRule(other) && layout !== "reordered";
       if (isSilent || isAccusation) fault(layout, other);
     }
     const oneIdle = await checkTraces({ lines: idle }, OPTIONS);
-    if (oneIdle.passed !== one.passed) fault("one file with idle lines", oneIdle);
+    if (breaksNoRule(oneIdle) !== breaksNoRule(one)) fault("one file with idle lines", oneIdle);
     const filesIdle = await checkTraces(filesOf(idle).reverse(), OPTIONS);
     if (summaryOf(filesIdle) !== summaryOf(files)) fault("files with idle lines", filesIdle);
-    const wordOf = ({ passed, basis }: CheckReport) =>
-      passed ? (basis.undecided ? "not decided" : "passes") : "fails";
+    const wordOf = (report: CheckReport) =>
+      breaksNoRule(report) ? (report.basis.undecided ? "not decided" : "passes") : "fails";
     const pair = `${wordOf(one)}, ${wordOf(files)}`;
     this.counts[pair] = (this.counts[pair] ?? 0) + 1;
   }

@@ -3,9 +3,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { KEPT_BY_ID } from "../../../trace-check/read/handlers/channel.ts";
+import { checkTraces } from "../assuming.ts";
 import { oldReply, written } from "../clients/cases.ts";
 import { ScriptedRun, withoutIds } from "../clients/scripted-run.ts";
 import { filesOf, standingOf, verdictOf } from "../handlers/lines.ts";

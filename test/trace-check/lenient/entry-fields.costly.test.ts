@@ -1,8 +1,9 @@
 /** In a step trace too, the other fields of an entry are part of its command. */
+
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../src/trace/format.ts";
-import { checkTraces } from "../../../trace-check/index.ts";
 import { fieldsOf } from "../../../trace-check/read/files/fields.ts";
+import { checkTraces } from "../assuming.ts";
 import { record } from "../record.ts";
 
 const { header, events } = record({ seed: 5, events: 400, timeouts: 60, crashes: 10 });

@@ -1,15 +1,18 @@
 /** Gives the same lines to `checkTraces` and to `HandlerChecker`. */
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+
+import { HandlerChecker } from "../../../src/check.ts";
 import { TraceFormatError } from "../../../src/trace/error.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 
 export const NO_FAILURE = "no failure";
 export const NO_VERDICT = "NO VERDICT";
 
 /** The verdict, with the line of a failure. */
 export async function checkWhole(lines: readonly object[]): Promise<string> {
-  const { passed, divergences } = await checkTraces({ lines });
+  const report = await checkTraces({ lines });
+  const { divergences } = report;
   if (divergences[0]) return `FAILED at ${divergences[0].line}`;
-  return passed ? NO_FAILURE : NO_VERDICT;
+  return breaksNoRule(report) ? NO_FAILURE : NO_VERDICT;
 }
 
 /** The same, line by line. It goes on after a question, because a later line may settle it. */

@@ -1,8 +1,10 @@
 /** What `HandlerChecker` records of a line means the same as the line. */
+
 import { expect, test } from "vitest";
-import { checkTraces, HandlerChecker } from "../../../src/check.ts";
+import { HandlerChecker } from "../../../src/check.ts";
 import { LogEnds } from "../../../trace-check/live/log-ends.ts";
 import { RunningSearch } from "../../../trace-check/live/running-search.ts";
+import { checkTraces } from "../assuming.ts";
 import { HEADER } from "../handlers/lines.ts";
 import { checkLive, checkWhole } from "./both-ways.ts";
 

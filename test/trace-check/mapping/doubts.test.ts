@@ -1,8 +1,9 @@
 /** A guess hides no fault, and a failure that a mapping may have caused names its entry. */
+
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { committed, HEADER, standingOf } from "../handlers/lines.ts";
 import { voteTwice } from "../suite/traces.ts";
@@ -124,7 +125,7 @@ test("a misspelled single entry leaves a correct trace UNCERTIFIED, and is an er
   const read = RIGHT.replace("decided", "decidd").split(" ");
   const reason = expect.stringContaining("Did you mean decided?");
   expect(await checkTraces({ lines: rename(run()) }, { read })).toMatchObject({
-    passed: true,
+    invalid: 0,
     uncertified: [{ reason }],
   });
   expect(await check(rename(run()), read)).toMatchObject({ verdict: "no verdict", reason });
@@ -178,9 +179,9 @@ test.each<[string, Rewrite]>([
     "one name for a request and its reply",
     ({ term, ...it }) => ({ ...it, termId: term, type: it.type.replace(/Re(quest|sponse)$/, "") }),
   ],
-])("a correct trace with %s exits with 0, and its twin does not", async (_, rewrite) => {
+])("a correct trace with %s breaks no rule, and its twin does", async (_, rewrite) => {
   const passes = async (isSafe: boolean) =>
-    (await checkTraces({ lines: rewritten(run(isSafe), rewrite) })).passed;
+    breaksNoRule(await checkTraces({ lines: rewritten(run(isSafe), rewrite) }));
   expect([await passes(true), await passes(false)]).toEqual([true, false]);
 });
 

@@ -1,4 +1,5 @@
-import { type CheckTracesOptions, checkTraces, type TraceLines } from "../../../src/check.ts";
+import type { CheckTracesOptions, TraceLines } from "../../../src/check.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 
 export const VERDICTS = ["PASSED", "UNCERTIFIED", "FAILED", "NO VERDICT"] as const;
 
@@ -16,17 +17,15 @@ export async function findVerdict(
   files: readonly TraceLines[],
   options: CheckTracesOptions = {},
 ): Promise<Outcome> {
-  const { certified, passed, divergences, uncertified, malformed, assumptions } = await checkTraces(
-    files,
-    options,
-  );
+  const report = await checkTraces(files, options);
+  const { certified, divergences, uncertified, malformed, assumptions } = report;
   if (certified)
     return {
       verdict: "PASSED",
       why: "",
       ...(assumptions && { assumptions: assumptions.map(({ name }) => name) }),
     };
-  if (passed) return { verdict: "UNCERTIFIED", why: `${uncertified[0]?.reason}` };
+  if (breaksNoRule(report)) return { verdict: "UNCERTIFIED", why: `${uncertified[0]?.reason}` };
   if (divergences[0]) return { verdict: "FAILED", why: `${divergences[0].property}` };
   const { message, rulesAtStake } = malformed[0] ?? {};
   return { verdict: "NO VERDICT", why: `${message}`, ...(rulesAtStake && { rulesAtStake }) };

@@ -136,15 +136,12 @@ describe("nothing is certified by default", () => {
 });
 
 describe("UNCERTIFIED", () => {
-  test("names the line and the reason, and fails only if a certificate is required", async () => {
+  test("names the line and the reason, and is green for an allowed rule", async () => {
     const { exitCode, stdout } = await check(good, alone, ALLOW);
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^UNCERTIFIED: 1 of 2 traces;/);
     expect(stdout).toContain(`no certificate: ${alone}:6: IsMajority is false`);
-    const required = await check(good, alone, ALLOW, "--require-certificate");
-    expect(required.exitCode).toBe(1);
-    expect(required.stdout).toMatch(/^UNCERTIFIED: a certificate is required; 1 of 2 traces;/);
-    expect(stdout + required.stdout).not.toMatch(/PASSED|FAILED/);
+    expect(stdout).not.toMatch(/PASSED|FAILED/);
   });
 
   test("is the same in the library", async () => {
@@ -152,9 +149,7 @@ describe("UNCERTIFIED", () => {
     const uncertified = [{ trace: alone, file: alone, line: 6 }];
     const report = await checkTraces([good, alone], { allow });
     expect(report).toMatchObject({ passed: true, certified: false, uncertified });
-    const required = await checkTraces([good, alone], { allow, requireCertificate: true });
-    expect(required).toMatchObject({ passed: false, certified: false, invalid: 0, uncertified });
-    const unused = await checkTraces(good, { allow, requireCertificate: true });
+    const unused = await checkTraces(good, { allow });
     expect(unused).toMatchObject({ passed: true, certified: true, uncertified: [] });
   });
 

@@ -1,6 +1,7 @@
 /** Ordinary habits of clients are certified. With the same habit, an unsafe twin is not. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import {
   acknowledge,

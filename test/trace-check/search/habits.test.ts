@@ -1,7 +1,8 @@
 /** Ordinary habits of logging are certified. With the same habit, an unsafe twin fails. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { checkPaths, createFileEngine, textReport } from "../../../trace-check/index.ts";
+import { checkTraces } from "../assuming.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import {
   acknowledge,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { listSeeds } from "../../sample.ts";
+import { checkTraces } from "../assuming.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { record } from "../record.ts";

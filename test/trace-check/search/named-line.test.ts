@@ -1,6 +1,7 @@
 /** What a report says of a correct or an open trace that the search finds hard. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf } from "../handlers/lines.ts";
 import { describeVerdict } from "../late/cuts.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";

@@ -1,6 +1,7 @@
 /** The kernel finds the executions of a file by itself. A pass needs all lines that the rules have read. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { breaksNoRule, checkTraces } from "../assuming.ts";
 import { wire } from "../kernel/run.ts";
 
 const { header, lines: elected } = wire().elected();
@@ -12,8 +13,9 @@ const UNEXPLAINED = {
 
 async function certifiedOf(...lines: readonly unknown[]) {
   const text = lines.map((line) => (typeof line === "string" ? line : JSON.stringify(line)));
-  const { passed, traces, certifiedTraces } = await checkTraces({ lines: text });
-  expect(passed).toBe(true);
+  const report = await checkTraces({ lines: text });
+  const { traces, certifiedTraces } = report;
+  expect(breaksNoRule(report)).toBe(true);
   return `${certifiedTraces} of ${traces}`;
 }
 

@@ -37,7 +37,7 @@ test.for([
   ["* replacedLeaderSends", sendAsReplaced().commit(2, 2, [3, 2]), false],
 ] as const)("%#: %s changes at most the exit code", async ([entry, { lines }, accepted]) => {
   const traces = [good(), { name: "/tmp/traces/TestA.ndjson", lines }];
-  const { rows, eventsPerSecond: _, ...without } = await checkTraces(traces);
+  const { rows, eventsPerSecond: _, firstRed: _red, ...without } = await checkTraces(traces);
   const report = await checkTraces(traces, { expect: `${entry} # why` });
   expect(report).toMatchObject({ ...without, passed: false, accepted });
   expect(report.rows).toMatchObject(rows.map(({ verdict, causes }) => ({ verdict, causes })));
@@ -50,26 +50,27 @@ test("the printed entries turn a red run green, in each report", async () => {
     "c.ndjson": new Script("123", { allow: ["VoteIsFree"] }).elect(1, "3", 1).elect(2, "3", 1),
     "d.ndjson": "{",
   });
-  const printed = (await check("--require-certificate", folder)).stdout.match(/.*# TODO.*/g) ?? [];
-  // A question gets no proposal.
-  expect(printed).toHaveLength(3);
+  const printed = (await check(folder)).stdout.match(/.*# TODO.*/g) ?? [];
+  // A question gets no proposal, and an allowed rule needs none.
+  expect(printed).toHaveLength(2);
   const entries = [...printed, "d.ndjson invalidInput # why"];
   const run = (lines: readonly string[], format = "text") => {
     const file = join(saveFiles({ e: Buffer.from(`\ufeff${lines.join("\r\n")}`, "utf16le") }), "e");
-    return check("--require-certificate", `--expect=${file}`, `--format=${format}`, folder);
+    return check(`--expect=${file}`, `--format=${format}`, folder);
   };
 
   const green = await run([...entries, "", "# a comment", "gone WasSent # removed"]);
   expect(green.exitCode).toBe(0);
   expect(green.stdout).toMatch(
-    /expected: 4 traces.*\nmatched nothing: gone WasSent \(line 7.*\n( .*\(expected: .*\n)+FAILED, as expected/,
+    /expected: 3 traces.*\nmatched nothing: gone WasSent \(line 6.*\n( .*\(expected: .*\n)+FAILED, as expected/,
   );
   for (const format of ["junit", "github"])
     expect((await run(entries, format)).stdout).not.toMatch(/<failure|::error/);
   expect(JSON.parse((await run(entries, "sarif")).stdout).runs[0].results).toMatchObject([
-    { level: "warning" },
+    { ruleId: "allowed", level: "warning" },
+    { ruleId: "uncertified", level: "warning" },
   ]);
-  for (const [position, exitCode] of [1, 1, 1, 2].entries())
+  for (const [position, exitCode] of [1, 1, 2].entries())
     expect(await run(entries.toSpliced(position, 1))).toMatchObject({ exitCode });
 });
 

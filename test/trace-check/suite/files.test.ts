@@ -49,7 +49,12 @@ test("other logs, copies and source code do not change the verdict", async () =>
     "report.json": JSON.stringify(await checkTraces(voteTwice())),
     "logger.py": `HEADER = ${WHOLE}`,
   });
-  expect(await checkTraces(folder)).toMatchObject({ certified: true, traces: 1 });
+  // Only the file that has a whole trace inside needs a name.
+  expect(await checkTraces(folder, { allow: ["unreadTrace"] })).toMatchObject({
+    certified: true,
+    traces: 1,
+    assumptions: [{ file: expect.stringContaining("logger.py") }],
+  });
 });
 
 const LINE = NEWER.split("\n", 1).join();
@@ -81,7 +86,9 @@ test.for([
   ["raft.ndjson.meta.json", '{"seed":42,"leader":"n1"}'],
   ["._raft.ndjson", "\0\x05\x16\x07\0\x02\0\0Mac OS X"],
 ] as const)("%s beside a whole trace is not read (%#)", async ([name, content]) => {
-  const report = await checkTraces(saveFiles({ "raft.ndjson": OLDER, [name]: content }));
+  const report = await checkTraces(saveFiles({ "raft.ndjson": OLDER, [name]: content }), {
+    allow: ["unreadTrace"],
+  });
   expect(report).toMatchObject({ certified: true, traces: 1, malformed: [] });
   expect(report.notes.join().includes(name)).toBe(!/(status|n1)\.json$/.test(name));
 });

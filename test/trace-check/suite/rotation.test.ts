@@ -235,7 +235,7 @@ describe.for<[string, (content: Content) => Uint8Array]>([
 ])("with noAssumptions, %s", ([name, pack]) => {
   const isAccepted = async (content: Uint8Array) => {
     const folder = saveFiles({ "raft.log": rename(OLDER), [name]: content });
-    return (await checkTraces(folder, { read: RENAMED, noAssumptions: true })).accepted;
+    return (await checkTraces(folder, { read: RENAMED })).accepted;
   };
 
   test("is accepted if it has only a program's own logs", async () => {

@@ -94,10 +94,8 @@ test("assertCertified rejects with the command's text", async () => {
   await expect(assertCertified(good())).resolves.toMatchObject({ certified: true });
   for (const trace of [commitEarly(), voteTwice(), quiet(), "{"]) {
     const folder = saveFiles({ "a.ndjson": trace });
-    const { stdout } = await check("--require-certificate", "--allow=VoteIsFree", folder);
-    await expect(assertCertified(folder, { allow: ["VoteIsFree"] })).rejects.toEqual(
-      new Error(stdout),
-    );
+    const { stdout } = await check(folder);
+    await expect(assertCertified(folder)).rejects.toEqual(new Error(stdout));
   }
 });
 
@@ -106,7 +104,7 @@ test("a question about names is asked once, and a quiet trace does not spoil the
     .replaceAll("prevLogIndex", "prev_index")
     .replaceAll("prevLogTerm", "prev_term");
   const folder = saveFiles({ "a.ndjson": text, "b.ndjson": text, "c.ndjson": quiet() });
-  const { stdout } = await check("--require-certificate", folder);
+  const { stdout } = await check(folder);
   expect(stdout).toMatch(/^no certificate: .*\(and 1 more trace\): some names are only guessed/m);
   expect(stdout).toContain("--write-mapping raft.mapping");
   expect(stdout).not.toContain("TODO");

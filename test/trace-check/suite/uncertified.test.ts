@@ -31,31 +31,39 @@ const guessed = () => ({
 });
 
 test.each([
-  ["allowedRule", allowed()],
   ["unsentChange", removesFollower()],
   ["unexplainedCommit", commitsWithHalf()],
 ] as const)("%s is printed and accepted", async (cause, script) => {
   const folder = saveFiles({ "a.ndjson": script });
-  const { stdout } = await check("--require-certificate", folder);
+  const { stdout } = await check(folder);
   expect(stdout).toContain(`to do (${cause}): ${NEXT_STEPS[cause]}`);
   // A setting answers unsentChange.
   expect(stdout.includes(`a.ndjson  ${cause}  # TODO`)).toBe(cause !== "unsentChange");
 
   const accepts = async (name: string) =>
-    (await checkTraces(folder, { requireCertificate: true, expect: `a ${name} # why` })).accepted;
+    (await checkTraces(folder, { expect: `a ${name} # why` })).accepted;
   expect(await accepts(cause)).toBe(true);
   expect(await accepts("UNCERTIFIED")).toBe(true);
   expect(await accepts("missingLines")).toBe(false);
   expect(await accepts("FAILED")).toBe(false);
 });
 
+test("an allowed rule needs no expectation, and a stored one still matches", async () => {
+  expect(await checkTraces(allowed())).toMatchObject({ accepted: true, certified: false });
+  expect(await checkTraces(allowed(), { expect: "* allowedRule # why" })).toMatchObject({
+    accepted: true,
+    expectations: [{ matches: 1 }],
+  });
+});
+
 test("the advice for unsentChange gives a certificate", async () => {
-  expect((await checkTraces(removesFollower({ votersChange: true }))).certified).toBe(true);
+  const trace = removesFollower({ votersChange: true });
+  expect((await checkTraces(trace, { allow: ["hiddenChange"] })).certified).toBe(true);
 });
 
 test("a trace that needs a mapping gets no entry", async () => {
   const folder = saveFiles({ "a.ndjson": toText(guessed()) });
-  const { rows } = await checkTraces(folder, { requireCertificate: true });
+  const { rows } = await checkTraces(folder);
   expect(rows).toMatchObject([{ accepted: false, causes: [{ cause: "guessedName" }] }]);
   // Programs take `fits` for a known fault or a safe design.
   expect(rows[0]?.causes[0]).not.toHaveProperty("fits");

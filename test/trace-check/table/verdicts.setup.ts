@@ -1,10 +1,12 @@
 /** Checks the traces of verdicts.tsv. With UPDATE_VERDICTS=1, it stores their new results. */
+
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { type CheckTracesOptions, checkTraces } from "../../../src/check.ts";
+import type { CheckTracesOptions } from "../../../src/check.ts";
 import type { TraceRow } from "../../../trace-check/report/formats/rows.ts";
 import { ROOT } from "../../cli/program.ts";
+import { checkTraces } from "../assuming.ts";
 import { findObjection } from "./objection.ts";
 import { findPath, nameRow, type Row, readRows, storeRows } from "./rows.ts";
 

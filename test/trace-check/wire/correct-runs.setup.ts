@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { type Line, randomFrom } from "../damage/correct-runs.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { asWire } from "./as-wire.ts";

@@ -6,7 +6,7 @@ import type { Line } from "../damage/correct-runs.ts";
 import { EMPTY, entry, Script } from "./script.ts";
 import { replaceEntry, withLostEntry } from "./twins-of-claims.ts";
 
-const expecting = (name: string) => ({ noAssumptions: true, expect: `* ${name} # a known race` });
+const expecting = (name: string) => ({ expect: `* ${name} # a known race` });
 
 async function listCauses({ lines }: Script) {
   const { rows, accepted } = await checkTraces({ lines }, expecting("replacedLeaderSends"));
@@ -65,7 +65,7 @@ test.each([
   ["with voters that it cannot commit alone", ["n1", "n2"], "not accepted"],
 ])("a change that no message carries is applied %s", async (_, voters, result) => {
   const { lines } = shrinkUnsent(voters && { term: 1, command: null, configuration: { voters } });
-  const { accepted, assumptions = [] } = await checkTraces({ lines }, { noAssumptions: true });
+  const { accepted, assumptions = [] } = await checkTraces({ lines });
   expect(accepted).toBe(result === "accepted");
   if (result === "hiddenChange") expect(assumptions.map(({ name }) => name)).toEqual([result]);
 });
@@ -80,6 +80,6 @@ test.each([
     { term: 1, configuration: { voters: ["n1", "n2", "n3"] } },
   ]);
   script.apply(1, 1, "set 1").lines.push({ server: "n1", applied: { index: 2, command } });
-  const { rows } = await checkTraces({ lines: script.lines }, { noAssumptions: true });
+  const { rows } = await checkTraces({ lines: script.lines });
   expect(rows).toMatchObject([{ verdict }]);
 });

@@ -1,6 +1,7 @@
 /** A value that shows a fault is misread or not read. Such a trace gets no certificate. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { verdictOf } from "../handlers/lines.ts";
 import { rewritten, verified } from "./rewrite.ts";

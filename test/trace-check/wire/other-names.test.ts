@@ -1,6 +1,7 @@
 /** A wire trace under other names and numbers gets the verdict that it has under the format's. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { confirmed, type Rewrite, rewritten, verified } from "./rewrite.ts";

@@ -1,7 +1,8 @@
 /** Recorded runs, other ways to log, and traces that cannot be checked. */
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, linesOf, verdictOf } from "../handlers/lines.ts";
 import { change, EMPTY, entry, names, Script } from "./script.ts";
@@ -102,7 +103,7 @@ test("a leader whose file is cut is neither accused nor certified", async () => 
   const script = new Script().elect(1, "2", 1);
   script.receive(script.append(1, 2, 1, EMPTY, [entry(1)], 1));
   script.lines.splice(-2, 1);
-  expect(await checkTraces(script)).toMatchObject({ passed: true, certified: false });
+  expect(await checkTraces(script)).toMatchObject({ rows: [{ verdict: "UNCERTIFIED" }] });
 });
 
 test("a server that votes for itself in a message votes for no other", async () => {
@@ -147,7 +148,7 @@ test.each<[string, Script]>([
   ],
 ])("no certificate: %s", async (_, script) => {
   const report = await checkTraces(script);
-  expect(report).toMatchObject({ passed: true, certified: false });
+  expect(report).toMatchObject({ rows: [{ verdict: "UNCERTIFIED" }] });
 });
 
 const without = (isLeftOut: (line: Line) => boolean) => run(true).filter((it) => !isLeftOut(it));

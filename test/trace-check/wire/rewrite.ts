@@ -1,6 +1,7 @@
 /** Changes the messages of a wire trace, or its certificate. */
-import { checkTraces } from "../../../src/check.ts";
+
 import { checkPaths, createCompiledEngine, verifyFiles } from "../../../trace-check/index.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 
 export type Rewrite = (message: Line) => Line;

@@ -1,8 +1,9 @@
 /** Each unsafe sample fails with its evidence, and its safe twin passes. */
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { filesOf, linesOf, verdictOf } from "../handlers/lines.ts";
 import { check } from "../reports/run-check.ts";

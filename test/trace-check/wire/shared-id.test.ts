@@ -1,6 +1,7 @@
 /** A message of an unknown type may have the id of a request. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
+import { checkTraces } from "../assuming.ts";
 import { Script } from "./script.ts";
 
 const REQUEST = { id: 2, from: "n3", to: "n2", type: "RequestVoteRequest", term: 2 };
@@ -23,7 +24,7 @@ async function reportOn(voteGranted: boolean) {
 }
 
 test("a vote that was sent breaks no rule, and is not certified without its request", async () => {
-  expect(await reportOn(true)).toMatchObject({ passed: true, certified: false });
+  expect(await reportOn(true)).toMatchObject({ rows: [{ verdict: "UNCERTIFIED" }] });
 });
 
 test("a vote that was sent as a rejection breaks WasSent", async () => {
@@ -51,7 +52,7 @@ async function reportOnAcknowledgement(success: boolean) {
 }
 
 test("an acknowledgement that was sent breaks no rule, also if a pre-vote has its id", async () => {
-  expect(await reportOnAcknowledgement(true)).toMatchObject({ passed: true, certified: false });
+  expect(await reportOnAcknowledgement(true)).toMatchObject({ rows: [{ verdict: "UNCERTIFIED" }] });
   const { divergences } = await reportOnAcknowledgement(false);
   expect(divergences).toMatchObject([{ findings: [{ name: "WasSent" }] }]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { allowableRules } from "../../../trace-check/search/calls/allowable.ts";
 import { HARMS, WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
+import { checkTraces } from "../assuming.ts";
 import { filesOf, verdictOf } from "../handlers/lines.ts";
 import { IN_ONE_FILE } from "./twins-in-one-file.ts";
 import { ALL_TWINS } from "./twins-of-state.ts";

@@ -1,7 +1,8 @@
 /** What the reports say about `votersChange`. Its verdicts are in twins.ts. */
+
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { UNSENT_CHANGE } from "../../../trace-check/violations/wire/rules.ts";
+import { checkTraces } from "../assuming.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { standingOf } from "../handlers/lines.ts";
 import { change, EMPTY, entry, Script } from "./script.ts";

@@ -3,6 +3,7 @@
 import { counted } from "../../../src/support/counted.ts";
 import { DESIGN_NAMES } from "../../search/calls/cases.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
+import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
 
 /** Whether every step that was taken is a step of the spec. */
 export function isCoveredByProof(allowed: readonly AllowedRule[]): boolean {
@@ -16,6 +17,8 @@ export function joinAllowed(
 ): readonly AllowedRule[] {
   const all = new Map(one.map((each) => [each.rule, each]));
   for (const { rule, count, first } of other) {
+    // An accepted assumption has its own line in a report.
+    if (ACCEPTABLE_CAUSES.includes(rule)) continue;
     const known = all.get(rule);
     all.set(rule, { rule, count: count + (known?.count ?? 0), first: known?.first ?? first });
   }

@@ -19,7 +19,7 @@ export interface UncertifiedTrace {
   readonly reason: string;
   /** The kind of the reason. An expectation may name it. */
   readonly cause: UncertifiedCause;
-  /** With `--no-assumptions`: what would explain the line. An expectation then names this. */
+  /** What would explain the line. An expectation then names this. */
   readonly assumption?: string;
   /** The known bug whose shape that line has. An expectation may name it too. */
   readonly knownFault?: string;
@@ -29,6 +29,12 @@ export interface UncertifiedTrace {
   readonly setting?: string;
   /** What answers it, if the reason is a question. */
   readonly kind?: QuestionKind;
+}
+
+/** How much of a trace without a certificate is proved: the first `count` of its `of` lines. */
+export interface CertifiedLines {
+  readonly count: number;
+  readonly of: number;
 }
 
 /** The fields from `values` on are about the certified traces only. */
@@ -123,7 +129,7 @@ export function listUncertified(traces: readonly UncertifiedTrace[]): readonly s
 /** What the verdict UNCERTIFIED says, wherever it is reported. */
 export const UNCERTIFIED_MEANS = `nothing failed, but ${IS_SPEC_PROVED ? "no certificate was found" : SPEC_IS_UNPROVED}, so the Raft may be right or wrong`;
 
-/** The same, unless `--no-assumptions` has rejected the certificates of all these traces. */
+/** The same, unless all these traces have a certificate that needs an assumption. */
 export function describeMeaning(traces: readonly Pick<UncertifiedTrace, "assumption">[]): string {
   const areRejected = traces.length > 0 && traces.every(({ assumption }) => assumption);
   return areRejected

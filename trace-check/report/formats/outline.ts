@@ -46,7 +46,7 @@ export interface Outline {
   readonly verdict: string;
   /** Empty exactly if the exit code is 0. */
   readonly failures: readonly ReportedFailure[];
-  /** The traces without a certificate. If one is required, they are among the failures instead. */
+  /** The traces without a certificate that `--allow` accepts. The others are among the failures. */
   readonly uncertified?: readonly ReportedFailure[];
   /** What has passed, such as "3 runs"; null if nothing has. */
   readonly passed?: string | null;

@@ -108,7 +108,7 @@ export function hasOther({ otherFailures = [] }: CheckResult, kind: OtherFailure
   return otherFailures.some((each) => each.kind === kind);
 }
 
-/** Whether the exit code is 0 without expectations. UNCERTIFIED passes, unless a certificate is required. */
+/** Whether the exit code is 0 without expectations. UNCERTIFIED needs `--allow` for that. */
 export function hasPassed(result: CheckResult): boolean {
   const word = verdictWordOf(result);
   return word === "PASSED" || (word === "UNCERTIFIED" && !hasOther(result, "certificate"));
@@ -122,20 +122,6 @@ export function isAsExpected(result: CheckResult): boolean {
 /** Whether nothing has failed, and each trace was counted as certified. */
 export function isCertified(result: CheckResult): boolean {
   return verdictWordOf(result) === "PASSED";
-}
-
-/**
- * The result of `--require-certificate`: UNCERTIFIED fails it. Any other verdict stays as it is.
- *
- * @param file the first path that was named
- */
-export function requireCertificate(result: CheckResult, file: string): CheckResult {
-  const rows = result.rows.map((row) =>
-    row.verdict === "UNCERTIFIED" ? { ...row, accepted: false } : row,
-  );
-  if (verdictWordOf(result) !== "UNCERTIFIED") return { ...result, rows };
-  const message = "a certificate is required";
-  return { ...result, rows, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
 }
 
 /** The result of `--require-coverage`: a gap fails it. @param file the first path that was named */

@@ -56,12 +56,16 @@ export function groupRows(result: CheckResult): readonly RowGroup[] {
     const { verdict, accepted, expected } = row;
     const parts = [describeCause(row), expected && `(expected: ${expected})`];
     const cause = parts.filter(Boolean).join(" ");
-    obtain(groups, `${verdict} ${describeCause(row).replace(/\d+/g, "")} ${expected}`, () => ({
-      verdict,
-      cause,
-      accepted,
-      rows: [],
-    })).rows.push(row);
+    obtain(
+      groups,
+      `${verdict} ${describeCause(row).replace(/\d+/g, "")} ${expected} ${accepted}`,
+      () => ({
+        verdict,
+        cause,
+        accepted,
+        rows: [],
+      }),
+    ).rows.push(row);
   }
   return [...groups.values()].sort(
     (a, b) =>

@@ -2,9 +2,10 @@
 import { counted } from "../../../src/support/counted.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
+import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
 import { withCause } from "../../verdict/questions.ts";
 import type { Explanation, RowCause } from "../explain/explain.ts";
-import type { UncertifiedTrace } from "./certification.ts";
+import type { CertifiedLines, UncertifiedTrace } from "./certification.ts";
 
 /** The verdict of one trace. */
 export interface TraceRow {
@@ -12,11 +13,17 @@ export interface TraceRow {
   readonly name: string;
   /** The execution that its header names. */
   readonly execution?: string;
+  /** Its files, if it has several. */
+  readonly files?: readonly string[];
   readonly verdict: "PASSED" | "UNCERTIFIED" | "FAILED" | "NO VERDICT" | "NOTHING TO CHECK";
   /** The report explains the first one. The others may be its consequences. */
   readonly causes: readonly RowCause[];
   /** What its certificate assumes. Left out if it needs nothing. */
   readonly assumptions?: readonly Assumption[];
+  /** The assumptions and causes that `--allow` or its header accepts. Left out if there are none. */
+  readonly allow?: readonly string[];
+  /** Only if a name may accept it without a certificate: how many of its first lines have one. */
+  readonly certifiedLines?: CertifiedLines;
   /** Whether the run can have exit code 0 with this row. */
   readonly accepted: boolean;
   /** The reasons of the expectations, if they expect all its causes. */
@@ -36,7 +43,7 @@ export interface Expectation {
   readonly matches: number;
 }
 
-export type RowName = Pick<TraceRow, "name" | "execution">;
+export type RowName = Pick<TraceRow, "name" | "execution" | "files">;
 
 /** What the check of one trace has found. */
 interface Findings {
@@ -45,10 +52,13 @@ interface Findings {
   readonly uncertified?: readonly UncertifiedTrace[] | undefined;
   readonly isCertified?: boolean;
   readonly assumptions?: readonly Assumption[] | undefined;
+  readonly certifiedLines?: CertifiedLines | undefined;
+  readonly allow?: readonly string[] | undefined;
 }
 
+/** `concludeRun` decides later whether a name accepts a row that is not proved. */
 export function createRow(name: RowName, findings: Findings): TraceRow {
-  const { divergence, questions = [], uncertified = [], assumptions } = findings;
+  const { divergence, questions = [], uncertified = [], assumptions, certifiedLines } = findings;
   const causes = [
     ...(divergence ? listBroken(divergence) : []),
     ...questions.map(toCause),
@@ -64,13 +74,15 @@ export function createRow(name: RowName, findings: Findings): TraceRow {
     })),
   ];
   const verdict = nameVerdict(findings);
-  const accepted = verdict === "PASSED" || verdict === "UNCERTIFIED";
+  const allow = findings.allow?.filter((it) => ACCEPTABLE_CAUSES.includes(it)) ?? [];
   return {
     ...name,
     verdict,
     causes,
-    ...(verdict === "PASSED" && assumptions && { assumptions }),
-    accepted,
+    ...(assumptions && { assumptions }),
+    ...(allow.length > 0 && { allow }),
+    ...(certifiedLines && { certifiedLines }),
+    accepted: verdict === "PASSED",
   };
 }
 

@@ -12,6 +12,7 @@ import { countOthers } from "./rows.ts";
 import { describeExpectations, listExpected, proposeEntries, tabulateRows } from "./rows-text.ts";
 import {
   assumedLines,
+  describeUncovered,
   listAssumedPasts,
   listUnseen,
   meaningLines,
@@ -33,7 +34,7 @@ export interface TextOptions {
   readonly followsCauses?: boolean;
 }
 
-/** Copied loggers print only the line that begins with `assumed`, so that line is short and whole. */
+/** The name and its place get a short line of their own. */
 const AFTER_PLACE = "\n  ";
 
 /** The report of PASSED and of UNCERTIFIED. The verdict comes first. */
@@ -107,6 +108,7 @@ function describeLimits(result: CheckResult, isVerbose: boolean): readonly strin
     ({ assumption, trace }) => assumption && red.has(trace),
   );
   return [
+    ...describeUncovered(result),
     ...named,
     ...new Set(rejected.map(describeNextStep)),
     ...(isVerbose ? listAssumedPasts(result) : summarizePasts(result)),

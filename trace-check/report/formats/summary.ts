@@ -158,9 +158,10 @@ export function testedLines(
   ];
 }
 
-/** How many certificates `--no-assumptions` has rejected. */
+/** How many certificates need an assumption that is not allowed. */
 function countRejected({ rows }: CheckResult): number {
-  return rows.filter(({ verdict, assumptions }) => assumptions && verdict !== "PASSED").length;
+  return rows.filter((row) => row.assumptions && row.verdict !== "PASSED" && !row.certifiedLines)
+    .length;
 }
 
 /** How much was not compared. Empty if no trace is certified, because only those are counted. */
@@ -169,6 +170,16 @@ export function unreadLines(result: CheckResult, isShort: boolean): readonly str
   if (count === 0) return [];
   const where = count < result.traces ? ` in ${counted(count, "certified trace")}` : "";
   return [printable(`unread${where}: ${unreadText(result, isShort)}`)];
+}
+
+/** How many lines the accepted names leave without a certificate. */
+export function describeUncovered({ rows }: CheckResult): readonly string[] {
+  const all = rows.flatMap((row) => (row.accepted && row.certifiedLines) || []);
+  if (all.length === 0) return [];
+  const lines = all.reduce((sum, { of }) => sum + of, 0);
+  const uncovered = lines - all.reduce((sum, { count }) => sum + count, 0);
+  const traces = counted(all.length, "accepted trace");
+  return [`not certified: ${withCommas(uncovered)} of ${counted(lines, "line")} of ${traces}`];
 }
 
 /** The starts and the lost lines that the certificates assume. */
@@ -208,6 +219,7 @@ export function runLines(result: CheckResult): readonly string[] {
     ...listUnseen(result),
     ...testedLines(result),
     ...unreadLines(result, false),
+    ...describeUncovered(result),
     ...describeAssumptions(result.assumptions),
     ...listAssumedPasts(result),
     ...assumedLines(result),

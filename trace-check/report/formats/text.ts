@@ -53,9 +53,7 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
   const isCrowded = groups.length > MAX_EXPLAINED && result.expectations === undefined;
   const length = isCrowded ? "compact" : "usual";
   const explain = (rows: readonly DetailedRow[]) => {
-    // Harm says most, and must not hide behind a trace without it.
-    const example = rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
-    const { malformed = [], divergences = [] } = example ?? {};
+    const { malformed = [], divergences = [] } = chooseExample(rows) ?? {};
     const others = rows.length - 1;
     return [
       ...malformed.map((fault, at) =>
@@ -65,6 +63,16 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
     ];
   };
   return groups.flatMap(explain);
+}
+
+/** Harm says most, and must not hide behind a trace without it. */
+function chooseExample(rows: readonly DetailedRow[]): DetailedRow | undefined {
+  return rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
+}
+
+function findFirstRed(result: CheckResult): DetailedRow | undefined {
+  const group = groupRows(result).find(({ accepted }) => !accepted);
+  return group && chooseExample(splitByOffence(group.rows)[0] ?? []);
 }
 
 function splitByOffence(rows: readonly DetailedRow[]): readonly (readonly DetailedRow[])[] {
@@ -88,10 +96,12 @@ export function hasFailures(result: CheckResult): boolean {
 /** The report of `lockstep check --json`. spec/report.schema.json describes its fields. */
 export interface CheckReport extends Omit<CheckResult, "rules"> {
   readonly report: typeof REPORT_VERSION;
-  /** Whether there were traces, all of them were read and are valid, and nothing else failed. */
+  /** Whether each trace has a certificate that needs no assumption, or `allow` accepts its cause. */
   readonly passed: boolean;
   /** Whether the exit code is 0. Without expectations, it equals `passed`. */
   readonly accepted: boolean;
+  /** The name of the red row that the text report explains first. Left out if no row is red. */
+  readonly firstRed?: string;
   /** Whether it has passed, and each trace has a certificate. Only then is the verdict PASSED. */
   readonly certified: boolean;
   /**
@@ -118,6 +128,7 @@ export function jsonReport(result: CheckResult): string {
     report: REPORT_VERSION,
     passed: hasPassed(result),
     accepted: verdictOf(result) === "holds",
+    firstRed: findFirstRed(result)?.name,
     certified,
     coveredByProof:
       IS_SPEC_PROVED &&

@@ -3,6 +3,7 @@
 import { suggestion } from "../../../src/support/suggest.ts";
 import { RULES } from "../../../src/trace/protocol/index.ts";
 import { compile } from "../../kernel/spec.ts";
+import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
 import { rulesOf } from "../safe-raft/allowed.ts";
 import { DESIGN_NAMES, HANDLERS, omitHandler } from "./cases.ts";
@@ -33,15 +34,16 @@ export function allowableRules(): readonly string[] {
   return names;
 }
 
-/** The rules, and the safe designs. */
+/** The rules, the safe designs, the assumptions, and the causes of a missing certificate. */
 export function allowableNames(): readonly string[] {
-  return [...allowableRules(), ...DESIGN_NAMES];
+  return [...allowableRules(), ...DESIGN_NAMES, ...ACCEPTABLE_CAUSES];
 }
 
-/** Whether it names a rule, a rule in one handler, or a safe design. */
+/** Whether it names a rule, a rule in one handler, a safe design, or what a certificate lacks. */
 export function isAllowable(name: string): boolean {
   return (
-    DESIGN_NAMES.some((each) => each === name) || allowableRules().includes(omitHandler(`${name}`))
+    [...DESIGN_NAMES, ...ACCEPTABLE_CAUSES].includes(name) ||
+    allowableRules().includes(omitHandler(`${name}`))
   );
 }
 
@@ -63,7 +65,7 @@ export function faultInAllowed(
   const orDemand = more.length > 0 ? ", or of a liveness check" : "";
   const remedy = `${rule}`.includes("@")
     ? `Write a rule before the @, and after it one of ${HANDLERS.join(", ")}`
-    : `Use the name of a rule that a report calls false, or of a design that it advises${orDemand}`;
+    : `Use the name of a rule that a report calls false, or of a design or an assumption that it advises${orDemand}`;
   return [
     `${JSON.stringify(rule)} is not a rule${suggestion(rule, [...allowableNames(), ...more])}`,
     remedy,

@@ -4,9 +4,11 @@ import {
   type AllowedRule,
   type Assumption,
   checkPaths,
+  concludeRun,
   createCompiledEngine,
   isCertified,
   isCoveredByProof,
+  listOpenCauses,
   type Source,
   type UncertifiedTrace,
 } from "../../../../../trace-check/index.ts";
@@ -25,9 +27,11 @@ import { describeMostEnded, type EarlyEnd, hasThrown } from "./early-ends.ts";
 export interface RunCertificates {
   readonly tried: number;
   readonly certified: number;
-  /** The first ten runs that were tried and not certified. */
+  /** How many of the others have a cause that `--allow` does not accept. Left out if none has. */
+  readonly unaccepted?: number;
+  /** The first ten runs that were tried and not certified. Those that are not accepted come first. */
   readonly uncertified: readonly UncertifiedTrace[];
-  /** What the certified runs assume, each with its first run. Left out if they need nothing. */
+  /** What the runs assume, each with its first run. Left out if they need nothing. */
   readonly assumptions?: readonly Assumption[];
 }
 
@@ -57,10 +61,14 @@ export function joinCertificates(one: RunCertificates, other: RunCertificates): 
   const assumptions = [...(one.assumptions ?? []), ...(other.assumptions ?? [])].filter(
     (each, position, all) => all.findIndex(({ name }) => name === each.name) === position,
   );
+  const unaccepted = (one.unaccepted ?? 0) + (other.unaccepted ?? 0);
+  const red = [one, other].flatMap((it) => it.uncertified.slice(0, it.unaccepted ?? 0));
+  const green = [one, other].flatMap((it) => it.uncertified.slice(it.unaccepted ?? 0));
   return {
     tried: one.tried + other.tried,
     certified: one.certified + other.certified,
-    uncertified: [...one.uncertified, ...other.uncertified].slice(0, MAX_LISTED),
+    ...(unaccepted > 0 && { unaccepted }),
+    uncertified: [...red, ...green].slice(0, MAX_LISTED),
     ...(assumptions.length > 0 && { assumptions }),
   };
 }
@@ -80,13 +88,25 @@ export function whyUncertified({
   if (!IS_SPEC_PROVED) return SPEC_IS_UNPROVED;
   const mostEnded = describeMostEnded(counts);
   if (mostEnded !== null) return mostEnded;
+  const { unaccepted = 0 } = certificates;
+  if (unaccepted > 0) return describeMissing(unaccepted);
   if (!isCoveredByProof(allowed)) return "an allowed rule was false";
   if (hasThrown(counts)) return "an allowed exception was thrown";
   if (tried === 0) return "no run was certified";
   const left = tried - certified;
-  return left === 0
-    ? null
-    : `${counted(left, "run")} ${byNumber(left, "has", "have")} no certificate`;
+  return left === 0 ? null : describeMissing(left);
+}
+
+function describeMissing(runs: number): string {
+  return `${counted(runs, "run")} ${byNumber(runs, "has", "have")} no certificate`;
+}
+
+/** Whether runs in which nothing went wrong are green: each that was tried is proved, or accepted. */
+export function isAccepted(passed: Parameters<typeof whyUncertified>[0]): boolean {
+  const { tried, unaccepted = 0 } = passed.certificates;
+  if (!IS_SPEC_PROVED || unaccepted > 0) return false;
+  // A run that ends early has met an allowed name, and is never tried.
+  return tried > 0 || (passed.endedEarly ?? []).length > 0;
 }
 
 /** Checks the trace of one run, which may be in memory. */
@@ -94,7 +114,9 @@ export async function certifyRun(
   trace: Source,
   allow: readonly string[] = [],
 ): Promise<RunCertificates> {
-  const result = await checkPaths([trace], { engine: createCompiledEngine(), allow });
+  const checked = await checkPaths([trace], { engine: createCompiledEngine(), allow });
+  const result = concludeRun(checked, { paths: [trace.file], allow });
+  if (result.rows.every(({ verdict }) => verdict === "NOTHING TO CHECK")) return NONE_TRIED;
   const { assumptions } = result;
   if (isCertified(result))
     return { tried: 1, certified: 1, uncertified: [], ...(assumptions && { assumptions }) };
@@ -107,8 +129,18 @@ export async function certifyRun(
     cause: "unexplainedLine",
     next: "Please report it with the trace",
   } as const;
-  const [first = { trace: file, file, line, ...why }] = result.uncertified;
-  return { tried: 1, certified: 0, uncertified: [first] };
+  const all: readonly UncertifiedTrace[] =
+    result.uncertified.length > 0 ? result.uncertified : [{ trace: file, file, line, ...why }];
+  const open = all.find(
+    ({ cause, assumption }) => listOpenCauses({ missing: assumption ?? cause }, allow).length > 0,
+  );
+  return {
+    tried: 1,
+    certified: 0,
+    ...(open && { unaccepted: 1 }),
+    uncertified: open ? [open] : all.slice(0, 1),
+    ...(assumptions && { assumptions }),
+  };
 }
 
 /** Keeps the time for certificates within a tenth of the whole. The first run always gets one. */

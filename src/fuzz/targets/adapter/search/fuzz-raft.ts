@@ -1,5 +1,6 @@
 /** The simulator for a Raft in the same process. */
 
+import { listUncertified } from "../../../../../trace-check/index.ts";
 import { counted } from "../../../../support/counted.ts";
 import { layOut } from "../../../../support/layout.ts";
 import { Causes } from "../../../engine/causes.ts";
@@ -30,7 +31,7 @@ import {
   replayReport,
 } from "./campaign.ts";
 import { describeQuestion } from "./cause-rows.ts";
-import { NONE_TRIED, whyUncertified } from "./certified-runs.ts";
+import { isAccepted, NONE_TRIED, whyUncertified } from "./certified-runs.ts";
 import { groupFailures, SkippingTarget } from "./keep-going.ts";
 import { gapLines } from "./reach.ts";
 
@@ -47,7 +48,7 @@ export interface FuzzRaftOptions {
   readonly servers?: readonly number[];
   /** Whether a safe difference from the paper fails too. */
   readonly strict?: boolean;
-  /** Rules, safe designs, liveness checks and places of exceptions whose failures are accepted. If a rule is false, the report's `coveredByProof` is false. */
+  /** Rules, safe designs, assumptions, liveness checks and places of exceptions whose failures are accepted. If a rule is false, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
   /** How many moves the search for harm may make after a broken rule. By default 100,000, and none with `replay`. */
   readonly harmMoves?: number;
@@ -66,13 +67,13 @@ export interface FuzzRaftOptions {
   readonly signal?: FuzzSignal;
   /** Gets each failure of the search before it is shrunk. By default, it goes to standard error. */
   readonly onFailure?: (failure: Counterexample) => void;
-  /** Whether to reject if a run that was tried has no certificate. */
+  /** It names the default, and changes nothing. */
   readonly requireCertificate?: boolean;
 }
 
 /**
  * Runs a Raft under random faults, like `lockstep fuzz --exec`. Calls and answers are copied as JSON.
- * It rejects if a run fails: the message is the counterexample, and `cause` is the report.
+ * It rejects if a run fails, or lacks a certificate. The message says why, and `cause` is the report.
  */
 export async function fuzzRaft<Message = unknown, Disk = unknown>(
   answer: (call: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
@@ -192,11 +193,16 @@ async function searchRaft(
 function requirePass(report: FuzzReport, options: FuzzRaftOptions): FuzzReport {
   options.signal?.throwIfAborted();
 
-  const why = whyUncertified({ certificates: NONE_TRIED, ...report });
+  const passed = { certificates: NONE_TRIED, ...report };
+  const why = whyUncertified(passed);
   if (why === null) return report;
   const verdict = `UNCERTIFIED: nothing went wrong, but ${why}`;
-  if (options.requireCertificate)
-    throw new Error(`${verdict}, and a certificate is required.`, { cause: report });
+  if (!isAccepted(passed)) {
+    const causes = listUncertified(passed.certificates.uncertified);
+    throw new Error([`${verdict}, and a certificate is required.`, ...causes].join("\n"), {
+      cause: report,
+    });
+  }
   return { ...report, notes: [...report.notes, `${verdict}.`] };
 }
 
