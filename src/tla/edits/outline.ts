@@ -3,6 +3,7 @@
  * it takes milliseconds and reads any text. A test compares it with the parser.
  */
 import { createHash } from "node:crypto";
+import { findModuleStart, Scanner } from "../setup/scanner.ts";
 
 /** A definition, a variable, or another part at the top level of a module. */
 export interface Unit {
@@ -39,9 +40,9 @@ export interface Token {
   readonly column: number;
 }
 
-const TOKEN =
-  /\\\*.*|\(\*|"(?:\\.|[^"\\\n])*"|[WS]F_|(?:\]|>>)_|\w+(?:!\w+)*|-{4,}|={2,}|\|->|\/\\|\\\/|\\[a-zA-Z]+|\.\.|\S|\n/g;
-const COMMENT_TOKEN = /\(\*|\*\)|\n/g;
+const SCANNER = new Scanner(
+  /"(?:\\.|[^"\\\n])*"|[WS]F_|(?:\]|>>)_|\w+(?:!\w+)*|-{4,}|={2,}|\|->|\/\\|\\\/|\\[a-zA-Z]+|\.\.|\S/,
+);
 const THEOREM = /^(THEOREM|LEMMA|PROPOSITION|COROLLARY)$/;
 const ASSUMPTION = /^(ASSUME|ASSUMPTION|AXIOM)$/;
 const OTHER_START = /^(EXTENDS|CONSTANTS?|VARIABLES?|RECURSIVE|LOCAL|-{4,})$/;
@@ -154,26 +155,11 @@ export function digestWithoutItems(text: string, unit: Unit, names: ReadonlySet<
 /** The tokens of a module, without its comments. */
 export function splitTokens(text: string): Token[] {
   const tokens: Token[] = [];
-  let at = Math.max(0, text.search(/-{4,}\s*MODULE/));
-  let line = text.slice(0, at).split("\n").length;
-  let lineStart = at;
-  let openComments = 0;
-  let openModules = 0;
-  for (;;) {
-    const pattern = openComments > 0 ? COMMENT_TOKEN : TOKEN;
-    pattern.lastIndex = at;
-    const match = pattern.exec(text);
-    if (match === null) return tokens;
-    const [word] = match;
-    at = pattern.lastIndex;
-    if (word === "MODULE") openModules += 1;
-    if (word.startsWith("====") && --openModules <= 0) return tokens;
-    if (word === "\n") [line, lineStart] = [line + 1, at];
-    else if (word === "(*") openComments += 1;
-    else if (word === "*)") openComments -= 1;
-    else if (!word.startsWith("\\*"))
-      tokens.push({ text: word, line, column: match.index - lineStart });
-  }
+  SCANNER.scan(text, findModuleStart(text), (match, line, lineStart) => {
+    tokens.push({ text: match[0], line, column: match.index - lineStart });
+  });
+  if (tokens.at(-1)?.text.startsWith("====")) tokens.pop();
+  return tokens;
 }
 
 function splitUnits(tokens: readonly Token[]): Token[][] {

@@ -4,6 +4,7 @@
  * these tokens, and checks that it kept them.
  */
 import type { SourceLocation } from "../engine/errors.ts";
+import { type Position, Scanner } from "../setup/scanner.ts";
 import { columnAfter, mistake, unread } from "./mistake.ts";
 import { INFIX, POSTFIX, PREFIX } from "./operator-table.ts";
 
@@ -38,19 +39,21 @@ const SYMBOLS = [...PUNCTUATION, ...PREFIX.keys(), ...INFIX.keys(), ...POSTFIX.k
   .sort((a, b) => b.length - a.length)
   .map((symbol) => symbol.replace(/[^\w]/g, "\\$&"));
 
-/** The first pattern that matches is also the longest. Null is for what is skipped. */
-const PATTERNS: readonly (readonly [Token["kind"] | null, RegExp])[] = [
-  [null, /[ \t\n]+|\\\*[^\n]*/y],
-  ["keyword", /[WS]F_/y],
-  ["name", /[\d_]*[A-Za-z]\w*/y],
-  ["number", /\d*\.\d+|\d+|\\[bB][01]+|\\[oO][0-7]+|\\[hH][\da-fA-F]+/y],
-  ["string", /"(?:[^"\\\n]|\\[^\n])*"/y],
-  ["rule", /-{4,}/y],
-  ["end", /={4,}/y],
-  ["step", /<(?:\d+|[+*])>\w*\.*/y],
-  ["symbol", new RegExp(SYMBOLS.join("|"), "y")],
-  ["stray", /./suy],
+/** The first pattern that matches is also the longest. */
+const PATTERNS: readonly (readonly [Token["kind"], RegExp])[] = [
+  ["keyword", /[WS]F_/],
+  ["name", /[\d_]*[A-Za-z]\w*/],
+  ["number", /\d*\.\d+|\d+|\\[bB][01]+|\\[oO][0-7]+|\\[hH][\da-fA-F]+/],
+  ["string", /"(?:[^"\\\n]|\\[^\n])*"/],
+  ["rule", /-{4,}/],
+  ["end", /={4,}/],
+  ["step", /<(?:\d+|[+*])>\w*\.*/],
+  ["symbol", new RegExp(SYMBOLS.join("|"))],
+  // Any other character, also one of two units.
+  ["stray", /[\ud800-\udbff][\udc00-\udfff]|[^ \t]/],
 ];
+
+const SCANNER = new Scanner(new RegExp(PATTERNS.map(([, { source }]) => `(${source})`).join("|")));
 
 /**
  * The tokens from the module's first line to its last.
@@ -58,99 +61,56 @@ const PATTERNS: readonly (readonly [Token["kind"] | null, RegExp])[] = [
  * @throws MistakeError, UnreadError
  */
 export function tokensOf(module: string, written: string): readonly Token[] {
-  const reader = new Reader(module, written.replace(/\r\n?/g, "\n"));
-  reader.skipToModule();
+  const text = written.replace(/\r\n?/g, "\n");
+  const locate = makeLocator(module, text);
   const tokens: Token[] = [];
-  for (let token = reader.next(); token !== null; token = reader.next()) {
+  const openComment = SCANNER.scan(text, findFirstLine(module, text), (match, line, lineStart) => {
+    const previous = tokens.at(-1);
+    if (previous?.kind === "end") return;
+    const place = locate({ line, at: match.index, lineStart });
+    const token = { kind: readKind(match), text: match[0], place };
     // The second token is the MODULE of the module's own first line.
-    if (token.text === "MODULE" && tokens.length > 1 && tokens.at(-1)?.kind === "rule")
-      unread("a module inside a module", token.place);
+    if (token.text === "MODULE" && tokens.length > 1 && previous?.kind === "rule")
+      unread("a module inside a module", place);
     // SANY takes some keywords as names of fields. So these cases are left to it, and are no
     // mistakes.
-    const previous = tokens.at(-1);
     if (token.kind === "keyword" && previous?.text === ".")
-      unread(`the keyword ${token.text} as a field`, token.place);
+      unread(`the keyword ${token.text} as a field`, place);
     if (previous?.kind === "keyword" && (token.text === "|->" || token.text === ":"))
       unread(`the keyword ${previous.text} as a field`, previous.place);
     tokens.push(token);
-    if (token.kind === "end") break;
-  }
+  });
+  if (openComment !== null && tokens.at(-1)?.kind !== "end")
+    mistake(locate(openComment), "This comment never ends.", "Close it with *).");
   return tokens;
 }
 
-class Reader {
-  readonly #text: string;
-  readonly #module: string;
-  #at = 0;
-  #line = 1;
-  #column = 1;
-
-  constructor(module: string, text: string) {
-    this.#module = module;
-    this.#text = text;
+function findFirstLine(module: string, text: string): number {
+  const place = { module, line: 1, column: 1 };
+  const start = text.search(/-{4,} *MODULE/);
+  if (start < 0) {
+    const advice = `Begin with ---- MODULE ${module} ----, with four dashes or more.`;
+    mistake(place, "The module has no first line.", advice);
   }
+  if (text.slice(0, start).includes("--->")) unread("---> before the module's first line", place);
+  return start;
+}
 
-  get #place(): SourceLocation {
-    return { module: this.#module, line: this.#line, column: this.#column };
-  }
+/** Each pattern is one group of the match. */
+function readKind(match: RegExpExecArray): Token["kind"] {
+  if (KEYWORDS.has(match[0])) return "keyword";
+  return PATTERNS[match.indexOf(match[0], 1) - 1]?.[0] ?? "stray";
+}
 
-  skipToModule(): void {
-    const start = this.#text.search(/-{4,} *MODULE/);
-    if (start < 0) {
-      const advice = `Begin with ---- MODULE ${this.#module} ----, with four dashes or more.`;
-      mistake(this.#place, "The module has no first line.", advice);
-    }
-    if (this.#text.slice(0, start).includes("--->"))
-      unread("---> before the module's first line", this.#place);
-    this.#advance(start);
-  }
-
-  /**
-   * The next token, or null at the end. The last pattern takes any character, so it always
-   * advances.
-   */
-  next(): Token | null {
-    while (this.#at < this.#text.length) {
-      if (this.#text.startsWith("(*", this.#at)) {
-        this.#skipComment();
-        continue;
-      }
-      const place = this.#place;
-      for (const [kind, pattern] of PATTERNS) {
-        const text = this.#match(pattern);
-        if (text === null) continue;
-        this.#advance(text.length);
-        if (kind === null) break;
-        return { kind: KEYWORDS.has(text) ? "keyword" : kind, text, place };
-      }
-    }
-    return null;
-  }
-
-  #match(pattern: RegExp): string | null {
-    pattern.lastIndex = this.#at;
-    return pattern.exec(this.#text)?.[0] ?? null;
-  }
-
-  #skipComment(): void {
-    const marks = /\(\*|\*\)/g;
-    marks.lastIndex = this.#at;
-    let depth = 0;
-    do {
-      const mark = marks.exec(this.#text);
-      if (mark === null) mistake(this.#place, "This comment never ends.", "Close it with *).");
-      depth += mark[0] === "(*" ? 1 : -1;
-    } while (depth > 0);
-    this.#advance(marks.lastIndex - this.#at);
-  }
-
-  #advance(length: number): void {
-    for (const end = this.#at + length; this.#at < end; this.#at++) {
-      const character = this.#text.charAt(this.#at);
-      if (character === "\n") this.#line++;
-      this.#column = character === "\n" ? 1 : columnAfter(this.#column, character);
-    }
-  }
+/** Gives SANY's columns, in which a tab is wide. Call it in the order of the text. */
+function makeLocator(module: string, text: string): (position: Position) => SourceLocation {
+  let reached = 0;
+  let column = 1;
+  return ({ line, at, lineStart }) => {
+    if (reached < lineStart) [reached, column] = [lineStart, 1];
+    for (; reached < at; reached++) column = columnAfter(column, text.charAt(reached));
+    return { module, line, column };
+  };
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {

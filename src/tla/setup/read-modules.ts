@@ -1,6 +1,7 @@
 /** Finds and reads the modules that a root module needs, without Java. */
 import { readFileSync } from "node:fs";
 import { EncodingError, encodingOf } from "../../support/encodings.ts";
+import { findModuleStart, Scanner } from "./scanner.ts";
 import { findFile } from "./spec-folders.ts";
 
 /** A module as it was read. */
@@ -25,7 +26,8 @@ export const STANDARD_MODULES: ReadonlySet<string> = new Set([
   "Toolbox",
 ]);
 
-const IMPORTS = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
+/** Names and commas are enough to find the imports. A string may only look like one. */
+const SCANNER = new Scanner(/"(?:\\.|[^"\\\n])*"|={4,}|\w+|,/);
 
 /**
  * A root module and its dependencies, by name. Each is from the first folder that has it. A module
@@ -58,39 +60,14 @@ export function requireUtf8(file: string, bytes: Uint8Array): void {
 
 /** The modules that a module's text extends or instantiates. */
 export function listImports(text: string): string[] {
-  return [...codeOf(text).matchAll(IMPORTS)].flatMap(([, names = ""]) => names.split(/\s*,\s*/));
-}
-
-/** A module without its strings, its comments, and any text before its first line or after its last. */
-function codeOf(whole: string): string {
-  const text = whole.slice(Math.max(0, whole.search(/-{4}\s*MODULE/)));
-  // A token of code is a string, a comment to the end of the line, `(*`, or other text up to where
-  // one of those may begin.
-  const inCode = /"(?:\\.|[^"\\\n])*"|\\\*.*|\(\*|[\s\S][^"\\(]*/y;
-  const inComment = /\(\*|\*\)|[\s\S][^(*]*/y;
-  let code = "";
-  // Comments of TLA+ can be nested.
-  let depth = 0;
-  for (let at = 0; at < text.length; ) {
-    const pattern = depth === 0 ? inCode : inComment;
-    pattern.lastIndex = at;
-    const token = pattern.exec(text)?.[0] ?? text.slice(at);
-    at += token.length;
-    if (token === "(*") depth += 1;
-    else if (depth > 0 && token === "*)") depth -= 1;
-    // The pattern finds a string, a comment to the end of the line, and the end of a comment.
-    const isLeftOut = depth > 0 || /^(?:"|\\\*|\*\))/.test(token);
-    code += isLeftOut ? " " : token;
-  }
-  return code.slice(0, endOfModule(code));
-}
-
-/** Where the first module of a text ends. It may have other modules inside. */
-function endOfModule(code: string): number {
-  let open = 0;
-  for (const { 0: line, index } of code.matchAll(/-{4}\s*MODULE\b|={4,}/g)) {
-    open += line.startsWith("=") ? -1 : 1;
-    if (open === 0) return index;
-  }
-  return code.length;
+  const imports: string[] = [];
+  let expected: "anything" | "name" | "comma" = "anything";
+  SCANNER.scan(text, findModuleStart(text), ({ 0: word }) => {
+    if (word === "EXTENDS" || word === "INSTANCE") expected = "name";
+    else if (expected === "name" && /^\w/.test(word)) {
+      imports.push(word);
+      expected = "comma";
+    } else expected = expected === "comma" && word === "," ? "name" : "anything";
+  });
+  return imports;
 }
