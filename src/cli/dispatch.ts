@@ -1,6 +1,7 @@
 /** Finds the requested command, runs it, and reports its errors. */
 
 import { readPackageFile } from "../support/environment.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { layOutPage, PIPE_COLUMNS } from "../support/layout.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
@@ -226,7 +227,7 @@ function usageMessage(command: Command, args: readonly string[], message: string
   if (["--format", "--report"].includes(name) && !options.includes(name))
     return `${name}: this command has no such report. Use --json, or see lockstep ${command.name} --help.`;
   if (command.name === "model" && name === "--forget")
-    return "--forget: a model does that by its name, as in lockstep model ForgetVoteIsFree.";
+    return `--forget: a model does that by its name, as in ${keepWhole("lockstep model ForgetVoteIsFree")}.`;
   // If the option exists, the mistake is in its value, and no other option is suggested.
   const closest = options.includes(name) ? null : closestName(name, options);
   const suggestion =

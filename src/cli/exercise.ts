@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder, readPackageFile } from "../support/environment.ts";
 import { endingAtSignal } from "../support/exit-on-signals.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { type AnswerVerdict, checkExercise } from "../teach/exercises/check.ts";
 import { CHECKSUMS } from "../teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../teach/exercises/exercises.ts";
@@ -72,7 +73,7 @@ function readSpecFile(file: string): string {
 }
 
 function answerTo(exercise: Exercise, words: readonly string[]): string {
-  const command = `lockstep exercise ${exercise.id}`;
+  const command = keepWhole(`lockstep exercise ${exercise.id}`);
   if (exercise.kind !== "definition") {
     if (words.length === 1) return words.join();
     const what = exercise.kind === "number" ? "a number" : `one of ${exercise.choices.join(", ")}`;

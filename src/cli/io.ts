@@ -1,6 +1,8 @@
 /** What a command sees of the process that it runs in. */
+
 import { styleText } from "node:util";
 import type { Environment } from "../support/environment.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { chooseColumns, layOut } from "../support/layout.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../tla/engine/unproved.ts";
@@ -25,7 +27,7 @@ export function processIo(): CommandIo {
 
 /** The streams that a command gets. They lay out all text but JSON, and break none of its arguments. */
 export function withLayout(streams: CommandIo, args: readonly string[]): CommandIo {
-  const names = listNamesWithBlanks(args, streams.env);
+  for (const name of listUsersNames(args, streams.env)) keepWhole(name);
   // Output may quote a trace or an adapter, and a CI runner must not obey such text. A new line
   // could begin with it, so this comes after the layout.
   const unbroken = {
@@ -33,7 +35,7 @@ export function withLayout(streams: CommandIo, args: readonly string[]): Command
     stderr: (text: string) => streams.stderr(withoutRunnerCommands(text)),
   };
   const toLines = (text: string, columns = Number.POSITIVE_INFINITY) =>
-    isJson(text) ? text : layOut(text, columns, names);
+    isJson(text) ? text : layOut(text, columns);
   return {
     ...streams,
     stdout: (text) => unbroken.stdout(toLines(text, streams.columns)),
@@ -44,11 +46,9 @@ export function withLayout(streams: CommandIo, args: readonly string[]): Command
 }
 
 /** A report may name an argument, or a file below the current folder or the user's home. */
-function listNamesWithBlanks(args: readonly string[], env: Environment): readonly string[] {
+function listUsersNames(args: readonly string[], env: Environment): readonly string[] {
   const values = args.map((it) => it.replace(/^(--[\w-]+=)?([a-z]+=)?(\.[/\\])?|[/\\]$/g, ""));
-  const names = [...values, env.PWD ?? "", env.HOME ?? "", env.USERPROFILE ?? ""];
-  // A name may begin with another, so the longest goes first.
-  return names.filter((it) => /\S \S/.test(it)).sort((a, b) => b.length - a.length);
+  return [...values, env.PWD ?? "", env.HOME ?? "", env.USERPROFILE ?? ""];
 }
 
 /** The streams for a document, such as source code or XML. */

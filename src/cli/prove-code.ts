@@ -1,4 +1,5 @@
 /** `lockstep prove Code`: proves that the TypeScript of the core takes only steps of the spec. */
+
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -18,6 +19,7 @@ import { isClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { statsOf } from "../support/folders.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { requireChecked } from "../tla/edits/unchecked.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
@@ -197,7 +199,7 @@ export function codeFailures(
       ...new Set(claims),
       ...(explanation ? explanationLines(explanation) : []),
       ...(found === undefined && !first.isRefusal ? [NO_SEARCH] : []),
-      `  To repeat: lockstep prove ${CODE}${flags} --only ${only}`,
+      `  To repeat: ${keepWhole(`lockstep prove ${CODE}${flags} --only ${only}`)}`,
     ];
   });
   const missed = proof.missed.map(
@@ -246,7 +248,7 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
   }
   return [
     ...head,
-    `${CODE} proves, together with lockstep prove RaftComplete:`,
+    `${CODE} proves, together with ${keepWhole("lockstep prove RaftComplete")}:`,
     `  THEOREM ${theoremAbout(proof.core)}`,
     "The contract of a host:",
     ...HOST_CONTRACT.map((rule, k) => `  ${k + 1}. ${rule}`),

@@ -1,8 +1,10 @@
 /** What `lockstep prove` prints. */
+
 import { claimOf } from "../prove/prover/kinds.ts";
 import type { Source } from "../prove/prover/modules.ts";
 import type { ProofResult } from "../prove/prover/prove.ts";
 import type { Quotation, Statement } from "../prove/prover/statement.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import type { Unchecked } from "../tla/edits/unchecked.ts";
 import type { CommandIo } from "./command.ts";
 import { mark, styled } from "./io.ts";
@@ -129,7 +131,7 @@ function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: 
   const lines = (verdict: string, more: string) => (outcome: Lost) => [
     `${styled(io, "red", verdict)}  ${claimOf(outcome)}`,
     ...(outcome.source === undefined ? [] : [`  ${outcome.source}`]),
-    `  To repeat: lockstep prove ${quoted(name)}${repeated}${more} --only ${quoted(`${outcome.lemma}:${outcome.action}`)}`,
+    `  To repeat: ${keepWhole(`lockstep prove ${quoted(name)}${repeated}${more} --only ${quoted(`${outcome.lemma}:${outcome.action}`)}`)}`,
   ];
   return [
     ...notProved.flatMap(lines("NOT PROVED", "")),

@@ -1,7 +1,9 @@
 /** The report of `lockstep prove --engine tlaps`. */
+
 import { relative } from "node:path";
 import type { ProofModule } from "../prove/tlaps/proof.ts";
 import type { FailedStep } from "../prove/tlaps/tlapm-output.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import type { CommandIo } from "./command.ts";
 import { styled } from "./io.ts";
 import { counted, duration, markedTable } from "./progress.ts";
@@ -60,7 +62,7 @@ function describeStep({ proof, module }: CheckedPart, { line, why }: FailedStep,
   const step = lines.findLast((each) => /^\s*<\d+>/.test(each)) ?? lines[0] ?? "";
   const only = theorem === undefined ? module.name : `${module.name}:${theorem.name}`;
   const forget = rule === undefined ? "" : ` --forget ${rule}`;
-  const again = `lockstep prove ${quoted(proof)} --engine tlaps${forget} --only ${only}`;
+  const again = keepWhole(`lockstep prove ${quoted(proof)} --engine tlaps${forget} --only ${only}`);
   return {
     file: shortenPath(module.file),
     line,

@@ -1,4 +1,5 @@
 /** `lockstep prove`: runs the proofs of spec/proofs, or a user's proof. */
+
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -13,6 +14,7 @@ import { digest } from "../prove/prover/terms.ts";
 import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { statsOf } from "../support/folders.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
 import { findUnchecked } from "../tla/edits/unchecked.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
@@ -157,7 +159,9 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   }
   if (positionals.includes(CODE)) return proveTheCode(positionals, flags, io);
   if (flags.core !== undefined || flags.record) {
-    throw badInput(`--core and --record are for the code: run lockstep prove ${CODE}.`);
+    throw badInput(
+      `--core and --record are for the code: run ${keepWhole(`lockstep prove ${CODE}`)}.`,
+    );
   }
   const names = positionals.length > 0 ? positionals : proofNames();
   const files = new Map(names.map((name) => [name, fileOf(name)]));

@@ -21,6 +21,7 @@ import {
   type ReplayResult,
   ReplayTally,
 } from "../fuzz/replay/report.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { closestName } from "../support/suggest.ts";
 import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
@@ -32,7 +33,7 @@ import { quoted } from "./quoted.ts";
 import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
-  "forget RULE": "run the core without this rule (lockstep fuzz --list-rules)",
+  "forget RULE": `run the core without this rule (${keepWhole("lockstep fuzz --list-rules")})`,
   verbose: "also count the steps of each action",
   json: `one JSON document: behaviours, traces, steps, valid, invalid, forgotten, coverage,
     stepsPerSecond, divergences[], malformed[]`,
@@ -78,12 +79,14 @@ export const replayCommand: Command = {
     requireNonEmptyPaths(paths);
     if (paths.length === 0) {
       throw badInput(
-        "name a behavior, a trace, or a folder of them: lockstep replay PATH... (see --help).",
+        `name a behavior, a trace, or a folder of them: ${keepWhole("lockstep replay PATH")}... (see --help).`,
       );
     }
     const schedule = paths.find((path) => path.endsWith(".schedule.json"));
     if (schedule !== undefined)
-      throw badInput(`that is a schedule. Run lockstep fuzz --replay ${quoted(schedule)}`);
+      throw badInput(
+        `that is a schedule. Run ${keepWhole(`lockstep fuzz --replay ${quoted(schedule)}`)}`,
+      );
     const began = performance.now();
     const tally = await replayAll(await copyStandardInput(paths), rulesWithout(values.forget), io);
     const result = tally.result(values.forget ?? null, (performance.now() - began) / 1000);
@@ -99,7 +102,9 @@ function rulesWithout(name: string | undefined): Rules {
   if (rules !== null) return rules;
   const closest = closestName(name, RULE_NAMES);
   const suggestion = closest === null ? "" : ` Did you mean ${closest}?`;
-  throw badInput(`there is no rule ${name}.${suggestion} lockstep fuzz --list-rules lists them.`);
+  throw badInput(
+    `there is no rule ${name}.${suggestion} ${keepWhole("lockstep fuzz --list-rules")} lists them.`,
+  );
 }
 
 async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) {

@@ -16,6 +16,7 @@ import {
   type Verified,
   verifyFiles,
 } from "../../trace-check/index.ts";
+import { keepWhole } from "../support/keep-whole.ts";
 import { TraceFormatError } from "../trace/error.ts";
 import { allowOption } from "./check/allow.ts";
 import { engineNamed } from "./check/engine.ts";
@@ -79,7 +80,7 @@ export const verifyCommand: Command = {
     const certificate = paths.at(-1);
     if (certificate === undefined || paths.length < 2)
       throw badInput(
-        "name a trace and its certificate: lockstep verify TRACE CERTIFICATE (see --help).",
+        `name a trace and its certificate: ${keepWhole("lockstep verify TRACE CERTIFICATE")} (see --help).`,
       );
     const engine = oneOf("engine", values.engine ?? "compiled", ["compiled", "tlc"]);
     const allow = allowOption(values.allow, findFaultInAssumptions);

@@ -1,8 +1,10 @@
 /** Some commands need sources or test programs, which the npm package leaves out. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder } from "./environment.ts";
 import { EnvironmentError } from "./environment-error.ts";
+import { keepWhole } from "./keep-whole.ts";
 
 /** False in the npm package and in the single file. */
 export function isClone(): boolean {
@@ -19,6 +21,6 @@ export function requireClone(command: string): void {
   if (isClone()) return;
   throw new EnvironmentError(
     "this command needs a clone of Lockstep. Clone the repository, run npm install in it, and " +
-      `then run npx lockstep ${command} there.`,
+      `then run ${keepWhole(`npx lockstep ${command}`)} there.`,
   );
 }

@@ -2,7 +2,7 @@
  * Lays out all text for people. Code that makes such text writes each paragraph on one line. This
  * module breaks a line that is too wide, and continues it below its last column.
  */
-import { findUnitEnd, isLineOfFile } from "./unbreakable.ts";
+import { keepWhole, splitAtFreeBlanks } from "./keep-whole.ts";
 
 /** The width of text in a pipe or a file. */
 export const PIPE_COLUMNS = 100;
@@ -17,8 +17,8 @@ const LABEL_COLUMNS = 13;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a color begins with the escape character
 const COLOR = /\u001b\[[\d;]*m/g;
-/** It stands for a blank at which no line breaks. Unicode keeps it free for such a use. */
-const GLUE = "\uffff";
+/** Below this heading, each line of a page begins with a command. */
+const LIST_OF_COMMANDS = /^Examples:(?:\n .*)+/gm;
 /** A tick and a cross are escaped. Otherwise V8 needs two bytes for each letter of the bundle. */
 const LIST_MARK = /^(?:[-*\u2713\u2717]|\d+[.:]) /;
 
@@ -34,26 +34,17 @@ export function chooseColumns(setting: string | undefined, ofTerminal: number | 
   return Math.max(MIN_COLUMNS, Math.min(MAX_COLUMNS, ofTerminal || PIPE_COLUMNS));
 }
 
-/**
- * The text in lines of at most `columns` characters. Only a command, a path or data is wider.
- *
- * @param names texts with blanks that stay on one line, such as the paths that the user has given
- */
-export function layOut(
-  text: string,
-  columns = PIPE_COLUMNS,
-  names: readonly string[] = [],
-): string {
+/** The text in lines of at most `columns` characters. Only a word or a text of `keepWhole` is wider. */
+export function layOut(text: string, columns = PIPE_COLUMNS): string {
   if (text.length <= columns) return text;
-
-  const glued = names.reduce((all, it) => all.split(it).join(it.replaceAll(" ", GLUE)), text);
-  const laidOut = mapLines(glued, (line) => breakLine(line, columns, MIN_INDENT));
-  return glued === text ? laidOut : laidOut.replaceAll(GLUE, " ");
+  return mapLines(text, (line) => breakLine(line, columns, MIN_INDENT));
 }
 
 /** The same for a page of help. It is written in lines that fit a pipe, so these are joined first. */
 export function layOutPage(text: string, columns: number): string {
   if (columns >= PIPE_COLUMNS) return text;
+  for (const [list] of text.matchAll(LIST_OF_COMMANDS))
+    for (const command of list.split("\n").slice(1)) keepWhole(command.trim().split("  ")[0] ?? "");
   return mapLines(joinLines(text), (line) => breakLine(line, columns, 0));
 }
 
@@ -79,10 +70,10 @@ function withoutColors(text: string): string {
 
 function breakLine(line: string, columns: number, minIndent: number): string {
   const shown = withoutColors(line);
-  if (shown.length <= columns || isLineOfFile(shown)) return line;
+  if (shown.length <= columns) return line;
 
   const indent = findIndent(shown, columns) || minIndent;
-  return fillLines(splitIntoUnits(line), columns, indent).join("\n");
+  return fillLines(splitAtFreeBlanks(line), columns, indent).join("\n");
 }
 
 /** Where the last column of the left half begins. Two blanks part columns. */
@@ -91,19 +82,6 @@ function findIndent(line: string, columns: number): number {
   const gap = gaps.at(-1);
   const column = gap === undefined ? 0 : gap.index + gap[0].length;
   return column + (LIST_MARK.exec(line.slice(column))?.[0].length ?? 0);
-}
-
-/** The pieces between which a line may break. Each further blank gives an empty piece. */
-function splitIntoUnits(line: string): readonly string[] {
-  const words = line.split(" ");
-  const shown = words.map(withoutColors);
-  const units: string[] = [];
-  for (let start = 0; start < words.length; ) {
-    const end = findUnitEnd(shown, start);
-    units.push(words.slice(start, end + 1).join(" "));
-    start = end + 1;
-  }
-  return units;
 }
 
 function fillLines(units: readonly string[], columns: number, indent: number): readonly string[] {

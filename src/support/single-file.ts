@@ -1,9 +1,11 @@
 /** The contents of `lockstep.mjs`, the program in one file. `bundle.mjs` makes that file. */
+
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { EnvironmentError } from "./environment-error.ts";
 import { makeCacheFolder, makeFolder } from "./folders.ts";
+import { keepWhole } from "./keep-whole.ts";
 
 export interface SingleFile {
   /** The names of the commands that it has. */
@@ -27,7 +29,7 @@ export const FUZZ_WORKER = "--fuzz-worker";
 export function needsPackage(what: string): EnvironmentError {
   return new EnvironmentError(
     `lockstep.mjs does not include ${what}. Run npm pack in a clone of Lockstep, install the ` +
-      `.tgz file with npm install, and run npx lockstep ${what}.`,
+      `.tgz file with npm install, and run ${keepWhole(`npx lockstep ${what}`)}.`,
   );
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { keepWhole } from "../../src/support/keep-whole.ts";
 import { chooseColumns, layOut, layOutPage, withLabel } from "../../src/support/layout.ts";
 
 const PROSE = "A server must not grant a vote if it has voted for another candidate in that term.";
@@ -41,26 +42,27 @@ describe("at each width, and at each place in a sentence", () => {
   });
 
   test.each([
-    "npx lockstep check traces/ --no-assumptions --expect expected.txt",
+    "npx lockstep check traces/ --expect expected.txt",
     "npx lockstep fuzz --exec 'python3 my raft, fast.py' --seed 4",
     "npx lockstep lab test . --stage elections",
     "node dist/lockstep.mjs check --read success=status=ok a.ndjson",
     "LOCKSTEP_SEED=12 go test -run Chaos ./...",
     "zcat a.gz | npx lockstep check -",
-    "`git stash pop --index now please`",
+    "systemctl stop raft, and wait",
     "/home/me/My Documents/raft traces/a leader is elected.ndjson:12",
     "C:\\Users\\A User\\trace.ndjson",
     '{"type":"put","value":"two words, and then some more words"}',
-  ])("%s stays whole", (unit) => {
+  ])("%s stays whole if it is marked", (unit) => {
+    keepWhole(unit);
     for (const columns of widths)
-      for (const text of [`  replay     ${unit}`, `${PROSE} Now use ${unit}. ${PROSE}`])
+      for (const text of [`  replay     ${unit}`, `${PROSE} Now use (${unit}). ${PROSE}`])
         expect(layOut(text, columns)).toContain(unit);
   });
 
   test("a line for a file stays whole", () => {
     const line =
       "  traces/a-leader-is-elected-after-a-partition.ndjson  IsMajority  # TODO: say why";
-    for (const columns of widths) expect(layOut(line, columns)).toBe(line);
+    for (const columns of widths) expect(layOut(keepWhole(line), columns)).toBe(line);
   });
 
   test("a sentence that speaks of a comment is broken", () => {
@@ -70,16 +72,21 @@ describe("at each width, and at each place in a sentence", () => {
         expect(part.length).toBeLessThanOrEqual(columns);
   });
 
-  test("a name that the user has given stays whole", () => {
-    const name = "my test runs/night of 4 Jan";
-    for (const columns of widths)
-      expect(layOut(`${PROSE} See ${name}, please.`, columns, [name])).toContain(name);
+  test("a text that only begins like a marked one is broken", () => {
+    keepWhole("npx lockstep model Smoke --workers 2 --checkpoints saved");
+    const text = "npx lockstep model Smoke --workers 2 --checkpoints other";
+    expect(layOut(text, 40)).toContain("\n");
   });
 
   test("the prose after a command is broken again", () => {
-    const text = `Run npx lockstep check traces/ and then ${"read on ".repeat(20)}`;
+    const text = `Run ${keepWhole("npx lockstep check traces/")} and then ${"read on ".repeat(20)}`;
     for (const line of layOut(text, 40).split("\n")) expect(line.trim().length).toBeLessThan(41);
   });
+});
+
+test("an example in a page of help stays whole", () => {
+  const page = "Examples:\n  lockstep check --format github --report junit=junit.xml traces/\n";
+  expect(layOutPage(page, 40)).toBe(page);
 });
 
 test("a page of help flows anew in a narrow terminal", () => {

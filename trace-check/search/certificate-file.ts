@@ -2,6 +2,7 @@
  * A certificate as NDJSON: for each execution a header, and then one line for each move. The kernel
  * trusts nothing in it, so this file checks only enough to give a clear error.
  */
+import { keepWhole } from "../../src/support/keep-whole.ts";
 import { errorText } from "../../src/support/unknown.ts";
 import type { Certificate, Move } from "../kernel/certificate.ts";
 import { type Fields, list } from "../kernel/json.ts";
@@ -14,7 +15,7 @@ import { convertTables } from "./certificate-tables.ts";
 
 const FORMAT = "lockstep-certificate";
 const VERSION = 2;
-const WRITE_IT_AGAIN = "Write it again with lockstep check --certificate FILE";
+const WRITE_IT_AGAIN = `Write it again with ${keepWhole("lockstep check --certificate FILE")}`;
 
 /** The lines of one execution, without their line ends. */
 export function* certificateLines(

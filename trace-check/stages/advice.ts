@@ -1,4 +1,5 @@
 /** The command that a question tells the user to run next. It is printed only if it gets further. */
+import { keepWhole } from "../../src/support/keep-whole.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { isIgnoring, requireRule } from "../kernel/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
@@ -65,7 +66,7 @@ export function* writeInOneLine(
   const { file, line, problem, remedy, kind } = question;
   const command = yield* findNextCommand(question, logged, options, decide);
   const reason = `${problem}. ${remedy}${command === null ? "" : `, then run: ${command}`}`;
-  return { file, line, ...(kind && { kind }), reason };
+  return { file, line, ...(kind && { kind }), reason, ...(command !== null && { command }) };
 }
 
 function applyAnswer(options: CommandOptions, answer: Answer): CommandOptions {
@@ -128,5 +129,5 @@ export function writeCommand(paths: readonly string[], options: CommandOptions):
     ...read.flatMap((entry) => ["--read", entry]),
     ...paths,
   ];
-  return `lockstep check ${words.map(quoteWord).join(" ")}`;
+  return keepWhole(`lockstep check ${words.map(quoteWord).join(" ")}`);
 }

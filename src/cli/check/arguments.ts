@@ -2,6 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import {
@@ -88,7 +89,7 @@ export function parseCheckArguments(args: readonly string[]) {
   requireNonEmptyPaths(positionals);
   if (positionals.length === 0) {
     throw badInput(
-      "name a trace or a folder of traces: lockstep check PATH... (lockstep fuzz --out DIR writes some).",
+      `name a trace or a folder of traces: ${keepWhole("lockstep check PATH")}... (${keepWhole("lockstep fuzz --out DIR")} writes some).`,
     );
   }
   if (values.out !== undefined && !values.minimise) {

@@ -13,6 +13,7 @@ import {
   writeSection,
 } from "../../../trace-check/index.ts";
 import { identityOf, makeFolder } from "../../support/folders.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { decodeText } from "../../support/typed-text.ts";
 import { errorText } from "../../support/unknown.ts";
 import { TraceFormatError } from "../../trace/error.ts";
@@ -35,7 +36,7 @@ export function readMappingFile(file: string): readonly string[] {
     bytes = readFileSync(file);
   } catch (error) {
     throw badInput(
-      `--mapping ${file} cannot be read (${errorText(error)}). lockstep check --write-mapping FILE writes one.`,
+      `--mapping ${file} cannot be read (${errorText(error)}). ${keepWhole("lockstep check --write-mapping FILE")} writes one.`,
     );
   }
   const entries = parseMappingFile(decodeText(bytes));

@@ -1,7 +1,9 @@
 /** `lockstep client backup`: writes the store into a file. */
+
 import { saveBackup } from "../../server/backup/backup-file.ts";
 import { BackupInterrupted } from "../../server/client/backup-copies.ts";
 import type { StoreClient } from "../../server/client/index.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { CommandError, EXIT } from "../command.ts";
 
 /** A rolling restart may interrupt a backup once at each of five servers. */
@@ -34,7 +36,7 @@ async function writeOnce(client: Pick<StoreClient, "backup">, file: string, copy
   if (backup.index === 0) {
     throw new CommandError(
       EXIT.environment,
-      `${copyOf} has applied nothing since its start, so no copy was written. Its log may have data: see lockstep recover --help.`,
+      `${copyOf} has applied nothing since its start, so no copy was written. Its log may have data: see ${keepWhole("lockstep recover --help")}.`,
     );
   }
   await saveBackup(file, backup);

@@ -6,6 +6,7 @@ import { NoProgress } from "../../server/members/carry-out.ts";
 import { MembersError } from "../../server/members/types.ts";
 import type { ServerStatus } from "../../server/running-server.ts";
 import { SettingError } from "../../server/settings/settings.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import {
   badInput,
   type Command,
@@ -245,7 +246,7 @@ async function printStatus(
 
 const STANDINGS: Readonly<Record<NonNullable<ServerStatus["standing"]>, string>> = {
   learner: "a learner, without a vote",
-  joining: "waits to be added: lockstep client add",
+  joining: `waits to be added: ${keepWhole("lockstep client add")}`,
   removed: "was removed from the cluster",
 };
 

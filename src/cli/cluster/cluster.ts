@@ -1,8 +1,10 @@
 /** `lockstep cluster`: runs real processes on this machine under faults, and checks the run. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkPaths, readWords } from "../../../trace-check/index.ts";
 import { type ClusterProgress, runCluster } from "../../fuzz/cluster/run-cluster.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { engineNamed } from "../check/engine.ts";
 import type { Command } from "../command.ts";
 import { optionsHelp } from "../option-table.ts";
@@ -53,7 +55,7 @@ export const clusterCommand: Command = {
     report(
       `running ${counted(servers, "server")} for ${seconds} s, seed ${seed}; everything is written to ${folder}`,
     );
-    const checkCommand = `lockstep check ${folder}`;
+    const checkCommand = keepWhole(`lockstep check ${folder}`);
     const announceFolder = (): void =>
       report(
         `the run was not finished; ${folder} has what was recorded, and ${checkCommand} checks its steps`,

@@ -1,7 +1,9 @@
 /** The summary with which `lockstep cluster` ends. */
+
 import { type CheckResult, summarizeCheck, textReport } from "../../../trace-check/index.ts";
 import type { MemberChangeCounts } from "../../fuzz/cluster/chaos/member-changes.ts";
 import type { ClusterResult } from "../../fuzz/cluster/run-cluster.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { styleOf } from "../check/engine.ts";
 import {
   type CommandIo,
@@ -43,9 +45,9 @@ export function exitCodeOf(run: CheckedRun): ExitCode {
 /** The command that repeats the run, as far as real processes and clocks allow. */
 export function repeatCommand(options: ClusterArguments): string {
   const { servers, seconds, chaos, seed, clients, burst, pauseMilliseconds } = options;
-  return (
+  return keepWhole(
     `lockstep cluster --servers ${servers} --seconds ${seconds}${chaos ? " --chaos" : ""} ` +
-    `--clients ${clients} --pause ${pauseMilliseconds}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`
+      `--clients ${clients} --pause ${pauseMilliseconds}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`,
   );
 }
 
@@ -62,7 +64,7 @@ export function summaryText(run: CheckedRun, io: CommandIo): string {
     "",
     ...(options.chaos ? ["Faults during the run", faultTable(result), ""] : []),
     ...clientLines(result),
-    `${options.folder} has the traces (lockstep check ${options.folder}), the clients' view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.`,
+    `${options.folder} has the traces (${keepWhole(`lockstep check ${options.folder}`)}), the clients' view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.`,
     ...(verdict === "holds"
       ? []
       : [`Again: ${repeatCommand(options)} (the same faults; processes and clocks differ)`]),

@@ -1,6 +1,8 @@
 /** The explorer's page as text, and how a trace is embedded in it. */
+
 import { readPackageFile } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { loadCloneBuild } from "../../support/up-to-date.ts";
 import type { Embedded } from "../../teach/explorer/model/embedded.ts";
 
@@ -26,7 +28,7 @@ export function emptyPage(): string {
     return readPackageFile(PAGE);
   } catch {
     throw new EnvironmentError(
-      `${PAGE} is not there: in a clone run npm run build, else install lockstep-raft anew`,
+      `${PAGE} is not there: in a clone run ${keepWhole("npm run build")}, else install lockstep-raft anew`,
     );
   }
 }

@@ -1,9 +1,11 @@
 /** The single file, which a site offers to its readers for the lab. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
 import { loadCloneBuild } from "../../support/up-to-date.ts";
 
@@ -23,7 +25,7 @@ export function readProgram(): Buffer {
     return readFileSync(file);
   } catch {
     throw new EnvironmentError(
-      `${file} cannot be read. In a clone, run npm run build. Otherwise install Lockstep again.`,
+      `${file} cannot be read. In a clone, run ${keepWhole("npm run build")}. Otherwise install Lockstep again.`,
     );
   }
 }

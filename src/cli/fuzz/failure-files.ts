@@ -1,8 +1,10 @@
 /** The files of a failure, for our own core and for another Raft. */
+
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeFolder } from "../../support/folders.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { codeOf, reasonOf } from "../../support/system-error.ts";
 import type { CommandIo } from "../command.ts";
 import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
@@ -86,7 +88,7 @@ export function saveUnshrunk(
 export function filesText({ scheduleFile, traceFile, replay }: FailureFiles): string {
   const schedule = scheduleFile === null ? "" : `schedule  ${scheduleFile}\n`;
   const trace = traceFile === null ? "" : `trace     ${traceFile}\n`;
-  return `${schedule}${trace}replay    ${replay}\n`;
+  return `${schedule}${trace}replay    ${keepWhole(replay)}\n`;
 }
 
 /**

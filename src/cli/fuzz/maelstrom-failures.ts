@@ -1,7 +1,9 @@
 /** The failures of runs of nodes, in words. */
+
 import type { ReportedFailure } from "../../../trace-check/index.ts";
 import type { CheckedRun } from "../../fuzz/maelstrom/campaign.ts";
 import { nameAfterWords } from "../../fuzz/moves/report.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { allowText } from "../check/allow.ts";
 import { LOCKSTEP, quoted, quotedAll } from "../quoted.ts";
 import { describeReplay, type Replay } from "./maelstrom-replay.ts";
@@ -36,8 +38,8 @@ export function nodeFaultText(fault: NonNullable<CheckedRun["nodeFault"]>): stri
 /** The commands that check the files of a run again. */
 export function checkCommands({ traceFile, historyFile }: CheckedRun, allow: readonly string[]) {
   return {
-    messages: `${LOCKSTEP} check${allowText(allow)} ${quoted(traceFile)}`,
-    answers: `${LOCKSTEP} check --history ${quoted(historyFile)}`,
+    messages: keepWhole(`${LOCKSTEP} check${allowText(allow)} ${quoted(traceFile)}`),
+    answers: keepWhole(`${LOCKSTEP} check --history ${quoted(historyFile)}`),
   };
 }
 
@@ -116,10 +118,10 @@ function retryLines(
   if (proposals.length === 0) return [];
   const words = [...args, ...proposals.flatMap((text) => ["--read", text])];
   return [
-    `If these guesses are right, run: ${LOCKSTEP} fuzz ${quotedAll(words)}`,
+    `If these guesses are right, run: ${keepWhole(`${LOCKSTEP} fuzz ${quotedAll(words)}`)}`,
     // A new search may not meet the failure again. The kept trace was written with the guesses.
     ...(messages.guessedRule !== undefined
-      ? [`To see that failure now, run: ${LOCKSTEP} check ${quoted(traceFile)}`]
+      ? [`To see that failure now, run: ${keepWhole(`${LOCKSTEP} check ${quoted(traceFile)}`)}`]
       : []),
   ];
 }

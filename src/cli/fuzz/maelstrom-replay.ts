@@ -1,4 +1,5 @@
 /** Gives a failure of nodes a short schedule of faults, and the command that runs it. */
+
 import { join } from "node:path";
 import { Deadline } from "../../fuzz/engine/deadline.ts";
 import { RUNS_TO_COUNT, shortenSchedule, type Trial } from "../../fuzz/labrpc/shorten.ts";
@@ -14,6 +15,7 @@ import {
   SCENARIOS,
   type ScenarioName,
 } from "../../fuzz/maelstrom/fault-scenarios.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";
 import { LOCKSTEP, quotedAll } from "../quoted.ts";
@@ -100,7 +102,7 @@ export async function findReplay(
       value === null ? [] : [`--${name}`, String(value)],
     ),
   ];
-  return { failure, ...trial, command: `${LOCKSTEP} fuzz ${quotedAll(words)}` };
+  return { failure, ...trial, command: keepWhole(`${LOCKSTEP} fuzz ${quotedAll(words)}`) };
 }
 
 /** A node for Maelstrom shows its snapshots during a run. But `--scenarios` must know of them before. */

@@ -9,6 +9,7 @@ import { forgetRule, RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
 import { HARM_MOVES } from "../../fuzz/targets/adapter/explain/harm.ts";
 import { ALLOWABLE_DEMANDS, findFaultInNames } from "../../fuzz/targets/adapter/search/allowing.ts";
 import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/search/campaign.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { allowOption } from "../check/allow.ts";
 import { badInput, type Choices } from "../command.ts";
@@ -267,7 +268,7 @@ function parseRule(name: string | undefined): string | null {
   if (forgetRule(name) !== null) return name;
   throw badInput(
     `--forget ${name}: there is no such rule${suggestion(name, RULE_NAMES)}. ` +
-      "lockstep fuzz --list-rules lists them.",
+      `${keepWhole("lockstep fuzz --list-rules")} lists them.`,
   );
 }
 
@@ -282,5 +283,7 @@ export function replayBySeed(
   first = seed,
 ): string {
   const forget = forgotten === null ? "" : ` --forget ${forgotten}`;
-  return `${LOCKSTEP} fuzz --seed ${first} --runs ${seed - first + 1} --servers ${sizes.join(",")}${forget}`;
+  return keepWhole(
+    `${LOCKSTEP} fuzz --seed ${first} --runs ${seed - first + 1} --servers ${sizes.join(",")}${forget}`,
+  );
 }

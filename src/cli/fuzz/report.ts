@@ -112,12 +112,13 @@ function compareWithSpec({ check, property }: ReplayedFailure, isVerbose: boolea
   switch (outcome.kind) {
     case "diverges": {
       // The report has the replay command at its end. Advice on loggers is for other people's Rafts.
+      const { harm, ...step } = outcome.divergence;
       const text = explanationText(
-        { ...outcome.divergence, replay: null, hints: [], allow: null },
+        { ...step, ...(harm && { harm }), replay: null, hints: [], allow: null },
         { ...PLAIN, bad: () => "" },
         { length: isVerbose ? "full" : "usual" },
       );
-      return [`Against the spec: ${text.replace("; no harm seen", "").trim()}`];
+      return [`Against the spec: ${text.trim()}`];
     }
     case "unchecked":
       if (check === null) return ["The trace was not checked against the spec."];

@@ -1,4 +1,5 @@
 /** `lockstep fuzz --whole-servers`: real servers and their operator, in a simulated world. */
+
 import { cpSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -14,6 +15,7 @@ import {
   WholeServers,
 } from "../../fuzz/targets/whole-servers/target.ts";
 import type { Violation } from "../../fuzz/targets/whole-servers/world.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
 import { verdictWord } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
@@ -103,7 +105,7 @@ function describeFailure(
   const { property } = violation;
   const { log, traces } = nameFiles(seed, options);
   const servers = options.hasOwnSizes ? ` --servers ${options.sizes.join(",")}` : "";
-  const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
+  const replay = keepWhole(`npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`);
   // The scratch folder will be removed, so the message must name the saved traces.
   const what = violation.what.replaceAll(example.traces, traces);
 

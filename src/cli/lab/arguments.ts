@@ -1,6 +1,8 @@
 /** The options of `lockstep lab test`. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { LANGUAGES, type Language } from "../../teach/lab/languages.ts";
 import { STAGES, type Stage } from "../../teach/lab/stages.ts";
 import { badInput } from "../command.ts";
@@ -43,7 +45,7 @@ export function parseTest(args: readonly string[]) {
   // path of a file is an error.
   if ((values.exec ?? found) === undefined || !existsSync(`${folder}/`)) {
     throw badInput(
-      `The folder ${folder} has no raft.ts, raft.py or raft.go. Name the folder of your lab, or make one: lockstep lab new python my-raft`,
+      `The folder ${folder} has no raft.ts, raft.py or raft.go. Name the folder of your lab, or make one: ${keepWhole("lockstep lab new python my-raft")}`,
     );
   }
   if (values.replay !== undefined && values.stage === undefined)
@@ -79,6 +81,6 @@ function findStage(wanted: string, stages: readonly Stage[], folder: string): St
   const file = join(folder, SETTINGS_FILE);
   const advice = existsSync(file)
     ? `Add it to "stages" in ${file}.`
-    : "Its skeleton is older than that stage. Make a new folder with lockstep lab new, and copy your file raft into it.";
+    : `Its skeleton is older than that stage. Make a new folder with ${keepWhole("lockstep lab new")}, and copy your file raft into it.`;
   throw badInput(`The folder ${folder} has no stage ${known}. ${advice}`);
 }

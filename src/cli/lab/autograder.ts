@@ -1,6 +1,7 @@
 /** `lockstep lab autograder`: writes the zip archive that Gradescope builds its grader from. */
 
 import { readPackageFile } from "../../support/environment.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { zipOf } from "../../support/zip.ts";
 import { pointsOfStage } from "../../teach/lab/grades.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
@@ -29,7 +30,9 @@ export function writeAutograder(args: readonly string[], io: CommandIo): ExitCod
   const values = parseFlags(args, ALL_OPTIONS);
   const { out = "" } = values;
   if (!/.\.zip$/i.test(out))
-    throw badInput("Name a zip archive: lockstep lab autograder --out autograder.zip");
+    throw badInput(
+      `Name a zip archive: ${keepWhole("lockstep lab autograder --out autograder.zip")}`,
+    );
   const minutes =
     integerOption("--minutes", values.minutes, 1, MAX_MINUTES, "minutes") ?? DEFAULT_MINUTES;
   const seconds = 60 * minutes - SPARE_SECONDS;

@@ -1,4 +1,5 @@
 /** `lockstep lab`: a skeleton of Raft for students, and its tests. */
+import { keepWhole } from "../../support/keep-whole.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
 import { STAGES } from "../../teach/lab/stages.ts";
 import { badInput, type Command } from "../command.ts";
@@ -62,7 +63,7 @@ export const labCommand: Command = {
     if (args[at] === "autograder") return writeAutograder(args.toSpliced(at, 1), io);
     parseWords(args, JSON_OPTION);
     throw badInput(
-      "Use lockstep lab new LANGUAGE FOLDER, lockstep lab test, lockstep lab grade FOLDER, or lockstep lab autograder --out FILE.zip.",
+      `Use ${keepWhole("lockstep lab new LANGUAGE FOLDER")}, ${keepWhole("lockstep lab test")}, ${keepWhole("lockstep lab grade FOLDER")}, or ${keepWhole("lockstep lab autograder --out FILE.zip")}.`,
     );
   },
 };

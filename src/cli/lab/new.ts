@@ -1,6 +1,8 @@
 /** `lockstep lab new`: writes a skeleton. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { LANGUAGES, type Language } from "../../teach/lab/languages.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
@@ -17,7 +19,7 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
   const { values, positionals } = parseWords(args, { ...HINTS_OPTION, ...JSON_OPTION });
   const [name = "", folder, ...others] = positionals;
   if (!folder || others.length > 0)
-    throw badInput("Name a language and a folder: lockstep lab new python my-raft");
+    throw badInput(`Name a language and a folder: ${keepWhole("lockstep lab new python my-raft")}`);
   const language = oneOf("The language", name.toLowerCase(), ["typescript", "python", "go"]);
   const texts = new Map(readSkeleton(language)).set(
     SETTINGS_FILE,
@@ -31,7 +33,7 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
   for (const [file, text] of texts) writeOut(join(folder, file), text, "name another folder");
   const commands = [
     ...setUpCommands(LANGUAGES[language], folder),
-    `${LOCKSTEP} lab test ${quoted(folder)}`,
+    keepWhole(`${LOCKSTEP} lab test ${quoted(folder)}`),
   ].map((each) => `  ${each}\n`);
   io.stdout(
     values.json
@@ -43,5 +45,5 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
 
 /** What a new folder needs once, before its first test. */
 export function setUpCommands({ setUp }: Language, folder: string): readonly string[] {
-  return setUp.map((each) => `${each} --prefix ${quoted(folder)}`);
+  return setUp.map((each) => keepWhole(`${each} --prefix ${quoted(folder)}`));
 }

@@ -1,6 +1,8 @@
 /** `lockstep lab test`: runs the tests up to the first failure, and reports them. */
+
 import { join } from "node:path";
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
 import {
   type LabTest,
@@ -115,12 +117,14 @@ function failureText(
       ...(options["no-hints"] ? ["--no-hints"] : []),
       ...(isScenario ? [] : moves),
     ];
-    return `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`;
+    return keepWhole(
+      `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`,
+    );
   };
   const output = { folder: join(folder, FAILURE_FOLDER), replayOf: commandOf, warn: io.stderr };
   const { text } = savedCounterexample(
     counterexample,
     saveFailure(output, stage.name, counterexample),
   );
-  return `${text}lesson    "${stage.lesson}", on the page of ${LOCKSTEP} explore\n`;
+  return `${text}lesson    "${stage.lesson}", on the page of ${keepWhole(`${LOCKSTEP} explore`)}\n`;
 }

@@ -2,6 +2,7 @@
  * `lockstep model --accept FOLDER`. Once an edit is accepted, checks that have a copy of the old text
  * pass again. So the proofs, which read the text itself, must first show that the edit is safe.
  */
+
 import { existsSync, realpathSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { claimOf } from "../../prove/prover/kinds.ts";
 import { readProof } from "../../prove/prover/modules.ts";
 import { prove } from "../../prove/prover/prove.ts";
 import { packageFolder } from "../../support/environment.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
 import { ACCEPTED_FILE, acceptEdits, findHome } from "../../tla/edits/accepted.ts";
 import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
@@ -124,7 +126,7 @@ function describeUncovered({ uncovered, advice }: Review): string {
     "NOT ACCEPTED  No proof covers these edits, and each certificate would rest on them.\n",
     ...uncovered.map((line) => `  ${line}\n`),
     ...advice.map((line) => `${line}\n`),
-    "Undo them, or read them and trust them without proof: lockstep model --accept spec --trust\n",
+    `Undo them, or read them and trust them without proof: ${keepWhole("lockstep model --accept spec --trust")}\n`,
   ].join("");
 }
 
@@ -151,7 +153,7 @@ async function runProof(file: string, io: CommandIo): Promise<boolean> {
     `NOT PROVED  ${claimOf(first)}\n` +
       (first.source === undefined ? "" : `  ${first.source}\n`) +
       "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/own-proofs.md).\n" +
-      `  To repeat: lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}\n`,
+      `  To repeat: ${keepWhole(`lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}`)}\n`,
   );
   return false;
 }

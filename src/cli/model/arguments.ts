@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { statsOf } from "../../support/folders.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { closestName } from "../../support/suggest.ts";
 import { type Checkpoints, latestCheckpoint } from "../../tla/model-check/checkpoints.ts";
 import { isDoubtName } from "../../tla/model-check/custom/doubts.ts";
@@ -206,7 +207,7 @@ function checkpointsOf(values: {
   }
   const saved = latestCheckpoint(resolve(resume));
   if (saved === null) {
-    const why = `${resume} holds no checkpoint. \`lockstep model NAME --checkpoints ${resume}\` saves one.`;
+    const why = `${resume} holds no checkpoint. \`${keepWhole(`lockstep model NAME --checkpoints ${resume}`)}\` saves one.`;
     throw badInput(why);
   }
   return { folder: resolve(resume), minutes: Number(every), resume: saved };
@@ -225,7 +226,7 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
     const closest = known.find((each) => each === `Forget${name}`) ?? closestName(name, known);
     const suggestion = closest === null ? "" : ` Did you mean ${closest}?`;
     throw badInput(
-      `there is no model ${name}.${suggestion} lockstep model --list lists them; a model of your own is named by its file, such as ${name}.cfg.`,
+      `there is no model ${name}.${suggestion} ${keepWhole("lockstep model --list")} lists them; a model of your own is named by its file, such as ${name}.cfg.`,
     );
   }
   if (names.length > 0) {

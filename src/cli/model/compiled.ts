@@ -2,6 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import {
   type CompiledVerdict,
@@ -50,7 +51,7 @@ export async function* compiledVerdicts(
       if (!(error instanceof RefusedError)) throw error;
       const why = error.message;
       if (names.length > 0) {
-        const remedy = `TLC supports more of TLA+, so try: lockstep model ${model.name}`;
+        const remedy = `TLC supports more of TLA+, so try: ${keepWhole(`lockstep model ${model.name}`)}`;
         throw badInput(`${model.name} is not run: ${why} ${remedy}`);
       }
       yield { name: model.name, why };

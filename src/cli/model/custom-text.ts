@@ -1,6 +1,8 @@
 /** What `lockstep model FILE.cfg` prints about a custom model. */
+
 import { basename, relative } from "node:path";
 import { RULE_NAMES } from "../../fuzz/moves/forgotten-rules.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
 import type { Reason } from "../../tla/model-check/custom/reason.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
@@ -126,7 +128,7 @@ function adviceLines(
     return [
       "  Remove what keeps the compiled engine from confirming it, or set TLA2TOOLS_JAR to a TLC without the bug.",
       "  If you have read these places, and trust TLC there:",
-      `    npx lockstep model ${quotedAll([...named, ...flags, ...simulate, ...allow])}`,
+      keepWhole(`    npx lockstep model ${quotedAll([...named, ...flags, ...simulate, ...allow])}`),
     ];
   }
   if (verdict.violated === "Deadlock") {
@@ -150,11 +152,15 @@ function adviceLines(
       ? []
       : [
           "  To take the same steps in the implementation:",
-          `    npx lockstep replay ${forgetFlag(verdict.without)}${quoted(verdict.trace)}`,
+          keepWhole(
+            `    npx lockstep replay ${forgetFlag(verdict.without)}${quoted(verdict.trace)}`,
+          ),
           "  To see them, the spec and the code side by side:",
-          `    npx lockstep explore ${files}`,
+          keepWhole(`    npx lockstep explore ${files}`),
         ]),
     "  To keep this result in CI:",
-    `    npx lockstep model ${quotedAll([...named, ...flags])} --expect violated:${verdict.violated}`,
+    keepWhole(
+      `    npx lockstep model ${quotedAll([...named, ...flags])} --expect violated:${verdict.violated}`,
+    ),
   ];
 }

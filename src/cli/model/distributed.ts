@@ -1,6 +1,7 @@
 /** `lockstep model --distributed`, `--listen` and `--join`: TLC's own distributed mode. */
 
 import { lookup } from "node:dns/promises";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { type ModelChecker, withActionNames } from "../../tla/model-check/check-model.ts";
 import {
   DISTRIBUTED_PORT,
@@ -54,7 +55,9 @@ export async function* distributedVerdicts(
       onProgress: modelProgressReporter(model, workers, io),
       onReady: () => {
         if (!options.acceptsRemoteWorkers) return;
-        io.stderr(`on the other machines: lockstep model --join ${options.listen} --workers N\n`);
+        io.stderr(
+          `on the other machines: ${keepWhole(`lockstep model --join ${options.listen} --workers N`)}\n`,
+        );
       },
       onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
     });
@@ -79,7 +82,7 @@ function withStableCounts({ generatedStates, depth, ...model }: Model): Model {
 /** Distributed TLC does not name the violated invariant, so the verdict says how to find it. */
 function withAdvice(verdict: ModelVerdict): ModelVerdict {
   if (verdict.result !== "fail") return verdict;
-  const problem = `an invariant is violated; lockstep model ${verdict.name} names it and shows the steps`;
+  const problem = `an invariant is violated; ${keepWhole(`lockstep model ${verdict.name}`)} names it and shows the steps`;
   return { ...verdict, problems: [problem], counterexample: [] };
 }
 
@@ -106,7 +109,7 @@ export async function join(
   if (exitCode === 0) return EXIT.holds;
   throw new CommandError(
     EXIT.environment,
-    `the work for ${target} ended early. There, lockstep model NAME --listen ${server.host} must be running.`,
+    `the work for ${target} ended early. There, ${keepWhole(`lockstep model NAME --listen ${server.host}`)} must be running.`,
   );
 }
 

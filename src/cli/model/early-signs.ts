@@ -1,4 +1,5 @@
 /** `lockstep model --only-harm` and `--allow`, and the advice that leads to them. */
+import { keepWhole } from "../../support/keep-whole.ts";
 import { closestName } from "../../support/suggest.ts";
 import {
   EARLY_SIGNS,
@@ -104,6 +105,6 @@ export function adviseOnViolation(
   return [
     `  ${violated} is an early sign of harm. A safe design may break it too.`,
     "  To look for harm by the paper's Figure 3 alone:",
-    `    npx lockstep model ${words} --only-harm`,
+    keepWhole(`    npx lockstep model ${words} --only-harm`),
   ];
 }

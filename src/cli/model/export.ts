@@ -1,6 +1,8 @@
 /** `lockstep model --export`: one flat folder that the standard tools open. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { basename, delimiter, join } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { folderOf } from "../../tla/model-check/manifest.ts";
 import { simulationArguments } from "../../tla/model-check/run-tlc.ts";
@@ -31,7 +33,7 @@ export function exportModel(target: string, options: ModelArguments, io: Command
   const args = [...search, "-config", basename(model.config), `${model.module}.tla`];
   io.stdout(
     `Wrote ${counted(copies.length, "file")} to ${target}. Put tla2tools.jar into that folder, and run there:\n` +
-      `  java -cp ${quoted(classPath)} tlc2.TLC ${args.map((word) => quoted(word)).join(" ")}\n`,
+      `  ${keepWhole(`java -cp ${quoted(classPath)} tlc2.TLC ${args.map((word) => quoted(word)).join(" ")}`)}\n`,
   );
   return EXIT.holds;
 }
@@ -40,6 +42,8 @@ function findModel(options: ModelArguments) {
   if (options.names.some(isModelFile)) return modelFromFiles(options.names, options.libraries);
   const [model] = selectModels(options);
   if (model === undefined || options.names.length !== 1)
-    throw badInput("--export takes one model, as in lockstep model Smoke --export smoke/.");
+    throw badInput(
+      `--export takes one model, as in ${keepWhole("lockstep model Smoke --export smoke/")}.`,
+    );
   return { model, folder: folderOf(model), libraries: specFolders(), jars: [] };
 }

@@ -1,5 +1,6 @@
 /** Finds the counterexample of a model on Raft.tla, for the explorer's page. */
 
+import { keepWhole } from "../../support/keep-whole.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { overridesToDrop } from "../../tla/model-check/custom/without-overrides.ts";
 import type { TlcReport } from "../../tla/model-check/tlc-report.ts";
@@ -42,7 +43,10 @@ export async function findViolation(files: readonly string[], io: CommandIo): Pr
   const searched = await searchCustomModel(custom, { engine: "tlc", workers: 1, onProgress }, io);
   const { report } = searched;
   if (report.result === "error") {
-    throw badInput(report.problem ?? `npx lockstep model ${quotedAll(files)} says what is wrong.`);
+    throw badInput(
+      report.problem ??
+        `${keepWhole(`npx lockstep model ${quotedAll(files)}`)} says what is wrong.`,
+    );
   }
   if (report.result === "pass") {
     throw badInput(
@@ -59,7 +63,7 @@ export async function findCounterexample(
   io: CommandIo,
 ): Promise<FoundCounterexample> {
   const { custom, report, violated } = await findViolation(files, io);
-  const command = `npx lockstep model ${quotedAll(files)}`;
+  const command = keepWhole(`npx lockstep model ${quotedAll(files)}`);
   const trace = traceOfCounterexample(custom, violated, await withNamedSteps(custom, report, io));
   if (trace === null) {
     throw badInput(

@@ -1,6 +1,7 @@
 /** Finds Java and TLC for `lockstep model`. */
 
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { locateModelChecker, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import type { CommandIo } from "../command.ts";
 
@@ -14,7 +15,7 @@ export async function locateChecker(io: CommandIo, why?: string): Promise<ModelC
     if (!(error instanceof EnvironmentError)) throw error;
     if (why !== undefined) throw new EnvironmentError(`${why} ${error.message}`);
     throw new EnvironmentError(
-      `${error.message} Without Java, use lockstep model --engine compiled.`,
+      `${error.message} Without Java, use ${keepWhole("lockstep model --engine compiled")}.`,
     );
   }
 }

@@ -1,6 +1,7 @@
 /** `lockstep model`: checks models of the spec, and compares the results with the manifest. */
 
 import { availableParallelism } from "node:os";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
@@ -198,7 +199,7 @@ function bindToModel({ folder, resume }: Checkpoints, model: Model, io: CommandI
   } else if (saved !== digest) {
     throw badInput(
       `${resume} was saved by another model, or the spec has changed since. ` +
-        `Start again: lockstep model ${model.name} --checkpoints FOLDER`,
+        `Start again: ${keepWhole(`lockstep model ${model.name} --checkpoints FOLDER`)}`,
     );
   }
 }
@@ -269,7 +270,7 @@ async function report(
   } else if (models.every(({ isForEdits }) => isForEdits)) {
     if (failed.length === 0 && !looksOnlyForHarm)
       io.stdout(
-        "A pass is no proof: spec/MCFirst.tla says what it cannot see. For a proof, run: npx lockstep prove Raft\n",
+        `A pass is no proof: spec/MCFirst.tla says what it cannot see. For a proof, run: ${keepWhole("npx lockstep prove Raft")}\n`,
       );
   } else if (verdicts.length !== 1) {
     // A single verdict needs no summary.

@@ -1,7 +1,9 @@
 /** `lockstep model --new NAME`: writes a module and its configuration to start from. */
+
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { makeFolder } from "../../support/folders.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { modelsFolder } from "../../tla/model-check/manifest.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { cannotWrite } from "../out-folder.ts";
@@ -31,8 +33,8 @@ export function createModel(path: string, io: CommandIo): ExitCode {
   }
   io.stdout(
     `${path}.tla and ${path}.cfg: Raft with one term and no entries. Check it:\n` +
-      `  lockstep model ${path}.cfg\n` +
-      "It tests only elections. To test any changed rule, see lockstep model First (docs/first-model.md).\n",
+      `  ${keepWhole(`lockstep model ${path}.cfg`)}\n` +
+      `It tests only elections. To test any changed rule, see ${keepWhole("lockstep model First")} (docs/first-model.md).\n`,
   );
   return EXIT.holds;
 }

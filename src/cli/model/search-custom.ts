@@ -3,6 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { endingAtSignal } from "../../support/exit-on-signals.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { decodeText } from "../../support/typed-text.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
@@ -103,7 +104,10 @@ export async function searchCustomModel(
     }
     if (!(error instanceof RefusedError)) throw error;
     const files = quotedAll([...custom.files, ...custom.flags]);
-    const tlc = { command: `npx lockstep model ${files}`, isPinned: !io.env.TLA2TOOLS_JAR };
+    const tlc = {
+      command: keepWhole(`npx lockstep model ${files}`),
+      isPinned: !io.env.TLA2TOOLS_JAR,
+    };
     const advice = adviseOtherEngine(error.message, custom, tlc);
     throw badInput(`the compiled engine does not take ${files}: ${error.message} ${advice}`);
   }

@@ -2,9 +2,11 @@
  * Advice for a system error in a server's folder. The general advice often names another place.
  * But a server that starts on another folder has forgotten its votes and its entries.
  */
+
 import { statSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, resolve, sep } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { codeOf, isExhaustion } from "../../support/system-error.ts";
 import { isError } from "../../support/unknown.ts";
 import { CommandError, EXIT } from "../command.ts";
@@ -45,9 +47,9 @@ function advisePermission(path: string, folder: string): string {
   const [name, place] = [nameUser(user), quoted(folder)];
   const who = `${nearest.path} belongs to user ${nearest.owner}, and this process runs as user ${user}`;
   if (!contains(folder, nearest.path))
-    return `${who}. Check that it may enter there, and that the disk is mounted. Only for a first start, run as root: mkdir -p ${place} && chown -R ${name} ${place}`;
+    return `${who}. Check that it may enter there, and that the disk is mounted. Only for a first start, run as root: ${keepWhole(`mkdir -p ${place} && chown -R ${name} ${place}`)}`;
   if (nearest.owner === user) return `${who}. Check its permissions: chmod -R u+rwX ${place}`;
-  return `${who}. As root, run: chown -R ${name} ${place}`;
+  return `${who}. As root, run: ${keepWhole(`chown -R ${name} ${place}`)}`;
 }
 
 /** The path itself, or the nearest folder above it that this process can see. */

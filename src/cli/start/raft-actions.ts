@@ -1,4 +1,5 @@
 /** The part of `lockstep prove Code` that `lockstep start` has time for. */
+import { keepWhole } from "../../support/keep-whole.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import type { ModelChecker } from "../../tla/model-check/check-model.ts";
 import { RAFT_ACTIONS } from "../../trace/format.ts";
@@ -35,7 +36,9 @@ export async function proveRaftActions(
       io,
     );
     if (exitCodeOfCode(proof) !== EXIT.badInput) return proof;
-    onLeftOut("it does not understand a part of src/core. To see which: lockstep prove Code");
+    onLeftOut(
+      `it does not understand a part of src/core. To see which: ${keepWhole("lockstep prove Code")}`,
+    );
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
     onLeftOut(error.message);

@@ -3,6 +3,7 @@
 import { FAULT_KINDS, type FaultKind } from "../../fuzz/moves/faults.ts";
 import { nameAfterWords } from "../../fuzz/moves/report.ts";
 import { claimOf } from "../../prove/prover/kinds.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { ACTIONS, RAFT_ACTIONS } from "../../trace/format.ts";
@@ -24,10 +25,10 @@ export interface Summary {
 }
 
 const NEXT_STEPS = [
-  ["  npx lockstep explore", "watch Raft in your browser"],
-  ["  npx lockstep fuzz --forget VoteIsFree", "remove a rule, and see what breaks"],
-  ["  npx lockstep model First", "test your edit of spec/Raft.tla"],
-  ["  npx lockstep prove Code", `prove all ${ACTIONS.length} actions of src/core`],
+  [keepWhole("  npx lockstep explore"), "watch Raft in your browser"],
+  [keepWhole("  npx lockstep fuzz --forget VoteIsFree"), "remove a rule, and see what breaks"],
+  [keepWhole("  npx lockstep model First"), "test your edit of spec/Raft.tla"],
+  [keepWhole("  npx lockstep prove Code"), `prove all ${ACTIONS.length} actions of src/core`],
   ["  docs/change-the-spec.md", "try an idea, also on real servers"],
   ["  docs/your-own-raft.md", "check your own Raft"],
 ];
@@ -180,7 +181,9 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   for (const outcome of result.proof?.notProved ?? []) {
     add(`not proved: ${claimOf(outcome)}`);
     if (outcome.source !== undefined) lines.push(`  ${outcome.source}`);
-    lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);
+    lines.push(
+      `  To repeat: ${keepWhole(`lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`)}`,
+    );
   }
   const flagsToRepeat = "";
   if (result.code !== null) lines.push(...codeFailures(result.code, flagsToRepeat, io));

@@ -1,6 +1,8 @@
 /** The table with which `--keep-going` ends. Each kind of fuzzing fills it, and each format shows it. */
+
 import { OUTCOME_PROPERTIES } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 
 /**
  * How bad a cause is, the worst first. A `rule` is broken with no harm seen. A `design` breaks a
@@ -124,7 +126,12 @@ export function listRowLines(row: CauseRow): readonly string[] {
   const hidden = schedule.length - MAX_SHOWN_MOVES;
   const moves = hidden > 0 ? [`(${hidden} earlier)`, ...schedule.slice(hidden)] : schedule;
   const steps = moves.length > 0 || kind === "question" ? moves : ["no faults"];
-  const texts = { what: summary, later: followedBy.join(", "), schedule: steps.join("; "), replay };
+  const texts = {
+    what: summary,
+    later: followedBy.join(", "),
+    schedule: steps.join("; "),
+    replay: replay && keepWhole(replay),
+  };
   return Object.entries(texts).flatMap(([label, text]) =>
     text === "" ? [] : label.padEnd(LABEL_WIDTH) + text,
   );

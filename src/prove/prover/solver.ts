@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { killChild, startChild } from "../../support/processes/children.ts";
 import { waitForSolver } from "../../support/processes/patience.ts";
 
@@ -19,7 +20,7 @@ export function locateZ3(native?: string): Z3Command {
   } catch {
     const version = require("./package.json").devDependencies["z3-solver"];
     throw new EnvironmentError(
-      `Proofs need z3, which is not installed. Run npm install z3-solver@${version} (35 MB) where ` +
+      `Proofs need z3, which is not installed. Run ${keepWhole(`npm install z3-solver@${version}`)} (35 MB) where ` +
         "lockstep-raft is installed, or set LOCKSTEP_Z3 to a z3 program.",
     );
   }

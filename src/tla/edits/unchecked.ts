@@ -4,8 +4,10 @@
  * also hold after an edit is accepted. A list of actions names those that it leaves out, and a VIEW
  * has every variable.
  */
+
 import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { RefusedError } from "../engine/errors.ts";
 import {
   ACCEPTED_FILE,
@@ -160,13 +162,13 @@ class Comparison {
       problems.push(
         hidden.size > 0
           ? "To test a changed rule, extend MCFirst, and add your line to a copy of spec/MCFirst.cfg."
-          : "To test your edit, run lockstep model First, and then lockstep prove Raft. They take spec/Raft.tla as it is written.",
+          : `To test your edit, run ${keepWhole("lockstep model First")}, and then ${keepWhole("lockstep prove Raft")}. They take spec/Raft.tla as it is written.`,
       );
     }
     if (edits.length > 0) {
       problems.push(
         "Name a new property in the .cfg or in the proof. Repeat any other edit in the definitions that copy it.",
-        `Then prove and accept the edit: lockstep model --accept ${showPath(home)}`,
+        `Then prove and accept the edit: ${keepWhole(`lockstep model --accept ${showPath(home)}`)}`,
         `If you have undone an accepted edit, restore ${ACCEPTED_FILE} too.`,
       );
     }

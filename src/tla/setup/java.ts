@@ -1,7 +1,9 @@
 /** Finds Java, which TLC runs on, and javac, which the checker's Java module needs. */
+
 import { join } from "node:path";
 import { type Environment, findProgram, isExecutable } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { runChild } from "../../support/processes/children.ts";
 
 /** The oldest Java that TLC 2.18 runs on. */
@@ -40,10 +42,10 @@ export async function locateJava(env: Environment = process.env): Promise<Java> 
 
 /** The command that installs Java, by the package manager. Homebrew's formula would not be on the PATH. */
 const INSTALLERS: Readonly<Record<string, string>> = {
-  "apt-get": "sudo apt-get install default-jdk-headless",
-  dnf: "sudo dnf install java-devel",
-  pacman: "sudo pacman -S jdk-openjdk",
-  apk: "sudo apk add openjdk17",
+  "apt-get": keepWhole("sudo apt-get install default-jdk-headless"),
+  dnf: keepWhole("sudo dnf install java-devel"),
+  pacman: keepWhole("sudo pacman -S jdk-openjdk"),
+  apk: keepWhole("sudo apk add openjdk17"),
   darwin: "brew install --cask temurin",
   win32: "winget install EclipseAdoptium.Temurin.17.JDK",
 };

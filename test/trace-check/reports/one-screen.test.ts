@@ -71,6 +71,19 @@ test("one of many causes still says that the Raft may be right", async () => {
   ]);
 });
 
+test("a path with commas, and the user's own command, are never broken", async () => {
+  const path =
+    "traces/five servers, one slow disk, restarts of the leader/second try, with snapshots/a.ndjson";
+  const replay =
+    "./gradlew :raft-core:test --tests org.example.raft.ReplicationTest.restarts -Dseed=4711";
+  const text = readExample("wire-votes-twice").replace("{", `{"replay":"${replay}",`);
+  const cwd = saveFiles({ [path]: text });
+  for (const flags of [[], ["--verbose"]]) {
+    const lines = await check(["traces", ...flags], { cwd, columns: "60" });
+    for (const whole of [path, replay]) expect(lines.join("\n")).toContain(whole);
+  }
+});
+
 test("a path with blanks is never broken", async () => {
   const cwd = saveFiles({ "my test runs/of the night/a.ndjson": readExample("begins-late") });
   for (let columns = 40; columns <= 80; columns += 8) {
@@ -102,7 +115,7 @@ test("a narrow terminal changes no document", async () => {
 test("each rule has words for the first line of a failure", () => {
   const ofSpec: { name: string }[] = JSON.parse(readFileSync("spec/rules.json", "utf8")).rules;
   const others = { ...SAFE_RULES, ...CLIENT_RULES, ...WIRE_RULES, ...OUTCOME_PROPERTIES };
-  const step = { action: "Timeout", did: "", state: null, received: null };
+  const step = { action: "Timeout", state: null, received: null };
   const names = [...ofSpec.map(({ name }) => name), ...Object.keys(others)];
   expect(names.filter((name) => describeOffence(name, step) === undefined)).toEqual([]);
 });

@@ -61,10 +61,14 @@ export interface Explanation
   /** What the server did, and what it should have done, each in a sentence. */
   readonly did: string;
   readonly instead: string;
+  /** What the step has done with a vote. Left out if it has done none of these. */
+  readonly vote?: "granted" | "rejected" | "forgotten" | undefined;
   /** What may be wrong with the logging and not with the server. */
   readonly hints: readonly string[];
   /** For a rule that safe designs are known to break: how to allow it, and when that is safe. */
   readonly allow?: string | null;
+  /** The kind of Raft for which that advises `--allow`. */
+  readonly allowDesign?: string;
   /** The safe design that this step fits, if there is one. A report begins with it. */
   readonly safeDesign?: KnownDesign | undefined;
   /** The known bug of a library that fails in the same way, if there is one. */
@@ -90,7 +94,11 @@ export interface Explanation
   readonly spec: string | null;
   readonly conjunct: ExplainedConjunct | null;
   /** The causes: the events that sent the received message, or changed the server's state. */
-  readonly before: readonly (FileLocation & { readonly text: string })[];
+  readonly before: readonly (FileLocation & {
+    /** Left out for a step of a chaos test. */
+    readonly server?: string;
+    readonly text: string;
+  })[];
   /** The file with a minimal diverging trace. Null if none was written. */
   readonly minimal: {
     readonly file: string;
@@ -161,6 +169,7 @@ export function baseExplanation(
     findings: findings.map((finding) => ({ ...finding, meaning: meaningOfFinding(finding.name) })),
     decisions: decisions.map((decision) => ({ ...decision, meaning: meaningOf(decision.rule) })),
     did: `${summaryAt(trace, position)}.`,
+    ...findVote(trace.events[position] as TraceEvent),
     because: [],
     instead: "",
     hints: [],
@@ -176,11 +185,18 @@ export function baseExplanation(
     nearActions: [],
     before: causes.map((cause) => {
       const { file, line } = locationOf(cause);
-      return { file, line, text: summaryAt(trace, cause) };
+      const { server } = trace.events[cause] as TraceEvent;
+      return { file, line, server, text: summaryAt(trace, cause) };
     }),
     minimal: null,
     replay: trace.header.replay ?? null,
   };
+}
+
+function findVote({ sent = [] }: TraceEvent): Pick<Explanation, "vote"> {
+  const answers = sent.flatMap((it) => (it.type === "RequestVoteResponse" ? it.voteGranted : []));
+  if (answers.includes(false)) return { vote: "rejected" };
+  return answers.includes(true) ? { vote: "granted" } : {};
 }
 
 /** The positions of the events that have led to the one at a position. */

@@ -141,39 +141,61 @@ const OF_RULE: Readonly<Record<string, string>> = {
   log: "has another log than its steps give",
 };
 
+/** What a server has done wrong. Two failures of one rule are different bugs if their kinds differ. */
+export interface Offence {
+  readonly kind:
+    | "breaksRule"
+    | "obeysEarlierTerm"
+    | "usesWrongTerm"
+    | "forgetsVote"
+    | "votesTwice"
+    | "changesVote"
+    | "leadsWithoutQuorum"
+    | "commitsWithoutQuorum"
+    | "decidesWithoutQuorum"
+    | "wrongLogging"
+    | "wrongValue"
+    | "unknown";
+  readonly words: string;
+}
+
 /** What the words need of a failing step. */
 export interface FailingStep {
   readonly action: string;
-  /** What the server did, as a sentence. */
-  readonly did: string;
+  readonly vote?: "granted" | "rejected" | "forgotten" | undefined;
   readonly state: { readonly currentTerm: number } | null;
   readonly received: { readonly term?: unknown } | null;
 }
 
-/** The words for a step that breaks this rule. Undefined for a rule of the user's own. */
-export function describeOffence(rule: string, step: FailingStep): string | undefined {
+/** The offence of a step that breaks this rule. Undefined for a rule of the user's own. */
+export function describeOffence(rule: string, step: FailingStep): Offence | undefined {
   if (rule === "VoteIsFree") return describeSecondVote(step);
   if (rule === "TermIsStale") return describeStaleTerm(step);
   if (rule === "IsMajority") return describeMinority(step);
-  return Object.hasOwn(OF_RULE, rule) ? OF_RULE[rule] : undefined;
+  const words = Object.hasOwn(OF_RULE, rule) ? OF_RULE[rule] : undefined;
+  return words === undefined ? undefined : { kind: "breaksRule", words };
 }
 
-function describeStaleTerm({ state, received }: FailingStep): string {
-  const isEarlier = state !== null && Number(received?.term) < state.currentTerm;
-  return isEarlier ? "obeyed a request of an earlier term" : "handled a message in the wrong term";
+function describeStaleTerm({ state, received }: FailingStep): Offence {
+  return state !== null && Number(received?.term) < state.currentTerm
+    ? { kind: "obeysEarlierTerm", words: "obeyed a request of an earlier term" }
+    : { kind: "usesWrongTerm", words: "handled a message in the wrong term" };
 }
 
-function describeSecondVote({ action, did, state, received }: FailingStep): string {
+function describeSecondVote({ action, vote, state, received }: FailingStep): Offence {
   const isKnown = state !== null && (received?.term ?? state.currentTerm) === state.currentTerm;
   const term = isKnown ? `term ${state.currentTerm}` : "one term";
-  if (did.includes("forgot its vote")) return `forgot its vote in ${term}`;
+  if (vote === "forgotten") return { kind: "forgetsVote", words: `forgot its vote in ${term}` };
 
-  const hasGranted = action === "HandleRequestVoteRequest" && !/reject/.test(did);
-  return hasGranted ? `voted twice in ${term}` : `changed its vote in ${term}`;
+  return action === "HandleRequestVoteRequest" && vote !== "rejected"
+    ? { kind: "votesTwice", words: `voted twice in ${term}` }
+    : { kind: "changesVote", words: `changed its vote in ${term}` };
 }
 
-function describeMinority({ action }: FailingStep): string {
-  if (action === "BecomeLeader") return "became leader without enough votes";
-  if (action === "AdvanceCommitIndex") return "committed an entry without a quorum";
-  return "decided without a quorum";
+function describeMinority({ action }: FailingStep): Offence {
+  if (action === "BecomeLeader")
+    return { kind: "leadsWithoutQuorum", words: "became leader without enough votes" };
+  if (action === "AdvanceCommitIndex")
+    return { kind: "commitsWithoutQuorum", words: "committed an entry without a quorum" };
+  return { kind: "decidesWithoutQuorum", words: "decided without a quorum" };
 }

@@ -1,6 +1,7 @@
 /** What a result says about certificates, and the sentences about it that all reports share. */
 
 import { counted, withCommas } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unproved.ts";
 import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
@@ -27,6 +28,8 @@ export interface UncertifiedTrace {
   readonly next: string;
   /** A setting of the mapping or a field of the header, with which the check gets past this line. */
   readonly setting?: string;
+  /** The command at the end of the reason, if that has one. */
+  readonly command?: string;
   /** What answers it, if the reason is a question. */
   readonly kind?: QuestionKind;
 }
@@ -102,7 +105,7 @@ export class CertificateTally {
 
 /** `file:line`, or only the file if there is no line. */
 export function locationText({ file, line }: FileLocation): string {
-  return line > 0 ? `${file}:${line}` : file;
+  return keepWhole(file) + (line > 0 ? `:${line}` : "");
 }
 
 /** Where the certificate ends, and why. */

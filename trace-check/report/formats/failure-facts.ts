@@ -1,6 +1,8 @@
 /** The details of a failure, which only a full report has. */
+
 import { contrast } from "../../../src/support/contrast.ts";
 import { counted } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { truncate } from "../../../src/support/text.ts";
 import type { Finding } from "../../search/steps/engine.ts";
 import { list } from "../../search/steps/plain-values.ts";
@@ -41,16 +43,17 @@ export function factsOf({ received, stateText, decisions, minimal, replay, ...ow
   const some = (...texts: (string | null | undefined)[]) => texts.flatMap((text) => text || []);
   return {
     received: some(
-      received && truncate(JSON.stringify({ ...received, id: undefined }), MAX_VALUE_LENGTH),
+      received &&
+        keepWhole(truncate(JSON.stringify({ ...received, id: undefined }), MAX_VALUE_LENGTH)),
     ),
     before: some(stateText),
     rules: some(decisions.map(({ rule, holds }) => `${rule} is ${holds}`).join(", ")),
     spec: some(spec && spec + says, conjunct?.values && `here: ${conjunct.values}`),
     minimal: some(
       minimal &&
-        `${minimal.file} (${counted(minimal.events, "event")}${minimal.gaveUp ? GAVE_UP : ""})`,
+        `${keepWhole(minimal.file)} (${counted(minimal.events, "event")}${minimal.gaveUp ? GAVE_UP : ""})`,
     ),
-    replay: some(replay),
+    replay: some(replay && keepWhole(replay)),
   };
 }
 
@@ -72,9 +75,11 @@ function sidesText({ name, expected, actual }: Finding): readonly string[] {
   const commonLength = isList ? firstDifference([...expected, "its end"], actual) : 0;
   const write = (side: typeof expected) =>
     JSON.stringify(commonLength > 0 ? list(side).slice(commonLength) : side);
-  const [own, other] = contrast(write(expected), write(actual), MAX_VALUE_LENGTH).map((text) =>
-    commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text,
-  );
+  const [own, other] = contrast(write(expected), write(actual), MAX_VALUE_LENGTH)
+    .map(keepWhole)
+    .map((text) =>
+      commonLength > 0 ? `the first ${commonLength} are the same, then ${text}` : text,
+    );
   return [name, `expected by the spec   ${own}`, `actual in the trace    ${other}`];
 }
 

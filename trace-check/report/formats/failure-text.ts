@@ -1,17 +1,18 @@
 /** One failure or one question as text, at three lengths. */
+
 import { counted } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { withLabel } from "../../../src/support/layout.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
 import { IS_SPEC_PROVED } from "../../../src/tla/engine/unproved.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
-import { describeOffence } from "../explain/offences.ts";
-import { EXPLAINED_RULES } from "../explain/rules/index.ts";
+import { describeOffence, type Offence } from "../explain/offences.ts";
 import { locationText } from "./certification.ts";
 import { describeStep, factsOf, listDifferences } from "./failure-facts.ts";
 import { printable } from "./result.ts";
 import { countOthers, nameRule } from "./rows.ts";
-import { paragraphsOf, reportSections } from "./sections.ts";
+import { listSections, paragraphsOf, reportSections } from "./sections.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
 /** `full` is for `--verbose` and for files. `compact` is for one of many causes. */
@@ -36,31 +37,32 @@ const MAX_FAULTS = 4;
 export function headlineOf(explanation: Explanation): string {
   const { server, group, harm, safeDesign } = explanation;
   const who = group === undefined ? server : `${server} of group ${group}`;
-  const words = findOffence(explanation) ?? "took a step that the spec does not allow";
+  const offence = findOffence(explanation);
   const remarks = [
     ...(harm ? ["harm seen"] : harm === null ? ["no harm seen"] : []),
     ...(safeDesign && !harm ? ["fits a safe design"] : []),
   ];
-  const rule = nameRule(explanation);
-  const offence = words.endsWith(`a wrong ${rule}`) ? words : `${words} (${rule})`;
-  return printable([`${who} ${offence}`, ...remarks].join("; "));
+  const rule = offence.kind === "wrongValue" ? "" : ` (${nameRule(explanation)})`;
+  return printable([`${who} ${offence.words}${rule}`, ...remarks].join("; "));
 }
 
 /** Failures of one rule are different bugs if this differs. A leader may lack votes, or a quorum. */
-export function classifyFailure(explanation: Explanation): string {
-  return findOffence(explanation)?.replace(/ in (one term|term \d+)$/, "") ?? "";
+export function classifyFailure(explanation: Explanation): Offence["kind"] {
+  return findOffence(explanation).kind;
 }
 
-function findOffence(explanation: Explanation): string | undefined {
+function findOffence(explanation: Explanation): Offence {
   const { because, kind } = explanation;
   const rule = nameRule(explanation);
   if (kind !== "notSent" && because[0]?.name === "the logging")
-    return "seems to log a step wrongly";
+    return { kind: "wrongLogging", words: "seems to log a step wrongly" };
 
   const isVariable = kind === "mismatch" && because[0]?.meaning === undefined;
+  const wrongValue = { kind: "wrongValue", words: `has a wrong ${rule}` } as const;
   // `role` names a guard too.
-  if (isVariable && rule === "role") return "has a wrong role";
-  return describeOffence(rule, explanation) ?? (isVariable ? `has a wrong ${rule}` : undefined);
+  if (isVariable && rule === "role") return wrongValue;
+  const unknown = { kind: "unknown", words: "took a step that the spec does not allow" } as const;
+  return describeOffence(rule, explanation) ?? (isVariable ? wrongValue : unknown);
 }
 
 /** One divergence: what has happened, and then what to do. */
@@ -98,11 +100,14 @@ function listAllParts(divergence: Explanation): readonly Part[] {
 
 function listMainParts(divergence: Explanation, length: Length): readonly Part[] {
   const rule = nameRule(divergence);
-  const sections = reportSections({
-    ...divergence,
-    looksLike: divergence.looksLike.filter((it) => it.rule !== rule),
-    nearActions: divergence.nearActions.filter(({ because }) => because.length === 0),
-  });
+  const sections = listSections(
+    {
+      ...divergence,
+      looksLike: divergence.looksLike.filter((it) => it.rule !== rule),
+      nearActions: divergence.nearActions.filter(({ because }) => because.length === 0),
+    },
+    rule,
+  );
   const take = (label: string): Part => [
     label,
     sections.filter((it) => it.label === label).flatMap(paragraphsOf),
@@ -119,14 +124,11 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
       ["replay", facts.replay],
     ];
 
-  // The headline has named that rule. The values of a variable keep its name.
-  const named = new RegExp(first?.meaning ? `^${rule}( is false)?: ` : `^${rule} is false: `);
-  const reasons = take("why not")[1].map((it) => it.replace(named, ""));
   // Who edits the spec must see its line.
   const needsSpec = !IS_SPEC_PROVED || describeOffence(rule, divergence) === undefined;
   return [
     ["what", [divergence.did]],
-    ["why not", reasons],
+    take("why not"),
     ["step", needsSpec ? [describeStep(divergence)] : []],
     ["the spec", needsSpec ? facts.spec : []],
     ["led here", describeCauses(divergence, chooseCauses(divergence))],
@@ -155,8 +157,9 @@ function offerOtherReadings({ hints, allow, harm, safeDesign }: Explanation): re
 function chooseCauses({ before, byMessages, server }: Explanation): Explanation["before"] {
   if (byMessages) return before.slice(-MAX_EVIDENCE);
 
-  const own = before.filter(({ text }) => text.startsWith(`${server} `)).slice(-MAX_OWN_STEPS);
-  const faults = before.filter(({ text }) => text.startsWith("[chaos]")).slice(-MAX_FAULTS);
+  const own = before.filter((it) => it.server === server).slice(-MAX_OWN_STEPS);
+  // Only a step of a chaos test has no server.
+  const faults = before.filter((it) => it.server === undefined).slice(-MAX_FAULTS);
   return before.filter((it) => own.includes(it) || faults.includes(it));
 }
 
@@ -166,8 +169,8 @@ function describeCauses({ file }: Explanation, causes: Explanation["before"]): r
 
 /** Few Rafts have such a design, and none that has caused harm. */
 function shortenAllowAdvice(divergence: Explanation, advice: readonly string[]): readonly string[] {
-  const [design] = EXPLAINED_RULES.get(nameRule(divergence))?.safeDesign ?? [];
-  if (design === undefined || !advice[0]?.includes(design)) return advice;
+  const design = divergence.allowDesign;
+  if (design === undefined || advice.length === 0) return advice;
   return divergence.harm ? [] : [`A Raft that ${design} can be safe. --verbose says when.`];
 }
 
@@ -191,7 +194,7 @@ export function questionText(
     `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
     ...labelled("where", [locationText(fault) + countOthers(others)]),
     ...labelled("what", [`${field && `${field}: `}${problem}.`]),
-    ...labelled("line", length === "compact" ? [] : some(logged)),
+    ...labelled("line", length === "compact" ? [] : some(logged).map(keepWhole)),
     ...labelled("at stake", some(atStake)),
     ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
     ...labelled("then run", repeats ? [] : some(command).map(style.command)),

@@ -1,5 +1,7 @@
 /** What `--write-mapping` has written, what the traces would get with it, and what to do next. */
+
 import { counted } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { labelled } from "./failure-text.ts";
 import { type MappingProposal, printable, Tally } from "./result.ts";
 import { listGroups } from "./rows-text.ts";
@@ -15,8 +17,8 @@ export function proposalText(proposal: MappingProposal, style: Style): string {
   ];
   const table = listGroups({ ...new Tally("").result(), rows }, false);
   const lines = [
-    printable(`the proposed mapping is in ${file}: ${counts.join(", ")}`),
-    ...labelled("fill in", blanks),
+    printable(`the proposed mapping is in ${keepWhole(file)}: ${counts.join(", ")}`),
+    ...labelled("fill in", blanks.map(keepWhole)),
     ...table.map((line, at) => (at === 0 ? "  with it" : "").padEnd(13) + line),
     ...labelled("note", note === undefined ? [] : [`${note}.`]),
     ...describeNextStep(proposal, style),
@@ -38,7 +40,7 @@ function describeNextStep(
 
   const next = question.repeats || !question.command ? [] : [style.command(question.command)];
   return [
-    ...labelled("line", question.logged === undefined ? [] : [question.logged]),
+    ...labelled("line", question.logged === undefined ? [] : [keepWhole(question.logged)]),
     ...labelled("to do", [compare, question.message]),
     ...labelled("then run", next),
   ];

@@ -49,29 +49,35 @@ export interface RowGroup {
 
 const ORDER = ["FAILED", "NO VERDICT", "UNCERTIFIED", "NOTHING TO CHECK", "PASSED"];
 
-/** The groups that turn the run red come first. Causes that differ only in numbers are the same. */
+/** The groups that turn the run red come first.  */
 export function groupRows(result: CheckResult): readonly RowGroup[] {
   const groups = new Map<string, RowGroup>();
   for (const row of detailRows(result)) {
     const { verdict, accepted, expected } = row;
     const parts = [describeCause(row), expected && `(expected: ${expected})`];
     const cause = parts.filter(Boolean).join(" ");
-    obtain(
-      groups,
-      `${verdict} ${describeCause(row).replace(/\d+/g, "")} ${expected} ${accepted}`,
-      () => ({
-        verdict,
-        cause,
-        accepted,
-        rows: [],
-      }),
-    ).rows.push(row);
+    obtain(groups, `${verdict} ${classifyRow(row)} ${expected} ${accepted}`, () => ({
+      verdict,
+      cause,
+      accepted,
+      rows: [],
+    })).rows.push(row);
   }
   return [...groups.values()].sort(
     (a, b) =>
       Number(a.accepted) - Number(b.accepted) ||
       ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict),
   );
+}
+
+/** These have no finer kind, so each of their problems is a cause of its own. */
+const CATCH_ALLS = ["ERROR", "NO_VERDICT", "invalidInput", "unexplainedLine"];
+
+/** The kind of its first cause. A question about another field is another cause. */
+function classifyRow(row: DetailedRow): string {
+  const [name = ""] = nameCauses(row.causes);
+  if (CATCH_ALLS.includes(name)) return describeCause(row).replace(/\d+/g, "");
+  return `${name} ${row.malformed[0]?.field.replace(/\d+/g, "")}`;
 }
 
 /** Of a question it has the first sentence, because the others have places and details. */

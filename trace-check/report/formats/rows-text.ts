@@ -1,5 +1,7 @@
 /** The rows of a run as text, and what `--expect` has made of them. */
+
 import { counted, withCommas } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { type CheckResult, printable } from "./result.ts";
 import { groupRows } from "./row-details.ts";
@@ -46,7 +48,7 @@ function describeRow({ name, execution, verdict, causes }: TraceRow): string {
   const [first] = causes;
   const others = verdict === "FAILED" ? nameCauses(causes).slice(1) : [];
   const parts = [
-    name,
+    keepWhole(name),
     execution !== undefined && `execution ${execution}`,
     first?.line &&
       (name.startsWith(first.file) ? `line ${first.line}` : `${first.file}:${first.line}`),
@@ -77,7 +79,7 @@ export function proposeEntries(
     ];
   return [
     "If a test does this on purpose, or the bug is known, add its line to the --expect file:",
-    ...shorten(entries, isVerbose).map((entry) => printable(`  ${entry}`)),
+    ...shorten(entries, isVerbose).map((entry) => keepWhole(printable(`  ${entry}`))),
   ];
 }
 

@@ -32,9 +32,24 @@ const MAY_BE_INCOMPLETE =
 
 /** The sections for a divergence, in order. Empty sections are left out. */
 export function reportSections(divergence: Explanation): readonly ReportSection[] {
+  return listSections(divergence);
+}
+
+/** @param namedRule a rule that the headline has named, so that its reason need not */
+export function listSections(
+  divergence: Explanation,
+  namedRule?: string,
+): readonly ReportSection[] {
   const { because, becauseIsAll, kind, instead, looksLike, comesNearest, hints } = divergence;
   const section = (label: ReportSection["label"], all: readonly (string | Reason)[]) =>
-    all.length === 0 ? [] : [{ label, sentences: all.map(sentenceOf) }];
+    all.length === 0
+      ? []
+      : [
+          {
+            label,
+            sentences: all.map((it) => sentenceOf(it, label === "why not" ? namedRule : undefined)),
+          },
+        ];
   // `looksLike` has single rules. They get the form of `comesNearest`, with no difference left.
   const alone = looksLike.map(({ rule, sentence }) => ({ rules: [rule], sentence, left: [] }));
   const forgotten = [...alone, ...comesNearest].map(({ rules, sentence, left }) => {
@@ -89,12 +104,14 @@ export function paragraphsOf({ sentences }: ReportSection): readonly string[] {
 }
 
 /** Describes a reason by the sentence of its rule. For a variable, it gives both values. */
-function sentenceOf(reason: string | Reason): Sentence {
+function sentenceOf(reason: string | Reason, namedRule: string | undefined): Sentence {
   if (typeof reason === "string") return { text: reason, facts: [] };
   const { name, holds, meaning, facts } = reason;
   const says = holds === null ? name : `${name} is ${holds}`;
-  if (!meaning)
-    return { text: facts === null ? `${says}.` : `${says}: ${facts}`, facts: [], reason };
+  // The values of a variable keep its name.
+  const isNamed = name === namedRule && (holds === false || (holds === null && meaning));
+  const lead = isNamed ? "" : `${says}: `;
+  if (!meaning) return { text: facts === null ? `${says}.` : lead + facts, facts: [], reason };
   const section = meaning.section === "" ? "" : ` (Raft, section ${meaning.section})`;
-  return { text: `${says}: ${meaning.sentence}${section}`, facts: facts ? [facts] : [], reason };
+  return { text: lead + meaning.sentence + section, facts: facts ? [facts] : [], reason };
 }

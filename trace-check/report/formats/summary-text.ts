@@ -149,15 +149,10 @@ function describeUncertified(
   isVerbose: boolean,
   style: Style,
 ): readonly string[] {
-  // A reason may end in a command, which the reader copies.
-  return listUncertified(result, isVerbose).map((line) =>
-    line.replace(/(?<=then run: ).+/, (command) => style.command(command)),
-  );
-}
-
-function listUncertified(result: CheckResult, isVerbose: boolean): readonly string[] {
   // A rejected assumption has its place in the line `assumed`.
-  const uncertified = result.uncertified.filter(({ assumption }) => assumption === undefined);
+  const uncertified = result.uncertified
+    .filter(({ assumption }) => assumption === undefined)
+    .map((each) => styleCommand(each, style));
   if (isVerbose) return uncertifiedLines({ uncertified });
 
   const byCause = new Map<string, UncertifiedTrace[]>();
@@ -170,6 +165,13 @@ function listUncertified(result: CheckResult, isVerbose: boolean): readonly stri
   return [...byCause.values()]
     .flatMap(([first, ...others]) => (first ? describe(first, others) : []))
     .map(printable);
+}
+
+/** A reason may end in a command, which the reader copies. */
+function styleCommand(trace: UncertifiedTrace, style: Style): UncertifiedTrace {
+  const { reason, command } = trace;
+  if (command === undefined) return trace;
+  return { ...trace, reason: reason.slice(0, -command.length) + style.command(command) };
 }
 
 function joinParagraphs(paragraphs: readonly (readonly string[])[]): string {

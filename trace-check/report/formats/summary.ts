@@ -1,6 +1,7 @@
 /** The verdict of a check, and the lines that say what it rests on. All reports share them. */
 
 import { byNumber, counted, withCommas } from "../../../src/support/counted.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { someOf, truncate } from "../../../src/support/text.ts";
 import { CORE_VARIABLES } from "../../read/basis.ts";
 import { allowedLines } from "./allowed.ts";
@@ -23,7 +24,7 @@ export const PLAIN: Style = {
   good: unchanged,
   open: unchanged,
   strong: unchanged,
-  command: unchanged,
+  command: keepWhole,
 };
 
 const STYLE_OF = {

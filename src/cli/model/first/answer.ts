@@ -1,5 +1,7 @@
 /** The one answer of `lockstep model First`, and its text. */
+
 import { ok } from "node:assert/strict";
+import { keepWhole } from "../../../support/keep-whole.ts";
 import { showSteps } from "../../../tla/model-check/counterexample.ts";
 import { HARM, HARM_IN_WORDS, STRONG_SIGNS } from "../../../tla/model-check/first/properties.ts";
 import {
@@ -132,7 +134,7 @@ function adviseAllow(runs: readonly Run[], context: Context): string[] {
     ...describeCoverage(coverage),
     `  ${weighSigns(broken)} To search longer, add --random-steps ${longer}.`,
     "  Read the steps above. If your design means to allow them, accept just these properties:",
-    `    ${command} ${options.join(" ")}`,
+    keepWhole(`    ${command} ${options.join(" ")}`),
   ];
 }
 
@@ -186,6 +188,8 @@ function describeGaps({ runs, unchecked, leftOut }: Findings): string[] {
     );
   }
   if (unchecked.some(({ commands }) => commands.length > 0))
-    lines.push("  An edit counts until you accept it: npx lockstep model --accept spec");
+    lines.push(
+      `  An edit counts until you accept it: ${keepWhole("npx lockstep model --accept spec")}`,
+    );
   return lines;
 }

@@ -1,4 +1,5 @@
 /** `lockstep model First`, or another model for edits: several searches, and one answer. */
+import { keepWhole } from "../../../support/keep-whole.ts";
 import { withScratchFolder } from "../../../support/scratch.ts";
 import { showUnit } from "../../../tla/edits/unchecked.ts";
 import { RefusedError } from "../../../tla/engine/errors.ts";
@@ -83,7 +84,7 @@ export async function checkEdits(
   } else {
     const engine = options.engine === "compiled" ? " --engine compiled" : "";
     const onlyHarm = options.looksOnlyForHarm ? " --only-harm" : "";
-    const command = `npx lockstep model ${named.name}${engine}${onlyHarm}`;
+    const command = keepWhole(`npx lockstep model ${named.name}${engine}${onlyHarm}`);
     const { allowed, randomSteps } = options;
     const limits = describeLimits(models, edits, engine);
     const lines = describeAnswer(findings, { command, allowed, limits, coverage, randomSteps });
@@ -155,11 +156,11 @@ function describeLimits(models: readonly Model[], { edited }: SpecEdits, engine:
     ? ["MCFirstComplete", "RaftComplete"]
     : ["MCFirst", "Raft"];
   const lines = [
-    `  A pass is no proof: spec/${module}.tla says what it cannot see. For a proof, run: npx lockstep prove ${proof}`,
+    `  A pass is no proof: spec/${module}.tla says what it cannot see. For a proof, run: ${keepWhole(`npx lockstep prove ${proof}`)}`,
   ];
   if (!withExtensions && edited.length > 0)
     lines.push(
-      `  These models have no snapshots, reads or changes of members. For those, run: npx lockstep model FirstComplete${engine}`,
+      `  These models have no snapshots, reads or changes of members. For those, run: ${keepWhole(`npx lockstep model FirstComplete${engine}`)}`,
     );
   return lines;
 }

@@ -1,7 +1,9 @@
 /** Names the checks that use an edit which the models for edits do not. */
+
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { describeProof } from "../../../prove/prover/describe-proof.ts";
+import { keepWhole } from "../../../support/keep-whole.ts";
 import { listEvaluated, showUnit } from "../../../tla/edits/unchecked.ts";
 import type { Plan } from "../../../tla/model-check/first/plan.ts";
 import { keyOf, listTaken, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
@@ -50,7 +52,7 @@ function listModels(folders: readonly string[]): OtherCheck[] {
     .sort((a, b) => costOf(a) - costOf(b))
     .map((model) => ({
       name: model.name,
-      command: `npx lockstep model ${model.name}`,
+      command: keepWhole(`npx lockstep model ${model.name}`),
       listTaken: once(() => listTaken(model, [], folders)),
     }));
 }
@@ -60,7 +62,7 @@ function listProofs(folders: readonly string[]): OtherCheck[] {
     .flatMap((file) => /^(\w+)Proof\.tla$/.exec(file)?.[1] ?? [])
     .map((name) => ({
       name,
-      command: `npx lockstep prove ${name}`,
+      command: keepWhole(`npx lockstep prove ${name}`),
       listTaken: once(() => {
         const root = `${name}Proof`;
         return new Set(listEvaluated(describeProof(root, readModules(root, folders))).map(keyOf));

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
+import { keepWhole } from "../../../support/keep-whole.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { RefusedError } from "../../engine/errors.ts";
 import { requireUtf8 } from "../../setup/read-modules.ts";
@@ -128,8 +129,8 @@ function missingFileError(file: string, named: readonly string[]): NoModelError 
   const [first = ""] = named;
   return new NoModelError(
     /\.tla$/.test(file)
-      ? `${first} has no module ${file} beside it. Name both: lockstep model MODULE.tla ${first}`
-      : `${first} has no configuration ${file} beside it. lockstep model --new MyModel writes one to begin with.`,
+      ? `${first} has no module ${file} beside it. Name both: ${keepWhole(`lockstep model MODULE.tla ${first}`)}`
+      : `${first} has no configuration ${file} beside it. ${keepWhole("lockstep model --new MyModel")} writes one to begin with.`,
   );
 }
 

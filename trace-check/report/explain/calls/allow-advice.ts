@@ -2,10 +2,11 @@
 
 import type { CallChecker, Failure } from "../../../search/calls/checker.ts";
 import { isRule } from "../../../search/safe-raft/allowed.ts";
+import type { Explanation } from "../explain.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 
 /**
- * Explains how the check can continue after this failure. Null if there is no advice.
+ * Explains how the check can continue after this failure. `allow` is null if there is no advice.
  *
  * @param rule the name in the report
  */
@@ -13,7 +14,7 @@ export function allowAdvice(
   { cluster }: CallChecker,
   { fault }: Failure,
   rule: string,
-): string | null {
+): Pick<Explanation, "allow" | "allowDesign"> {
   const { allowed } = cluster;
   const isGuard = fault.kind === "notEnabled" && isRule(fault.guard.name);
   // A rule may be allowed by its name in the report, or by that of the guard. The call has failed
@@ -22,10 +23,11 @@ export function allowAdvice(
     const why = isGuard
       ? "the spec has no result for this step"
       : "the logged values contradict each other";
-    return `${rule} is allowed, but the check cannot go on here: ${why}.`;
+    return { allow: `${rule} is allowed, but the check cannot go on here: ${why}.` };
   }
   const safeDesign = isGuard ? EXPLAINED_RULES.get(rule)?.safeDesign : undefined;
-  if (safeDesign === undefined) return null;
+  if (safeDesign === undefined) return { allow: null };
   const [design, condition] = safeDesign;
-  return `A Raft that ${design} can be safe and still fail here. --allow ${rule} counts this rule and goes on, but the proof then does not cover the verdict. Use it only if you know that ${condition}.`;
+  const allow = `A Raft that ${design} can be safe and still fail here. --allow ${rule} counts this rule and goes on, but the proof then does not cover the verdict. Use it only if you know that ${condition}.`;
+  return { allow, allowDesign: design };
 }

@@ -65,6 +65,16 @@ function hasTermFromDisk({ call, lastLogged }: CheckedCall): boolean {
   return call.isRestart && currentTerm !== undefined && currentTerm < (lastLogged.currentTerm ?? 0);
 }
 
+/** Whether its server has logged a vote in this term, and now logs none. */
+export function forgetsVote({
+  call,
+  lastLogged,
+}: Pick<CheckedCall, "call" | "lastLogged">): boolean {
+  const term = lastLogged.currentTerm ?? 0;
+  const { currentTerm = term, votedFor } = call.state;
+  return currentTerm === term && votedFor === null && (lastLogged.votedFor ?? null) !== null;
+}
+
 function voteText({ server, state }: Call): string {
   return state.votedFor === server ? "itself" : `${state.votedFor}`;
 }
@@ -107,10 +117,9 @@ function electionParts(checked: CheckedCall): readonly string[] {
   const isNewVote = !isFromDisk && votedFor !== voteBefore;
   // In a new term, a leader that shows its old vote has probably not voted again.
   const keepsVoteAsLeader = votedFor === lastLogged.votedFor && role === "Leader";
-  if (votedFor !== undefined && isNewVote) {
-    if (votedFor === null) parts.push("forgot its vote");
-    else parts.push(keepsVoteAsLeader ? "kept its vote" : `voted for ${voteText(call)}`);
-  }
+  if (forgetsVote(checked)) parts.push("forgot its vote");
+  else if (votedFor !== undefined && isNewVote)
+    parts.push(keepsVoteAsLeader ? "kept its vote" : `voted for ${voteText(call)}`);
   if (role !== undefined && role !== (lastLogged.role ?? "Follower"))
     parts.push(`became ${role.toLowerCase()}`);
   else if (role === "Leader" && (isNewTerm || call.isRestart)) parts.push("stayed leader");

@@ -17,6 +17,7 @@ import type { Meaning, Words } from "../meanings.ts";
 import { EXPLAINED_RULES } from "../rules/index.ts";
 import { explainDesign } from "../safe-designs.ts";
 import { allowAdvice } from "./allow-advice.ts";
+import { forgetsVote } from "./call-text.ts";
 import { adviceFor } from "./logging.ts";
 
 /** SafeRaft allows more under these names than the paper does. */
@@ -84,7 +85,8 @@ export function explainCall(
     instead,
     ...(design && explainDesign(design)),
     hints: adviceFor(checker, failure, rule),
-    allow: allowAdvice(checker, failure, rule),
+    ...allowAdvice(checker, failure, rule),
+    ...(forgetsVote({ call, lastLogged: failure.server.lastLogged }) && { vote: "forgotten" }),
     // The id that `asEvents` gave the message is not in the user's trace, so it is not shown.
     event: describeEvent(event, received && `${received.type} from ${received.from}`),
     received: received && (messageData(received) as unknown as TraceMessage),

@@ -1,8 +1,10 @@
 /** An adapter in a process of its own. */
+
 import type { ChildProcessByStdio } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
+import { keepWhole } from "../../../../support/keep-whole.ts";
 import { killChild, startChild } from "../../../../support/processes/children.ts";
 import { excerpt } from "../../../../support/text.ts";
 import { readAnswer } from "./answer.ts";
@@ -194,7 +196,7 @@ export class ChildAdapter implements Adapter {
   /** Starts the adapter's process. From now on, its exit is an error. */
   #start(): Child {
     const { command, cwd, env, seconds, startSeconds = 6 * seconds } = this.#options;
-    const { startAdvice = `Check the command: ${command}` } = this.#options;
+    const { startAdvice = `Check the command: ${keepWhole(command)}` } = this.#options;
     const child = startChild(command, [], {
       shell: true,
       detached: true,
