@@ -34,7 +34,7 @@ const OPTIONS = {
     check --late-start writes it`,
   "allow NAME...": "accept a certificate that needs this assumption",
   verbose: "also list the unread values",
-  json: "one JSON document: certified, engine, traces[]",
+  json: "one JSON document: accepted (the exit code is 0), certified (whatever the certificates assume), engine, traces[]",
 };
 
 const HELP = `Checks that a certificate explains a trace. A certificate is a behavior of spec/SafeRaft.tla. It
@@ -107,12 +107,15 @@ export const verifyCommand: Command = {
         (file) => rejectAssumptions(file, [assumeNoTrace(file)], allow) ?? [],
       ),
     ];
-    const certified = traces.length > 0 && traces.every(({ isCertified }) => isCertified);
-    if (values.json) io.stdout(jsonText({ certified, engine, traces: traces.map(asJson) }));
+    const accepted = traces.length > 0 && traces.every(({ isCertified }) => isCertified);
+    // A stored certificate stays valid, also if nobody accepts what it assumes.
+    const certified = verified.length > 0 && verified.every(({ isCertified }) => isCertified);
+    if (values.json)
+      io.stdout(jsonText({ accepted, certified, engine, traces: verified.map(asJson) }));
     else
       for (const each of traces)
         io.stdout(`${linesOf(each, engine, values.verbose === true, io).join("\n")}\n`);
-    return certified ? EXIT.holds : EXIT.violated;
+    return accepted ? EXIT.holds : EXIT.violated;
   },
 };
 
@@ -143,7 +146,7 @@ function rejectAssumptions(
   return { trace, isCertified: false, file, line, reason, assumptions };
 }
 
-function asJson({ isCertified: certified, ...others }: Concluded) {
+function asJson({ isCertified: certified, ...others }: Verified) {
   return { certified, ...others };
 }
 

@@ -21,8 +21,15 @@ function losesEntry(header = {}): Script {
 async function verify(file: string, ...options: string[]): Promise<number> {
   const certificate = join(saveFiles({}), "certificate");
   await check("--certificate", certificate, file);
-  const io = { stdout() {}, stderr() {}, env: process.env, color: false };
-  return await verifyCommand.run([...options, file, certificate], io);
+  let json = "";
+  const stdout = (text: string) => {
+    json += text;
+  };
+  const io = { stdout, stderr() {}, env: process.env, color: false };
+  const exitCode = await verifyCommand.run([...options, "--json", file, certificate], io);
+  // A stored certificate stays valid in any case.
+  expect(JSON.parse(json)).toMatchObject({ accepted: exitCode === 0, certified: true });
+  return exitCode;
 }
 
 const toOptions = (names: readonly string[]) => names.map((name) => `--allow=${name}`);
