@@ -76,7 +76,8 @@ test("the invariant check imports nothing of the spec or of the mapping to it", 
   expect(imported).toContain("trace-check/read/handlers/call.ts");
   const isReader = (file: string) =>
     /^trace-check\/(violations\/invariants|read\/handlers|read\/files)\//.test(file);
-  expect(imported.filter((file) => !isReader(file))).toEqual([]);
+  const shortensText = (file: string) => file === "src/support/contrast.ts";
+  expect(imported.filter((file) => !isReader(file) && !shortensText(file))).toEqual([]);
 });
 
 test("the kernel imports only itself, the compiled spec and a class of errors, and nothing of Node", () => {

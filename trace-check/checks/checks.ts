@@ -20,9 +20,11 @@ import {
   certifyMessages,
   checkAndCertifyCalls,
   NOT_SOUGHT,
+  uncertified,
 } from "./certifying.ts";
 import type { Checked, ChecksOptions, Found } from "./checked.ts";
 import { describeFailedCall } from "./failed-call.ts";
+import { nameHalfCommit } from "./half-commit.ts";
 import {
   findHarmInCalls,
   findHarmInHindsight,
@@ -209,29 +211,34 @@ function* checkAsCalls(sections: readonly Section[], options: ChecksOptions): Wo
 
 function* checkAsMessages(sections: readonly Section[], options: ChecksOptions): Work<Checked> {
   const wire = yield* checkWire(sections, options);
-  const part = options.effort.has("certificate") ? yield* certifyMessages(wire) : NOT_SOUGHT;
-  if (part.showsNothing) rejectEmptyPart(sections);
+  const sought = options.effort.has("certificate") ? yield* certifyMessages(wire) : NOT_SOUGHT;
+  const named = nameHalfCommit(sought, wire.halfCommit);
+  const part = sought.showsNothing ? rejectEmptyPart(sections, sought) : named.part;
   const advice = part.stuck && options.lateQuestion ? [options.lateQuestion.message] : [];
   const findings = [...wire.accusations, ...listCertificate(part)];
   return {
     findings,
     stop: { by: "messages" },
     part,
-    notes: [...advice, ...wire.notes],
+    notes: [...advice, ...named.notes, ...wire.notes],
     shown: { ready: wire },
   };
 }
 
 /**
- * A test may end just after it has begun another trace in its file. That part may have only a late
- * reply. A whole file of that kind stays UNCERTIFIED, so that it keeps its exit code.
+ * A test may end just after its trace has begun in a running cluster, as after a forced step. The
+ * trace may then have only a late reply.
  *
- * @throws QuietTrace
+ * @returns the result for a first part in which a name that was not read may hide the messages
+ * @throws QuietTrace for any other
  */
-function rejectEmptyPart(sections: readonly Section[]): void {
-  const [first] = sections;
-  if (!first?.isFurther || gatherNotices(sections).listLosses().length > 0) return;
-  const problem = "it has only replies to requests from before its first line";
+function rejectEmptyPart(sections: readonly Section[], part: CertifiedPart): CertifiedPart {
+  const [first] = sections as [Section];
+  const [loss] = gatherNotices(sections).listLosses();
+  // A further part has the names of the first, whose verdict answers for them.
+  if (loss !== undefined && !first.isFurther && part.stuck !== undefined)
+    return { ...part, ...uncertified(part.stuck, `${loss}. Use the names of docs/wire.md`) };
+  const problem = "it has only messages from before its first line, and replies that claim nothing";
   throw new QuietTrace(first.file, WHOLE_FILE, problem, "Log a longer run");
 }
 

@@ -33,6 +33,7 @@ import type { Accusation } from "../verdict/findings.ts";
 import { Question } from "../verdict/question.ts";
 import type { Findings, WireFinding } from "../violations/wire/findings.ts";
 import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
+import { HALF_COMMITS } from "../violations/wire/quorums.ts";
 import {
   HARMS,
   LATE_VOTERS,
@@ -80,6 +81,8 @@ export interface WireResult extends Counted {
   readonly accusations: readonly WireAccusation[];
   readonly allowed: readonly AllowedRule[];
   readonly notes: readonly string[];
+  /** The advice, if a leader commits with half of the voters, and the voters change. */
+  readonly halfCommit: string | undefined;
   /** Looks for its certificate, which reads it as the rules did. */
   readonly certify: () => Work<Certification>;
 }
@@ -229,7 +232,19 @@ function* applyRules(
   );
   const isNumbered = !reader.header.lateStart || checker.facts.numbering.isShown;
   const { mayChange } = read.ended.members;
-  const result = { name, counts, allowed, notes, accusations, reading, mayChange, isNumbered };
+  const half = checker.facts.halfCommit;
+  const halfCommit = half && `${half.text}. ${HALF_COMMITS}`;
+  const result = {
+    name,
+    counts,
+    allowed,
+    notes,
+    halfCommit,
+    accusations,
+    reading,
+    mayChange,
+    isNumbered,
+  };
   if (accusations.length > 0 || !options.needsEvents) return result;
 
   const { loaded } = pictureOf(name, reader.header, read.all);
@@ -275,6 +290,9 @@ function* show(
     ...(effort.has("slips") ? suspectTest(checker.facts, finding, failing, background) : []),
     ...(appointment ? [`${appointment}. If that is your design, add --allow IsMajority.`] : []),
     ...((yield* mayBeUnsentChange(reader, ended, finding)) ? [UNSENT_CHANGE] : []),
+    ...(finding.lacksMajority && checker.facts.halfCommit?.term === finding.term
+      ? [`${HALF_COMMITS}.`]
+      : []),
     ...(header.lateStart && finding.lacksMajority ? [LATE_VOTERS] : []),
   ];
   const mayBeLost = restsOnAbsence(finding) && !reader.isNumbered && !header.isByHandler;

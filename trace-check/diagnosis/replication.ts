@@ -6,6 +6,7 @@ import { plainValue } from "../search/steps/plain-values.ts";
 import {
   describeDisjoint,
   findDisjointQuorums,
+  HALF_COMMITS,
   keepsLastSet,
   listSets,
 } from "../violations/wire/quorums.ts";
@@ -167,6 +168,14 @@ function unacknowledgedMatch(context: CallContext): Diagnosis {
     : ["MatchIndexIsTrue", facts, "A new leader should reset every matchIndex to 0."];
 }
 
+/** With fixed voters, the advice is `commitQuorum` instead. */
+function describeHalfCommit({ server }: CallContext, holders: readonly number[]): string {
+  const [voters = [], ...others] = voterSets(server.configuration());
+  const count = voters.filter((id) => holders.includes(id)).length;
+  const isHalf = others.length === 0 && count > 1 && 2 * count === voters.length;
+  return isHalf && indexOf(server.configuration()) > 0 ? ` ${HALF_COMMITS}.` : "";
+}
+
 /** A leader has committed an index without a quorum. */
 function tooFewHolders(context: CallContext): Diagnosis {
   const { who, server, call } = context;
@@ -178,7 +187,7 @@ function tooFewHolders(context: CallContext): Diagnosis {
   // The line's own commitIndex is lower, so the index comes from a message that it sent.
   const isOnlySent = index > (call.state.commitIndex ?? index);
   const claim = isOnlySent ? `${who} sent index ${index} as committed. ` : "";
-  const facts = `${claim}By the replies that ${who} received in term ${server.term}, entry ${index} is on ${namesOf(context, holders)}. ${text}`;
+  const facts = `${claim}By the replies that ${who} received in term ${server.term}, entry ${index} is on ${namesOf(context, holders)}. ${text}${describeHalfCommit(context, holders)}`;
   return [rule, facts, `wait until a majority has acknowledged index ${index}`];
 }
 

@@ -80,6 +80,16 @@ export function candidatesFor(
   return unanswered.size > 0 ? [...unanswered] : [lastRejected ?? last];
 }
 
+/**
+ * Whether equal requests have more attempts than entries. They share their entries, so each counts
+ * once. An entry that was acknowledged to another request is that request's.
+ */
+export function lacksEntry(requests: readonly Request[]): boolean {
+  const isTheirs = ({ owner }: Copy) => owner === undefined || requests.includes(owner);
+  const entries = new Set(requests.flatMap(({ copies }) => copies.filter(isTheirs)));
+  return entries.size < requests.reduce((sum, { attempts }) => sum + attempts, 0);
+}
+
 /** What a client may have requested: an entry's command, or its fields besides the term. */
 export function listForms({
   command,

@@ -12,6 +12,7 @@ import {
   isCommitted,
   isOpen,
   isRejected,
+  lacksEntry,
   listForms,
   type Request,
 } from "./client-requests.ts";
@@ -189,8 +190,7 @@ export class Clients {
     const queue = this.#nameQueue(host);
     const waiting = candidates.filter((it) => it.queue === queue && isOpen(it));
     if (waiting[0]) waiting[0].queue = undefined;
-    else if (candidates.every(({ copies, attempts }) => copies.length >= attempts))
-      equals.surplusAt ??= this.#context.reader.excuses.mark();
+    else if (!lacksEntry(candidates)) equals.surplusAt ??= this.#context.reader.excuses.mark();
     for (const request of candidates) request.copies = request.copies.concat(copy);
 
     // A request whose attempts all have their entries leaves this one to the others.
@@ -313,10 +313,16 @@ export class Clients {
     const rejected = new Map<string, readonly [Request, isLast: boolean]>();
     for (const [json, { lastRejected, newest }] of this.#byCommand)
       if (lastRejected) rejected.set(json, [lastRejected, lastRejected === newest]);
-    this.#unrequested.finish(rejected);
+    this.#unrequested.finish(rejected, this.#listStored());
 
     for (const [, equals] of this.#byCommand) if (equals.surplusAt) this.#checkSurplus(equals);
     for (const [id, request] of this.#requests) this.#drop(request, id);
+  }
+
+  /** The requested commands that entries hold as they are. */
+  *#listStored(): Generator<unknown> {
+    for (const [, { newest, copies }] of this.#byCommand)
+      if (copies.length > 0) yield newest.command;
   }
 
   /** A command has more entries than attempts. A session drops such copies, by their serial number. */

@@ -7,7 +7,7 @@ import type { TermOfReply } from "./echoes.ts";
 import type { Context } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
-import { NONE, nameOf } from "./json.ts";
+import { isSame, NONE, nameOf } from "./json.ts";
 import type { Line } from "./read-line.ts";
 import { claimsNothing, isReply, type Message } from "./read-message.ts";
 import { type IsNeeded, Recent } from "./recent.ts";
@@ -322,7 +322,7 @@ export class Network {
     const isRepeatedVote = message.type === "Vote" && message.isLogged;
     if (this.#header.format === "wire" && !isRepeatedVote)
       need(
-        message.incarnation === host.incarnation,
+        message.incarnation === host.incarnation || this.#mayAskAgain(message),
         "the spec has sent this message before a restart",
       );
 
@@ -337,6 +337,14 @@ export class Network {
     if (logged.count !== undefined) this.#logsEntries ||= logged.values !== 0;
     else if (message.type === "Entries" && message.count > 0) this.#omitsEntries = true;
     this.#compareClaim(logged, message);
+  }
+
+  /** A restarted server may repeat a RequestVote, if it still has that term and exactly that log. */
+  #mayAskAgain({ type, from, term, index, indexTerm }: SpecMessage): boolean {
+    const { spec } = this.#context;
+    const end = spec.lastIndex(from);
+    const now = ["Ask", spec.of("currentTerm", from), end, end && termOf(spec.entry(from, end))];
+    return isSame([type, term, index, indexTerm], now);
   }
 
   #compareEnvelope(logged: Message, message: SpecMessage): void {

@@ -53,17 +53,26 @@ export class UnrequestedEntries {
       each.isSuspect ||= each.copies.length === 0 && holds(this.#context.spec, server, each);
   }
 
-  /** @param rejected for each command, its last rejected request, and whether no other has followed it */
-  finish(rejected: ReadonlyMap<string, readonly [Request, isLast: boolean]>): void {
+  /**
+   * @param rejected for each command, its last rejected request, and whether no other has followed it
+   * @param stored the requested commands that entries hold as they are
+   */
+  finish(
+    rejected: ReadonlyMap<string, readonly [Request, isLast: boolean]>,
+    stored: Iterable<unknown>,
+  ): void {
     const hasRejected = (entry: Value) =>
       this.#listLogged(entry).some((it) => rejected.has(canonical(it)));
     for (const each of this.#unlogged) this.#comparePresumed(each, hasRejected);
     if (rejected.size === 0) return;
 
+    // A request that differs from such a command only in its numbers would be stored as it is too.
+    const forms = new Set(Array.from(this.#changes.length > 0 ? stored : [], writeForm));
+    const mayBeChange = (it: Request) => !forms.has(writeForm(it.command)) && this.#mayBeChange(it);
     const mayHaveRun =
       this.#hasCommand ||
       this.#early.some(hasRejected) ||
-      [...rejected.values()].some(([request, isLast]) => isLast && this.#mayBeChange(request));
+      [...rejected.values()].some(([request, isLast]) => isLast && mayBeChange(request));
     need(!mayHaveRun, "a command is rejected, and an entry that no request explains may hold it", {
       cause: "unmatchedCommand",
     });
@@ -112,6 +121,10 @@ export class UnrequestedEntries {
 
 function listWords(command: unknown): readonly string[] {
   return canonical(command).match(/[^\s"',=:()[\]{}+\\]+/g) ?? [];
+}
+
+function writeForm(command: unknown): string {
+  return canonical(omitNumbers(command));
 }
 
 function omitNumbers(command: unknown): unknown {

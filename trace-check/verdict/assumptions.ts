@@ -124,7 +124,8 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
     seen: "a read rests on a reply that may be older than the read",
     safe: "the leader tells old replies from new ones by a value that the trace lacks",
     bug: "the reply to an earlier request confirms a read",
-    remedy: "Give each message an id",
+    remedy:
+      "Give each sent message an id that no other has, also a reply and a repeated request. Log that id at both ends",
   },
   unreadDigest: {
     seen: "an unknown field looks like a hash, and has a second value for one applied index",

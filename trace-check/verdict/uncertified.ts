@@ -25,7 +25,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
     "Log each message as sent before it leaves. If each server writes its own file, give their headers the same execution, and check them together",
   unloggedRequest: "Log each request as received, and give its reply the same id",
   unsentChange:
-    'A change of the voters that no message carries explains this line. If your test changes the voters, write "votersChange":true in the header. Otherwise suspect a decision without a majority',
+    'A change of the voters that no message carries explains this line. If your test changes the voters, log each change as applied, with exactly {"term":…,"command":null,"configuration":…} as its command. Otherwise suspect a decision without a majority',
   missingLines:
     "Suspect a bug in this line. To be sure, record all servers from their first start, and lose no line",
   aheadOfLeader:

@@ -1,6 +1,8 @@
 /** How often the verdict is right, on runs of a Raft whose oracle knows the truth. */
+
 import { beforeAll, expect, test } from "vitest";
 import { isLong, isSoak, listSeeds } from "../../sample.ts";
+import { countAllowed } from "./chance.ts";
 import { type Drawn, draw, TRUTHS } from "./draw.ts";
 import { HARD_CASES } from "./hard-cases.ts";
 import { DESIGNS, FORMATS, NAMES, SLIPS, STYLES, type Switch } from "./switches.ts";
@@ -16,12 +18,6 @@ const isPlain = ({ bug, slip }: Result) => !bug && !slip;
 const isSparse = ({ format }: Result) => format === "no-log" || format === "no-state";
 const summarize = ({ seed, format, bug, slip, verdict, why }: Result) =>
   `draw(${seed}), ${format}, ${bug ?? "correct"}, ${slip ?? "no slip"}: ${verdict} ${why}`;
-
-/** The most misses that a rate allows. New seeds get three standard deviations more. */
-function countAllowed(runs: number, rate: number): number {
-  const mean = runs * (1 - rate);
-  return Math.ceil(mean + (isSoak ? 3 * Math.sqrt(mean * rate) : 0));
-}
 
 beforeAll(async () => {
   for (const seed of listSeeds({ daily: 60, long: 250, soak: 1000 })) {
@@ -46,9 +42,11 @@ function printTables(): void {
   });
 }
 
+/** With no option, a pass that needs an assumption is UNCERTIFIED. */
 function countVerdicts(fits: (result: Result) => unknown) {
   const runs = select(fits);
-  const count = (verdict: string) => runs.filter((it) => it.verdict === verdict).length;
+  const count = (verdict: string) =>
+    runs.filter((it) => (it.assumptions ? "UNCERTIFIED" : it.verdict) === verdict).length;
   return { runs: runs.length, ...Object.fromEntries(VERDICTS.map((it) => [it, count(it)])) };
 }
 

@@ -111,3 +111,14 @@ test("a leader may commit with a change of the voters that it sends only later",
   expect(await check("unsent-entry", withChange(["n1", "n2", "n3"]))).toBe("PASSED");
   expect(await check("unsent-entry", withChange(["n1", "n2"]))).toBe("NO VERDICT: MayApply");
 });
+
+test("a restarted state machine may resume at an entry that no line shows as committed yet", async () => {
+  const file = join(import.meta.dirname, "samples/resumes-at-an-unknown-entry.ndjson.gz");
+  const lines: Line[] = linesOf(file);
+  expect(await findVerdict([{ lines }])).toMatchObject({ verdict: "PASSED" });
+
+  // The second list after that restart loses a command in its middle.
+  const second = lines[142] as Line;
+  const skipping = lines.with(142, { ...second, applied: second.applied.toSpliced(2, 1) });
+  expect(await findVerdict([{ lines: skipping }])).toMatchObject({ verdict: "FAILED" });
+});

@@ -5,7 +5,7 @@ import { NEXT_STEPS } from "../../../trace-check/verdict/uncertified.ts";
 import { readDocument } from "../../docs/documents.ts";
 import { check } from "../reports/run-check.ts";
 import { rewritten } from "../wire/rewrite.ts";
-import { change, EMPTY, entry, Script } from "../wire/script.ts";
+import { change, EMPTY, Script } from "../wire/script.ts";
 import { good, saveFiles, toText } from "./traces.ts";
 
 const allowed = () =>
@@ -20,10 +20,10 @@ const removesFollower = (header = {}) =>
     .apply(1, 1, "change")
     .apply(1, 2, "remove n2");
 
-/** Two of four commit an entry that is no change. */
-function commitsWithHalf(): Script {
-  const script = new Script("1234", { votersChange: true }).elect(1, "234", 1);
-  return script.copy(1, "2", 1, EMPTY, [entry(1)]).commit(1, 1, [1, 1]);
+/** A leader inherits an unsent entry as committed. */
+function commitsUnsent(): Script {
+  const script = new Script("123", { votersChange: true }).elect(1, "23", 1);
+  return script.commit(1, 1, [1, 1], 0).elect(1, "23", 2, [1, 1]).commit(1, 2, [1, 1]);
 }
 
 const guessed = () => ({
@@ -32,7 +32,7 @@ const guessed = () => ({
 
 test.each([
   ["unsentChange", removesFollower()],
-  ["unexplainedCommit", commitsWithHalf()],
+  ["unexplainedCommit", commitsUnsent()],
 ] as const)("%s is printed and accepted", async (cause, script) => {
   const folder = saveFiles({ "a.ndjson": script });
   const { stdout } = await check(folder);
@@ -56,7 +56,14 @@ test("an allowed rule needs no expectation, and a stored one still matches", asy
   });
 });
 
-test("the advice for unsentChange gives a certificate", async () => {
+test("the advice for unsentChange gives a certificate without an assumption", async () => {
+  const { lines } = removesFollower();
+  const applied = { index: 2, command: { ...change(1, "1"), command: null } };
+  const report = await checkTraces({ lines: lines.with(-1, { server: "n1", applied }) });
+  expect(report).toMatchObject({ certified: true, accepted: true });
+});
+
+test("votersChange turns unsentChange into an assumption", async () => {
   const trace = removesFollower({ votersChange: true });
   expect((await checkTraces(trace, { allow: ["hiddenChange"] })).certified).toBe(true);
 });

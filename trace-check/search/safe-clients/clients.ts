@@ -130,9 +130,7 @@ export class Clients {
     if (call.asked !== undefined) this.admit(call);
     const deliveries = this.#deliveries;
     if (deliveries !== null && (call.received ?? call.otherReceived) !== undefined) {
-      deliveries.receive(server, call, this.#calls, (clock) =>
-        this.#evidence.hear(server, call, clock),
-      );
+      deliveries.receive(server, call, (heard) => this.#evidence.hear(server, call, heard));
       this.#reordering.receive(deliveries, server, call);
     }
     // The requests come after the receipt. So this message is no evidence for a read of this line.
@@ -289,14 +287,14 @@ export class Clients {
     const deliveries = this.#trackMessages();
     // A certificate has one step for each answer. That of the last attempt serves the earlier ones.
     const last = request.laterReads?.get(server.id);
-    const byLast = last && tryAnswer(this.spec, server, [last], index);
-    const answeredAt = byLast ?? tryAnswer(this.spec, server, reads, index);
-    if (answeredAt !== null) {
-      if (answeredAt > index && lacksDoubtfulEntry(server, index, this.#writes.askedAndEmpty))
+    const answer = { index, sure: deliveries.readSureClock(server.id) };
+    const byLast = last && tryAnswer(this.spec, server, [last], answer);
+    const served = byLast ?? tryAnswer(this.spec, server, reads, answer);
+    if (served !== null) {
+      if (served.index > index && lacksDoubtfulEntry(server, index, this.#writes.askedAndEmpty))
         this.#undecided.add(id);
       if (byLast === null) this.#undecided.add(id);
-      // The evidence may rest on a guess which message the server has received.
-      if (deliveries.hasGuessedSince(server, (reads[0] as Read).call)) {
+      if (served.isGuessed) {
         this.#undecided.add(id);
         this.#undecided.firstGuessedRead ??= { file: call.file, line: call.line };
       }

@@ -48,14 +48,21 @@ interface Knowledge {
   earlier: Lines;
   /** The last receipts that a later line of their sender's file may have sent. */
   inexact: Lines;
-  /** The last call at which its clock, or a sender's, may have become too late. 0 for none. */
-  guess: number;
+  /** Its clock, if each receipt is of the first message that looks the same. */
+  sure: Clock;
 }
 
 /** What a sent message carries: the line that sent it, and what its sender knew then. */
 interface Stamp extends CausalMoment, Readonly<Knowledge> {
   readonly earlier: Lines;
   readonly clock: Clock;
+}
+
+/** What a receipt brings: a clock, and its server's sure clock before it and after it. */
+export interface Heard {
+  readonly clock: Clock;
+  readonly sureBefore: Clock;
+  readonly sure: Clock;
 }
 
 const NO_LINES: Lines = [];
@@ -93,9 +100,12 @@ export class Deliveries {
     return { server: server.id, line, earlier: this.#knownBy(server.id).earlier };
   }
 
-  /** Whether a server's clock may be later than the true one, by a receipt after this call. */
-  hasGuessedSince(server: Server, call: number): boolean {
-    return this.#knownBy(server.id).guess > call;
+  /** The part of a server's clock that rests on no guess. */
+  readSureClock(server: number): Clock {
+    const { sure } = this.#knownBy(server);
+    return this.#clockOf(server).map((time, at) =>
+      at === server - 1 ? time : Math.min(time, sure[at] ?? 0),
+    );
   }
 
   /** Whether a server could have learned more about what followed a moment, in another order. */
@@ -117,16 +127,19 @@ export class Deliveries {
     const isAhead = ({ voteGranted, term }: LoggedMessage) =>
       voteGranted === false && term > server.term;
     const tellsNothing = call.otherSent === undefined && call.sent.every(isAhead);
-    this.#channels.send(call, tellsNothing ? { ...stamp, clock: [] } : stamp, this.#servers);
+    this.#channels.send(
+      call,
+      tellsNothing ? { ...stamp, clock: [], sure: [] } : stamp,
+      this.#servers,
+    );
   }
 
   /**
    * Lets a server learn what the sender of its message knew.
    *
-   * @param number the number of the call
-   * @param hear merges a clock into the server's, and returns false if it has nothing new
+   * @param hear merges a clock into the server's
    */
-  receive(server: Server, call: Call, number: number, hear: (clock: Clock) => boolean): void {
+  receive(server: Server, call: Call, hear: (heard: Heard) => void): void {
     const message = call.received ?? call.otherReceived;
     if (message === undefined) return;
     const names = namedOrAll(message.from, this.#servers);
@@ -145,12 +158,11 @@ export class Deliveries {
       // The sender had come at least as far as the first line that may have sent the message.
       const certain = isSenderKnown ? sources.first : undefined;
       const known = this.#knownBy(server.id);
-      // The spec gets the latest clock that the message may carry. If that is not certain, it is a
-      // guess.
-      if (last !== undefined && hear(last.clock) && certain?.clock !== last.clock)
-        known.guess = number;
-      // This receipt adds no guess, but the sender's clock may rest on one.
-      else known.guess = Math.max(known.guess, last?.guess ?? 0);
+      const sureBefore = known.sure;
+      if (certain?.sure.some((time, at) => time > (sureBefore[at] ?? 0)))
+        known.sure = joinClocks(sureBefore, certain.sure);
+      // The spec gets the latest clock that the message may carry.
+      if (last !== undefined) hear({ clock: last.clock, sureBefore, sure: known.sure });
       if (!this.isInOrder)
         this.#learnOrder({ server: server.id, line: call.line }, sender.id, sources, certain);
     }
@@ -217,12 +229,13 @@ export class Deliveries {
   }
 
   #stampOf(server: number, line: number): Stamp {
-    const { earlier, inexact, guess } = this.#knownBy(server);
-    return { server, line, earlier, inexact, guess, clock: this.#clockOf(server) };
+    const { earlier, inexact } = this.#knownBy(server);
+    const [clock, sure] = [this.#clockOf(server), this.readSureClock(server)];
+    return { server, line, earlier, inexact, clock, sure };
   }
 
   #knownBy(server: number): Knowledge {
-    this.#known[server] ??= { earlier: NO_LINES, inexact: NO_LINES, guess: 0 };
+    this.#known[server] ??= { earlier: NO_LINES, inexact: NO_LINES, sure: [] };
     return this.#known[server];
   }
 
@@ -243,4 +256,9 @@ function joined(a: Lines, b: Lines, more: ServerLine | undefined): Lines {
     lines.push(Math.max(a[server] ?? 0, b[server] ?? 0, own));
   }
   return lines;
+}
+
+function joinClocks(a: Clock, b: Clock): Clock {
+  const length = Math.max(a.length, b.length);
+  return Array.from({ length }, (_, at) => Math.max(a[at] ?? 0, b[at] ?? 0));
 }

@@ -8,7 +8,7 @@ import type { SetValue, Value } from "../../../src/tla/engine/values.ts";
 import type { Call } from "../../read/handlers/call.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import { indexOf, type ServerView } from "../safe-raft/state.ts";
-import type { CausalMoment } from "./deliveries.ts";
+import type { CausalMoment, Heard } from "./deliveries.ts";
 import type { ClientSpec, Clock } from "./spec.ts";
 
 /** A status of SafeClients, and the call that took it. */
@@ -30,13 +30,21 @@ interface Changes {
   next: { readonly status: Status; readonly later: Changes } | null;
 }
 
+/** The statuses of one server from some moment on. */
+interface Statuses {
+  readonly first: Status;
+  readonly later: Changes;
+}
+
 /** A read of SafeClients. It stands for all reads that one call took. */
 export interface Read {
   readonly value: Value;
   /** The status with which it began. */
   readonly start: Status;
   /** The statuses of each server that has heard of the read. */
-  readonly heard: { readonly first: Status; readonly later: Changes }[];
+  readonly heard: Statuses[];
+  /** The same from the moment at which it has certainly heard of it: see `Deliveries`. */
+  readonly heardSurely: Statuses[];
   /** The number of the call that took it. */
   readonly call: number;
   /** Null if the lines were in the order of time. */
@@ -58,31 +66,48 @@ export class Evidence {
     this.#spec = spec;
   }
 
-  /** Merges a received clock into the server's clock. Returns false if it has nothing new. */
-  hear(server: Server, call: Call, clock: Clock): boolean {
+  /** Merges a received clock into the server's clock. */
+  hear(server: Server, call: Call, { clock, sureBefore, sure }: Heard): void {
     const own = this.#spec.clockOf(server.id);
-    if (clock.every((time, serverIndex) => time <= (own[serverIndex] ?? 0))) return false;
-    const value = this.#spec.clockValue(clock);
-    const stamp = record(STAMP, [value]);
-    const members = { stamps: setOf([stamp]) };
-    this.#spec.requireStep({
-      action: "Hear",
-      server: server.id,
-      operands: [stamp],
-      args: [value],
-      members,
-    });
-    // One status serves all reads that the server hears of by this clock.
-    let status: Status | undefined;
-    clock.forEach((latest, serverIndex) => {
-      for (let time = (own[serverIndex] ?? 0) + 1; time <= latest; time++) {
-        const read = this.#reads[serverIndex + 1]?.get(time);
-        if (read === undefined) continue;
-        status ??= this.#take("TakeStatus", server, call).status;
-        read.heard.push({ first: status, later: this.#changesOf(server) });
+    if (clock.some((time, serverIndex) => time > (own[serverIndex] ?? 0))) {
+      const value = this.#spec.clockValue(clock);
+      const stamp = record(STAMP, [value]);
+      const members = { stamps: setOf([stamp]) };
+      this.#spec.requireStep({
+        action: "Hear",
+        server: server.id,
+        operands: [stamp],
+        args: [value],
+        members,
+      });
+    }
+
+    // One status serves all reads that the server hears of by this message.
+    let statuses: Statuses | undefined;
+    const takeStatus = () => {
+      statuses ??= {
+        first: this.#take("TakeStatus", server, call).status,
+        later: this.#changesOf(server),
+      };
+      return statuses;
+    };
+    for (const read of this.#listReads(server, own, clock)) read.heard.push(takeStatus());
+    if (sure === sureBefore) return;
+    for (const read of this.#listReads(server, sureBefore, sure))
+      read.heardSurely.push(takeStatus());
+  }
+
+  /** The reads of other servers that the second clock has reached, and the first has not. */
+  #listReads(server: Server, before: Clock, after: Clock): readonly Read[] {
+    const reads: Read[] = [];
+    for (const [serverIndex, latest] of after.entries()) {
+      const byTime = serverIndex + 1 === server.id ? undefined : this.#reads[serverIndex + 1];
+      for (let time = (before[serverIndex] ?? 0) + 1; byTime && time <= latest; time++) {
+        const read = byTime.get(time);
+        if (read !== undefined) reads.push(read);
       }
-    });
-    return true;
+    }
+    return reads;
   }
 
   /** Begins a read of the spec at this server. @param number the number of the call */
@@ -93,6 +118,7 @@ export class Evidence {
       value: onlyMember(after.reads),
       start: status,
       heard,
+      heardSurely: [...heard],
       call: number,
       moment,
       requests: 0,
@@ -153,13 +179,19 @@ export class Evidence {
 }
 
 /** All statuses that were taken after a read began, and may be evidence for it. */
-export function statusesOf({ heard }: Read): readonly Status[] {
+export function statusesOf({ heard }: Pick<Read, "heard">): readonly Status[] {
   const statuses: Status[] = [];
   for (const { first, later } of heard) {
     statuses.push(first);
     for (let { next } = later; next !== null; next = next.later.next) statuses.push(next.status);
   }
   return statuses;
+}
+
+/** Those that certainly follow the read, and that a server with this sure clock has heard of. */
+export function listSureStatuses({ heardSurely }: Read, sure: Clock): readonly Status[] {
+  const all = statusesOf({ heard: heardSurely });
+  return all.filter(({ server, time }) => time <= (sure[server - 1] ?? 0));
 }
 
 /** The configuration that defines the leader's quorum. */

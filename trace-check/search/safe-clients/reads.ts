@@ -3,8 +3,14 @@ import { setOf } from "../../../src/tla/engine/runtime.ts";
 import { hasNoContent, mayHideCommand } from "../../read/handlers/entries.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import { numberAt } from "./entries.ts";
-import { configurationIn, type Read, type Status, statusesOf } from "./evidence.ts";
-import type { ClientSpec, ClientStep } from "./spec.ts";
+import {
+  configurationIn,
+  listSureStatuses,
+  type Read,
+  type Status,
+  statusesOf,
+} from "./evidence.ts";
+import type { ClientSpec, ClientStep, Clock } from "./spec.ts";
 
 /** A read, and the status of the leader that its answer rests on. */
 export interface ReadBasis {
@@ -35,22 +41,40 @@ export function readStep(
   };
 }
 
-/** Each status of a leader that has heard of one of these reads. */
-function basesOf(reads: readonly Read[]): readonly ReadBasis[] {
+/** Each status of a leader that has heard of one of these reads. With `sure`, only certain ones. */
+function basesOf(reads: readonly Read[], sure?: Clock): readonly ReadBasis[] {
   return reads.flatMap((read) => {
-    const statuses = statusesOf(read);
+    const statuses = sure === undefined ? statusesOf(read) : listSureStatuses(read, sure);
     return statuses.filter(({ leads }) => leads).map((leader) => ({ read, leader, statuses }));
   });
 }
 
+/** The step that has answered a read. */
+interface ServedRead {
+  /** It may be higher than the line's by empty entries. */
+  readonly index: number;
+  /** Whether its evidence rests on a guess which of several equal messages a server has received. */
+  readonly isGuessed: boolean;
+}
+
 /**
- * Takes the step that answers a read, if any evidence allows it.
+ * Takes the step that answers a read, if any evidence allows it. Certain evidence comes first.
  *
  * @claim AnyReadIsFresh
- * @returns the index of the step, which may be higher by empty entries; null if there is no step
+ * @param sure the part of the server's clock that rests on no guess
  */
-export function tryAnswer(spec: ClientSpec, server: Server, reads: readonly Read[], index: number) {
-  const bases = basesOf(reads);
+export function tryAnswer(
+  spec: ClientSpec,
+  server: Server,
+  reads: readonly Read[],
+  { index, sure }: { readonly index: number; readonly sure: Clock },
+): ServedRead | null {
+  const certain = tryBases(spec, server, basesOf(reads, sure), index);
+  const served = certain ?? tryBases(spec, server, basesOf(reads), index);
+  return served === null ? null : { index: served, isGuessed: certain === null };
+}
+
+function tryBases(spec: ClientSpec, server: Server, bases: readonly ReadBasis[], index: number) {
   const tryAction = (action: string, at: number) =>
     bases.some((basis) => spec.tryStep(readStep(action, server, basis, at)));
   const tryAt = (at: number) => tryAction("AnswerRead", at) || tryAction("AnswerReadByEntry", at);

@@ -33,6 +33,8 @@ export class ReceivedInTerm {
   readonly voteRequests = new Map<number, Message>();
   /** Requests with entries that it has not taken yet. */
   requests: Message[] = [];
+  /** The last request that has shown more of its log to be the leader's. */
+  agreedBy: Message | undefined;
   /** A request that shows who leads the term. */
   leader: { readonly message: Message; readonly from: number } | null = null;
   /** By sender, the highest index of a request that it has not answered. */
@@ -216,6 +218,7 @@ export class Server extends ServerView {
 
   /** Like `take`, for a step that needs a message. */
   use(action: string, message: Message, ...args: Value[]): Message | null {
+    if (action === "Agree" || action === "Take") this.heard.agreedBy = message;
     return this.cluster.spec.requireStep({ action, server: this.id, message, args });
   }
 

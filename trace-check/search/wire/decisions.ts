@@ -23,6 +23,8 @@ export interface Decision {
   readonly latest: number;
   /** The RequestVote that it sends or grants. Undefined for one that comes after its election. */
   readonly claim: Copies | undefined;
+  /** Whether it is a RequestVote whose step was taken before a restart. */
+  readonly isRepeat: boolean;
   /** For an acknowledgement: what it may stand for, the highest index first. */
   readonly readings: readonly Reading[];
   /** Whether it may also stand for no message of the spec. */
@@ -66,6 +68,10 @@ export function turnOf({ claim, earliest, latest }: Decision): number {
 export class DecisionReader {
   #incarnation = 0;
   #shownTerm = 0;
+  /** The first RequestVote of its latest campaign. */
+  #campaign: Decision | undefined;
+  /** Whether it has led or followed in that term since. */
+  #isCampaignOver = false;
   readonly #window: number;
   readonly #history: History;
   /** By term: the first request of each candidate, also from before a restart. */
@@ -96,7 +102,7 @@ export class DecisionReader {
     for (const send of sent) {
       const decision = this.#findDecision(send, position);
       if (decision === undefined) continue;
-      decisions.push(decision);
+      decisions.push(...this.#joinCampaign(decision));
       if (!decision.isOptional) this.#shownTerm = Math.max(this.#shownTerm, decision.term);
       send.term = decision.term;
       promiseMost(decision);
@@ -154,6 +160,35 @@ export class DecisionReader {
     return decision;
   }
 
+  /**
+   * A server may restart, and ask again in a term in which it has led or followed since. It could
+   * have sent the same request in its campaign, so the step is taken there.
+   *
+   * @returns that step's decision, and then the one of this line. For any other, only itself.
+   */
+  #joinCampaign(decision: Decision): readonly Decision[] {
+    const { send, term, claim, holds, incarnation } = decision;
+    const first = this.#campaign;
+    const { kind } = send.message;
+    if (term === first?.term && (kind === "Entries" || kind === "Ack")) this.#isCampaignOver = true;
+    if (kind !== "Ask" || claim === undefined) return [decision];
+
+    if (first === undefined || first.term < term) {
+      this.#campaign = decision;
+      this.#isCampaignOver = false;
+    } else if (
+      this.#isCampaignOver &&
+      first.term === term &&
+      first.holds === holds &&
+      first.incarnation < incarnation
+    )
+      return [
+        { ...decision, incarnation: first.incarnation },
+        { ...decision, claim: undefined, isRepeat: true },
+      ];
+    return [decision];
+  }
+
   #plain(send: Send, term: number, earliest: number, latest: number): Mutable<Decision> {
     return {
       send,
@@ -162,6 +197,7 @@ export class DecisionReader {
       earliest,
       latest,
       claim: undefined,
+      isRepeat: false,
       readings: NONE,
       isOptional: false,
       holds: undefined,

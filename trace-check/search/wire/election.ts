@@ -16,6 +16,13 @@ export function askForVote(server: Server, { send, holds }: Decision): void {
   server.match(send, server.take("AskForVote", [send.message.to]));
 }
 
+/** A restarted server that repeats a RequestVote must be back at the log which that claims. */
+export function askAgain(server: Server, { holds }: Decision): void {
+  if (holds === undefined || !server.state.log.has(holds))
+    server.fail("AskForVote", "ClaimsOwnLog");
+  server.drop(holds.index);
+}
+
 /** Begins the campaign of this term with this log, unless it has begun. */
 function campaign(server: Server, log: Entry | undefined): void {
   const { state } = server;

@@ -97,9 +97,8 @@ function unsentChanges({ history, state, id }: Server): readonly Voters[] {
 function appendNext(server: Server, last: Entry): string | undefined {
   const entry = last.upTo(server.state.log.index + 1);
   // Only the first of the unsent entries is tried as a change. The later ones would need more.
-  const mayChange =
-    entry.isPrivate && !(entry.parent.isPrivate && entry.parent.term === entry.term);
-  const changes = mayChange ? unsentChanges(server) : [];
+  const asked = entry.asked === undefined ? [] : [entry.asked];
+  const changes = entry.isFirstPrivate ? [...asked, ...unsentChanges(server)] : [];
   if (changes.length === 0) return append(server, entry, entry.voters);
   const name = `changes at ${entry.index} of ${entry.term}`;
   const answer = server.choices.choose(name, server.now, 1 + changes.length);
@@ -114,7 +113,7 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
   const next = entry.configuration;
   if (next === now) server.take("Propose");
   else {
-    if (!entry.isLogged && !history.header.votersChange)
+    if (!entry.isLogged && voters !== entry.asked && !history.header.votersChange)
       throw new Stuck(
         server.now,
         `entry ${entry.index} ${NEEDS_VOTERS_CHANGE}`,

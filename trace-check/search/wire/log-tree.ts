@@ -24,6 +24,8 @@ export class Entry {
   isLogged = true;
   /** Whether no other server than its leader can have it: it is neither logged nor committed. */
   isPrivate = false;
+  /** For the first private entry of a term: the voters by which its leader has campaigned later. */
+  asked: Voters | undefined;
   /** An ancestor. The distances are those of a skew-binary list, so any is a few jumps away. */
   readonly #jump: Entry;
 
@@ -31,6 +33,7 @@ export class Entry {
   constructor(before: Entry | Configuration, term: number) {
     this.term = term;
     this.voters = undefined;
+    this.asked = undefined;
     if (before instanceof Entry) {
       const jump = before.#jump;
       const areEqual = before.index - jump.index === jump.index - jump.#jump.index;
@@ -58,6 +61,11 @@ export class Entry {
     const entries: Entry[] = [];
     for (let entry: Entry = this; entry.index > index; entry = entry.parent) entries.push(entry);
     return entries.reverse();
+  }
+
+  /** Whether it is private, and the entry before it is no private one of its term. */
+  get isFirstPrivate(): boolean {
+    return this.isPrivate && !(this.parent.isPrivate && this.parent.term === this.term);
   }
 
   has(entry: Entry): boolean {

@@ -26,6 +26,8 @@ export class TermMentions {
   before: Point | undefined;
   /** By candidate: the end of its log. */
   readonly claims = new Map<number, Point>();
+  /** By candidate: the servers that it asks for their votes, and itself. */
+  readonly asked = new Map<number, Set<number>>();
   /** By index: the entries that messages carry, with their voters. */
   readonly logged = new Map<number, Voters | undefined>();
   /** By server: the highest entry of this term that it has received. */
@@ -122,7 +124,10 @@ export class Mentions {
     if (kind === "Entries") {
       own.confirmLeader(from);
       own.sender ||= from;
-    } else own.addClaim(from, [index, indexTerm], term);
+    } else {
+      own.addClaim(from, [index, indexTerm], term);
+      obtain(own.asked, from, () => new Set([from])).add(to);
+    }
     let termBefore = indexTerm;
     let at = index;
     for (const { term = 0, configuration } of entries) {

@@ -2,7 +2,7 @@
 import { firstPosition } from "../../../src/support/collections.ts";
 import type { Inbox } from "./agenda.ts";
 import { type Decision, turnOf } from "./decisions.ts";
-import { askForVote, grantVote } from "./election.ts";
+import { askAgain, askForVote, grantVote } from "./election.ts";
 import { absorb, acknowledge } from "./follower.ts";
 import { askLate, finishLeading, sendEntries } from "./leader.ts";
 import type { Server } from "./server.ts";
@@ -73,7 +73,8 @@ function decide(server: Server, decision: Decision): void {
     server.fail(ACTIONS[kind], kind === "Vote" ? "VoteIsRecorded" : "RequestIsOfThisTerm");
   }
   enter(server, term);
-  if (kind === "Ask" && decision.claim === undefined) askLate(server, decision);
+  if (decision.isRepeat) askAgain(server, decision);
+  else if (kind === "Ask" && decision.claim === undefined) askLate(server, decision);
   else if (kind === "Ask") askForVote(server, decision);
   else if (kind === "Vote") grantVote(server, decision);
   else if (kind === "Entries") sendEntries(server, decision);

@@ -37,6 +37,25 @@ export function assignVoters(
   // An inserted change also counts in the logs that had branched off after it.
   for (const { base, last } of leaderships)
     for (const entry of last.after(base)) entry.configure(entry.voters);
+
+  const showsChange = leaderships.some(({ last }) => last.configuration.index > 0);
+  if (header.votersChange || showsChange) for (const it of leaderships) noteAsked(it, mentions);
+}
+
+/** A candidate asks its voters. So its requests show a change among the entries that only it has. */
+function noteAsked({ term, leader, base }: Leadership, mentions: Mentions): void {
+  const asked = mentions.terms.get(term)?.asked.get(leader);
+  if (asked === undefined || !base.isPrivate) return;
+
+  let first = base;
+  while (!first.isFirstPrivate) first = first.parent;
+  // A candidate that counts only the servers which it reaches would fit a larger change too.
+  const { voters, newVoters } = first.configuration;
+  const isJoint = newVoters.length > 0;
+  const old = isJoint ? newVoters : voters;
+  const changed = [...old, ...asked].filter((it) => old.includes(it) !== asked.has(it));
+  const isStep = changed.length === (isJoint ? 0 : 1);
+  if (isStep) first.asked ??= { voters: [...asked].sort((a, b) => a - b), newVoters: [] };
 }
 
 /** @param changes the logged ones of the entry's term, by rising index */

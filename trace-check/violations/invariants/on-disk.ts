@@ -47,8 +47,12 @@ export function startsByCommand(
     !hasNoContent(log.at(index)) && carries(log.at(index), values[0] as AppliedValue);
   const indexes = findBack(Math.min(kept, log.lastCommand), hasFit, isAt);
   const { point } = before;
-  if (indexes.length > 0 || point === null)
+  if (indexes.length > 0 || point === null) {
+    // It may also have applied entries that no line shows as committed yet, as a leader does.
+    for (let index = kept; index > Math.max(0, kept - MAX_STARTS); index--)
+      if (hasNoContent(log.at(index))) indexes.push(index);
     return indexes.map((index) => ({ index: index - 1, point: null }));
+  }
   const json = values.find((value) => !isNoOp(value))?.json;
   const counts = findBack(point.count, hasFit, (count) => point.sequence[count - 1]?.json === json);
   // Each command before it has an index of its own.

@@ -216,6 +216,8 @@ export interface Applied {
 export class Facts {
   readonly header: WireHeader;
   readonly findings = new Findings();
+  /** The first commit by half of the voters in a cluster whose voters change. Only advice reads it. */
+  halfCommit: { readonly term: number; readonly text: string } | undefined;
   readonly logs = new Logs(this.findings);
   readonly lineOrder = new LineOrder();
   readonly numbering: Numbering;

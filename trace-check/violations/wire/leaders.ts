@@ -252,6 +252,7 @@ export class Leadership {
   #checkApplied(applied: Applied): void {
     const { index } = applied;
     applied.isEarly = !this.#isCommitted(index);
+    this.#noteHalfCommit(index);
     const term = this.#term;
     if (!applied.isEarly) {
       const isOwnCommit =
@@ -272,6 +273,7 @@ export class Leadership {
   #checkCommit(index: number, at: At): void {
     const { refuted, strayed } = this.#tenure;
     const isKnown = this.#isCommitted(index);
+    this.#noteHalfCommit(index);
     // A change of the voters that no line shows may excuse a claim that nobody has acknowledged.
     const isBacked = isKnown && this.#followersWith(index).length > 0;
     if (!isBacked && findLaterTerm(this.#server, this.#term, at) !== undefined) strayed.add(at);
@@ -280,6 +282,17 @@ export class Leadership {
       refuted.add(at);
       this.#accuseOfCommit(index, at);
     } else if (index > this.#inherited) this.#noteCommit(index, at);
+  }
+
+  #noteHalfCommit(index: number): void {
+    const { facts, members } = this.#ended;
+    if (!members.showsChange || facts.halfCommit !== undefined || index <= this.#inherited) return;
+    const term = this.#term;
+    const own = this.#ownFrom(index);
+    const voters = members.findHalved(this.#holders(own), term, own);
+    if (voters === undefined) return;
+    const text = `${this.#server.name} commits entry ${index} in term ${term} with ${voters / 2} of ${voters} voters`;
+    facts.halfCommit = { term, text };
   }
 
   /** A leader that has counted itself must keep the entry, as a follower must. */

@@ -196,6 +196,17 @@ export class Members {
     return isQuorumOfNext(servers, phase?.members as Voters);
   }
 
+  /** The number of voters at an entry, if these servers are exactly half, and no logged change helps them. */
+  findHalved(servers: readonly string[], term: number, index: number): number | undefined {
+    const members = this.inLog(term, index - 1)?.members;
+    if (!members || isJoint(members) || this.#facts.header.commitQuorum !== null) return undefined;
+    const changes = this.changesOf(term);
+    const next = changes[firstPosition(changes, (it) => it.index >= index)]?.members;
+    const count = countIn(servers, members.voters);
+    const isHalf = count > 1 && 2 * count === members.voters.length;
+    return isHalf && !(next && isQuorum(servers, next)) ? members.voters.length : undefined;
+  }
+
   /**
    * Whether these servers are a quorum in a phase. If its voters are unknown they are, and a pass
    * says so.

@@ -106,3 +106,7 @@ export function describeDisjoint(quorums: readonly (readonly unknown[])[]): stri
   const [old, coming] = quorums.map((names) => `[${names.join(", ")}]`);
   return `The old quorum ${old} and the new quorum ${coming} have no server in common`;
 }
+
+/** The advice for a Raft that commits with half of an even number of voters, and changes its voters. */
+export const HALF_COMMITS =
+  "A commit by half of the voters is unsafe when voters are added: two of four, and three of five, need not have a server in common. If that is your design, commit by a majority";

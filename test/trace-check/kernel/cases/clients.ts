@@ -141,6 +141,29 @@ const rejectsBesideChange = (command: unknown) =>
     REJECTED,
   );
 
+/** The same for `{"add":3}`, where servers have numbers. An earlier entry has this requested command. */
+function rejectsNumberBesideChange(stored: unknown): Run {
+  const entry = { term: 1, command: stored };
+  const run = asks(handlers({ servers: ["n1", "n2", "3"] }).elected(), {
+    id: "v",
+    command: stored,
+  });
+  run
+    .sends({ entries: [entry] })
+    .stores()
+    .commits();
+  const change = { term: 1, command: null, configuration: { voters: ["n1", "n2"] } };
+  asks(run, { id: "w", command: { add: 3 } });
+  run.shows(1, { log: [entry, change] }, ["ChangeConfiguration", 1, [1, 2], []]);
+  return answers(run, REJECTED);
+}
+
+/** Behind a rejected request, a follower passes on two equal ones. n1 appends so many entries. */
+const appendsForTwo = (count: number) =>
+  rejected()
+    .call(2, { asked: equalRequests(2) })
+    .shows(1, { log: new Array(count).fill(A) }, ...proposals(count));
+
 /** After a late start, n1 takes a request and answers it. */
 function answersLate({ isCommitted }: { isCommitted: boolean }): Run {
   const run = asks(lateHandlers().elected(), WRITE).sends();
@@ -196,6 +219,8 @@ export const CLIENTS: readonly Case[] = [
   ["an answer behind the log", "has no entry 2", (ok) => answers(written(WRITE), { id: "w", index: ok ? 1 : 2 })],
   ["an id that is used again, in separate files", "one id names two", (ok) => asks(answers(asks(handlers({ execution: "e" }).elected(), WRITE), REJECTED), OTHER).call(3, {}).storedAs(ok ? inOneFile : withLastLineApart)],
   ["a rejected request that names a server, before a change", "an entry that no request explains", (ok) => rejectsBesideChange(ok ? "remove x" : "remove n3")],
+  ["a rejected number of a server, in a form that no entry has", "an entry that no request explains", (ok) => rejectsNumberBesideChange(ok ? { add: 7 } : { set: 7 })],
+  ["a rejected command that runs beside two forwarded ones", "more entries than attempts", (ok) => appendsForTwo(ok ? 2 : 3)],
   ["a rejected request with the word of a change", "an entry that no request explains", (ok) => rejectsBesideChange(ok ? "grow" : "shrink")],
   ["a rejection beside an entry whose fields a later line shows", "an entry that no request explains", (ok) => answers(appendsUnseen(false).shows(1, { log: [A, ok ? { term: 1 } : { term: 1, key: "b" }] }), REJECTED)],
   ["a read that a later list shows to be too early", "a read was served before", (ok) => serves(confirms(reading()), 1).call(1, { restarted: ok, applied: ["a"] }).matching({ applied: [1] })],

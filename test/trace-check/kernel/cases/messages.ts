@@ -6,7 +6,6 @@ import {
   ACK,
   APPEND,
   ASK,
-  CAMPAIGN,
   type Case,
   handlers,
   LAST,
@@ -52,6 +51,14 @@ function sendsLate(run: Run, step: Move, fields: Fields): Run {
   const { lastSent } = run.take(step);
   return run.call(step[1] as number, fields).matching({ sent: [lastSent] });
 }
+
+/** n1 leads, takes these steps, restarts, and sends a RequestVote of its campaign again. */
+const asksAgain = (steps: readonly Move[]) =>
+  wire()
+    .elected()
+    .take(...steps)
+    .call(1, { restarted: true, sent: ASK })
+    .matching({ sent: [4] });
 
 /** A server receives pre-votes and RequestVotes with one id, in this many terms. */
 function oneIdFor(terms: number): Run {
@@ -196,7 +203,8 @@ export const MESSAGES: readonly Case[] = [
   ["a snapshot with a later term", "the term of a message", (ok) => sendsSnapshot({ term: ok ? 1 : 2 })],
   ["a named entry that is not committed", "no step announces the committed entry", (ok) => names(ok ? 1 : 2, 1)],
   ["a named entry of another term", "no step announces the committed entry", (ok) => names(1, ok ? 1 : 2)],
-  ["a message from before a restart", "before a restart", (ok) => sendsLate(wire().take(...CAMPAIGN), ["AskForVote", 1, 2], { restarted: !ok, sent: ASK })],
+  ["a RequestVote from before a restart, in a later term", "before a restart", (ok) => asksAgain(ok ? [] : [["RaiseTerm", 1, 2]])],
+  ["a RequestVote that a restarted leader repeats, with a longer log", "before a restart", (ok) => asksAgain(ok ? [] : [["Propose", 1]])],
   ["a rejection from a later term", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 0 : 2))],
   ["a rejection that repeats another term than its RequestVote's", "a rejection has a later term", (ok) => handlers().asks().receives(2, rejection(ok ? 1 : 2))],
   ["a rejection that repeats another term than its leader's", "a rejection has a later term", (ok) => handlers().elected().call(1, { sent: { ...APPEND, to: "n3" } }, ["Propose", 1], ["SendEntries", 1, 3, 0, 1, 0]).receives(3, { sent: { ...ACK, from: "n3", success: false, term: ok ? 1 : 2 } })],

@@ -226,9 +226,12 @@ function restoreAgreed(server: Server, former: ServerView): void {
   const agreed = Math.min(former.agreed, server.lastIndex);
   if (agreed === 0) return;
   // Agree needs a request of this term as evidence: one that covers the index, with the same term
-  // there. Without one, nothing is restored.
-  for (const request of server.inbox.between(server.term, server.term)) {
-    if (request.type !== "Entries" || agreed < request.index || agreed > request.last) continue;
+  // there. Without one, nothing is restored. One that was only sent would need an assumption.
+  for (const request of [
+    server.heard.agreedBy,
+    ...server.inbox.between(server.term, server.term),
+  ]) {
+    if (request?.type !== "Entries" || agreed < request.index || agreed > request.last) continue;
     if (request.termAt(agreed) !== server.termAt(agreed)) continue;
     server.use("Agree", request, agreed);
     break;
