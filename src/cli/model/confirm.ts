@@ -7,7 +7,12 @@ import { ParseError } from "../../tla/compiler/sany.ts";
 import type { Argument, SpecTree } from "../../tla/compiler/tree.ts";
 import { RefusedError } from "../../tla/engine/errors.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
-import { ANY_TLC_BUG, type Doubt, ENGINES_DISAGREE } from "../../tla/model-check/custom/doubts.ts";
+import {
+  ANY_TLC_BUG,
+  type Doubt,
+  ENGINES_DISAGREE,
+  LIVENESS_WITH_SYMMETRY,
+} from "../../tla/model-check/custom/doubts.ts";
 import { ModelFormulas } from "../../tla/model-check/custom/model-formulas.ts";
 import { listDoubts } from "../../tla/model-check/custom/tlc-faults.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
@@ -66,7 +71,7 @@ export async function confirmPass(passed: SearchResult, subject: Subject): Promi
     const spec = await subject.readSpec();
     const formulas = new ModelFormulas(spec, subject.custom.configuration);
     const used = formulas.reach(formulas.listRoots());
-    doubts = listDoubts(subject.build, formulas, used);
+    doubts = findDoubts(subject, formulas, used);
     return await repeatSearch(passed, { ...subject, spec, formulas, used, doubts });
   } catch (error) {
     if (error instanceof RefusedError || error instanceof ParseError)
@@ -154,8 +159,21 @@ function describeAgreement(
   return conclude({
     confirmed: "safety",
     text: `${confirms}, except for liveness: ${liveness.join(", ")}. ${whyNotLive}`,
-    doubts: listDoubts(build, formulas, listUnchecked(formulas, safety, liveness)),
+    doubts: findDoubts({ custom, build }, formulas, listUnchecked(formulas, safety, liveness)),
   });
+}
+
+/** Why TLC's pass may be wrong, if the compiled engine has not checked these expressions. */
+function findDoubts(
+  { custom, build }: Pick<Subject, "custom" | "build">,
+  formulas: ModelFormulas,
+  unchecked: readonly Argument[],
+): readonly Doubt[] {
+  const mergesStates = custom.configuration.symmetry !== null && formulas.listLiveness().length > 0;
+  return [
+    ...(mergesStates ? [LIVENESS_WITH_SYMMETRY] : []),
+    ...listDoubts(build, formulas, unchecked),
+  ];
 }
 
 function giveUp(passed: SearchResult, why: string, doubts: readonly Doubt[]): SearchResult {

@@ -29,7 +29,7 @@ test.each([
 
 /** Each starts a JVM, so `.ci/run` takes only the first. */
 const BY_TLC = [
-  ["SymmetryLiveness", /\? SymmetryLiveness: no violation was found, but.*Warning: .*symmetry/s],
+  ["SymmetryLiveness", /^1 .*\? SymmetryLiveness: .* in doubt.*--allow LivenessWithSymmetry/s],
   ["Prints", /^0 .*\n"hello"\n.*Checked: Inv/s],
   ["Alias", /^2 .*lacks the keyword ALIAS.*TLA2TOOLS_JAR/s],
   ["Post", /^2 .*lacks the keyword POSTCONDITION/s],

@@ -12,6 +12,12 @@ export const ENGINES_DISAGREE = "EnginesDisagree";
 /** The model could not be read, so each bug of TLC may apply. */
 export const ANY_TLC_BUG = "AnyTlcBug";
 
+/** TLC's own warning says that it may miss a violation. */
+export const LIVENESS_WITH_SYMMETRY: Doubt = {
+  name: "LivenessWithSymmetry",
+  text: "With SYMMETRY, TLC can miss a violation of liveness. Remove SYMMETRY.",
+};
+
 /** The name of the doubt that a known bug of TLC applies. */
 export function nameTlcBug(issue: number): string {
   return `TlcBug${issue}`;
@@ -19,5 +25,6 @@ export function nameTlcBug(issue: number): string {
 
 /** Whether a name of `--allow` is that of a doubt, and not of a property. */
 export function isDoubtName(name: string): boolean {
-  return name === ENGINES_DISAGREE || name === ANY_TLC_BUG || /^TlcBug\d+$/.test(name);
+  const others = [ENGINES_DISAGREE, ANY_TLC_BUG, LIVENESS_WITH_SYMMETRY.name];
+  return others.includes(name) || /^TlcBug\d+$/.test(name);
 }
