@@ -1,4 +1,5 @@
 /** The survey of names: how an execution is read, and what that reading leaves open. */
+
 import { closestName } from "../../../src/support/suggest.ts";
 import { isIgnoring, requireRule } from "../../kernel/mapping.ts";
 import { type Rule, writePath } from "../../kernel/notation.ts";
@@ -15,6 +16,7 @@ import { doubtLibrary } from "./library-limits.ts";
 import { chooseReading } from "./reading.ts";
 import { findProposal } from "./refine.ts";
 import type { SharedGuesses } from "./shared.ts";
+import { doubtSnapshotReplies } from "./snapshot-replies.ts";
 import {
   type FirstTrial,
   openTrials,
@@ -87,6 +89,7 @@ export function* surveyNames<Result>(
     { unknowns: listUnread(census) },
     { assumptions: assumeNoDigest(census, trial === plain ? [] : (proposal?.guesses ?? [])) },
     yield* doubtIgnores(sample, trials, ofFile),
+    yield* doubtSnapshotReplies(census, trials),
     yield* doubtNumbers(census, trials, options.hasTriedEntries),
   ]);
   return { trial, ...doubts };
