@@ -20,6 +20,7 @@ export type {
   PreVote,
 } from "./read/handlers/call.ts";
 export type { MessageType } from "./read/lenient/messages.ts";
+export type { Note, TypedNote } from "./read/note.ts";
 export type { ExplainedConjunct } from "./report/explain/diagnose.ts";
 export type { Explanation, RowCause, WithMeaning } from "./report/explain/explain.ts";
 export type { Meaning, Words } from "./report/explain/meanings.ts";

@@ -16,6 +16,7 @@ import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handle
 import { executionName } from "../read/handlers/groups.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
+import type { Note } from "../read/note.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { Certifier, type Pass } from "../search/certifier.ts";
@@ -62,7 +63,7 @@ export function* checkCalls(
   sections: readonly Section[],
   options: Omit<AnswerCheckOptions, "name">,
   pass?: Pass,
-): Work<{ checker: CallChecker; notes: string[]; certifier: Certifier | undefined }> {
+): Work<{ checker: CallChecker; notes: Note[]; certifier: Certifier | undefined }> {
   const certifier = pass && new Certifier(sections, pass);
   const logged = certifier?.feed.sections ?? sections;
   const fed = options.past?.adapt(logged) ?? logged;

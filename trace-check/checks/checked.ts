@@ -2,6 +2,7 @@
 
 import type { Execution } from "../read/execution.ts";
 import type { Work } from "../read/files/work.ts";
+import type { Note } from "../read/note.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { Effort } from "../survey/effort.ts";
 import type { Accusation, Finding, Unknown } from "../verdict/findings.ts";
@@ -33,7 +34,7 @@ export interface Checked {
   readonly findings: readonly Finding<Found>[];
   readonly stop: Stop;
   readonly part: CertifiedPart;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** Only for the report of a trace that does not fail. Null if the trace is invalid. */
   readonly shown: Shown | null;
   /** If the search has stopped without a finding of its own: the lines that may still show harm. */

@@ -101,7 +101,7 @@ function* checkEvents(
   return {
     checker,
     ...ending,
-    notes: [...describeGaps(gaps), ...notes],
+    notes: [...describeGaps(gaps), ...notes.notes],
     all,
     hasGaps: gaps.length > 0,
   };

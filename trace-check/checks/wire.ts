@@ -6,6 +6,7 @@ import type { LoadedTrace } from "../read/files/traces.ts";
 import type { ResultOf, Work } from "../read/files/work.ts";
 import { executionName, groupOf } from "../read/handlers/groups.ts";
 import { extendHeaders, markLateStart } from "../read/late-start.ts";
+import type { Note } from "../read/note.ts";
 import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";
@@ -80,7 +81,7 @@ export interface WireResult extends Counted {
   /** The first rule that is broken and not allowed, and then the first harm of each kind. */
   readonly accusations: readonly WireAccusation[];
   readonly allowed: readonly AllowedRule[];
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** The advice, if a leader commits with half of the voters, and the voters change. */
   readonly halfCommit: string | undefined;
   /** Looks for its certificate, which reads it as the rules did. */

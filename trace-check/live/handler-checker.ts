@@ -9,6 +9,7 @@ import { findAllowedCause } from "../diagnosis/after-allowed.ts";
 import { findDesign } from "../diagnosis/find-design.ts";
 import type { Basis } from "../read/basis.ts";
 import type { Call } from "../read/handlers/call.ts";
+import { noteText } from "../read/note.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
 import type { Explanation } from "../report/explain/explain.ts";
@@ -265,6 +266,6 @@ export class HandlerChecker {
    */
   end(): readonly string[] {
     this.finish();
-    return this.#outcome?.notes ?? this.#search.listNotes();
+    return this.#outcome?.notes.map(noteText) ?? this.#search.listNotes();
   }
 }

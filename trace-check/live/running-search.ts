@@ -12,6 +12,7 @@ import { atLine, HEADER_LINE } from "../read/files/traces.ts";
 import { type Call, readHandlerHeader } from "../read/handlers/call.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
 import { CanonicalLines } from "../read/mapping/canonical.ts";
+import { noteText } from "../read/note.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { CommandForms } from "../survey/commands.ts";
@@ -129,7 +130,7 @@ export class RunningSearch {
   /** The notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
   listNotes(): readonly string[] {
     const notices = gatherNotices([this.#lines, this.#reader]);
-    return notesAtEnd(this.checker.name, this.checker, notices);
+    return notesAtEnd(this.checker.name, this.checker, notices).map(noteText);
   }
 
   #take(call: Call): boolean {

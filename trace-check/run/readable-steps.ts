@@ -1,4 +1,5 @@
 /** Loads a step trace for a viewer. Unlike the check, it keeps the lines before an error. */
+
 import { keepWhole } from "../../src/support/keep-whole.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
@@ -11,6 +12,7 @@ import {
   malformedBy,
   type TraceToCheck,
 } from "../read/files/traces.ts";
+import { noteText } from "../read/note.ts";
 import { checkLoadedTrace } from "../search/steps/watch.ts";
 import { faultsOf, loadSteps } from "../steps/steps.ts";
 import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";
@@ -67,7 +69,7 @@ async function load(
       const isCut = isOfExecution(trace.header) && execution.some(({ file }) => cutFiles.has(file));
       const events = isCut ? upToMissingMessages(trace.events) : trace.events;
       if (events.length > 0) traces.push({ ...trace, events });
-      notes.push(...own);
+      notes.push(...own.map(noteText));
     } catch (error) {
       malformed.push(malformedBy(error, execution[0]?.name ?? ""));
     }

@@ -1,7 +1,9 @@
 /** The last stage: gathers what the reports show of a decision. It changes no verdict. */
+
 import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
 import type { Checked, Found, Shown } from "../checks/checked.ts";
 import type { Work } from "../read/files/work.ts";
+import type { Note } from "../read/note.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
 import { MEANINGS } from "../report/explain/meanings.ts";
@@ -14,7 +16,7 @@ import { Guessed, Question } from "../verdict/question.ts";
 /** An execution that has a verdict. */
 export type Outcome = Shown & {
   readonly part: CertifiedPart;
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** If it is FAILED: the finding that the report explains, and the first harm if there is any. */
   readonly broken?: Accusation | undefined;
   readonly harm?: SeenHarm | null;

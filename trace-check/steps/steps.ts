@@ -1,4 +1,5 @@
 /** Reads the events of a step trace, and checks them while they are read. */
+
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { isSeveralSteps } from "../../src/trace/lint-steps.ts";
@@ -16,6 +17,7 @@ import { References } from "../read/lenient/references.ts";
 import { mistakeAt, splitSteps } from "../read/lenient/split-steps.ts";
 import { StepReader } from "../read/lenient/steps.ts";
 import type { UnreadValues } from "../read/lenient/unread-values.ts";
+import type { Note } from "../read/note.ts";
 import { Receipts } from "../read/steps/receipts.ts";
 import { checkLoadedTrace, Watch } from "../search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";
@@ -49,7 +51,7 @@ export function openSteps(sections: readonly Section[]) {
     if (order !== null) await runAsync(mergeStreams(streams.map(toBatches), order, takeLine));
     else for await (const lines of streams[0] ?? []) if (!lines.every(takeLine)) break;
     if (isEmpty) invalidEmptyExecution(file, trace.name);
-    return [...sections.flatMap(({ notices }) => [...notices]), ...notes];
+    return [...sections.flatMap(({ notices }) => notices.notes), ...notes];
   }
   return { trace, readers, references, read };
 }
@@ -108,7 +110,7 @@ export async function checkSteps(sections: readonly Section[], rules: readonly s
 
 /** A whole step trace, with the notes and the counts of its decoders. */
 export interface LoadedSteps extends LoadedTrace {
-  readonly notes: string[];
+  readonly notes: Note[];
   readonly values: readonly UnreadValues[];
 }
 

@@ -1,4 +1,5 @@
 /** The notes on how a file was read. The check goes by their kinds, and never by their words. */
+import { type Note, noteText } from "../note.ts";
 
 type NoticeKind =
   /** Something was not read, and it may have been a message or a state. */
@@ -10,35 +11,41 @@ type NoticeKind =
   /** Nothing of the trace is lost. For example, a line of plain text was left out. */
   | "remark";
 
-/** Each text is kept once. */
+/** Each note is kept once. */
 export class Notices {
-  readonly #kinds = new Map<string, NoticeKind>();
+  readonly #byText = new Map<string, { note: Note; kind: NoticeKind }>();
 
   get size(): number {
-    return this.#kinds.size;
+    return this.#byText.size;
+  }
+
+  /** They go into a result in this form. */
+  get notes(): readonly Note[] {
+    return Array.from(this.#byText.values(), ({ note }) => note);
   }
 
   [Symbol.iterator](): Iterator<string> {
-    return this.#kinds.keys();
+    return this.#byText.keys();
   }
 
-  add(text: string, kind: NoticeKind = "unread"): this {
-    this.#kinds.set(text, kind);
+  add(note: Note, kind: NoticeKind = "unread"): this {
+    this.#byText.set(noteText(note), { note, kind });
     return this;
   }
 
   addAll(...others: readonly Notices[]): this {
-    for (const other of others) for (const [text, kind] of other.#kinds) this.add(text, kind);
+    for (const other of others)
+      for (const [text, each] of other.#byText) this.#byText.set(text, each);
     return this;
   }
 
   removeAll(other: Notices): void {
-    for (const text of other) this.#kinds.delete(text);
+    for (const text of other) this.#byText.delete(text);
   }
 
   /** The texts of these kinds. */
   list(...kinds: readonly NoticeKind[]): readonly string[] {
-    return [...this.#kinds].flatMap(([text, kind]) => (kinds.includes(kind) ? text : []));
+    return [...this.#byText].flatMap(([text, { kind }]) => (kinds.includes(kind) ? text : []));
   }
 
   /** Those that may explain why a trace seems to have nothing to check. */

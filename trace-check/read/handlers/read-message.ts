@@ -25,9 +25,9 @@ export class MessageReader {
 
   /** A notice about the values that the check has ignored so far. */
   get notices(): Notices {
-    const names = [...this.#ignored].join(", ");
-    const text = `${this.#file}: ignored, because they claim nothing: ${names}`;
-    return names === "" ? new Notices() : new Notices().add(text, "claimsNothing");
+    if (this.#ignored.size === 0) return new Notices();
+    const names = [...this.#ignored];
+    return new Notices().add({ kind: "claimsNothing", place: this.#file, names }, "claimsNothing");
   }
 
   ignore(what: string): void {

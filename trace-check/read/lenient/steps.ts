@@ -31,6 +31,7 @@ import { canonicalJson, largeInteger } from "../files/json.ts";
 import type { StepLine } from "../files/merge.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
 import { atLine, QuietTrace } from "../files/traces.ts";
+import { noteText } from "../note.ts";
 import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
 import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";
@@ -122,11 +123,11 @@ export class StepReader {
       if (notices.size > 0) throw new TraceFormatError(file, header.line, fault);
       throw new QuietTrace(file, header.line, fault.problem, fault.remedy);
     }
-    const differences = Object.entries({
-      "read as intended": this.#converted,
-      "ignored, because they are not in the format": this.#ignored,
-    }).flatMap(([what, names]) => (names.size === 0 ? [] : `${what}: ${[...names].join(", ")}`));
-    if (differences.length > 0) notices.add(`${file}: ${differences.join("; ")}`);
+    const ignored = { kind: "notInFormat", names: [...this.#ignored] } as const;
+    if (this.#converted.size > 0) {
+      const converted = `${file}: read as intended: ${[...this.#converted].join(", ")}`;
+      notices.add(this.#ignored.size > 0 ? `${converted}; ${noteText(ignored)}` : converted);
+    } else if (this.#ignored.size > 0) notices.add({ ...ignored, place: file });
   }
 
   /**

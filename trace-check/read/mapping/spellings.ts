@@ -12,6 +12,7 @@ import { Notices } from "../files/notices.ts";
 import { PAYLOADS } from "../handlers/read-entry.ts";
 import { messageType, typeNamed } from "../lenient/messages.ts";
 import { fieldNamed, normalizeName } from "../lenient/spelling.ts";
+import type { TypedNote } from "../note.ts";
 import { LIBRARIES } from "./libraries.ts";
 import { LibraryNames } from "./library-names.ts";
 import { spellMark } from "./marks.ts";
@@ -51,11 +52,6 @@ const NEVER_SUGGESTED = /^(group|seq|stateDigest|commit|commitTerm|preVote|done|
 
 /** A report names at most this many fields. */
 const MAX_NOTICED = 50;
-const HOW_TO_NAME_MESSAGES =
-  "a message of an unknown type shows what happened before what, which is evidence for reads. " +
-  "It carries no entries and acknowledges none. If it carries entries, " +
-  "log it as AppendEntriesRequest. If it says how much of the log its sender has, as a Fetch does, " +
-  "log it as AppendEntriesResponse with matchIndex";
 
 export interface SpellingOptions {
   /** `strict` rejects every unknown name. By default only a likely misspelling is rejected. */
@@ -99,17 +95,14 @@ export class KnownSpellings implements Speller {
   /** What was ignored so far, and what was read without a known name. */
   listNotices(file: string): Notices {
     const notices = new Notices();
-    const addNames = (label: string, names: ReadonlySet<string>) => {
-      if (names.size > 0) notices.add(`${file}: ${label}: ${[...names].join(", ")}`);
+    const addNames = (kind: TypedNote["kind"], names: ReadonlySet<string>) => {
+      if (names.size > 0) notices.add({ kind, place: file, names: [...names] });
     };
-    addNames("ignored, because the check does not know them", this.#ignored);
-    addNames(
-      "read by their fields, because the check does not know their names",
-      this.#readByFields,
-    );
+    addNames("unknownNames", this.#ignored);
+    addNames("readByFields", this.#readByFields);
 
     // These have no file name, so that a report on many files shows them once.
-    if (this.hasUnknownTypes) notices.add(HOW_TO_NAME_MESSAGES);
+    if (this.hasUnknownTypes) notices.add({ kind: "unknownType" });
     for (const { name } of this.libraries.used)
       notices.add(`read with the names of ${name}`, "remark");
     return notices;

@@ -1,77 +1,83 @@
 /** The notes of a short report: one for each kind, and only those that the reader may need. */
+
 import { obtain } from "../../../src/support/collections.ts";
 import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
+import { type Note, noteText, type TypedNote } from "../../read/note.ts";
 import { type CheckResult, differenceText, printable } from "./result.ts";
 import { countOthers } from "./rows.ts";
 import { OWN_NAMES_ADVICE } from "./unread-advice.ts";
 
 const MAX_NOTES = 3;
 
-/** Many notes have the form `PLACE: KIND: NAMES`. */
-const WITH_NAMES = /^(.*?): ((?:ignored|not|read) ?[^:]*, (?:because|so) [^:]*): (.*)$/;
+/** The first needs no action, and the second only explains `unknownNames`. */
+const ROUTINE: readonly TypedNote["kind"][] = ["claimsNothing", "unknownType"];
 
-const SILENT = "not checked, because they logged no call";
-const UNKNOWN = "ignored, because the check does not know them";
-/** The first needs no action, and the second only explains `UNKNOWN`. */
-const ROUTINE = /^(ignored, because they claim nothing|a message of an unknown type shows)/;
+/** These say what was not tested, or how to read the indexes of the report. */
+const NEEDED: readonly TypedNote["kind"][] = [
+  "silentServers",
+  "unknownNames",
+  "indexesFromZero",
+  "placeholderEntry",
+];
 
-/** Without it, the reader would look for the wrong entry. */
-const ABOUT_INDEXES = /in this report$/;
+function isOfKind(note: Note | undefined, kinds: readonly TypedNote["kind"][]): boolean {
+  return typeof note === "object" && kinds.includes(note.kind);
+}
 
 /** Whether a note names the servers that have logged nothing. */
 export function namesSilentServers({ notes }: CheckResult): boolean {
-  return notes.some((note) => note.includes(SILENT));
+  return notes.some((note) => isOfKind(note, ["silentServers"]));
 }
 
 /** Whether a note names the fields and messages that the format does not have. */
 export function namesUnknownFields({ notes }: CheckResult): boolean {
-  return notes.some((note) => note.includes(UNKNOWN));
+  return notes.some((note) => isOfKind(note, ["unknownNames"]));
 }
 
 /** The lines for the notes and for the safe differences from the paper. */
 export function summarizeNotes(result: CheckResult): readonly string[] {
-  const byKind = new Map<string, string[]>();
-  for (const note of result.notes) obtain(byKind, findKind(note), () => []).push(note);
+  const byKind = new Map<string, Note[]>();
+  for (const note of result.notes)
+    if (!isOfKind(note, ROUTINE)) obtain(byKind, classifyNote(note), () => []).push(note);
 
-  const kinds = [...byKind.keys()].filter((kind) => !ROUTINE.test(kind));
-  const needed = kinds.filter(isNeeded);
-  const others = kinds.filter((kind) => !isNeeded(kind));
+  const groups = [...byKind.values()];
+  const needed = groups.filter(([first]) => isOfKind(first, NEEDED));
+  const others = groups.filter(([first]) => !isOfKind(first, NEEDED));
   const shown = [...needed, ...others.slice(0, Math.max(1, MAX_NOTES - needed.length))];
-  const left = kinds.length - shown.length;
+  const left = groups.length - shown.length;
   return [
-    ...shown.map((kind) => describeKind(kind, byKind.get(kind) ?? [], result)),
+    ...shown.map((notes) => describeGroup(notes, result)),
     ...(left > 0 ? [`--verbose has ${counted(left, "more kind")} of note`] : []),
     ...describeDifferences(result),
   ].map((note) => printable(`note  ${note}`));
 }
 
-/** These say what was not tested, or how to read the report. */
-function isNeeded(kind: string): boolean {
-  return kind === SILENT || kind === UNKNOWN || ABOUT_INDEXES.test(kind);
+/** Plain texts are the same if they differ only in their places and numbers. */
+function classifyNote(note: Note): string {
+  return typeof note === "string" ? note.replace(/^.*?: |\d+/g, "") : note.kind;
 }
 
-function findKind(note: string): string {
-  return WITH_NAMES.exec(note)?.[2] ?? note.replace(/^.*?: /, "").replace(/\d+/g, "");
-}
-
-function describeKind(kind: string, notes: readonly string[], result: CheckResult): string {
+function describeGroup(notes: readonly Note[], result: CheckResult): string {
   const [first = ""] = notes;
   const more = countOthers(notes.length - 1);
-  const [, place, , own = ""] = WITH_NAMES.exec(first) ?? [];
-  if (place === undefined) return first.replace(": ", () => `${more}: `);
+  if (typeof first === "string") return first.replace(": ", () => `${more}: `);
 
-  const where = result.rows.length > 1 ? `${place}${more}: ` : "";
-  if (kind === SILENT) {
-    const servers = own.split(", ");
-    const verb = byNumber(servers.length, "it was", "they were");
-    return `${where}${joined(servers)} logged nothing, so ${verb} not checked`;
+  const { kind, names } = first;
+  const place = `${first.place}${more}`;
+  if (names === undefined) return noteText({ kind, place });
+
+  const where = result.rows.length > 1 ? `${place}: ` : "";
+  if (kind === "silentServers") {
+    const verb = byNumber(names.length, "it was", "they were");
+    return `${where}${joined(names)} logged nothing, so ${verb} not checked`;
   }
 
-  const names = new Set(notes.flatMap((note) => WITH_NAMES.exec(note)?.[3]?.split(", ") ?? []));
-  const text = `${where}${kind}: ${someOf([...names])}`;
-  if (kind !== UNKNOWN) return text;
-  return `${text}. ${OWN_NAMES_ADVICE}`;
+  const all = new Set(
+    notes.flatMap((note) => (typeof note === "string" ? [] : (note.names ?? []))),
+  );
+  const text = `${where}${noteText({ kind })}: ${someOf([...all])}`;
+  return kind === "unknownNames" ? `${text}. ${OWN_NAMES_ADVICE}` : text;
 }
 
 function describeDifferences({ differences }: CheckResult): readonly string[] {

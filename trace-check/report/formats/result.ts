@@ -5,6 +5,7 @@ import { counted } from "../../../src/support/counted.ts";
 import { noActions, type TraceAction } from "../../../src/trace/format.ts";
 import { type Basis, CORE_VARIABLES, emptyBasis, joinBases } from "../../read/basis.ts";
 import type { MalformedTrace } from "../../read/files/traces.ts";
+import { type Note, noteText } from "../../read/note.ts";
 import type { AllowedRule } from "../../search/safe-raft/allowed.ts";
 import { type Difference, NOTES } from "../../search/safe-raft/notes.ts";
 import { type CoverageCounts, coverageGaps, type RuleCounts } from "../../search/steps/coverage.ts";
@@ -30,7 +31,7 @@ export interface CheckResult extends CoverageCounts, CertificateCounts {
   readonly divergences: readonly Explanation[];
   readonly malformed: readonly MalformedTrace[];
   /** Remarks that are not failures. */
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
   /** Safe differences from the paper, one for each kind. */
   readonly differences: readonly Difference[];
   /** The rules that were allowed to be false, by the option or by a header. */
@@ -149,7 +150,7 @@ export class Tally {
   readonly #divergences: Explanation[] = [];
   readonly #malformed: MalformedTrace[] = [];
   readonly #rows: TraceRow[] = [];
-  readonly #notes = new Set<string>();
+  readonly #notes = new Map<string, Note>();
   readonly #differences = new Map<string, Difference>();
   #allowed: readonly AllowedRule[] = [];
   readonly #certificates = new CertificateTally();
@@ -178,7 +179,7 @@ export class Tally {
     for (const each of part.malformed ?? [])
       this.#malformed.push({ ...withCause(each), message: printable(each.message) });
     for (const row of part.rows ?? []) this.#rows.push(row);
-    for (const note of part.notes ?? []) this.#notes.add(note);
+    for (const note of part.notes ?? []) this.#notes.set(noteText(note), note);
     // A kind keeps the place where it was first seen. Only its count grows.
     for (const each of part.differences ?? []) {
       const first = this.#differences.get(each.kind) ?? { ...each, count: 0 };
@@ -207,7 +208,7 @@ export class Tally {
       eventsPerSecond: seconds === 0 ? 0 : Math.round(events / seconds),
       divergences: this.#divergences,
       malformed: this.#malformed,
-      notes: [...this.#notes],
+      notes: [...this.#notes.values()],
       differences: [...this.#differences.values()],
       allowed: this.#allowed,
       basis: { ...this.#basis, notCompared },
@@ -225,7 +226,7 @@ export function differenceText({ kind, file, line, server, count }: Difference):
 
 /** All notes, a line each. */
 export function notesOf({ notes, differences }: CheckResult): readonly string[] {
-  return [...notes, ...differences.map(differenceText)].map(printable);
+  return [...notes.map(noteText), ...differences.map(differenceText)].map(printable);
 }
 
 /** The notes for a terminal. One that many files share is printed once. */

@@ -94,7 +94,9 @@ export function hasFailures(result: CheckResult): boolean {
 }
 
 /** The report of `lockstep check --json`. spec/report.schema.json describes its fields. */
-export interface CheckReport extends Omit<CheckResult, "rules"> {
+export interface CheckReport extends Omit<CheckResult, "rules" | "notes"> {
+  /** Remarks that are not failures. */
+  readonly notes: readonly string[];
   readonly report: typeof REPORT_VERSION;
   /** Whether each trace has a certificate that needs no assumption, or `allow` accepts its cause. */
   readonly passed: boolean;

@@ -5,6 +5,7 @@ import type { Value } from "../../../src/tla/engine/values.ts";
 import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
 import type { Notices } from "../../read/files/notices.ts";
 import { invalid, QuietTrace, WHOLE_FILE } from "../../read/files/traces.ts";
+import type { Note, TypedNote } from "../../read/note.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
 import type { SafeRun } from "../steps/engine.ts";
@@ -49,30 +50,34 @@ export function basisOf(checker: CallChecker): Basis {
  *
  * @throws TraceFormatError if the execution shows nothing to compare
  */
-export function notesAtEnd(file: string, checker: CallChecker, notices: Notices): string[] {
+export function notesAtEnd(file: string, checker: CallChecker, notices: Notices): Note[] {
   // This may still set `failure`, so it comes before that is read.
   checker.end();
   const { name, cluster, indexing, failure } = checker;
   if (failure === null) requireEvidence(file, checker, notices);
   const { servers, header } = cluster;
-  const about = (some: readonly Server[], text: string) =>
-    some.length > 0 && `${text}: ${some.map((server) => server.name).join(", ")}`;
+  const about = (some: readonly Server[], kind: TypedNote["kind"]) =>
+    some.length > 0 && { kind, names: some.map((server) => server.name) };
   const silent = servers.filter(
     (server) => server.calls === 0 && header.voters.includes(server.name),
   );
   // `Cluster` adds the header's servers first, and any other when a line names it.
   const unlisted = servers.slice(header.servers.length);
-  const own = [
-    indexing.shift > 0 && "its indexes count from 0: they are one more in this report",
-    indexing.shift < 0 && "its entry of term 0 is left out: indexes are one less in this report",
-    failure === null && about(silent, "not checked, because they logged no call"),
-    about(unlisted, "not listed in the header, so they count only once a configuration names them"),
+  const own: readonly (TypedNote | false)[] = [
+    indexing.shift > 0 && { kind: "indexesFromZero" },
+    indexing.shift < 0 && { kind: "placeholderEntry" },
+    failure === null && about(silent, "silentServers"),
+    about(unlisted, "unlistedServers"),
   ];
   const ofPreVotes = [...checker.brokenPreVotes.values()].map(
     ({ file, line, rule, text }) =>
       `${file}:${line}: ${rule} of RaftPreVote.tla is broken: ${text}. That is safe, but it can cause needless elections`,
   );
-  return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : [])), ...ofPreVotes];
+  return [
+    ...notices.notes,
+    ...own.flatMap((note) => (note ? { ...note, place: name } : [])),
+    ...ofPreVotes,
+  ];
 }
 
 const NOTHING_TO_COMPARE =
