@@ -37,7 +37,7 @@ export async function verify(...args: readonly string[]) {
 /** Checks traces, and returns the file with their certificates. */
 export async function certificateOf(name: string, ...args: readonly string[]): Promise<string> {
   const file = join(folder, `${name}.certificate`);
-  expect((await check(...args, "--certificate", file, "--require-certificate")).exitCode).toBe(0);
+  expect((await check(...args, "--certificate", file)).exitCode).toBe(0);
   return file;
 }
 

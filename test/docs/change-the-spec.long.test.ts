@@ -8,7 +8,7 @@ const clone = useCopiedClone();
 test("a safe idea is proved, and a mistake in it is not", { timeout: 3_600_000 }, async () => {
   const results = await followGuide(clone, ["From an idea to a proof"]);
 
-  expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0, 0, 0]);
+  expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 1, 0, 0, 0]);
   expect(results[3]?.stdout).not.toContain("left out");
   const model = await clone.lockstep("model spec/MCSpec.cfg --engine compiled");
   expect(model.exitCode).toBe(0);

@@ -38,7 +38,14 @@ beforeAll(async () => {
 /** @returns the rows that turn the job red, and how many tests have ended in a panic of the library */
 async function runJob(program: string, job: number, { known = "", planted = "" } = {}) {
   const out = newFolder();
-  const flags = ["-suite", "-runs", `${TESTS_PER_JOB}`, "-seed", `${job * TESTS_PER_JOB + 1}`];
+  const flags = [
+    "-suite",
+    "-churn",
+    "-runs",
+    `${TESTS_PER_JOB}`,
+    "-seed",
+    `${job * TESTS_PER_JOB + 1}`,
+  ];
   const counts = await drive<Record<string, number>>(program, out, flags, planted);
   const { rows } = await checkTraces(out, { expect: `${known}\n${UNSENT}` });
   rmSync(out, { recursive: true });

@@ -147,16 +147,16 @@ test("an edited spec runs without Java, and nothing certifies a trace with it", 
     runProgram(process.execPath, args, { cwd: locate("."), env: { ...process.env, ...env } });
   const first = await run({ PATH: "", JAVA_HOME: "" }, "dist/src/cli/main.js", ...CHECK.split(" "));
   expect(first).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     stdout: expect.stringMatching(/^UNCERTIFIED.*the edited spec is not proved/s),
     stderr: expect.stringMatching(/edited: VoteIsFree.*ignored: ReducedNext/s),
   });
 
   const calls = "docs/examples/one-write.ndjson";
   for (const [command, exitCode] of [
-    [`check ${calls} --certificate none --require-certificate`, 1],
+    [`check ${calls} --certificate none`, 1],
     [`verify ${calls} docs/examples/one-write.certificate`, 1],
-    ["fuzz --runs 2", 0],
+    ["fuzz --runs 2", 1],
   ] as const) {
     const stdout = expect.stringMatching(/^UNCERTIFIED.*the edited spec is not proved/ms);
     expect(await lockstep(command), command).toMatchObject({ exitCode, stdout });
@@ -165,7 +165,7 @@ test("an edited spec runs without Java, and nothing certifies a trace with it", 
 
   const report = await node("dist/lockstep.mjs", "check", "--json", "spec/examples", calls);
   expect(JSON.parse(report.stdout)).toMatchObject({
-    passed: true,
+    passed: false,
     certified: false,
     certifiedTraces: 0,
     coveredByProof: false,

@@ -6,7 +6,7 @@ import { useCopiedClone } from "./copied-clone.ts";
 const { edit, lockstep, node } = useCopiedClone();
 
 const START = "npm start";
-const CHECK = "check spec/examples/election.ndjson --require-certificate";
+const CHECK = "check spec/examples/election.ndjson";
 const FORGET = "model ForgetVoteIsFree";
 const SMOKE = "model Smoke --engine compiled";
 const HALF_AN_HOUR = { timeout: 1_800_000 };
@@ -58,7 +58,7 @@ const EDITS: readonly WrongEdit[] = [
     name: "SafeRaft allows no vote",
     change: ["spec/SafeRaft.tla", "== votedFor[s] = Nil", "== votedFor[s] # Nil"],
     direct: {
-      "check docs/examples/one-write.ndjson --require-certificate": /FAILED|UNCERTIFIED/,
+      "check docs/examples/one-write.ndjson": /FAILED|UNCERTIFIED/,
     },
   },
   {

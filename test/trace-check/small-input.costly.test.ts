@@ -50,7 +50,7 @@ test.each([
   ["its certificate", 56, 200],
 ])("a trace is UNCERTIFIED if only %s would fill the heap", async (_, mebibytes, entries) => {
   expect(await checkWithHeap(mebibytes, appending(entries), "--engine=compiled")).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     certified: false,
     uncertified: [{ reason: expect.stringContaining("--max-old-space-size") }],
   });

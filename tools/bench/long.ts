@@ -86,5 +86,5 @@ async function check(bench: Bench, trace: LongTrace, ...options: string[]) {
   appendFileSync(file, text);
 
   if (trace.fails) return await measureCommand(["check", file, ...options], { exitCode: 1 });
-  return await measureCommand(["check", file, "--require-certificate", ...options]);
+  return await measureCommand(["check", file, ...options]);
 }

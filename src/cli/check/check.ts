@@ -18,11 +18,13 @@ import {
   verdictOf,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
+import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import type { LintReport } from "../../trace/lint.ts";
 import { lintLines } from "../../trace/lint-text.ts";
 import { type Command, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
+import { NEXT } from "../next-command.ts";
 import { optionsHelp } from "../option-table.ts";
 import { counted, progressReporter, withCommas } from "../progress.ts";
 import { makeRunnable } from "../quoted.ts";
@@ -163,7 +165,10 @@ async function checkAndReport(
     (format === "text" ? io.stdout : io.stderr)(`\n${proposalText(result.proposal, styleOf(io))}`);
   for (const line of stderrLines(options, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
-  return EXIT[verdictOf(result)];
+  const verdict = verdictOf(result);
+  // After a pass, `dispatch` names this step.
+  if (verdict === "violated" && !hasFailures(result) && !IS_SPEC_PROVED) io.stderr(NEXT.accept);
+  return EXIT[verdict];
 }
 
 /** The lines for standard error, which the format on standard output cannot include. */

@@ -1,7 +1,10 @@
 /** `lockstep fuzz`: chooses the target, runs it, and reports its result. */
+
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
+import { IS_SPEC_PROVED } from "../../tla/engine/unproved.ts";
 import { type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
+import { NEXT } from "../next-command.ts";
 import { optionsHelp } from "../option-table.ts";
 import { fuzzCore, replayCore } from "./core.ts";
 import { fuzzAdapter, openPage } from "./exec.ts";
@@ -79,6 +82,7 @@ export const fuzzCommand: Command = {
     const { result, reportError } = await runAndReport(options, io, await prepare(options, io));
     if (options.opens && result.verdict === "violated")
       await openPage(result.renderExplorer?.() ?? renderReport("html", result, io), io);
+    if (result.verdict === "holds" && !IS_SPEC_PROVED) io.stderr(NEXT.accept);
     return chooseExitCode(result, reportError);
   },
 };

@@ -42,11 +42,11 @@ export async function followAdvice(traces: readonly (readonly Line[])[]) {
         it === "raft.mapping" ? join(home, it) : it,
       );
 
-      if (exitCode === 1) return end("FAILED");
+      if (exitCode === 1 && !stdout.startsWith("UNCERTIFIED")) return end("FAILED");
       if (/^ {2}fill in /m.test(stdout)) return end("line to fill in");
       if (next === undefined) {
         if (/nothing to check/i.test(stdout)) return end("empty check");
-        if (exitCode !== 0) return end("question");
+        if (exitCode > 1) return end("question");
         return end(stdout.startsWith("PASSED") ? "PASSED" : "UNCERTIFIED");
       }
       if (seen.has(`${next}`) || commands === MAX_COMMANDS) return end("circle");
