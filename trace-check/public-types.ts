@@ -3,6 +3,7 @@
 export type { QuestionKind } from "../src/trace/error.ts";
 export type { ReadAs, RejectionCause, Unread } from "./kernel/verdict.ts";
 export type { Basis } from "./read/basis.ts";
+export type { Note, TypedNote } from "./read/files/note.ts";
 export type { FileLocation, MalformedTrace } from "./read/files/traces.ts";
 export type {
   Answered,
@@ -20,7 +21,6 @@ export type {
   PreVote,
 } from "./read/handlers/call.ts";
 export type { MessageType } from "./read/lenient/messages.ts";
-export type { Note, TypedNote } from "./read/note.ts";
 export type { ExplainedConjunct } from "./report/explain/diagnose.ts";
 export type { Explanation, RowCause, WithMeaning } from "./report/explain/explain.ts";
 export type { Meaning, Words } from "./report/explain/meanings.ts";

@@ -8,6 +8,7 @@ import { decodeEtcd } from "../read/etcd-raft/read.ts";
 import { openExecution } from "../read/execution.ts";
 import { mergeStreams } from "../read/files/causal-order.ts";
 import { requireSame } from "../read/files/merge.ts";
+import type { Note } from "../read/files/note.ts";
 import { gatherNotices } from "../read/files/notices.ts";
 import type { ParsedLine, Section } from "../read/files/sections.ts";
 import { atLine } from "../read/files/traces.ts";
@@ -16,7 +17,6 @@ import { type Call, type HandlerHeader, readHandlerHeader } from "../read/handle
 import { executionName } from "../read/handlers/groups.ts";
 import { Indexing } from "../read/handlers/indexing.ts";
 import { CallReader } from "../read/handlers/read-call.ts";
-import type { Note } from "../read/note.ts";
 import { type AnswerCheckOptions, CallChecker } from "../search/calls/checker.ts";
 import { notesAtEnd } from "../search/calls/summary.ts";
 import { Certifier, type Pass } from "../search/certifier.ts";

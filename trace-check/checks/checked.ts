@@ -1,8 +1,8 @@
 /** What the checks take, and what they give. */
 
 import type { Execution } from "../read/execution.ts";
+import type { Note } from "../read/files/note.ts";
 import type { Work } from "../read/files/work.ts";
-import type { Note } from "../read/note.ts";
 import type { CallChecker } from "../search/calls/checker.ts";
 import type { Effort } from "../survey/effort.ts";
 import type { Accusation, Finding, Unknown } from "../verdict/findings.ts";

@@ -1,12 +1,12 @@
 /** Reads and checks the wire trace of one execution. */
 
 import { TraceFormatError } from "../../src/trace/error.ts";
+import type { Note } from "../read/files/note.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { LoadedTrace } from "../read/files/traces.ts";
 import type { ResultOf, Work } from "../read/files/work.ts";
 import { executionName, groupOf } from "../read/handlers/groups.ts";
 import { extendHeaders, markLateStart } from "../read/late-start.ts";
-import type { Note } from "../read/note.ts";
 import type { At, WireEvent, WireHeader } from "../read/wire/format.ts";
 import { WireReader } from "../read/wire/read.ts";
 import type { Explanation } from "../report/explain/explain.ts";

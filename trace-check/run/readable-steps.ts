@@ -4,6 +4,7 @@ import { keepWhole } from "../../src/support/keep-whole.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { isOfExecution, senderOf } from "../read/files/merge.ts";
+import { noteText } from "../read/files/note.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import {
@@ -12,7 +13,6 @@ import {
   malformedBy,
   type TraceToCheck,
 } from "../read/files/traces.ts";
-import { noteText } from "../read/note.ts";
 import { checkLoadedTrace } from "../search/steps/watch.ts";
 import { faultsOf, loadSteps } from "../steps/steps.ts";
 import { executionKey, groupSectionsOf, hasCalls } from "./executions.ts";

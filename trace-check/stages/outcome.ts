@@ -2,8 +2,8 @@
 
 import { type CertifiedPart, NOT_SOUGHT } from "../checks/certifying.ts";
 import type { Checked, Found, Shown } from "../checks/checked.ts";
+import type { Note } from "../read/files/note.ts";
 import type { Work } from "../read/files/work.ts";
-import type { Note } from "../read/note.ts";
 import { asEvents } from "../report/explain/calls/as-events.ts";
 import { explainCall } from "../report/explain/calls/explain-call.ts";
 import { MEANINGS } from "../report/explain/meanings.ts";

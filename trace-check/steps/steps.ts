@@ -10,6 +10,7 @@ import {
   isOfExecution,
   type StepLine,
 } from "../read/files/merge.ts";
+import type { Note } from "../read/files/note.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { FileLocation, LoadedTrace } from "../read/files/traces.ts";
 import { mapBatches, runAsync, toBatches } from "../read/files/work.ts";
@@ -17,7 +18,6 @@ import { References } from "../read/lenient/references.ts";
 import { mistakeAt, splitSteps } from "../read/lenient/split-steps.ts";
 import { StepReader } from "../read/lenient/steps.ts";
 import type { UnreadValues } from "../read/lenient/unread-values.ts";
-import type { Note } from "../read/note.ts";
 import { Receipts } from "../read/steps/receipts.ts";
 import { checkLoadedTrace, Watch } from "../search/steps/watch.ts";
 import { stepCounter } from "./step-counter.ts";

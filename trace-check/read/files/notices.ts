@@ -1,5 +1,5 @@
 /** The notes on how a file was read. The check goes by their kinds, and never by their words. */
-import { type Note, noteText } from "../note.ts";
+import { type Note, noteText } from "./note.ts";
 
 type NoticeKind =
   /** Something was not read, and it may have been a message or a state. */

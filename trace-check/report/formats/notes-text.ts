@@ -3,7 +3,7 @@
 import { obtain } from "../../../src/support/collections.ts";
 import { byNumber, counted } from "../../../src/support/counted.ts";
 import { joined, someOf } from "../../../src/support/text.ts";
-import { type Note, noteText, type TypedNote } from "../../read/note.ts";
+import { type Note, noteText, type TypedNote } from "../../read/files/note.ts";
 import { type CheckResult, differenceText, printable } from "./result.ts";
 import { countOthers } from "./rows.ts";
 import { OWN_NAMES_ADVICE } from "./unread-advice.ts";

@@ -3,9 +3,9 @@
 import { Len, record, recordShape, tuple } from "../../../src/tla/engine/runtime.ts";
 import type { Value } from "../../../src/tla/engine/values.ts";
 import { type Basis, CORE_VARIABLES } from "../../read/basis.ts";
+import type { Note, TypedNote } from "../../read/files/note.ts";
 import type { Notices } from "../../read/files/notices.ts";
 import { invalid, QuietTrace, WHOLE_FILE } from "../../read/files/traces.ts";
-import type { Note, TypedNote } from "../../read/note.ts";
 import type { Server } from "../safe-raft/cluster.ts";
 import type { Message } from "../safe-raft/state.ts";
 import type { SafeRun } from "../steps/engine.ts";
