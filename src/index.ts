@@ -69,6 +69,7 @@ export {
   type CommandContext,
   type CursorStateMachine,
   KeyValueMachine,
+  type KeyValueOptions,
   type ReplicatedStateMachine,
   type SessionLimits,
 } from "./server/state-machine.ts";

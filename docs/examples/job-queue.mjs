@@ -1,7 +1,7 @@
-// A job queue in a service of three processes. In three terminals:
-//   WEB=8201 node job-queue.mjs a
-//   WEB=8202 node job-queue.mjs b
-//   WEB=8203 node job-queue.mjs c
+// A job queue in a service of three processes. In three terminals, with --founding only the first time:
+//   WEB=8201 node job-queue.mjs a --founding
+//   WEB=8202 node job-queue.mjs b --founding
+//   WEB=8203 node job-queue.mjs c --founding
 // Then, with any of them:
 //   curl -d '{"work":"send the bill"}' -H 'Idempotency-Key: order-17' http://127.0.0.1:8201/add
 //   curl -d '{"worker":"w1","seconds":30}' http://127.0.0.1:8202/take
@@ -13,6 +13,7 @@ const { WEB = "8201", SERVERS = "a=127.0.0.1:8101,b=127.0.0.1:8102,c=127.0.0.1:8
   process.env;
 const servers = Object.fromEntries(SERVERS.split(",").map((server) => server.split("=")));
 const [, , id = "a"] = process.argv;
+const founding = process.argv.includes("--founding");
 
 /** Jobs wait, are taken for some seconds, and are gone when they are done. */
 class Queue {
@@ -70,7 +71,7 @@ function parsed(text) {
 
 const cluster = { clusterId: "jobs", servers };
 const machine = new SessionMachine(new Queue());
-const server = await startServer({ ...cluster, id, folder: `jobs-${id}`, machine });
+const server = await startServer({ ...cluster, id, folder: `jobs-${id}`, founding, machine });
 const client = new SessionClient(cluster);
 
 const web = createServer(async (request, response) => {

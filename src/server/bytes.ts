@@ -1,5 +1,5 @@
 import type { Index } from "../core/index.ts";
-import { BYTES, checkedAnswer, checkMachine, wrappedAnswer } from "./machine/checks.ts";
+import { BYTES, checkedAnswer, checkMachine } from "./machine/checks.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { mapSnapshot } from "./machine/stable-cursor.ts";
@@ -30,6 +30,7 @@ export interface BytesStateMachine {
   readonly snapshotIsCopy?: boolean;
   readonly timestamps?: boolean;
   readonly isReusable?: boolean;
+  readonly mayBeEmpty?: boolean;
 }
 
 /** The same, with a snapshot that is read as that of a CursorStateMachine is. */
@@ -66,7 +67,7 @@ export class BytesMachine implements AsyncStateMachine {
     context: CommandContext,
   ): string | Promise<string> {
     const answer = this.#machine.apply(bytesOf(command), index, isAwaited, context);
-    return mapResult(answer, (bytes) => textOf(wrappedAnswer(bytes, BYTES, this)));
+    return mapResult(answer, (bytes) => textOf(checkedAnswer(bytes, BYTES)));
   }
 
   query(query: string): string {

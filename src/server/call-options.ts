@@ -2,13 +2,7 @@
 import { type Abort, unlessAborted } from "./client/abort.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { Outcome } from "./running-server.ts";
-import {
-  checkSettings,
-  faultOf,
-  isObject,
-  SettingError,
-  type Settings,
-} from "./settings/settings.ts";
+import { checkSettings, faultOf, isObject, SettingError } from "./settings/settings.ts";
 
 /** How long to wait for a call of a server. */
 export interface CallOptions {
@@ -52,42 +46,13 @@ export async function resultOf<Result>(
 ): Promise<Result> {
   checkSettings(READ_SETTINGS, options);
   const { signal } = options;
-  const aborted = () => Object.assign(new Error(ABORTED), { name: "AbortError" });
-  if (signal?.aborted === true) throw aborted();
-  return await (signal === undefined ? begin() : unlessAborted(signal, begin(), aborted));
+  if (signal?.aborted === true) throw describeAbort();
+  return await (signal === undefined ? begin() : unlessAborted(signal, begin(), describeAbort));
 }
 
-/** A loop of calls gives one warning. The limit is for texts that quote ever new values. */
-const warned = new Set<string>();
-const MAX_WARNINGS = 100;
-
-/**
- * Warns of an unknown or invalid option. It is for the calls that a release has accepted with any
- * options, where an error would break a working program.
- *
- * @returns the valid options. Use only those
- */
-export function keepValidOptions<Options extends CallOptions>(
-  call: string,
-  options: Options | undefined,
-  settings: Settings = READ_SETTINGS,
-): Partial<Options> {
-  // As the callback of `map`, a method gets a number here.
-  if (typeof options !== "object" || options === null) return {};
-
-  const fault = faultOf(settings, options);
-  const warning = `${call}: ${fault}. The call goes on. Correct or remove that option.`;
-  if (fault !== null && !warned.has(warning) && warned.size < MAX_WARNINGS) {
-    warned.add(warning);
-    process.emitWarning(warning, { code: "LOCKSTEP_OPTION" });
-  }
-
-  const valid = Object.keys(settings)
-    .map((name) => [name, Reflect.get(options, name)] as const)
-    .filter(
-      ([name, value]) => value !== undefined && faultOf(settings, { [name]: value }) === null,
-    );
-  return Object.fromEntries(valid) as Partial<Options>;
+/** The error of a call whose signal has aborted. */
+export function describeAbort(): Error {
+  return Object.assign(new Error(ABORTED), { name: "AbortError" });
 }
 
 /** Throws a SettingError for options in the place of a server's name. */

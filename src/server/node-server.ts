@@ -1,13 +1,7 @@
 import type { Command, Index, ServerId } from "../core/index.ts";
 import { codeOf } from "../support/system-error.ts";
 import { type AnswerTo, type Data, outcomeFor, textOf } from "./bytes.ts";
-import {
-  type CallOptions,
-  checkServerName,
-  keepValidOptions,
-  outcomeOf,
-  resultOf,
-} from "./call-options.ts";
+import { type CallOptions, checkServerName, outcomeOf, resultOf } from "./call-options.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { ClientEndpoints } from "./endpoints/client-endpoints.ts";
 import type { Backup } from "./host/backup.ts";
@@ -24,7 +18,7 @@ import { serverMetrics } from "./monitoring/server-metrics.ts";
 import type { Outcome, RunningServer, ServerEvent, ServerStatus } from "./running-server.ts";
 import { isSessionCommand, RESERVED_FOR_SESSIONS } from "./session-commands.ts";
 import type { TlsOptions } from "./settings/options.ts";
-import { BOOLEAN, SettingError } from "./settings/settings.ts";
+import { BOOLEAN, checkSettings, SettingError } from "./settings/settings.ts";
 import type { FolderLock } from "./storage/folder-lock.ts";
 import type { FolderWatch } from "./storage/folder-watch.ts";
 import { FileLost, type Storage } from "./storage/storage.ts";
@@ -176,28 +170,27 @@ export class NodeServer implements RunningServer {
    */
   async transferLeadership(to?: ServerId, options: CallOptions = {}): Promise<ServerId> {
     checkServerName(to);
-    const limits = keepValidOptions("transferLeadership", options);
-    const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), limits);
+    const answer = await resultOf(() => this.#parts.host.handOver(to ?? null), options);
     if (answer.refusal === null) return answer.leader;
     throw new NoSuccessor(answer.refusal);
   }
 
   /**
-   * A copy of what this server has applied, which may lack acknowledged writes. With `latest` it has
-   * every write that was acknowledged before the call; then it rejects unless this server leads.
+   * A backup with every write that was acknowledged before the call. Rejects unless this server leads.
+   * With `latest: false` it is a copy of what this server has applied, which may lack such writes.
    */
   async backup(options: CallOptions & { readonly latest?: boolean } = {}): Promise<Backup> {
+    checkSettings({ ...READ_SETTINGS, latest: BOOLEAN }, options);
     const { host } = this.#parts;
-    const { latest, ...limits } = keepValidOptions("backup", options, {
-      ...READ_SETTINGS,
-      latest: BOOLEAN,
-    });
+    const { latest = true, ...limits } = options;
     const take = async (): Promise<Backup> => {
-      if (latest !== true) return await host.backup(limits.signal);
+      if (!latest) return await host.backup(limits);
       if ((await host.confirmLatest()).status !== "executed") {
-        throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
+        throw new Error(
+          `server ${this.status().id} cannot confirm that it leads: ask the leader. For a copy that may lack acknowledged writes, give { latest: false }`,
+        );
       }
-      const { copyOf: _, ...whole } = await host.backup(limits.signal);
+      const { copyOf: _, ...whole } = await host.backup(limits);
       return whole;
     };
     return await resultOf(take, limits);

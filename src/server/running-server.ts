@@ -1,4 +1,5 @@
 import type { Command, Index, Role, ServerId, Term } from "../core/index.ts";
+import type { Abort } from "./client/abort.ts";
 import type { Backup } from "./host/backup.ts";
 import type { ClusterMembers, MembersStep, MembersStepAnswer } from "./members/types.ts";
 
@@ -81,7 +82,9 @@ export interface RunningServer {
   read(query: string, done: (outcome: Outcome) => void): void;
   status(): ServerStatus;
   /** The state of its state machine at some moment after the call, for a backup. */
-  backup?(): Promise<Backup>;
+  backup?(options?: { readonly signal?: Abort }): Promise<Backup>;
+  /** A count that grows while a cursor of its state machine is read. */
+  readonly cursorPieces?: number;
   /** A read without a query: once it is executed, this server has applied every acknowledged write. */
   confirmLatest?(): Promise<Outcome>;
   /** The members, as this server knows them. */

@@ -1,5 +1,5 @@
 import type { Command, Index } from "../core/index.ts";
-import { checkMachine, TEXTS, wrappedAnswer } from "./machine/checks.ts";
+import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
 import { FirstAnswers } from "./machine/first-answers.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
@@ -126,7 +126,7 @@ export class SessionMachine implements AnyStateMachine {
     const isAnswerNeeded = true;
     const answer = this.#machine.apply(command.command, index, isAnswerNeeded, context);
     const remember = (result: string): string => {
-      const answer = apartFrom(command.command, wrappedAnswer(result, TEXTS, this));
+      const answer = apartFrom(command.command, checkedAnswer(result, TEXTS));
       // An object of the user's around this one may pass no context.
       fresh.answer =
         this.#firstAnswers?.choose(fresh, { index, time: context?.time, answer }) ?? answer;
@@ -215,13 +215,12 @@ function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers<Answered> {
  * to a long command is copied: the limit counts only the answer's own characters.
  */
 function apartFrom(command: string, answer: string): string {
-  // A JavaScript program may have returned another type.
-  const mayKeepMore = command.length > answer?.length + MAX_UNCOUNTED_CHARACTERS;
+  const mayKeepMore = command.length > answer.length + MAX_UNCOUNTED_CHARACTERS;
   return mayKeepMore ? JSON.parse(JSON.stringify(answer)) : answer;
 }
 
 function sizeOf({ answer }: Answered): number {
-  // A JavaScript program may have returned another type.
+  // A stored snapshot may have an answer of another type.
   return answer?.length ?? 0;
 }
 

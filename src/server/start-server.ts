@@ -85,9 +85,10 @@ export const startServer: {
     // A server that joins is not among the first servers, and stores an empty list of them.
     const own = { clusterId, id, servers: joins ? [] : named };
     const hasRunBefore = await isClaimed(files, folder, own, ownFilesIn(folder, options));
-    if (!hasRunBefore && !joins && options.founding === false) {
+    if (!hasRunBefore && !joins && options.founding !== true) {
       throw new SettingError(
-        `${folder} is empty, and this server must not found a cluster. Check that its disk is mounted. If its data are lost, ${replaceAdvice(id)}. For the first start of a new cluster give --founding, or the option founding.`,
+        `${folder} is empty, so this server does not start. To found a new cluster, start each of its servers once with --founding, or the option founding: true. ` +
+          `If ${id} has run before, check that its disk is mounted. If its data are lost, ${replaceAdvice(id)}.`,
       );
     }
     const locked = { ...options, files: lockedFiles(files, lock) };
@@ -173,7 +174,7 @@ async function startFromFolder(
     }
     const stored = { entries: opened.state.entries, base: snapshot?.lastIncludedIndex ?? 0 };
     const keptLimits = await readKeptLimits(options.files, folder);
-    const knownLimits = await verifyLog(options.machine, { ...stored, keptLimits }, log);
+    const knownLimits = await verifyLog(options.machine, { ...stored, keptLimits });
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);

@@ -38,9 +38,10 @@ export interface SessionLimits {
  * - `query`: for a read.
  * - `snapshot`: when the log has grown by `limits.snapshotBytes`, and for `takeSnapshot`, a backup,
  *   the repair of a file, or a server that joins a log of a release before 0.8.0.
- * - `snapshot`, to notice a used object: before the log's first command, and for a used one also
- *   at the start and after the replay. It may throw there, or return nothing. A result of a wrong
- *   type stops the server. `isReusable` turns these calls off.
+ * - `snapshot`, to notice a stub or a used object: before the log's first command, and after 1, 2, 4
+ *   and so on commands until the result differs. A used object also gets this call at the start. It
+ *   may throw there, or return nothing. A result of a wrong type stops the server. `isReusable`
+ *   turns these calls off.
  * - `query` and `snapshot`, to find a hidden wrapper: see `snapshotWrappers`.
  */
 export interface ReplicatedStateMachine {
@@ -91,6 +92,11 @@ export interface ReplicatedStateMachine {
    * only if `apply` skips the indexes that it has had, or if you clear the state.
    */
   readonly isReusable?: boolean;
+  /**
+   * True if the state can be empty or unchanged after commands, as that of a queue can. Without it,
+   * the server takes such a snapshot for a stub: it replaces no log, and gives no backup.
+   */
+  readonly mayBeEmpty?: boolean;
   /** Replaces the state by that of a snapshot. */
   restore(snapshot: string): void;
   /**
@@ -136,6 +142,7 @@ export interface AsyncStateMachine {
   readonly snapshotWrappers?: readonly ("SessionMachine" | "BytesMachine")[];
   readonly sessionLimits?: SessionLimits;
   readonly isReusable?: boolean;
+  readonly mayBeEmpty?: boolean;
   /** The server waits if it returns a promise. */
   restore(snapshot: string): unknown;
   restoreParts?(parts: AsyncIterable<string>): Promise<void>;
@@ -154,8 +161,8 @@ export interface CursorStateMachine extends Omit<AsyncStateMachine, "snapshot"> 
    * then waits only for the first piece. It calls `apply` and `query` while it reads the rest.
    * At most one cursor is open: `snapshot` and `restore` wait for its end, also for a backup.
    *
-   * A server that stops ends the cursor early, by its method `return`. Inside a wrapper this field
-   * counts too, unless an object of your own awaits the wrapper's `snapshot`.
+   * The server ends the cursor early, by its method `return`, if it stops or the caller of the backup
+   * has given up. Inside a wrapper this field counts too, unless an object of your own awaits the wrapper's `snapshot`.
    */
   readonly cursorIsStable?: boolean;
 }
@@ -166,18 +173,44 @@ export type AnyStateMachine = AsyncStateMachine;
 /** What a server runs. */
 export type ServedMachine = AnyStateMachine | CursorStateMachine;
 
-const SETTINGS: SettingsOf<StoreOptions> = { maxSessions: POSITIVE_INTEGER };
+/** Limits of the key-value store of a server. */
+export interface KeyValueOptions extends StoreOptions {
+  /**
+   * The most memory for keys and values. A key counts with 100 bytes, and each character with two.
+   * A leader rejects a write that would pass it. By default it is about a quarter of Node's heap.
+   */
+  readonly maxStoreBytes?: number;
+}
+
+const SETTINGS: SettingsOf<KeyValueOptions> = {
+  maxSessions: POSITIVE_INTEGER,
+  maxStoreBytes: POSITIVE_INTEGER,
+};
+
+/**
+ * What a leader needs to keep a store within its limit.
+ *
+ * @internal
+ */
+export interface StoreRoom {
+  readonly store: Pick<KeyValueStore, "bytes" | "measureGrowth">;
+  readonly maxBytes: number | undefined;
+}
 
 /** The key-value store of `lockstep serve`, with its answers as JSON. */
 export class KeyValueMachine implements ReplicatedStateMachine {
   readonly snapshotIsCopy = true;
+  readonly mayBeEmpty: boolean = true;
   readonly sessionLimits: SessionLimits;
+  /** @internal */
+  readonly room: StoreRoom;
   readonly #store: KeyValueStore;
 
   /** Throws a SettingError for invalid options. */
-  constructor(options: StoreOptions = {}) {
+  constructor(options: KeyValueOptions = {}) {
     checkSettings(SETTINGS, options);
     this.#store = new KeyValueStore(options);
+    this.room = { store: this.#store, maxBytes: options.maxStoreBytes };
     this.sessionLimits = { KeyValueMachine: options.maxSessions ?? DEFAULT_MAX_SESSIONS };
   }
 

@@ -88,7 +88,16 @@ describe.skipIf(Number(major) < 3)("with the certificates of docs/running-a-clus
       "--server",
       "s1=127.0.0.1:0",
     ];
-    const args = [MAIN, "serve", ...flags, "--http", "s1=127.0.0.1:0", "--json", ...tls];
+    const args = [
+      MAIN,
+      "serve",
+      "--founding",
+      ...flags,
+      "--http",
+      "s1=127.0.0.1:0",
+      "--json",
+      ...tls,
+    ];
     let output = "";
     server = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"] });
     server.stdout?.on("data", (piece) => {

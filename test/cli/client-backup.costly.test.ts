@@ -18,7 +18,13 @@ beforeEach(async () => {
   const common = { clusterId: "c", servers, segmentBytes: 2 ** 18 };
   running = await Promise.all(
     Object.keys(servers).map((id) =>
-      startServer({ ...common, id, folder: join(folder, id), machine: new KeyValueMachine() }),
+      startServer({
+        ...common,
+        founding: true,
+        id,
+        folder: join(folder, id),
+        machine: new KeyValueMachine(),
+      }),
     ),
   );
   client = new StoreClient({ servers, timeoutMilliseconds: 120_000 });

@@ -23,6 +23,7 @@ async function writeExamples(cwd: string): Promise<void> {
   const server = `import assert from "node:assert";
     import { ClusterClient, startServer } from "lockstep-raft";
     test("counts", async () => {
+      process.argv.push("--founding");
       ${readExample("embedding", "startServer")}
       ${readExample("embedding", "ClusterClient")}
       await server.stop();

@@ -47,6 +47,15 @@ function readResult(path: string): string {
 // By itself V8 takes 4.4 times here (Node 20).
 test("the heap of lockstep serve stays within about twice what is alive", async () => {
   const flags = ["--id", "s1", "--cluster", "memory", "--folder", join(folder, "s1")];
-  const serve = [MAIN, "serve", ...flags, "--server", "s1=127.0.0.1:1", "--listen", "127.0.0.1:0"];
+  const serve = [
+    MAIN,
+    "serve",
+    "--founding",
+    ...flags,
+    "--server",
+    "s1=127.0.0.1:1",
+    "--listen",
+    "127.0.0.1:0",
+  ];
   expect(await growthOf(serve, join(folder, "s1", "server.json"))).toBeLessThan(3);
 });

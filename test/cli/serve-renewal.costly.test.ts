@@ -25,7 +25,7 @@ test("lockstep serve reloads its certificates at SIGHUP, and keeps the old ones 
   await write(["certificate", "key"]);
   const tls = ["authority", "certificate", "key"].flatMap((name) => [`--tls-${name}`, name]);
   const flags = ["--id", "s1", "--cluster", "test", "--folder", "s1", "--server", "s1=127.0.0.1:0"];
-  child = spawn(process.execPath, [MAIN, "serve", ...flags, ...tls], { cwd: folder });
+  child = spawn(process.execPath, [MAIN, "serve", "--founding", ...flags, ...tls], { cwd: folder });
   let log = "";
   child.stderr?.on("data", (piece) => {
     log += piece;

@@ -30,7 +30,7 @@ afterEach(() => {
 /** @returns what it logs */
 function serve(id: string, cluster: string): () => string {
   const args = [MAIN, "serve", "--id", id, "--cluster", cluster, "--folder", `${cluster}-${id}`];
-  const child = spawn(process.execPath, args, { cwd: folder, env });
+  const child = spawn(process.execPath, [...args, "--founding"], { cwd: folder, env });
   running.push(child);
   let log = "";
   child.stderr.on("data", (piece) => {

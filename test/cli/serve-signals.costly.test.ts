@@ -23,7 +23,16 @@ afterEach(() => {
 async function makeCommand(): Promise<string[]> {
   const [port] = await freePorts(1);
   const server = `--cluster c --id s1 --segment-bytes 262144 --server s1=127.0.0.1:${port}`;
-  return ["--import", PROBES, MAIN, "serve", ...server.split(" "), "--folder", join(folder, "s1")];
+  return [
+    "--import",
+    PROBES,
+    MAIN,
+    "serve",
+    "--founding",
+    ...server.split(" "),
+    "--folder",
+    join(folder, "s1"),
+  ];
 }
 
 /** Resolves when the server leads. See `serve-probes.mjs` for the variables. */

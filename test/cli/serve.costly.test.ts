@@ -38,6 +38,7 @@ async function configure(more: Readonly<Record<string, unknown>> = {}): Promise<
   const configuration = {
     id: "s1",
     clusterId: "test",
+    founding: true,
     servers: { s1: `127.0.0.1:${port}` },
     folder: join(folder, "s1"),
     http: { s1: `127.0.0.1:${httpPort}` },

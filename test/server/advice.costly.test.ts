@@ -24,7 +24,9 @@ test("an emptied server is not ready, and the advised replace ends the alert", a
   await allApplied();
   await allApplied();
   await wipe("s3");
-  await expect(cluster.start("s3", { founding: false })).rejects.toThrow(/must not found.*--join/);
+  await expect(cluster.start("s3", { founding: false })).rejects.toThrow(
+    /--founding.*--join.*client replace s3/,
+  );
   const emptied = await cluster.start("s3", HEALTH);
   const remedy = await remedyOf("s3", "this server has lost its data");
   expect(await ready(emptied)).toMatchObject({
@@ -121,7 +123,13 @@ test("a server whose apply hangs is not ready until it returns, and logs why", a
   const hung = new Promise<string>((resolve) => {
     release = resolve;
   });
-  const machine = { apply: () => hung, query: () => "", snapshot: () => [""], restore: () => {} };
+  const machine = {
+    apply: () => hung,
+    query: () => "",
+    snapshot: () => [""],
+    restore: () => {},
+    mayBeEmpty: true,
+  };
   const server = await cluster.start("s1", {
     machine,
     timing: { heartbeatMs: 10, electionTimeoutMs: 20 },

@@ -54,7 +54,7 @@ test("a folder of an earlier release with another cluster's log is added only wh
 
   const alone = { joins: false, servers: { s3: cluster.addressOf("s3") } };
   await expect(cluster.start("s3", { ...alone, founding: false })).rejects.toThrow(
-    "For the first start of a new cluster give --founding, or the option founding",
+    "To found a new cluster, start each of its servers once with --founding",
   );
   const leader = await cluster.start("s3", { ...alone, founding: true });
   await Promise.all([leader.waitForLeader(), cluster.start("s2")]);

@@ -37,8 +37,10 @@ test("aborted backups are forgotten, and one whose snapshot throws is rejected",
   const { begun, release } = holdApply(machine);
   void server.execute("first");
   await begun;
-  const snapshot = vi.spyOn(machine, "snapshot");
-  await expect(server.backup({ signal: AbortSignal.timeout(1) })).rejects.toThrow("aborted");
+  const snapshot = vi.spyOn(Object.assign(machine, { mayBeEmpty: true }), "snapshot");
+  await expect(server.backup({ latest: false, signal: AbortSignal.timeout(1) })).rejects.toThrow(
+    "aborted",
+  );
   release();
   await server.backup();
   expect(snapshot).toHaveBeenCalledTimes(1);

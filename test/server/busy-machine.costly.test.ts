@@ -51,7 +51,9 @@ test("a read does not wait for later commands", async () => {
 });
 
 test("a backup does not wait for later commands", async () => {
-  expect((await askBeforeBacklog((server) => server.backup())).index).toBeLessThan(BACKLOG);
+  expect((await askBeforeBacklog((server) => server.backup({ latest: false }))).index).toBeLessThan(
+    BACKLOG,
+  );
 });
 
 test("a snapshot does not wait for later commands", async () => {

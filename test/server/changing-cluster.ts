@@ -68,6 +68,7 @@ export class ChangingCluster {
   async start(id: string, options: Partial<NodeServerOptions> = {}): Promise<NodeServer> {
     const joins = !this.#founders.includes(id);
     const server = await startServer({
+      founding: true,
       id,
       clusterId: CLUSTER,
       servers: joins ? {} : this.#foundersAt(),

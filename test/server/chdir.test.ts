@@ -16,6 +16,7 @@ test("a relative folder and trace stay where they were at the call of startServe
   mkdirSync(join(root, "elsewhere"));
   process.chdir(root);
   const starting = startServer({
+    founding: true,
     id: "s1",
     clusterId: "c",
     servers: { s1: "127.0.0.1:0" },

@@ -73,6 +73,7 @@ export class LocalCluster {
     machine = new Register(),
   ): Promise<NodeServer> {
     const server = await startServer({
+      founding: true,
       id,
       clusterId: "test",
       servers: this.servers,

@@ -15,6 +15,7 @@ const allOptions = JSON.parse(process.argv[2] ?? "");
 const servers = await Promise.all(
   allOptions.map((options) =>
     startServer({
+      founding: true,
       ...options,
       machine: new KeyValueMachine(),
       log: (_, message, fields) => console.log(options.id, message, JSON.stringify(fields)),

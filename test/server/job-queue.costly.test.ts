@@ -27,7 +27,10 @@ test("the job queue of the manual runs each job once, while its leader is stoppe
   const webOf = (id: string) => ports[3 + ids.indexOf(id)];
   const serve = async (id: string) => {
     const env = { ...process.env, SERVERS, WEB: `${webOf(id)}` };
-    const child = spawn(process.execPath, ["job-queue.mjs", id], { cwd: folder, env });
+    const child = spawn(process.execPath, ["job-queue.mjs", id, "--founding"], {
+      cwd: folder,
+      env,
+    });
     processes.set(id, child);
     await once(child.stdout, "data");
   };

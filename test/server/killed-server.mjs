@@ -10,6 +10,7 @@ import { KeyValueMachine, openStorage, startServer } from "../../dist/src/index.
 const { killsOneIn, forgetsTrace, ...options } = JSON.parse(process.argv[2] ?? "");
 
 const server = await startServer({
+  founding: true,
   ...options,
   machine: new KeyValueMachine(),
   openStorage: async (storageOptions) => {

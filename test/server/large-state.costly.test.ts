@@ -23,6 +23,7 @@ afterEach(() => {
 async function start(files: MemoryFiles): Promise<NodeServer | null> {
   try {
     const server = await startServer({
+      founding: true,
       id: "s1",
       clusterId: "test",
       servers: { s1: "127.0.0.1:1" },

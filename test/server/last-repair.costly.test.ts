@@ -16,6 +16,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 async function startCounter(files: Files = nodeFiles, snapshotBytes = 200) {
   let count = 0;
   const server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "c",
     servers: { s1: "127.0.0.1:0" },

@@ -201,7 +201,9 @@ describe("a restore", () => {
     await expect(restoreBackup({ ...own("s2"), backup: file, files })).rejects.toThrow(Unfinished);
     await expect(start("s2")).rejects.toThrow("only a part of a backup");
     const restored = await restoreBackup({ ...own("s2"), backup: file });
-    expect(await restoreBackup({ ...own("s3"), backup: await old.backup() })).toEqual({
+    expect(
+      await restoreBackup({ ...own("s3"), backup: await old.backup({ latest: false }) }),
+    ).toEqual({
       ...restored,
       copyOf: "s1",
     });

@@ -31,9 +31,13 @@ describe("lockstep-raft as a library", () => {
     writeFileSync(join(folder, "client.mjs"), client);
     const more = 'await import("./client.mjs");\nawait server.stop();\n';
     writeFileSync(join(folder, "server.mjs"), server + more);
-    const { exitCode, stdout, stderr } = await runProgram(process.execPath, ["server.mjs"], {
-      cwd: folder,
-    });
+    const { exitCode, stdout, stderr } = await runProgram(
+      process.execPath,
+      ["server.mjs", "--founding"],
+      {
+        cwd: folder,
+      },
+    );
     expect(exitCode, stderr).toBe(0);
     const lines = stdout.trimEnd().split("\n");
     expect(lines).toEqual([...printedBy(server), ...printedBy(client)]);

@@ -20,6 +20,7 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "lockstep-long-"));
   warnings = [];
   server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "long",
     servers: { s1: "127.0.0.1:1" },

@@ -36,6 +36,7 @@ class Counters {
 async function start(machine: AnyStateMachine, heartbeatMs = 30) {
   const reported: { message: string; fields: LogFields }[] = [];
   const server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "test",
     servers: cluster.servers,

@@ -27,6 +27,7 @@ afterEach(async () => {
 async function start(options: Partial<NodeServerOptions> = {}): Promise<NodeServer> {
   folder = mkdtempSync(join(tmpdir(), "lockstep-operations-"));
   server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "test",
     servers: { s1: "127.0.0.1:0" },
@@ -140,28 +141,17 @@ test("the time of requests is measured", async () => {
   expect(text).toContain('lockstep_request_seconds_bucket{kind="read",le="+Inf"} 1\n');
 });
 
-test("an unknown option of an operator's call gets one warning, and no error", async () => {
+test("an unknown option of an operator's call is an error", async () => {
   const running = await start();
   const client = new StoreClient({ servers: { s1: running.address ?? "" } });
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const options: object = { label: "nightly" };
   const change = { type: "move", id: "s1", address: running.address ?? "" } as const;
-  await client.put("x", "1");
-
-  expect(await running.backup({ ...options, latest: true })).not.toHaveProperty("copyOf");
-  for (const caller of [running, client]) {
-    expect(await caller.changeMembers(change, options)).toMatchObject({ leader: "s1" });
-    expect(await caller.transferLeadership("s1", options)).toBe("s1");
-  }
-  await expect(running.backup({ ...options, signal: AbortSignal.abort() })).rejects.toThrow(
-    "aborted",
-  );
-
-  expect(warn.mock.calls.map(([text]) => String(text).split(";")[0])).toEqual(
-    ["backup", "changeMembers", "transferLeadership"].map((call) =>
-      expect.stringContaining(`${call}: there is no setting label`),
-    ),
-  );
-  warn.mockRestore();
+  const calls = [running, client].flatMap((caller) => [
+    () => caller.changeMembers(change, options),
+    () => caller.transferLeadership("s1", options),
+  ]);
+  calls.push(() => client.members(options));
+  for (const call of [...calls, () => running.backup(options), () => client.backup("s1", options)])
+    await expect(call()).rejects.toThrow("there is no setting label");
   client.close();
 });

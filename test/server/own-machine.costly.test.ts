@@ -29,6 +29,7 @@ async function start(
   machine: AnyStateMachine,
 ): Promise<{ server: NodeServer; servers: { s1: string } }> {
   const server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "own",
     servers: { s1: "127.0.0.1:0" },

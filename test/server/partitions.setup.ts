@@ -38,6 +38,7 @@ export class PartedCluster {
     const { servers, network, folder } = this;
     const idAt = (address: string) => Object.keys(servers).find((to) => servers[to] === address);
     const server = await startServer({
+      founding: true,
       id,
       clusterId: "parted",
       servers,

@@ -28,6 +28,7 @@ function besideServer(code: string): string {
     if (process.getuid() === 0) process.setuid(${NOBODY});
     const folder = process.argv[1];
     const server = await startServer({
+founding: true,
       id: "s1", clusterId: "c", servers: { s1: "127.0.0.1:0" }, folder,
       timing: { heartbeatMs: 20, electionTimeoutMs: 50 }, limits: { snapshotBytes: 1000 },
       machine: { apply: () => "", query: () => "", snapshot: () => [String(performance.now())], restore() {} },

@@ -91,6 +91,7 @@ test("a client learns that a command without an answer was executed", async () =
   for (const n of [1, 2, 3]) await send(keyed(n, "long"));
   const folder = mkdtempSync(join(tmpdir(), "lockstep-answers-"));
   const server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "c",
     servers: { s1: "127.0.0.1:0" },

@@ -24,7 +24,7 @@ async function restart(machine: Machine, { startServer } = current) {
   await cluster.stop("s1");
   const own = { id: "s1", clusterId: "changing", servers, folder: cluster.folderOf("s1") };
   const timing = { heartbeatMs: 40, electionTimeoutMs: 300 };
-  const server = await startServer({ ...own, machine, timing, segmentBytes: 4096 });
+  const server = await startServer({ ...own, founding: true, machine, timing, segmentBytes: 4096 });
   cluster.running.set("s1", server);
   await server.waitForLeader().catch(() => {});
   return server;
@@ -59,12 +59,11 @@ test("a log with sessions opens only with a SessionMachine, which may be hidden 
   await expect42(await restart(new old.SessionMachine(new Register()), old));
 });
 
-test("a log of release 0.6.0 with sessions warns a server without them", async () => {
+test("a log of release 0.6.0 with sessions stops a server without them", async () => {
   await restart(withSessions(), (await loadRelease("b662354", cluster.folder)) as typeof current);
   await store42();
   await cluster.stop("s1");
-  await cluster.start("s1", { machine: new Register(), servers, joins: false });
-  expect(cluster.logged.map(({ message }) => message).join()).toContain("no SessionMachine");
+  await expect(restart(new Register())).rejects.toThrow("no SessionMachine");
   await expect42(await restart(hide(withSessions())));
 });
 
@@ -128,9 +127,9 @@ test("text that a needless BytesMachine of 0.7.0 has written stops no correct se
 test("a copy is marked, and no flipped bit in its first line changes what is restored", async () => {
   const server = await restart(new Register());
   await server.execute("42");
-  expect(await server.backup({ latest: true })).not.toHaveProperty("copyOf");
+  expect(await server.backup()).not.toHaveProperty("copyOf");
   const file = join(cluster.folder, "backup");
-  await current.saveBackup(file, await server.backup());
+  await current.saveBackup(file, await server.backup({ latest: false }));
   const bytes = readFileSync(file);
   const { snapshot, copyOf } = await readBackup(file);
   expect(copyOf).toBe("s1");

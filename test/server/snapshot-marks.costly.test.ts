@@ -242,7 +242,7 @@ describe.each(["this thread", "a thread"] as const)(
       onTestFinished(() => thread.stop());
       const snapshotWrappers = stack === "plain" ? [] : (["SessionMachine"] as const);
       return {
-        machine: { ...(await thread.holder(stack, state)), snapshotWrappers },
+        machine: { ...(await thread.holder(stack, state)), snapshotWrappers, mayBeEmpty: true },
         state: thread.state,
       };
     }

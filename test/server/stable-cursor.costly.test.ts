@@ -18,6 +18,8 @@ afterEach(() => cluster.remove());
 /** Its cursor opens late, and then waits after the first row until the test lets it go on. */
 class Table {
   cursorIsStable = true;
+  /** Without it, the server reads a cursor after the first command, which a test may hold. */
+  mayBeEmpty = true;
   rows: string[] = [];
   cursors = 0;
   mostCursors = 0;
@@ -58,6 +60,7 @@ class Table {
 function asBytes(table: Table) {
   return new BytesMachine({
     cursorIsStable: true,
+    mayBeEmpty: true,
     apply: (command) => Buffer.from(table.apply(`${command}`)),
     query: () => Buffer.from(table.query()),
     async *snapshot() {
@@ -74,6 +77,9 @@ async function restart(machine: AnyStateMachine | CursorStateMachine) {
   await server.barrier();
   return server;
 }
+
+/** A copy begins in the next turn, without a confirmation. */
+const COPY = { latest: false };
 
 const untilOpen = (table: Table) => until(() => table.cursors === 1 || null);
 
@@ -117,9 +123,9 @@ test("backups get their cursors one after the other, while commands go on", asyn
   const server = await restart(table);
   await server.execute("a");
   table.hold();
-  const first = server.backup();
+  const first = server.backup(COPY);
   await server.execute("b");
-  const second = server.backup();
+  const second = server.backup(COPY);
   await server.execute("c");
   expect(table.cursors).toBe(1);
   table.goOn();
@@ -133,7 +139,7 @@ test.each(["snapshot", "backup"])(
     const [table, restored] = [new Table(), new Table()];
     const server = await restart(table);
     const backups: string[] = [];
-    const takeBackup = async () => backups.push([...(await server.backup()).texts].join(""));
+    const takeBackup = async () => backups.push([...(await server.backup(COPY)).texts].join(""));
     const takeSnapshot = () => server.takeSnapshot();
     const [first, second] =
       kind === "backup" ? [takeBackup, takeSnapshot] : [takeSnapshot, takeBackup];
@@ -158,12 +164,35 @@ test("the look at a snapshot before the first command waits for a backup's curso
   const table = Object.assign(new Table(), { rows: ["given"] });
   const server = await restart(table);
   table.hold();
-  const backup = server.backup();
+  const backup = server.backup(COPY);
   await untilOpen(table);
   const executed = server.execute("a");
   await until(() => server.status().commitIndex === 2 || null);
   table.goOn();
   await Promise.all([backup, executed]);
+  expect(table.mostCursors).toBe(1);
+});
+
+test("the cursor of a backup that was given up is closed, and delays no other", async () => {
+  const table = new Table();
+  const server = await restart(table);
+  await server.execute("a");
+  const { snapshot } = Table.prototype;
+  table.snapshot = async function* () {
+    table.snapshot = snapshot;
+    table.cursors++;
+    try {
+      for (;;) yield await setTimeout(1, "row");
+    } finally {
+      table.cursors--;
+    }
+  };
+  const abort = new AbortController();
+  const givenUp = expect(server.backup({ signal: abort.signal })).rejects.toThrow("aborted");
+  await untilOpen(table);
+  abort.abort();
+  await givenUp;
+  expect([...(await server.backup()).texts]).toEqual(["a\n"]);
   expect(table.mostCursors).toBe(1);
 });
 
@@ -213,7 +242,7 @@ test("the leader's snapshot is restored only after the cursor has ended", async 
   await cluster.execute("a");
   await until(() => table.rows.length > 0 || null);
   table.hold();
-  const before = follower.backup();
+  const before = follower.backup(COPY);
   await untilOpen(table);
 
   cluster.passes = (...ends) => !ends.includes("s3");
@@ -221,7 +250,7 @@ test("the leader's snapshot is restored only after the cursor has ended", async 
   await (await cluster.leader()).takeSnapshot();
   cluster.passes = () => true;
   await until(() => follower.status().snapshotIndex >= index || null);
-  const after = follower.backup();
+  const after = follower.backup(COPY);
   await setTimeout(0);
   expect(table.rows).not.toContain("b");
 

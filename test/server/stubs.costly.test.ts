@@ -1,19 +1,16 @@
-/** A snapshot that shows no state neither loses nor repeats commands in silence. */
+/** A snapshot that shows no state neither loses nor repeats commands. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type NodeServerOptions, SessionMachine } from "../../src/index.ts";
-import { LocalCluster, Register } from "./cluster.ts";
+import { LocalCluster, Register, until } from "./cluster.ts";
 
 let cluster: LocalCluster;
-let warnings: string[];
 beforeEach(() => {
   cluster = new LocalCluster(1, { traceFile: null });
-  warnings = [];
-  vi.spyOn(process, "emitWarning").mockImplementation((text) => void warnings.push(`${text}`));
 });
-afterEach(async () => {
-  await cluster.remove();
-  vi.restoreAllMocks();
-});
+afterEach(() => cluster.remove());
+
+const NAMES_THE_OPTION = /may be a stub.*mayBeEmpty: true/;
+const SMALL_LOG = { limits: { snapshotBytes: 100_000 } };
 
 const makeStub = (...pieces: string[]) =>
   Object.assign(new Register(), { snapshot: () => pieces, restore() {} });
@@ -39,35 +36,77 @@ test("no snapshot comes before a snapshotBytes that is set", async () => {
   expect(snapshot).not.toHaveBeenCalled();
 });
 
-test.each([[[]], [["{}"]], [["later"]]])("the stub %j replaces no log early", async (pieces) => {
-  await restart(new SessionMachine(makeStub(...pieces)));
+test.each([[[]], [["{}"]], [["later"]]])("the stub %j replaces no log", async (pieces) => {
+  const first = await restart(new SessionMachine(makeStub(...pieces)));
   await writeOneMegabyte();
-  const second = makeStub(...pieces);
-  const server = await restart(new SessionMachine(second));
-  expect(second.commands).toHaveLength(20);
-  expect(warnings).toEqual([]);
+  await expect(first.takeSnapshot()).rejects.toThrow(NAMES_THE_OPTION);
 
-  expect(await server.takeSnapshot()).toBeGreaterThan(20);
-  expect(warnings).toEqual([expect.stringContaining("shows nothing of the commands")]);
+  const second = makeStub(...pieces);
+  await restart(new SessionMachine(second));
+  expect(second.commands).toHaveLength(20);
 });
 
-test("a state that is empty again gets no warning", async () => {
+test("a stub's full log rejects commands, and keeps all that it has taken", async () => {
+  const server = await restart(makeStub(), SMALL_LOG);
+  let acknowledged = 0;
+  const rejection = await until(async () => {
+    const outcome = await server.execute("x".repeat(30_000));
+    if (outcome.status === "executed") acknowledged++;
+    return outcome.status === "refused" ? outcome.reason : null;
+  });
+  expect(rejection).toMatch(NAMES_THE_OPTION);
+  expect(rejection).toContain("snapshotBytes");
+  expect(await server.query("0")).toMatchObject({ status: "executed" });
+
+  const corrected = new Register();
+  const again = await restart(corrected, SMALL_LOG);
+  expect(corrected.commands).toHaveLength(acknowledged);
+  expect(await again.execute("more")).toMatchObject({ status: "executed" });
+});
+
+test("a state machine that may be empty compacts its log, and opens again", async () => {
+  const makeEmpty = () => Object.assign(makeStub(), { mayBeEmpty: true });
+  const server = await restart(new SessionMachine(makeEmpty()), SMALL_LOG);
+  await writeOneMegabyte();
+  const index = await server.takeSnapshot();
+  expect(index).toBeGreaterThan(20);
+
+  const withoutOption = await restart(new SessionMachine(makeStub()));
+  expect(withoutOption.status().snapshotIndex).toBe(index);
+});
+
+test("a state that has changed may be empty again without the option", async () => {
   const machine = new Register();
   const server = await restart(machine);
-  for (const commands of [["job"], []]) {
-    await cluster.execute("job");
-    machine.commands = commands;
-    await server.takeSnapshot();
-  }
-  expect(warnings).toEqual([]);
+  await cluster.execute("job");
+  await server.barrier();
+  machine.commands = [];
+  expect(await server.takeSnapshot()).toBeGreaterThan(0);
 });
 
-test("a used object with a constant snapshot gets a warning", async () => {
-  const machine = makeStub("later");
+test.each([
+  ["a constant snapshot", () => makeStub("later")],
+  ["an empty snapshot", () => makeStub()],
+  ["no snapshot", () => Object.assign(new Register(), { snapshot: () => expect.fail("later") })],
+])("a used object with %s stops the start", async (_, make) => {
+  const machine = make();
   await restart(machine);
   await cluster.execute("once");
+  await expect(restart(machine)).rejects.toThrow(/has had commands already.*isReusable/);
+  expect(machine.commands).toEqual(["once"]);
+});
+
+test("a cleared object starts again, also if its first commands changed nothing", async () => {
+  const machine = new Register();
+  machine.snapshot = function* () {
+    yield JSON.stringify(this.commands.filter((command) => command !== "nothing"));
+  };
   await restart(machine);
-  expect(warnings).toEqual([expect.stringContaining("was used before")]);
+  for (const command of ["nothing", "nothing", "nothing", "once"]) await cluster.execute(command);
+  await cluster.stop("s1");
+  machine.commands = [];
+  await restart(machine);
+  expect(machine.commands).toHaveLength(4);
 });
 
 test("a used object is rejected if only the end of a large snapshot differs", async () => {
@@ -77,12 +116,10 @@ test("a used object is rejected if only the end of a large snapshot differs", as
   await expect(restart(machine)).rejects.toThrow("has had commands already");
 });
 
-test.each([false, true])(
-  "a backup of a stub gets a warning; a copy: %s",
-  async (snapshotIsCopy) => {
-    const server = await restart(Object.assign(makeStub("{}"), { snapshotIsCopy }));
-    await cluster.execute("order 1");
-    expect([...(await server.backup()).texts]).toEqual(["{}"]);
-    expect(warnings).toEqual([expect.stringContaining("a backup shows nothing")]);
-  },
-);
+test.each([false, true])("a stub gives no backup; a copy: %s", async (snapshotIsCopy) => {
+  const server = await restart(Object.assign(makeStub("{}"), { snapshotIsCopy }));
+  await cluster.execute("order 1");
+  const read = async () => [...(await server.backup()).texts];
+  await expect(read()).rejects.toThrow(NAMES_THE_OPTION);
+  expect(await server.execute("order 2")).toMatchObject({ status: "executed" });
+});

@@ -183,7 +183,7 @@ test.each([
   await saveBackup(file, await reader.backup());
   // Only a text with half of a pair needs the version that earlier releases reject.
   expect(readFileSync(file, "utf8")).toContain(`"version":${sent === TEXTS ? 2 : 1},`);
-  const inMemory = await late.server.backup();
+  const inMemory = await late.server.backup({ latest: false });
   await here.stop("s1");
   for (const [id, backup] of [
     ["file", file],

@@ -41,6 +41,7 @@ export function holder(stack: Stack, state: string, methods = {}, of = CURRENT) 
     apply: () => data(""),
     query: () => data(""),
     snapshot: () => [data(held.state)],
+    mayBeEmpty: true,
     restore: (snapshot: string | Buffer) => (held.state = snapshot.toString()),
     ...methods,
   };

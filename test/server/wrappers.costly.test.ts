@@ -1,5 +1,5 @@
 /** A wrapper keeps every check of the server, and reads the snapshots of earlier releases. */
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { SettingError, StateMachineFault } from "../../src/index.ts";
 import { textOf } from "../../src/server/codec/index.ts";
 import { answerOf, applyTo, restoreTo } from "../../src/server/host/machine-calls.ts";
@@ -37,16 +37,12 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     }
   });
 
-  test("an answer that release 0.5.0 accepted gets a warning", async () => {
-    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    const methods = { apply: () => (stack.includes("sessions") ? undefined : "") };
+  test("an answer of the wrong type is a fault", () => {
+    const { machine } = holder(stack, "", { apply: () => undefined });
     const command = encodeSessionCommand({ type: "keyed", key: "k", command: "x".repeat(300) });
-    const earlier = holder(stack, "", methods, await releasedWrappers()).machine;
-    expect(applyTo(holder(stack, "", methods).machine, command, 7, false, CONTEXT)).toBe(
-      earlier.apply(command, 7, false, CONTEXT),
+    expect(() => applyTo(machine, command, 7, false, CONTEXT)).toThrow(
+      /apply returned undefined .* index 7/,
     );
-    expect(warn).toHaveBeenCalledWith(expect.stringMatching(/apply returned .*: a .* is expected/));
   });
 
   test("a wrapper in another process keeps its snapshots, also with release 0.5.0", async () => {

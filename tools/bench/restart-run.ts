@@ -29,6 +29,7 @@ const SAMPLES = 200;
 
 const [folder = "", commands] = process.argv.slice(2);
 const server = await startServer({
+  founding: true,
   id: "s1",
   clusterId: "restart",
   servers: { s1: "127.0.0.1:1" },

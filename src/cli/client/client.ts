@@ -2,6 +2,7 @@
 
 import { dirname } from "node:path";
 import { ClientError, StoreClient } from "../../server/client/index.ts";
+import { STORE_IS_FULL } from "../../server/codec/client.ts";
 import { NoProgress } from "../../server/members/carry-out.ts";
 import { MembersError } from "../../server/members/types.ts";
 import type { ServerStatus } from "../../server/running-server.ts";
@@ -62,8 +63,8 @@ Examples:
   lockstep client cas colour green blue --config s1.json --json
   lockstep client replace s3 s4=127.0.0.1:7004
 
-Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the cluster does
-not answer (the message says whether the command may have been executed), or a change of the members
+Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the store is full,
+the cluster does not answer (the message says whether the command may have been executed), or a change of the members
 makes no progress.
 `;
 
@@ -94,15 +95,16 @@ export const clientCommand: Command = {
       if (error instanceof SettingError) throw badInput(error.message);
       if (!(error instanceof ClientError)) throw error;
       // Only the deadline above closes the client early, so the user sees a timeout. The
-      // replaced words must be those of src/server/client/cluster-client.ts.
+      // replaced words must be those of src/server/client/connections.ts.
       const doubt =
         error.code === "closed" && error.mayHaveBeenExecuted ? ": it may have been executed" : "";
       const message = error.message.replace(
         "the client was closed",
         `no result within ${timeoutMilliseconds} ms${doubt}`,
       );
+      const isBadInput = error.code === "refused" && !error.reason.startsWith(STORE_IS_FULL);
       throw new CommandError(
-        error.code === "refused" ? EXIT.badInput : EXIT.environment,
+        isBadInput ? EXIT.badInput : EXIT.environment,
         `${message}.${error.mayHaveBeenExecuted ? "" : adviceAfterFailure(parsed.action)}`,
       );
     } finally {

@@ -14,6 +14,7 @@ import {
   group,
   isObject,
   kind,
+  POSITIVE_INTEGER,
   required,
   SettingError,
   type SettingsOf,
@@ -48,6 +49,7 @@ export interface ServeSettings {
   readonly electionTimeoutMs?: number;
   readonly slowDiskHandover?: boolean;
   readonly segmentBytes?: number;
+  readonly maxStoreBytes?: number;
   readonly logLevel?: LogLevelName;
 }
 
@@ -72,6 +74,7 @@ const SETTINGS: SettingsOf<ServeSettings> = {
   tls: group({ authority: PEM_FILE, certificate: PEM_FILE, key: PEM_FILE }),
   ...TIMING_SETTINGS,
   segmentBytes: SEGMENT_BYTES,
+  maxStoreBytes: POSITIVE_INTEGER,
   logLevel: kind(`${LOG_LEVELS.join(", ")} is expected`, (given) =>
     LOG_LEVELS.some((level) => level === given),
   ),
@@ -90,10 +93,9 @@ export const SERVE_OPTIONS = {
   "folder DIR": "this server's folder; made if it is missing [folder]",
   join: `join an existing cluster: wait until lockstep client add or replace names this server.
     Needs --listen, but no --server. Has no effect after the first start [join]`,
-  "no-founding": `never found a cluster with an empty folder. Use it in production: a server
-    that has lost its folder then does not start [founding: false]`,
-  founding: `allow an empty folder although the settings forbid it, for the first start of a new
-    cluster`,
+  founding: `found a new cluster in an empty folder. Give it only to the first start of each of
+    the first servers [founding]`,
+  "no-founding": "do not start on an empty folder; this is the default [founding: false]",
   "listen HOST:PORT": "where to listen, if not at this server's address [listen]",
   "http NAME=HOST:PORT...": `where a server's HTTP API is: /kv/KEY, /status, /metrics; once for each
     server, so that this one can redirect to the leader [http: an object]`,
@@ -114,6 +116,8 @@ export const SERVE_OPTIONS = {
     "keep leading with a disk that is far slower than the others [slowDiskHandover: false]",
   "segment-bytes N":
     "the size of a file of the write-ahead log (16777216), 4096 to 1073741824 [segmentBytes]",
+  "max-store-bytes N": `the most memory for keys and values; by default about a quarter of
+    Node's heap [maxStoreBytes]`,
   "log-level info|warn|error": "the lowest level that is logged (info) [logLevel]",
   json: "one JSON document on standard output once the server takes part",
 };
@@ -171,6 +175,7 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
     heartbeatMs: integerOf("--heartbeat-ms", values["heartbeat-ms"]),
     electionTimeoutMs: integerOf("--election-timeout-ms", values["election-timeout-ms"]),
     segmentBytes: integerOf("--segment-bytes", values["segment-bytes"]),
+    maxStoreBytes: integerOf("--max-store-bytes", values["max-store-bytes"]),
     logLevel: values["log-level"],
   });
   return { settings: checkSettings(settings, values.config ?? "the flags"), json: values.json };

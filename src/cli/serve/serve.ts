@@ -6,7 +6,6 @@ import type { NodeServerOptions } from "../../server/settings/options.ts";
 import { SettingError } from "../../server/settings/settings.ts";
 import { startServer } from "../../server/start-server.ts";
 import { KeyValueMachine } from "../../server/state-machine.ts";
-import { FolderInUse } from "../../server/storage/folder-lock.ts";
 import { blockingFiles } from "../../server/storage/node-files.ts";
 import { LogDamage } from "../../server/storage/storage.ts";
 import { TraceNotResumable } from "../../server/trace/trace-file.ts";
@@ -23,7 +22,7 @@ import { giveUpUnreadOutput, logTo } from "./log-lines.ts";
 
 const HELP = `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
 SIGTERM or SIGINT, then takes no more commands, answers those it has taken, and ends. Without TLS,
-SIGHUP does the same.
+SIGHUP does the same. Give --founding only to the first start of a new cluster.
 
 Usage: lockstep serve --config FILE [OPTIONS]
        lockstep serve --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR [OPTIONS]
@@ -35,14 +34,14 @@ The log goes to standard error, one JSON object a line. Lines for which its disk
 are left out and counted.
 
 Examples:
-  lockstep serve --id s1 --cluster demo --folder s1 --server s1=127.0.0.1:7001 \\
+  lockstep serve --founding --id s1 --cluster demo --folder s1 --server s1=127.0.0.1:7001 \\
     --server s2=127.0.0.1:7002 --server s3=127.0.0.1:7003
   lockstep serve --config s1.json --trace traces/s1.ndjson
   lockstep serve --id s4 --cluster demo --folder s4 --join --listen 127.0.0.1:7004
 
 Exit codes: 0 stopped by a signal; 2 bad usage, a path of the wrong kind, or a folder that is not
-this server's or is damaged; 3 the machine lacks something: the disk failed or is full, an address
-is in use.
+this server's or is damaged; 3 another start may succeed: the disk failed or is full, the folder or
+an address is in use, or a name or an address is not there yet.
 `;
 
 export const serveCommand: Command = {
@@ -99,14 +98,13 @@ function exitCodeOf(error: Error): ExitCode {
   const isInput =
     error instanceof SettingError ||
     error instanceof LogDamage ||
-    error instanceof FolderInUse ||
     error instanceof TraceNotResumable;
   return isInput ? EXIT.badInput : EXIT.environment;
 }
 
 function optionsOf(settings: ServeSettings, log: Log): NodeServerOptions {
-  const { id, clusterId, servers = {}, folder, join = false, founding = true } = settings;
-  const { listen, http, health, trace, tls } = settings;
+  const { id, clusterId, servers = {}, folder, join = false, founding = false } = settings;
+  const { listen, http, health, trace, tls, maxStoreBytes } = settings;
   const { heartbeatMs, electionTimeoutMs, segmentBytes, slowDiskHandover = true } = settings;
   const later = settings.traceLater?.split(",");
   const first = Object.keys(servers).filter((name) => !later?.includes(name));
@@ -118,7 +116,7 @@ function optionsOf(settings: ServeSettings, log: Log): NodeServerOptions {
     founding,
     slowDiskHandover,
     folder,
-    machine: new KeyValueMachine(),
+    machine: new KeyValueMachine(maxStoreBytes === undefined ? {} : { maxStoreBytes }),
     http: http ?? null,
     health: health ?? null,
     traceFile: trace ?? null,

@@ -29,7 +29,7 @@ export async function unlessAborted<Result>(
 }
 
 /** A timer with a longer time would fire at once. */
-const MAX_TIMER_MILLISECONDS = 2 ** 31 - 1;
+export const MAX_TIMER_MILLISECONDS = 2 ** 31 - 1;
 
 /** Returns the result of `work`. If the time is up first, rejects with `late()`. */
 export function unlessLate<Result>(
@@ -41,5 +41,19 @@ export function unlessLate<Result>(
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(late()), Math.max(1, milliseconds));
     work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** The result of `work`, which never rejects; null if that takes longer. */
+export function within<Result>(
+  milliseconds: number,
+  work: Promise<Result>,
+): Promise<Result | null> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(null), milliseconds);
+    void work.then((result) => {
+      clearTimeout(timer);
+      resolve(result);
+    });
   });
 }

@@ -67,3 +67,13 @@ export function answerForgotten(): ClientError {
   const fault = "the command was executed before, and the servers no longer have its answer";
   return maybeExecuted("unknown", fault);
 }
+
+/**
+ * The error of a call that has failed after any number of attempts.
+ *
+ * @internal
+ */
+export function failure(code: ClientErrorCode, reason: string, mayHaveRun: boolean): ClientError {
+  const message = mayHaveRun ? `${reason}: it may have been executed, and may yet be` : reason;
+  return new ClientError(code, message, mayHaveRun, reason);
+}

@@ -28,7 +28,10 @@ export interface ClusterClientOptions {
    * each answer to another starts its time again. Once it is sent, its wait at the server counts.
    */
   readonly timeoutMilliseconds?: number;
-  /** The time limit of one attempt. After it, another server is tried. */
+  /**
+   * How long a server may be silent before another is tried: 2 s. A leader that is only slow gets
+   * the whole time of the call.
+   */
   readonly attemptMilliseconds?: number;
   /**
    * The longest command or query that the servers accept, in characters. Longer ones are not sent.

@@ -35,6 +35,11 @@ export class KnownServers {
     return this.#addresses.get(server) ?? "";
   }
 
+  /** The server with its address, for messages. */
+  describe(server: string): string {
+    return `${server} (${this.addressOf(server)})`;
+  }
+
   /**
    * Records the addresses that a server reports. A known address is kept until it fails: see
    * `avoid`.

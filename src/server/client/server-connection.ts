@@ -41,8 +41,6 @@ export interface ServerConnectionOptions {
   readonly tls: TlsOptions | null;
   /** The time limit for connecting, after the look-up of the name. */
   readonly connectMilliseconds: number;
-  /** The time limit of the probe that follows a timeout. By default that for connecting. */
-  readonly probeMilliseconds?: number;
 }
 
 /** The peer is not the intended server, so a retry would not help. */
@@ -56,19 +54,23 @@ export class HandshakeError extends Error {
 /** The server's response, or `lost` if the connection ended or the request timed out. */
 export type Answer = ResponseOutcome | { readonly status: "lost"; readonly reason: string };
 
+/** What a server shows while a request waits for its answer. */
+export type Sign = "leads" | "follows" | "silent";
+
 /** A connection to one server, with any number of requests in flight. */
 export class ServerConnection {
   readonly #socket: Socket;
   readonly #sender: FrameSender;
   readonly #reader = new FrameReader(MAX_HANDSHAKE_BYTES);
   readonly #waiting = new Map<number, (answer: Answer) => void>();
-  readonly #probeMilliseconds: number;
   #lastNumber = 0;
   /** Counts the arrivals of bytes. If it has not changed, the server has been silent. */
   #piecesReceived = 0;
-  /** The latest time at which a request times out. */
-  #lastDeadline = 0;
-  #isProbing = false;
+  /** Whether a request has timed out, and no byte has come since it was sent. */
+  #isSilent = false;
+  /** Whether it ends with its last answer. */
+  #isRetired = false;
+  #probe: { readonly sign: Promise<Sign>; readonly validUntil: number } | null = null;
   /** The server has welcomed this client. It stays true after the end. */
   #isOpen = false;
   /**
@@ -79,8 +81,7 @@ export class ServerConnection {
   #endReason: string | null = null;
   #stopConnectTimer: () => void = () => {};
 
-  private constructor(socket: Socket, probeMilliseconds: number) {
-    this.#probeMilliseconds = probeMilliseconds;
+  private constructor(socket: Socket) {
     this.#socket = socket;
     this.#sender = new FrameSender(socket, Number.POSITIVE_INFINITY);
   }
@@ -89,8 +90,7 @@ export class ServerConnection {
   static async open(options: ServerConnectionOptions): Promise<ServerConnection> {
     const address = parseAddress(options.address);
     const socket = dial(address, options.id, options.tls);
-    const { probeMilliseconds = options.connectMilliseconds } = options;
-    const connection = new ServerConnection(socket, probeMilliseconds);
+    const connection = new ServerConnection(socket);
     const { tls } = options;
     if (tls !== null) {
       const end = (reason: string): void => connection.end(reason);
@@ -122,6 +122,11 @@ export class ServerConnection {
     return this.#endReason !== null;
   }
 
+  /** Whether a new request should take a new connection: this one may be broken without a reset. */
+  get isDoubtful(): boolean {
+    return this.isEnded || this.#isSilent;
+  }
+
   /** Sends a request. The answer is `lost` after a timeout, or if the connection ends. */
   request(kind: RequestKind, text: string, milliseconds: number): Promise<Answer> {
     if (this.#endReason !== null) {
@@ -129,13 +134,13 @@ export class ServerConnection {
     }
     const number = ++this.#lastNumber;
     const piecesBefore = this.#piecesReceived;
-    this.#lastDeadline = Math.max(this.#lastDeadline, performance.now() + milliseconds);
     return new Promise((resolve) => {
       const onTimeout = (): void => {
         if (!this.#waiting.delete(number)) return;
         const reason = `no answer within ${Math.round(milliseconds)} ms`;
+        if (this.#piecesReceived === piecesBefore) this.#isSilent = true;
         resolve({ status: "lost", reason });
-        if (this.#piecesReceived === piecesBefore) this.#probe();
+        this.#endIfUnused();
       };
       // An answer still counts if it arrived in time but this process was too busy to read it.
       const timer = setTimeout(() => setImmediate(onTimeout), milliseconds);
@@ -161,20 +166,35 @@ export class ServerConnection {
     this.#waiting.clear();
   }
 
+  /** Ends the connection once no request waits on it. A slow server may still answer these. */
+  retire(): void {
+    this.#isRetired = true;
+    this.#endIfUnused();
+  }
+
+  #endIfUnused(): void {
+    if (this.#isRetired && this.#waiting.size === 0) this.end("the connection has gone silent");
+  }
+
   /**
-   * Ends the connection if it is silent. A server gives its status at once, also while a request is
-   * slow, so any byte shows that the connection works.
+   * Tells a slow server from a dead one. A server gives its status at once, also while a request is
+   * slow. All slow requests share one probe.
    */
-  #probe(): void {
-    if (this.#isProbing) return;
-    this.#isProbing = true;
-    const piecesBefore = this.#piecesReceived;
-    // Requests in flight keep their whole time limits.
-    const limit = Math.max(this.#probeMilliseconds, this.#lastDeadline - performance.now());
-    this.request("status", "", limit).then(() => {
-      this.#isProbing = false;
-      if (this.#piecesReceived === piecesBefore) this.end("the connection has gone silent");
-    });
+  probe(milliseconds: number): Promise<Sign> {
+    const now = performance.now();
+    if (this.#probe === null || now > this.#probe.validUntil) {
+      this.#probe = { sign: this.#askForSign(milliseconds), validUntil: now + milliseconds / 2 };
+    }
+    return this.#probe.sign;
+  }
+
+  async #askForSign(milliseconds: number): Promise<Sign> {
+    const status = await this.request("status", "", milliseconds);
+    if (status.status === "executed") {
+      return JSON.parse(status.answer).role === "Leader" ? "leads" : "follows";
+    }
+    // A server that has too many requests of this client reads no more, but it answers those.
+    return this.isDoubtful ? "silent" : "leads";
   }
 
   /** A likely cause, if the server closed the connection during the handshake. */
@@ -197,6 +217,7 @@ export class ServerConnection {
 
   #receive(piece: Buffer, onOpen: () => void): void {
     this.#piecesReceived++;
+    this.#isSilent = false;
     try {
       this.#reader.push(piece);
       while (this.#endReason === null) {
@@ -237,59 +258,6 @@ export class ServerConnection {
     const resolve = this.#waiting.get(number);
     this.#waiting.delete(number);
     resolve?.(outcome);
-  }
-}
-
-/** The request was not sent: the server is unreachable, or is not the intended one. */
-export interface NoConnection {
-  readonly status: "unreachable" | "misdirected";
-  readonly reason: string;
-}
-
-/** Any answer other than `executed`. */
-export type Fault = Exclude<Answer, { readonly status: "executed" }> | NoConnection;
-
-/** The order of faults in a message: the most informative comes first. */
-const RANKS: Readonly<Record<Fault["status"], number>> = {
-  misdirected: 0,
-  refused: 1,
-  notLeader: 2,
-  unknown: 3,
-  lost: 3,
-  unreachable: 4,
-};
-
-/** The latest fault of each server, for the error message of a failed request. */
-export class Faults {
-  readonly #byServer = new Map<string, { readonly fault: Fault; readonly text: string }>();
-
-  /** Records a fault and returns its description. `name` is the server's name in that text. */
-  note(server: string, name: string, fault: Fault): string {
-    const text = `${name}${textOf(fault)}`;
-    this.#byServer.set(server, { fault, text });
-    return text;
-  }
-
-  /** Whether none of the servers is the intended one, so that a retry would not help. */
-  areAllMisdirected(servers: readonly string[]): boolean {
-    return servers.every((server) => this.#byServer.get(server)?.fault.status === "misdirected");
-  }
-
-  /** Describes all faults, the most informative first. */
-  toString(): string {
-    const found = [...this.#byServer.values()];
-    found.sort((a, b) => RANKS[a.fault.status] - RANKS[b.fault.status]);
-    return found.map(({ text }) => text).join("; ");
-  }
-}
-
-function textOf(fault: Fault): string {
-  switch (fault.status) {
-    case "notLeader":
-      return " does not lead";
-    case "refused":
-      return ` rejects it: ${fault.reason}`;
-    default:
-      return `: ${fault.reason}`;
+    this.#endIfUnused();
   }
 }

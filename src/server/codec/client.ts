@@ -21,7 +21,7 @@ export interface Request {
   /**
    * Depends on the kind: the command; the query; the part of a backup; a step of a membership
    * change as JSON, or empty to read the members; the next leader, or empty for any. For the status
-   * it is empty or WITH_ADDRESSES, which release 0.1.0 treats as empty.
+   * it is empty, WITH_ADDRESSES or WITH_PIECES.
    */
   readonly text: string;
 }
@@ -29,10 +29,13 @@ export interface Request {
 /** Asks for the addresses of all members beside the status: `{"addresses":{"s1":"HOST:PORT"}}`. */
 export const WITH_ADDRESSES = "addresses";
 
+/** Asks for `cursorPieces` beside the status. That count shows that a backup makes progress. */
+export const WITH_PIECES = "pieces";
+
 /** Asks a leader before a backup for an index that includes every acknowledged write. */
 export const LATEST = "latest";
 
-/** The answer to a request for a part before any backup began; in older releases also to LATEST. */
+/** The answer to a request for a part before any backup began. */
 export const NO_BACKUP_BEGUN = "no backup has begun";
 
 /** The longest frame that clients accept: the longest answer and its envelope. */
@@ -47,6 +50,9 @@ export const ANSWERS_TOO_LONG = {
 /** The reason to reject a command that would be taken for an entry with the members. */
 export const RESERVED_FOR_MEMBERS =
   'a command must not begin with "§members ", which marks a change of the members';
+
+/** The beginning of the reason to reject a write for which the store has no room. It is final. */
+export const STORE_IS_FULL = "the state machine's store is full";
 
 /** The reason to reject a request after a stop has begun. */
 export const STOPPING = "the server is stopping";

@@ -40,7 +40,8 @@ export class BackupParts {
   #askedAt = 0;
   /** The reason to reject a request for a part while `#parts` is null. */
   #whyNone = NO_BACKUP_BEGUN;
-  #isClosed = false;
+  /** Aborts when the client has gone, so that its backup delays no other. */
+  readonly #gone = new AbortController();
 
   constructor(server: RunningServer, inProgress: BackupsInProgress) {
     this.#server = server;
@@ -58,7 +59,7 @@ export class BackupParts {
 
   /** The client has gone. */
   close(): void {
-    this.#isClosed = true;
+    this.#gone.abort();
     this.#abandon();
   }
 
@@ -75,7 +76,11 @@ export class BackupParts {
       const parts = this.#parts;
       if (parts === null) return { status: "refused", reason: this.#whyNone };
       this.#askedAt = performance.now();
-      const { value = "", done } = await parts.next();
+      const { value = "", done } = await parts.next().catch((error: unknown) => {
+        // A further request must not find the end, and take the backup for complete.
+        if (parts === this.#parts) this.#abandon();
+        throw error;
+      });
       // A new backup may have replaced this one during the `await`, and stays counted.
       if (done === true && parts === this.#parts) this.#uncount();
       return { status: "executed", index: 0, answer: value };
@@ -94,10 +99,11 @@ export class BackupParts {
     }
     // Counted while the state is captured too, or any number of captures could pass the limit.
     this.#inProgress.count++;
-    const { index, term, texts } = await this.#server.backup().finally(() => {
+    const { signal } = this.#gone;
+    const { index, term, texts } = await this.#server.backup({ signal }).finally(() => {
       this.#inProgress.count--;
     });
-    if (this.#isClosed) {
+    if (signal.aborted) {
       dropRest(texts);
       return { status: "refused", reason: "the client has gone" };
     }

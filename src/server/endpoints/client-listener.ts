@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import type { ServerId } from "../../core/index.ts";
+import { WITH_PIECES } from "../codec/client.ts";
 import {
   ANSWERS_TOO_LONG,
   ByteReader,
@@ -308,8 +309,9 @@ class ClientConnection implements Holder {
     this.#quietSince = null;
     switch (kind) {
       case "status": {
-        const more = text === WITH_ADDRESSES ? { addresses: addressesOf(server) } : {};
-        const answer = JSON.stringify({ ...server.status(), ...more });
+        const addresses = text === WITH_ADDRESSES ? addressesOf(server) : undefined;
+        const cursorPieces = text === WITH_PIECES ? server.cursorPieces : undefined;
+        const answer = JSON.stringify({ ...server.status(), addresses, cursorPieces });
         this.#respond(number, { status: "executed", index: 0, answer });
         return;
       }

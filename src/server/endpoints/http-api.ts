@@ -9,6 +9,7 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { ServerId } from "../../core/index.ts";
 import { errorText } from "../../support/unknown.ts";
+import { STORE_IS_FULL } from "../codec/client.ts";
 import { TOO_MANY_CLIENTS } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import { METRICS_CONTENT_TYPE, type Metric, metricsText } from "../monitoring/metrics.ts";
@@ -44,6 +45,9 @@ import { changeReply, membersReply } from "./members-route.ts";
 import { operationOf, requestFor, STORE_METHODS, storeReply } from "./store-route.ts";
 
 const REQUEST_MILLISECONDS = 10_000;
+
+/** A client that neither sends nor reads for this long is disconnected, unless it awaits an outcome. */
+const IDLE_MILLISECONDS = 30_000;
 
 const HEADERS_MILLISECONDS = 5000;
 
@@ -128,8 +132,7 @@ export class HttpApi {
     );
     const admission = new HttpAdmission(server, { tls, log, maxClients, requestMilliseconds });
     const requests: Requests = new Requests(options, admission);
-    // A client that neither sends nor reads for this long is disconnected.
-    server.setTimeout(30_000);
+    server.setTimeout(IDLE_MILLISECONDS);
     server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) =>
       requests.connections.reject(error, socket),
     );
@@ -300,30 +303,43 @@ class Requests {
   async #storeReply(request: IncomingMessage, key: string): Promise<Reply> {
     const body = await this.#bodies.read(request);
     const operation = operationOf(request.method ?? "GET", key, body);
-    const { server, requestMilliseconds = REQUEST_MILLISECONDS } = this.#options;
     const idempotencyKey = idempotencyKeyOf(request);
     const { kind, text } = requestFor(operation, idempotencyKey);
     const max = this.#maxCommandCharacters;
     if (text.length > max) throw new HttpError(413, commandTooLong(max));
-    const outcome = await new Promise<Outcome>((resolve) => {
-      const reason = `no outcome within ${requestMilliseconds} ms`;
-      const timer = setTimeout(() => resolve({ status: "unknown", reason }), requestMilliseconds);
-      server[kind](text, (known) => {
-        clearTimeout(timer);
-        resolve(redirectIfStopping(known, this.#options));
-      });
-    });
+    const outcome = await this.#ask(request.socket, kind, text);
     switch (outcome.status) {
       case "executed":
         return storeReply(operation, JSON.parse(outcome.answer));
       case "notLeader":
         return this.#redirect(targetFor(key, targetOf(request).query), outcome.leader);
       case "refused":
+        if (outcome.reason.startsWith(STORE_IS_FULL)) return errorReply(507, outcome.reason);
         return errorReply(503, outcome.reason, { "retry-after": "1" });
       case "unknown":
         if (operation.type === "get") return errorReply(504, outcome.reason);
         return uncertainReply(504, outcome.reason);
     }
+  }
+
+  /** The client has its own time limit. So a leader that is only slow lets it wait. */
+  #ask(socket: Socket, kind: "read" | "propose", text: string): Promise<Outcome> {
+    const { server, requestMilliseconds = REQUEST_MILLISECONDS } = this.#options;
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        const { role, notReady } = server.status();
+        if (role !== "Leader" || notReady !== undefined || socket.destroyed) {
+          resolve({ status: "unknown", reason: `no outcome within ${requestMilliseconds} ms` });
+          return;
+        }
+        socket.setTimeout(IDLE_MILLISECONDS);
+        timer.refresh();
+      }, requestMilliseconds);
+      server[kind](text, (known) => {
+        clearTimeout(timer);
+        resolve(redirectIfStopping(known, this.#options));
+      });
+    });
   }
 
   #redirect(target: string, leader: ServerId | null): Reply {

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 
 /** The response to a request. */
 export interface Reply {
@@ -18,6 +19,16 @@ export class HttpError extends Error {
     super(message);
     this.name = "HttpError";
     this.reply = errorReply(status, message, headers);
+  }
+}
+
+/** The JSON of a body; undefined if it is invalid. Throws an HttpError if it is costly to parse. */
+export function parseJsonBody(body: string): unknown {
+  if (isCostlyJson(body)) throw new HttpError(400, `the body is too complex: ${TOO_MANY_PARTS}`);
+  try {
+    return JSON.parse(body);
+  } catch {
+    return undefined;
   }
 }
 

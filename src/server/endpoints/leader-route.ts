@@ -1,7 +1,7 @@
 import { SERVER_NAME } from "../../trace/format.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 import { isObject } from "../settings/settings.ts";
-import { errorReply, HttpError, type Reply } from "./http-messages.ts";
+import { errorReply, HttpError, parseJsonBody, type Reply } from "./http-messages.ts";
 
 /** The reply to `GET /leader`: the leader, as far as this server knows. */
 export function leaderReply(server: RunningServer): Reply {
@@ -29,12 +29,7 @@ export async function handoverOutcome(server: RunningServer, text: string): Prom
 /** The server that the body names; null for any voter. Throws an HttpError. */
 function successorIn(body: string): string | null {
   if (body.trim() === "") return null;
-  let named: unknown;
-  try {
-    named = JSON.parse(body);
-  } catch {
-    // Reported below.
-  }
+  const named = parseJsonBody(body);
   if (isObject(named)) {
     const { leader = null } = named;
     if (leader === null || (typeof leader === "string" && SERVER_NAME.test(leader))) return leader;

@@ -1,6 +1,7 @@
 import type { MembersStep } from "../members/types.ts";
 import type { Outcome, RunningServer } from "../running-server.ts";
 import { isObject } from "../settings/settings.ts";
+import { isCostlyJson } from "../state-machine/costly-json.ts";
 
 /** Returns the members for an empty text, or performs a step of a change. Only a leader answers. */
 export async function membersOutcome(server: RunningServer, text: string): Promise<Outcome> {
@@ -22,6 +23,7 @@ function executed(answer: object): Outcome {
 
 /** Null if the text does not have the form of a step. The gate checks its content. */
 function stepIn(text: string): MembersStep | null {
+  if (isCostlyJson(text)) return null;
   try {
     const step: unknown = JSON.parse(text);
     if (!isObject(step) || !Number.isSafeInteger(step.after) || !isObject(step.addresses))

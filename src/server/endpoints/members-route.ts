@@ -3,7 +3,7 @@ import { carryOut, leaderAccess, NotLeading } from "../members/carry-out.ts";
 import { faultOfChange } from "../members/change-form.ts";
 import { type MemberChange, MembersError } from "../members/types.ts";
 import type { RunningServer } from "../running-server.ts";
-import { errorReply, HttpError, type Reply } from "./http-messages.ts";
+import { errorReply, HttpError, parseJsonBody, type Reply } from "./http-messages.ts";
 
 /** An HTTP client gets an answer after this time, even if the change is still in progress. */
 const MAX_WAIT_MILLISECONDS = 5000;
@@ -47,12 +47,7 @@ export async function changeReply(server: RunningServer, body: string): Promise<
 
 /** Throws an HttpError. */
 function changeIn(body: string): MemberChange {
-  let change: unknown;
-  try {
-    change = JSON.parse(body);
-  } catch {
-    // Reported below.
-  }
+  const change = parseJsonBody(body);
   const fault = faultOfChange(change);
   if (fault === null) return change as MemberChange;
   throw new HttpError(400, `the body is not a change of the members, such as ${EXAMPLE}: ${fault}`);

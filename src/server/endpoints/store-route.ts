@@ -4,7 +4,13 @@ import {
   type Operation,
   type StoreAnswer,
 } from "../state-machine/index.ts";
-import { errorReply, HttpError, type Reply, uncertainReply } from "./http-messages.ts";
+import {
+  errorReply,
+  HttpError,
+  parseJsonBody,
+  type Reply,
+  uncertainReply,
+} from "./http-messages.ts";
 
 /** The methods of `/kv/KEY`. */
 export const STORE_METHODS = ["GET", "HEAD", "PUT", "DELETE", "POST"] as const;
@@ -80,10 +86,8 @@ function doneReply({ type, key }: Operation, value: string | null): Reply {
 }
 
 function parseBody(body: string): Readonly<Record<string, unknown>> {
-  let value: unknown;
-  try {
-    value = JSON.parse(body);
-  } catch {
+  const value = parseJsonBody(body);
+  if (value === undefined) {
     throw new HttpError(400, 'the body is not JSON: {"value":"..."} is expected');
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) {

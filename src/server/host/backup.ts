@@ -1,8 +1,10 @@
 import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
-import type { Abort } from "../client/abort.ts";
-import { dropRest } from "../machine/read-snapshot.ts";
-import type { StubWatch } from "../machine/stub-watch.ts";
+import { describeAbort } from "../call-options.ts";
+import { type Abort, unlessAborted } from "../client/abort.ts";
+import { dropRest, type SnapshotPieces } from "../machine/read-snapshot.ts";
+import { findCursor, type StableCursor } from "../machine/stable-cursor.ts";
+import { type StubWatch, SUSPECTED_STUB } from "../machine/stub-watch.ts";
 import type { ServedMachine } from "../state-machine.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -24,8 +26,11 @@ interface BackupsOptions {
   readonly stubs: StubWatch;
 }
 
+type Position = Pick<Backup, "index" | "term">;
+
 interface BackupRequest {
-  readonly signal: Abort | undefined;
+  /** The stable cursor that is read for it. */
+  cursor?: StableCursor | undefined;
   resolve(backup: Backup): void;
   reject(error: Error): void;
 }
@@ -41,37 +46,64 @@ export class Backups {
   }
 
   /** A copy of the state as it is at the server's next turn. */
-  request(signal?: Abort): Promise<Backup> {
-    this.#dropAborted();
-    return new Promise((resolve, reject) => this.#waiting.add({ signal, resolve, reject }));
-  }
-
-  /** While the state machine hangs, callers that have given up would pile up. */
-  #dropAborted(): void {
-    for (const request of this.#waiting) if (request.signal?.aborted) this.#waiting.delete(request);
+  async request(signal?: Abort): Promise<Backup> {
+    const request: BackupRequest = { resolve: () => {}, reject: () => {} };
+    const backup = new Promise<Backup>((resolve, reject) => {
+      this.#waiting.add(Object.assign(request, { resolve, reject }));
+    });
+    if (signal === undefined) return await backup;
+    return await unlessAborted(signal, backup, () => {
+      // The next backup or snapshot would wait for this cursor.
+      if (this.#waiting.delete(request)) request.cursor?.cancel();
+      return describeAbort();
+    });
   }
 
   /** Captures the state for all waiting requests; one at a time if the state machine is async. */
   take(index: Index): void {
-    const { core, machine, turns, stubs } = this.#options;
-    this.#dropAborted();
+    const { core, machine, turns } = this.#options;
     for (const request of this.#waiting) {
       if (!turns.isFree) return;
       const term = core.log.termAt(index);
-      const snapshot = () => snapshotOf(machine, index, turns.skipping, () => stubs.noteBackup());
+      const snapshot = () => {
+        const pieces = snapshotOf(machine, index, turns.skipping);
+        request.cursor = findCursor(pieces);
+        return pieces;
+      };
       turns.run("snapshot", index, snapshot, (pieces) => {
         // During an async call, the server may have stopped, or the caller may have given up.
-        if (!this.#waiting.delete(request) || request.signal?.aborted) return dropRest(pieces);
-        const texts = Array.isArray(pieces)
-          ? pieces
-          : { [Symbol.iterator]: readOnce(() => pieces[Symbol.iterator]()) };
-        request.resolve({ index, term, texts, copyOf: core.id });
+        if (this.#waiting.delete(request)) this.#give(request, { index, term }, pieces);
+        else dropRest(pieces);
       });
     }
+  }
+
+  #give(request: BackupRequest, position: Position, pieces: string[] | SnapshotPieces): void {
+    const { core, stubs } = this.#options;
+    const texts = Array.isArray(pieces)
+      ? pieces
+      : { [Symbol.iterator]: readOnce(() => failAfterStub(pieces, stubs)) };
+    if (texts === pieces && stubs.isSuspected) request.reject(new Error(SUSPECTED_STUB));
+    else request.resolve({ ...position, texts, copyOf: core.id });
   }
 
   abandon(reason: string): void {
     for (const { reject } of this.#waiting) reject(new Error(reason));
     this.#waiting.clear();
   }
+}
+
+/**
+ * A copy shows only at its end that it may be a stub. This is no generator, because that would not
+ * pass `return` on before its first piece.
+ */
+function failAfterStub(pieces: SnapshotPieces, stubs: StubWatch): Iterator<string> {
+  return {
+    next() {
+      const next = pieces.next();
+      if (next.done === true && stubs.isSuspected) throw new Error(SUSPECTED_STUB);
+      return next;
+    },
+    return: () => pieces.return(),
+  };
 }

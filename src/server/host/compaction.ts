@@ -7,7 +7,7 @@ import {
 } from "../../core/index.ts";
 import type { Abort } from "../client/abort.ts";
 import { dropRest } from "../machine/read-snapshot.ts";
-import { StubWatch } from "../machine/stub-watch.ts";
+import { LOG_IS_FULL, StubWatch, SUSPECTED_STUB } from "../machine/stub-watch.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { ServedMachine } from "../state-machine.ts";
@@ -42,6 +42,8 @@ export interface CompactionOptions {
   readonly snapshotBytes: number;
   /** Whether the first snapshots may come before that size. */
   readonly snapshotsEarly?: boolean;
+  /** The most that the log grows between two snapshots, however large they are. */
+  readonly maxBound?: number;
   /** The delay before a retry when the disk had no room for a snapshot; by default ten seconds. */
   readonly retryMilliseconds?: number;
   /** Whether a follower has asked for no more entries. */
@@ -57,6 +59,12 @@ const RETRY_MILLISECONDS = 10_000;
 
 /** Stops the writing of a snapshot that is no longer needed. */
 class Abandoned extends Error {}
+
+/** Stops the writing of a snapshot that would lose the commands. */
+class SuspectedStub extends Error {}
+
+/** After a suspected stub, further commands get this long to change the state. */
+const STUB_RETRY_MILLISECONDS = 1000;
 
 /** The approximate size of an entry without its command. With a trace, its size there is used. */
 const ENTRY_BYTES = 64;
@@ -109,6 +117,8 @@ export class Compaction {
   #isUrgent = false;
   /** Why the last snapshot could not be saved; null if none has failed since `hurry`. */
   #failure: string | null = null;
+  /** The index of the last snapshot, if that was a suspected stub and the log is full. */
+  #fullAt: Index | null = null;
   #isClosed = false;
 
   constructor(options: CompactionOptions) {
@@ -116,7 +126,7 @@ export class Compaction {
     this.requests = new SnapshotRequests(options.core.snapshotIndex);
     this.#lastSize = this.#size;
     this.#bound = new SnapshotBound(options);
-    this.stubs = new StubWatch(options.machine, options.log);
+    this.stubs = new StubWatch(options.machine);
     options.snapshots.onDamage?.((base, damage) => this.#noteDamage(base, damage));
   }
 
@@ -125,12 +135,21 @@ export class Compaction {
     return this.#bytesBefore + this.#bytesSince;
   }
 
+  /** Why the log takes no more commands; null if it does. */
+  get whyFull(): string | null {
+    return this.#fullAt === null ? null : LOG_IS_FULL;
+  }
+
+  /** Whether the log has grown by `maxBound` again, before its last snapshot has replaced anything. */
+  get isBehind(): boolean {
+    return this.#phase !== "idle" && this.#bytesSince >= (this.#options.maxBound ?? Infinity);
+  }
+
   /** Records that the state machine has executed the entry at `index`. */
   noteExecuted(index: Index, entry: Entry): void {
     const bytes = this.#options.trace?.bytesOf(index, entry) ?? estimateBytes(entry);
     // A trace has only the hash of a long command, but the log has all of it.
     this.#bytesSince += Math.max(bytes, entry.command?.length ?? 0);
-    this.stubs.noteExecuted(entry.command);
   }
 
   /** Asks for a snapshot of the entries up to `executed`, which then replaces them. */
@@ -150,6 +169,7 @@ export class Compaction {
     const { core, machine, turns } = this.#options;
     if (!turns.isFree || !this.#isUseful(executed)) return;
     if (performance.now() < this.#notBefore) return;
+    if (executed === this.#fullAt && !this.#isWanted) return;
     // The term and the configuration are read now. The log may change before the callback runs.
     const { log } = core;
     const lastIncludedTerm = log.termAt(executed);
@@ -276,6 +296,7 @@ export class Compaction {
 
   /** The leader's snapshot has replaced the log, so this server's own snapshot is obsolete. */
   replaced(): void {
+    this.#fullAt = null;
     this.#bytesSince = 0;
     this.#bytesBefore = 0;
     this.#lastSize = this.#size;
@@ -299,8 +320,8 @@ export class Compaction {
 
   /** How much the log grows between two snapshots. */
   get bound(): number {
-    const { snapshotBytes, trace } = this.#options;
-    const bound = Math.max(this.#bound.bytes, this.#lastSize);
+    const { snapshotBytes, trace, maxBound = Infinity } = this.#options;
+    const bound = Math.min(Math.max(this.#bound.bytes, this.#lastSize), maxBound);
     // With a trace the log has to fit into a line.
     return trace === null ? bound : Math.min(bound, snapshotBytes);
   }
@@ -316,6 +337,7 @@ export class Compaction {
     } catch (error) {
       // Each case must set the phase back to idle, or no further snapshot would be taken.
       if (error instanceof StateTooLong) this.#giveUp(error);
+      else if (error instanceof SuspectedStub) this.#keepLog(index);
       else if (error instanceof Abandoned) this.#phase = "idle";
       else if (isFull(error))
         this.#postpone("no room for a snapshot: the log grows until there is", error);
@@ -331,6 +353,7 @@ export class Compaction {
       return;
     }
     if (this.#isClosed) return;
+    this.#fullAt = null;
     this.#phase = "saved";
     this.#saved = index;
     this.#options.onProgress();
@@ -347,10 +370,22 @@ export class Compaction {
       if (this.#isClosed || !this.#isUseful(index)) throw new Abandoned();
       yield piece;
     }
-    if (this.stubs.accepts({ isNeeded: this.#isWanted || !this.#bound.isEarly })) return;
-    this.#bound.grow();
+    if (this.stubs.isSuspected) throw new SuspectedStub(SUSPECTED_STUB);
+  }
+
+  /** The log has the only copy of the commands. At its limit, it must stop growing instead. */
+  #keepLog(index: Index): void {
+    const { snapshotBytes, log } = this.#options;
+    const isAtLimit = this.#bytesBefore >= snapshotBytes;
+    if (this.#bytesBefore >= this.bound) this.#bound.grow();
     this.#countAgain();
-    throw new Abandoned();
+    this.#phase = "idle";
+    if (isAtLimit || this.needsRepair)
+      this.#notBefore = performance.now() + STUB_RETRY_MILLISECONDS;
+    if (!isAtLimit) return;
+
+    if (this.#fullAt === null) log("error", "the log is full", { reason: LOG_IS_FULL });
+    this.#fullAt = index;
   }
 
   /** The entries of a snapshot that was not saved count towards the next one. */

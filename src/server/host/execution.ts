@@ -85,9 +85,7 @@ export class Execution {
   executeUpTo(index: Index, budget: TurnBudget): boolean {
     this.#hasAwaited = false;
     this.#restore();
-    this.#checkReplay();
     while (this.#mayExecute && this.#executed < index && !budget.isSpent) this.#executeNext(budget);
-    this.#checkReplay();
     return this.#mayExecute && this.#executed < index;
   }
 
@@ -105,12 +103,6 @@ export class Execution {
     this.#options.backlog.noteReplaced();
     this.#restore();
     return true;
-  }
-
-  #checkReplay(): void {
-    // A leader may have cut the end of the stored log.
-    const end = Math.min(this.#recovered, this.#options.core.log.lastIndex);
-    if (this.#mayExecute && this.#executed >= end) this.#firstUse.noteReplayed(this.#executed);
   }
 
   /** An installed snapshot comes first: the entries before it are no longer in the log. */
@@ -169,13 +161,13 @@ export class Execution {
     const result = applyTo(machine, sent, index, proposals.isAwaited(index), context);
     turns.called("apply", index, begin);
     if (typeof result === "string") {
-      this.#learnFrom(sent, index, result);
       this.#answer(index, entry, result, budget);
+      this.#learnFrom(sent, index, result);
     } else {
       turns.waitForApply(index, begin, result, (answer) => {
         this.#hasAwaited = true;
-        this.#learnFrom(sent, index, answer);
         this.#answer(index, entry, answer, budget);
+        this.#learnFrom(sent, index, answer);
       });
     }
   }
@@ -184,7 +176,8 @@ export class Execution {
   #learnFrom(sent: Command, index: Index, answer: string): void {
     const owner = findOpened(sent, index, answer);
     if (owner === null) {
-      this.#firstUse.noteCommand();
+      this.#options.compaction.stubs.noteCommand();
+      this.#firstUse.noteCommand(index);
       return;
     }
 

@@ -88,7 +88,6 @@ export function snapshotOf(
   machine: ServedMachine,
   index: Index,
   skipping: Skipping = new Set(),
-  onRead: () => void = () => {},
 ): MaybePromise<string[] | SnapshotPieces> {
   const where = () => `at index ${index}`;
   function* read(pieces: Iterable<string>): Generator<string> {
@@ -97,7 +96,6 @@ export function snapshotOf(
     } catch (error) {
       throw faultOf("snapshot", where(), error);
     }
-    onRead();
   }
   const result = withFaults("snapshot", where, () => readSnapshot(machine, TEXTS));
   const cursor = findCursor(result);

@@ -22,7 +22,7 @@ interface Reading {
   readonly cursor: StableCursor;
   /** The last entry of the state that it gives. */
   readonly index: Index;
-  /** Resolves when it is closed: to true, unless it has failed or was cancelled. */
+  /** Resolves when it is closed: to true, unless it has failed. */
   readonly ended: Promise<boolean>;
 }
 
@@ -75,7 +75,7 @@ export class MachineTurns {
   /** Resolves when no call runs any more. The server must have halted, so that none begins. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    if (this.#reading !== null) this.#reading.cursor.isCancelled = true;
+    this.#reading?.cursor.cancel();
     await Promise.all([this.#ended, this.#reading?.ended]);
   }
 
@@ -134,8 +134,8 @@ export class MachineTurns {
     onResult: (value: Value) => void = () => {},
   ): void {
     const inspectNow = () => mapResult(read(), onResult);
-    const inspectLater = (isWhole: boolean) =>
-      isWhole && !this.#isClosed ? inspectNow() : undefined;
+    const inspectLater = (hasEndedWell: boolean) =>
+      hasEndedWell && !this.#isClosed ? inspectNow() : undefined;
     const done = this.#reading === null ? inspectNow() : this.#reading.ended.then(inspectLater);
     if (done instanceof Promise)
       this.#waitFor("snapshot", index, performance.now(), done, () => {});
@@ -154,7 +154,7 @@ export class MachineTurns {
         () => true,
         (error: unknown) => {
           if (!cursor.isCancelled) this.#options.onFailure(error);
-          return false;
+          return cursor.isCancelled;
         },
       )
       .finally(() => {

@@ -33,6 +33,7 @@ import { Reads } from "./reads.ts";
 import { Replay } from "./replay.ts";
 import { Requests } from "./requests.ts";
 import { SlowDisk } from "./slow-disk.ts";
+import { computeMaxLogGrowth, StoreLimit } from "./store-limit.ts";
 
 /** The host's methods that its parts call. */
 export interface HostCalls {
@@ -124,6 +125,8 @@ export function createParts(options: HostOptions, host: HostCalls) {
     onFailure,
     snapshotBytes: limits.snapshotBytes,
     snapshotsEarly: options.snapshotsEarly === true,
+    // A `snapshotBytes` that the user has set counts as it is.
+    maxBound: options.snapshotsEarly === true ? computeMaxLogGrowth(machine) : Infinity,
     isPaused: (peer): boolean => members.isPaused(peer) || upgrade.holdsBack(peer),
     onRepairFailed: () => host.step(() => handover.begin(null)),
     onProgress: () => host.schedule(),
@@ -178,6 +181,8 @@ export function createParts(options: HostOptions, host: HostCalls) {
     isOpen: () => host.isOpen(),
     hasEnded: () => host.hasEnded(),
     isLogFull: () => host.isLogFull(),
+    whyNoRoom: (command): string | null =>
+      compaction.whyFull ?? storeLimit?.whyRejected(command) ?? null,
     whyBlocked: () => hungMachine.whyBlocked,
     isHandingOver: () => handover.isInProgress,
     onAccepted: () => host.schedule(),
@@ -210,6 +215,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     compaction,
     backlog,
   });
+  const storeLimit = StoreLimit.of({ core, machine, proposals, execution });
   const upgrade: UpgradeSnapshot = new UpgradeSnapshot({
     core,
     limits: meaning.limits,

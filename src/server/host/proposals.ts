@@ -18,6 +18,9 @@ interface Proposal {
   readonly done: Done;
 }
 
+/** Why a command is rejected while others fill the queue. */
+export const TOO_MANY_COMMANDS = "too many commands wait: try again";
+
 const REPLACED = "an entry of another leader took its place";
 
 type ProposalLimits = Pick<HostLimits, "maxCommands" | "maxCharacters">;

@@ -3,13 +3,15 @@ import { type Command, isOfMembers, type Server } from "../../core/index.ts";
 import { RESERVED_FOR_MEMBERS, STOPPING } from "../codec/client.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { Outcome } from "../running-server.ts";
-import { hasLongKey, KEY_TOO_LONG } from "../session-commands.ts";
+import { beginsLikeSession, hasLongKey, KEY_TOO_LONG } from "../session-commands.ts";
 import { quoteValue } from "../settings/settings.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 import { commandTooLong } from "../transport/transport.ts";
-import type { Done, Proposals } from "./proposals.ts";
+import { type Done, type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
 import type { Reads } from "./reads.ts";
 
 const TOO_MANY_READS = "too many reads wait: try again";
+const SESSION_TOO_COMPLEX = `the state machine's sessions reject it: ${TOO_MANY_PARTS}`;
 
 export interface RequestsOptions {
   readonly core: Server;
@@ -25,6 +27,8 @@ export interface RequestsOptions {
   hasEnded(): boolean;
   /** Whether the log can hold no more commands for now. */
   isLogFull(): boolean;
+  /** Why the log or the store has no room for this command until the user acts; null if it has. */
+  whyNoRoom(command: Command): string | null;
   /** Why this leader can commit nothing for now; null if it can. */
   whyBlocked(): string | null;
   /** Whether leadership is being transferred. Commands wait until that has ended. */
@@ -46,7 +50,7 @@ export class Requests {
   }
 
   propose(command: Command, done: Done): void {
-    const { core, proposals, isLogFull, isHandingOver, onAccepted } = this.#options;
+    const { core, proposals, isHandingOver, onAccepted } = this.#options;
     const refusal = this.#rejectionOf(command) ?? this.#options.whyBlocked();
     if (refusal !== null) {
       this.#end(done, { status: "refused", reason: refusal });
@@ -55,16 +59,22 @@ export class Requests {
     } else if (!core.rules.takesCommands(core) && !isHandingOver()) {
       // During a handover the command is queued instead, until it is known who leads.
       this.#end(done, { status: "notLeader", leader: core.knownLeader });
-    } else if (hasLongKey(command)) {
-      this.#end(done, { status: "refused", reason: KEY_TOO_LONG });
-    } else if (isLogFull()) {
-      this.#end(done, { status: "refused", reason: "a snapshot is being written: try again" });
-    } else if (!proposals.add(command, this.#measured("command", done))) {
-      this.#end(done, { status: "refused", reason: "too many commands wait: try again" });
     } else {
-      this.#commands.accepted++;
-      onAccepted();
+      const reason = this.#whyLeaderRejects(command);
+      if (reason !== null) this.#end(done, { status: "refused", reason });
+      else if (proposals.add(command, this.#measured("command", done))) {
+        this.#commands.accepted++;
+        onAccepted();
+      } else this.#end(done, { status: "refused", reason: TOO_MANY_COMMANDS });
     }
+  }
+
+  #whyLeaderRejects(command: Command): string | null {
+    const { isLogFull, whyNoRoom } = this.#options;
+    // This comes first, because the other checks parse the command.
+    if (beginsLikeSession(command) && isCostlyJson(command)) return SESSION_TOO_COMPLEX;
+    if (hasLongKey(command)) return KEY_TOO_LONG;
+    return whyNoRoom(command) ?? (isLogFull() ? "a snapshot is being written: try again" : null);
   }
 
   /**

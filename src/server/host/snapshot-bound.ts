@@ -22,11 +22,6 @@ export class SnapshotBound {
     this.bytes = options.snapshotsEarly ? Math.min(FIRST_BOUND_BYTES, this.#limit) : this.#limit;
   }
 
-  /** Whether the log could still do without a snapshot. */
-  get isEarly(): boolean {
-    return this.bytes < this.#limit;
-  }
-
   grow(): void {
     this.bytes = Math.min(BOUND_GROWTH * this.bytes, this.#limit);
   }

@@ -106,23 +106,6 @@ export function checkedAnswer<Value>(answer: unknown, form: Form<Value>): Value 
   throw new WrongResult("returned", answer, form.one);
 }
 
-/** The wrappers that have warned of an answer's type. */
-const warned = new WeakSet<object>();
-
-/**
- * The answer of `apply` inside a wrapper, unchanged. Programs for releases up to 0.5.0 may return
- * any type there, such as nothing. So a wrong type gets one warning, and stops no server.
- */
-export function wrappedAnswer<Value>(answer: Value, form: Form<Value>, wrapper: object): Value {
-  if (form.has(answer) || warned.has(wrapper)) return answer;
-
-  warned.add(wrapper);
-  process.emitWarning(
-    `the state machine's apply returned ${quoteValue(answer)}: ${form.one} is expected. Its client may get a wrong answer.`,
-  );
-  return answer;
-}
-
 /**
  * The result of `snapshot`, as pieces. A single value counts as one piece.
  *

@@ -1,14 +1,17 @@
 import type { Index } from "../../core/index.ts";
 import type { MachineTurns } from "../host/machine-turns.ts";
-import type { Log } from "../monitoring/log.ts";
 import type { ServedMachine } from "../state-machine.ts";
-import { OBJECT_IS_USED, warnOfStub } from "./stub-warning.ts";
-import { beginUse, noteRestored, showsState } from "./used-machines.ts";
+import {
+  beginUse,
+  needsSecondSnapshot,
+  noteCommanded,
+  noteRestored,
+  showsState,
+} from "./used-machines.ts";
 
 interface FirstUseOptions {
   readonly machine: ServedMachine;
   readonly turns: MachineTurns;
-  readonly log: Log;
   readonly snapshotBytes: number;
   isRunning(): boolean;
 }
@@ -17,12 +20,17 @@ interface FirstUseOptions {
 const NO_SNAPSHOTS_BYTES = 1_000_000_000;
 
 /**
- * Checks that a server which begins with the first entry has an object without commands. A used
- * object that gives its first snapshot again is cleared, or gives a stub. The replay shows which.
+ * Checks that a server which begins with the first entry has an object without commands.
+ *
+ * A used object that gives its first snapshot again is cleared, or gives a stub. Only a snapshot
+ * with commands tells these apart. So the server takes one at once, while the state is small.
  */
 export class FirstUse {
   readonly #options: FirstUseOptions;
-  #phase: "before" | "in doubt" | "replaying" | "over" = "before";
+  #hasBegun = false;
+  #commands = 0;
+  /** The count of commands at which the snapshot is compared with the first one. */
+  #compareAt = 1;
 
   constructor(options: FirstUseOptions) {
     this.#options = options;
@@ -30,38 +38,29 @@ export class FirstUse {
 
   /** A snapshot has replaced the object's state. */
   noteRestored(): void {
-    this.#phase = "over";
+    this.#hasBegun = true;
+    this.#compareAt = Number.POSITIVE_INFINITY;
     noteRestored(this.#options.machine, this.#options.isRunning);
   }
 
   /** Called before each command. The state machine may be busy afterwards. */
   prepare(index: Index): void {
-    if (this.#phase !== "before") return;
-    this.#phase = "over";
+    if (this.#hasBegun) return;
+    this.#hasBegun = true;
 
-    const { machine, turns, log, snapshotBytes, isRunning } = this.#options;
+    const { machine, turns, snapshotBytes, isRunning } = this.#options;
     const mayBeStub = snapshotBytes >= NO_SNAPSHOTS_BYTES;
-    const inspect = () => beginUse(machine, isRunning, { mayBeStub });
-    turns.inspect(index, inspect, (finding) => {
-      if (finding === "no snapshot") warnOfStub(log, OBJECT_IS_USED);
-      if (finding === "cleared or stub") this.#phase = "in doubt";
-    });
+    turns.inspect(index, () => beginUse(machine, isRunning, { mayBeStub }));
   }
 
-  /** The user's object has got a command. */
-  noteCommand(): void {
-    if (this.#phase === "in doubt") this.#phase = "replaying";
-  }
+  /** The user's object has executed a command. It may be busy afterwards. */
+  noteCommand(index: Index): void {
+    const { machine, turns } = this.#options;
+    if (this.#commands++ === 0) noteCommanded(machine);
+    if (this.#commands < this.#compareAt || !turns.isFree || turns.isClosed) return;
 
-  /** The idle state machine has the whole stored log. It may be busy afterwards. */
-  noteReplayed(index: Index): void {
-    if (this.#phase !== "replaying") return;
-    this.#phase = "over";
-
-    const { machine, turns, log } = this.#options;
-    const inspect = () => showsState(machine);
-    turns.inspect(index, inspect, (shows) => {
-      if (!shows) warnOfStub(log, OBJECT_IS_USED);
-    });
+    // The first commands may change nothing. Doubling keeps the calls for a real stub rare.
+    this.#compareAt = 2 * this.#commands;
+    if (needsSecondSnapshot(machine)) turns.inspect(index, () => showsState(machine));
   }
 }

@@ -33,7 +33,7 @@ export function readSnapshot<Piece extends string | Uint8Array>(
   const given = machine.snapshot();
   const stable = machine.cursorIsStable === true ? new StableCursor() : undefined;
   const pieces = mapResult(given, (result) =>
-    isOnlyAsyncIterable(result) ? collect(result, stable).then(watch) : watch(result),
+    isOnlyAsyncIterable(result) ? collect(machine, result, stable).then(watch) : watch(result),
   );
   // A wrapper gives the promise of the cursor inside it.
   return withCursor(pieces, findCursor(given) ?? stable);
@@ -44,12 +44,24 @@ function isOnlyAsyncIterable(result: unknown): result is AsyncIterable<unknown> 
   return isObject && Symbol.asyncIterator in result && !(Symbol.iterator in result);
 }
 
+const cursorPieces = new WeakMap<HasSnapshot, number>();
+
+/** How many pieces all cursors of this object have given. */
+export function countCursorPieces(machine: HasSnapshot): number {
+  return cursorPieces.get(machine) ?? 0;
+}
+
 /** To the server, reading a cursor is one async call. For a stable one, that ends at the first piece. */
-async function collect(cursor: AsyncIterable<unknown>, stable?: StableCursor): Promise<unknown[]> {
+async function collect(
+  machine: HasSnapshot,
+  cursor: AsyncIterable<unknown>,
+  stable?: StableCursor,
+): Promise<unknown[]> {
   const pieces: unknown[] = [];
   let turnBeganAt = performance.now();
   for await (const piece of cursor) {
     stable?.notePiece();
+    cursorPieces.set(machine, countCursorPieces(machine) + 1);
     // A cursor may fill the same buffer again.
     pieces.push(piece instanceof Uint8Array ? Buffer.from(piece) : piece);
     // A cursor that never waits for I/O would keep the thread.

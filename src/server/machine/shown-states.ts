@@ -37,7 +37,7 @@ export function* watchPieces<Piece extends string | Uint8Array>(
   pieces: Iterable<Piece>,
   commands: number,
 ): Generator<Piece> {
-  if (hasShownChange(machine)) return yield* pieces;
+  if (givesRealSnapshots(machine)) return yield* pieces;
 
   const hash = createHash("sha256");
   let isBlank = true;
@@ -56,14 +56,14 @@ export function* watchPieces<Piece extends string | Uint8Array>(
   );
 }
 
-/** Whether two snapshots of the object have differed. */
-export function hasShownChange(machine: object): boolean {
-  return seen.get(machine) === "differ";
+/** Whether its snapshots are real: two have differed, or the program says so. */
+export function givesRealSnapshots(machine: object): boolean {
+  return seen.get(machine) === "differ" || Reflect.get(machine, "mayBeEmpty") === true;
 }
 
 /** Whether the object has given only one text: a blank one, or the same one after more commands. */
 export function mayGiveStub(machine: object): boolean {
   const snapshots = seen.get(machine);
-  if (snapshots === undefined || snapshots === "differ") return false;
+  if (typeof snapshots !== "object" || givesRealSnapshots(machine)) return false;
   return snapshots.isBlank || snapshots.isRepeated;
 }

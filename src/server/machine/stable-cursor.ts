@@ -30,6 +30,10 @@ export class StableCursor {
     return performance.now() - (this.#pieceAt ?? Number.POSITIVE_INFINITY);
   }
 
+  cancel(): void {
+    this.isCancelled = true;
+  }
+
   /** Throws if the reading was cancelled. That closes the cursor, as any end of `for await` does. */
   notePiece(): void {
     if (this.isCancelled) throw new Error("the server no longer needs this snapshot");

@@ -1,43 +1,32 @@
-import { type Command, isOfMembers } from "../../core/index.ts";
-import type { Log } from "../monitoring/log.ts";
 import type { ServedMachine } from "../state-machine.ts";
 import { mayGiveStub, noteCommand } from "./shown-states.ts";
-import { BACKUP_IS_EMPTY, LOG_IS_REPLACED, warnOfStub } from "./stub-warning.ts";
 import { findInnermost } from "./used-machines.ts";
 
-/**
- * Notices a snapshot that shows nothing of the commands that it replaces. That is no error: a queue
- * may be empty again. And the log must stay bounded.
- */
+/** Why a snapshot is not used. Its beginning makes it final for clients: see `isFinal`. */
+export const SUSPECTED_STUB =
+  "the state machine's snapshot shows nothing of its commands, so it may be a stub. " +
+  "Let snapshot return the state. If the state can really be empty or unchanged, give the state machine mayBeEmpty: true";
+
+/** Why a server rejects commands when its log cannot be compacted. */
+export const LOG_IS_FULL = `${SUSPECTED_STUB}. The log has reached limits.snapshotBytes, and takes no more commands. To run without snapshots, raise that limit`;
+
+/** Notices a snapshot that shows nothing of the commands. It must not stand for them anywhere. */
 export class StubWatch {
   readonly #machine: object;
-  readonly #log: Log;
   #hasCommands = false;
-  #hasWarned = false;
 
-  constructor(machine: ServedMachine, log: Log) {
+  constructor(machine: ServedMachine) {
     this.#machine = findInnermost(machine);
-    this.#log = log;
   }
 
-  noteExecuted(command: Command | null): void {
-    if (command === null || isOfMembers(command)) return;
+  /** The user's object has executed a command. The opening of a session does not reach it. */
+  noteCommand(): void {
     this.#hasCommands = true;
     noteCommand(this.#machine);
   }
 
-  /** The snapshot of a backup was read to its end. */
-  noteBackup(): void {
-    if (this.#hasCommands && mayGiveStub(this.#machine)) warnOfStub(this.#log, BACKUP_IS_EMPTY);
-  }
-
-  /** Whether the snapshot that was just read may replace the log. A stub does only if it is needed. */
-  accepts({ isNeeded }: { readonly isNeeded: boolean }): boolean {
-    if (!this.#hasCommands || !mayGiveStub(this.#machine)) return true;
-    if (!isNeeded) return false;
-
-    if (!this.#hasWarned) warnOfStub(this.#log, LOG_IS_REPLACED);
-    this.#hasWarned = true;
-    return true;
+  /** Whether the snapshot that was just read to its end may be a stub. */
+  get isSuspected(): boolean {
+    return this.#hasCommands && mayGiveStub(this.#machine);
   }
 }

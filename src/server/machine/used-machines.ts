@@ -6,10 +6,7 @@ import { createHash } from "node:crypto";
 import { StateMachineFault } from "../host/machine-calls.ts";
 import { type Form, TEXTS, TEXTS_OR_BYTES, type WrongResult } from "./checks.ts";
 import { type HasSnapshot, inspectSnapshot } from "./read-snapshot.ts";
-import { hasShownChange, mayGiveStub } from "./shown-states.ts";
-
-/** What a snapshot shows of an object that is about to get the first command of a log. */
-type Finding = "unused" | "cleared or stub" | "no snapshot";
+import { givesRealSnapshots, mayGiveStub } from "./shown-states.ts";
 
 type Machine = HasSnapshot & { readonly isReusable?: boolean };
 
@@ -27,6 +24,9 @@ const used = new WeakMap<Machine, () => boolean>();
 
 /** The digest of each object's snapshot before its first command. */
 const initial = new WeakMap<Machine, string | null>();
+
+/** The objects whose own `apply` was called. The opening of a session does not reach them. */
+const commanded = new WeakSet<Machine>();
 
 /** For each object: whether its last server still runs. */
 const running = new WeakMap<Machine, () => boolean>();
@@ -90,6 +90,18 @@ export function noteRestored(machine: Machine, isRunning: () => boolean): void {
   used.set(findInnermost(machine), isRunning);
 }
 
+/** The object has got a command. */
+export function noteCommanded(machine: Machine): void {
+  commanded.add(findInnermost(machine));
+}
+
+/** Whether a further snapshot could show that the object's `snapshot` is no stub. */
+export function needsSecondSnapshot(machine: Machine): boolean {
+  const innermost = findInnermost(machine);
+  const hasFirst = typeof initial.get(innermost) === "string";
+  return hasFirst && !givesRealSnapshots(innermost);
+}
+
 /** A server has started with the object. */
 export function noteStarted(machine: Machine, isRunning: () => boolean): void {
   running.set(findInnermost(machine), isRunning);
@@ -102,20 +114,20 @@ export function assertNotRunning(machine: Machine): void {
     throw describeUsed(SHARED);
 }
 
-/** Rejects with a StateMachineFault if the object still has the state of earlier commands. */
-export async function assertUnused(machine: Machine): Promise<Finding> {
+/** Rejects with a StateMachineFault if the object may still have the state of earlier commands. */
+export async function assertUnused(machine: Machine): Promise<void> {
   const innermost = findInnermost(machine);
   const isInUse = used.get(innermost);
-  if (isInUse === undefined || isTrusted(machine)) return "unused";
+  if (isInUse === undefined || isTrusted(machine)) return;
   if (isInUse() && innermost.isReusable !== true) throw describeUsed(SHARED);
   if (hasSessions(machine)) throw describeUsed(OLD_SESSIONS);
 
   const before = initial.get(innermost);
   if (before === undefined) throw describeUsed(RESTORED);
+  if (!commanded.has(innermost)) return;
   const now = before && (await takeDigest(innermost));
-  if (now === null) return "no snapshot";
-  if (now !== before) throw describeUsed(NOT_CLEARED);
-  return hasShownChange(innermost) ? "unused" : "cleared or stub";
+  if (now !== null && now !== before) throw describeUsed(NOT_CLEARED);
+  if (now === null || !givesRealSnapshots(innermost)) throw describeUsed(NOT_SHOWN);
 }
 
 /**
@@ -127,12 +139,11 @@ export function beginUse(
   machine: Machine,
   isRunning: () => boolean,
   { mayBeStub }: { readonly mayBeStub: boolean },
-): Promise<Finding> | null {
+): Promise<void> | null {
   const innermost = findInnermost(machine);
-  const inspect = async (): Promise<Finding> => {
+  const inspect = async (): Promise<void> => {
     if (used.has(innermost)) return await assertUnused(machine);
     initial.set(innermost, await takeDigest(innermost, { mayBeStub }));
-    return "unused";
   };
   const inspection = isTrusted(machine) ? null : inspect();
   // This does not wait for the inspection, because two servers may begin at the same time.
@@ -141,6 +152,8 @@ export function beginUse(
 }
 
 const RESTORED = "This one began with a snapshot. If you clear it, give it isReusable: true";
+const NOT_SHOWN =
+  "The snapshots of this one cannot show that it is cleared. If you clear it, give it isReusable: true";
 const SHARED = "Another server still runs this one";
 const OLD_SESSIONS =
   "A cleared one needs new wrappers, because its SessionMachine still has sessions";

@@ -3,11 +3,12 @@ import { type Command, type Entry, type Index, isOfMembers } from "../../core/in
 import { StateMachineFault } from "../host/machine-calls.ts";
 import { timeOf } from "../host/timestamps.ts";
 import { assertUnused } from "../machine/used-machines.ts";
-import { type Log, silentLog } from "../monitoring/log.ts";
+import { silentLog } from "../monitoring/log.ts";
 import { decodeSessionCommand } from "../session-commands.ts";
 import type { ServedMachine, SessionLimits } from "../state-machine.ts";
 import { MeaningCheck } from "./meaning-check.ts";
 import { OwnWrappers } from "./own-wrappers.ts";
+import { describeRemedyForMissing } from "./wrapper-check.ts";
 import { readPayload, readRecord } from "./wrapper-record.ts";
 
 /** A folder's log. */
@@ -27,7 +28,6 @@ export interface StoredLog {
 export async function verifyLog(
   machine: ServedMachine,
   { entries, base, keptLimits }: StoredLog,
-  log: Log,
 ): Promise<SessionLimits> {
   const own = new OwnWrappers(machine);
   const check = new MeaningCheck(own, {
@@ -52,17 +52,24 @@ export async function verifyLog(
 
   if (base === 0 && commands.length > 0) await assertUnused(machine);
   if (base === 0 && own.declares("BytesMachine")) assertDecodable(commands);
-  if (!own.has("SessionMachine") && commands.some(isUnrecordedOfSession)) {
-    const remedy = "wrap it in one, or name a hidden one in snapshotWrappers";
-    log("warn", "the log has sessions, and the state machine declares no SessionMachine", {
-      remedy,
-    });
-  }
+  if (commands.some(isUnrecordedOfSession)) await assertHasSessions(own);
   return machine.sessionLimits === undefined ? keptLimits : check.limits.needed;
 }
 
+/** An opening shows nothing: a client may have sent it to a cluster without sessions. */
 function isUnrecordedOfSession(stored: Command): boolean {
-  return readRecord(stored) === null && decodeSessionCommand(timeOf(stored)[0]) !== null;
+  if (readRecord(stored) !== null) return false;
+  const command = decodeSessionCommand(timeOf(stored)[0]);
+  return command !== null && command.type !== "register";
+}
+
+/** Without the wrapper, the state machine would take the JSON of a session for a command. */
+async function assertHasSessions(own: OwnWrappers): Promise<void> {
+  if (own.mayHide("SessionMachine")) await own.search("SessionMachine");
+  if (own.has("SessionMachine")) return;
+  throw new StateMachineFault(
+    `the log has commands of sessions, and this server shows no SessionMachine. Nothing is lost. ${describeRemedyForMissing("SessionMachine")}`,
+  );
 }
 
 /**

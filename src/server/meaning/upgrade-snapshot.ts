@@ -51,7 +51,7 @@ export class UpgradeSnapshot {
     if (limits.lastIndex <= core.snapshotIndex || !this.#isDue) return;
     if (execution.executed < Math.min(this.#findLast(), core.log.lastIndex)) return;
 
-    if (this.#hasSnapshots === null && core.snapshotIndex === 0) {
+    if (this.#hasSnapshots === null) {
       this.#inspectMachine();
       return;
     }

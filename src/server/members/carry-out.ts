@@ -1,10 +1,10 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Index } from "../../core/index.ts";
-import { type CallOptions, keepValidOptions, resultOf } from "../call-options.ts";
+import { type CallOptions, resultOf } from "../call-options.ts";
 import { type Abort, unlessLate } from "../client/abort.ts";
 import { READ_SETTINGS } from "../client/client-options.ts";
 import type { RunningServer } from "../running-server.ts";
-import { kind, orNull, type SettingsOf } from "../settings/settings.ts";
+import { checkSettings, kind, orNull, type SettingsOf } from "../settings/settings.ts";
 import { faultOfChange } from "./change-form.ts";
 import { nextStep } from "./plan.ts";
 import {
@@ -96,7 +96,8 @@ export async function carryOut(
 ): Promise<ClusterMembers> {
   const fault = faultOfChange(change);
   if (fault !== null) throw new MembersError(fault);
-  const { signal, ...options } = keepValidOptions("changeMembers", given, SETTINGS);
+  checkSettings(SETTINGS, given);
+  const { signal, ...options } = given;
   // Once the caller has its result, no further step is sent, and no request is repeated.
   const ended = new AbortController();
   const begin = () => {

@@ -27,8 +27,8 @@ export interface NodeServerOptions<Machine = AnyStateMachine> {
    */
   readonly joins?: boolean;
   /**
-   * Whether the server may found a cluster if its folder is empty; by default true. Set it to false
-   * after the first start: then a server that has lost its folder does not start.
+   * True founds a new cluster if the folder is empty. Give it only to the first start of the first
+   * servers: with it, servers that have lost their folders would found a second, empty cluster.
    */
   readonly founding?: boolean;
   /** This server's own folder. The first start makes it. */

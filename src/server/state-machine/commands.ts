@@ -1,6 +1,8 @@
 /** The commands of the key-value store and their encoding as JSON. */
 
 import { isObject } from "../../support/unknown.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "./costly-json.ts";
+
 /** An operation on the store. Values are text; a key without a value has `null`. */
 export type Operation =
   | { readonly type: "get"; readonly key: string }
@@ -134,6 +136,7 @@ export function encodeQuery(query: Query): string {
 
 /** Decodes a query. Returns what is wrong, as text, if it is not a query. */
 export function decodeQuery(text: string): Query | string {
+  if (isCostlyJson(text)) return TOO_MANY_PARTS;
   const operation = decodeOperation(parseJson(text));
   if (typeof operation === "string") return operation;
   return operation.type === "get" ? operation : "type: only get can be asked without an entry";

@@ -8,11 +8,12 @@ import {
   type SessionCommand,
   type SingleCommand,
 } from "./commands.ts";
+import { type KeptAnswer, keepAnswer, LongValue, recallAnswer } from "./kept-answers.ts";
 import { AnswerLimit, answersOfSessions, type Remembered } from "./remembered-answers.ts";
 import { readLimit, Sessions } from "./sessions.ts";
 import type { StoreAnswer } from "./store-answer.ts";
 import { StoreReader, writeStore } from "./store-text.ts";
-import { Values } from "./values.ts";
+import { measurePair, Values } from "./values.ts";
 
 /**
  * A replicated state machine (§2). The same commands in the same order give the same state and
@@ -73,9 +74,9 @@ export const DEFAULT_MAX_SESSIONS = 1000;
  */
 export class KeyValueStore implements StateMachine<StoreAnswer> {
   readonly #values = new Values();
-  readonly #sessions: Sessions<Remembered<StoreAnswer>>;
-  readonly #answerLimit: AnswerLimit<StoreAnswer>;
-  readonly #answered = new AnsweredKeys<StoreAnswer>(sizeOf);
+  readonly #sessions: Sessions<Remembered<KeptAnswer>>;
+  readonly #answerLimit: AnswerLimit<KeptAnswer>;
+  readonly #answered = new AnsweredKeys<KeptAnswer>(sizeOf);
 
   constructor(options: StoreOptions = {}) {
     this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
@@ -99,11 +100,36 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
     return { status: "done", value: this.#values.get(decoded.key) };
   }
 
+  /**
+   * The most memory that the keys and values take.
+   *
+   * @internal
+   */
+  get bytes(): number {
+    return this.#values.bytes;
+  }
+
+  /**
+   * By how much this command could raise `bytes` if it ran now.
+   *
+   * @internal
+   */
+  measureGrowth(command: Command): number {
+    const decoded = decodeCommand(command);
+    if (typeof decoded === "string" || "type" in decoded) return 0;
+    const { operation } = decoded;
+    if (!("value" in operation)) return 0;
+    const { key, value } = operation;
+    return Math.max(0, measurePair(key, value) - measurePair(key, this.#values.get(key)));
+  }
+
   describe(): string {
     const values = [...this.#values.list()].sort(([a], [b]) => (a < b ? -1 : 1));
     const answered = this.#answered.list();
     const keyed = answered.length === 0 ? {} : { answered };
-    return JSON.stringify({ values, sessions: this.#sessions.list(), ...keyed });
+    return JSON.stringify({ values, sessions: this.#sessions.list(), ...keyed }, (_, value) =>
+      value instanceof LongValue ? JSON.parse(value.json) : value,
+    );
   }
 
   snapshot(): Iterable<string> {
@@ -133,26 +159,28 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
 
   #applySingle({ once, operation }: SingleCommand): StoreAnswer {
     if (once === undefined) return this.#run(operation);
-    const answer = this.#answered.runOnce(once, encodeCommand({ operation }), () =>
-      this.#run(operation),
-    );
-    return (
-      answer ?? { status: "malformed", reason: "the idempotency key was used for another command" }
-    );
+    let fresh: StoreAnswer | undefined;
+    const kept = this.#answered.runOnce(once, encodeCommand({ operation }), () => {
+      fresh = this.#run(operation);
+      return keepAnswer(fresh);
+    });
+    if (kept !== null) return fresh ?? recallAnswer(kept);
+    return { status: "malformed", reason: "the idempotency key was used for another command" };
   }
 
   #applyOnce(command: SessionCommand): StoreAnswer {
     const session = this.#sessions.use(command.session, command.secret ?? null);
     if (session === null) return { status: "noSession" };
     const { sequence, lowestUnanswered = sequence, operation } = command;
-    let isNew = false;
-    const answer = session.runOnce(sequence, lowestUnanswered, () => {
-      isNew = true;
-      return this.#run(operation);
+    let fresh: StoreAnswer | undefined;
+    const kept = session.runOnce(sequence, lowestUnanswered, () => {
+      fresh = this.#run(operation);
+      return keepAnswer(fresh);
     });
-    if (typeof answer === "string") return { status: answer };
-    if (isNew) this.#answerLimit.noteAdded(answer);
-    return answer;
+    if (typeof kept === "string") return { status: kept };
+    if (fresh === undefined) return recallAnswer(kept);
+    this.#answerLimit.noteAdded(kept);
+    return fresh;
   }
 
   #run(operation: Operation): StoreAnswer {
@@ -176,6 +204,6 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
   }
 }
 
-function sizeOf(answer: StoreAnswer): number {
+function sizeOf(answer: KeptAnswer): number {
   return "value" in answer ? (answer.value?.length ?? 0) : 0;
 }

@@ -1,16 +1,16 @@
-/** The snapshot format of the key-value store: JSON, with the values on separate lines. */
+/** The snapshot format of the key-value store: JSON, with the values and the long answers on separate lines. */
 import type { AnsweredKey } from "./answered-keys.ts";
+import { type KeptAnswer, keepValue, LongValue } from "./kept-answers.ts";
 import type { Remembered } from "./remembered-answers.ts";
 import type { Sessions } from "./sessions.ts";
-import type { StoreAnswer } from "./store-answer.ts";
 import type { Pair } from "./values.ts";
 
-type ListedSessions = ReturnType<Sessions<Remembered<StoreAnswer>>["list"]>;
+type ListedSessions = ReturnType<Sessions<Remembered<KeptAnswer>>["list"]>;
 
 /** What a snapshot of the store holds. */
 type StoreState = {
   /** The answers by idempotency key; absent if no command had one. */
-  readonly answered?: readonly AnsweredKey<StoreAnswer>[];
+  readonly answered?: readonly AnsweredKey<KeptAnswer>[];
 } & (
   | {
       readonly version: typeof STATE_VERSION;
@@ -38,7 +38,7 @@ const LINE_CHARACTERS = 128 * 1024;
 export function* writeStore(
   pairs: Iterable<Pair>,
   sessions: ListedSessions,
-  answered: readonly AnsweredKey<StoreAnswer>[],
+  answered: readonly AnsweredKey<KeptAnswer>[],
 ): Generator<string> {
   yield `{"version":${STATE_VERSION},"values":[`;
   let line: Pair[] = [];
@@ -55,11 +55,25 @@ export function* writeStore(
     characters = 0;
   }
   if (line.length > 0) yield separator + JSON.stringify(line).slice(1, -1);
-  yield `\n],"sessions":${JSON.stringify(sessions)}`;
+  yield* writeAnswers('\n],"sessions":', sessions);
   for (const [position, answer] of answered.entries()) {
-    yield `${position === 0 ? ',"answered":[' : ","}${JSON.stringify(answer)}`;
+    yield* writeAnswers(position === 0 ? ',"answered":[' : ",", answer);
   }
   yield answered.length > 0 ? "]}" : "}";
+}
+
+/** Writes the JSON of remembered answers after `before`. Each long value gets a line of its own. */
+function* writeAnswers(before: string, answers: unknown): Generator<string> {
+  const long: LongValue[] = [];
+  const json = JSON.stringify(answers, (_, value) =>
+    value instanceof LongValue ? long.push(value) > 0 : value,
+  );
+  // No text has this, because its quotes are escaped.
+  const [first, ...rest] = json.split('"value":true');
+  yield before + first;
+  for (const [position, after] of rest.entries()) {
+    yield `"value":\n${long[position]?.json}\n${after}`;
+  }
 }
 
 /** Reads a snapshot in parts that may end anywhere. The whole may be too long for one string. */
@@ -69,6 +83,8 @@ export class StoreReader {
   #line = "";
   /** The text without the lines of values. Older texts have one line, and everything is here. */
   #rest = "";
+  /** The long answers. `#rest` has their positions in their place. */
+  readonly #long: (string | LongValue)[] = [];
 
   add(text: string): void {
     let begin = 0;
@@ -82,16 +98,20 @@ export class StoreReader {
 
   /** Called after the last part. Throws if the text is not a snapshot. */
   end(): Required<Pick<StoreState, "answered">> & { readonly sessions: ListedSessions } {
-    const state: StoreState = JSON.parse(this.#rest + this.#line);
+    const state: StoreState = JSON.parse(this.#rest + this.#line, (name, value) => {
+      if (name !== "value" || value === null) return value;
+      return typeof value === "number" ? this.#long[value] : keepValue(value);
+    });
     const sessions = sessionsOf(state);
     this.#addValues(state.values);
     return { sessions, answered: state.answered ?? [] };
   }
 
-  /** `writeStore` begins each line of values with `[` or `,[`, and no other line. */
+  /** `writeStore` begins each line of values with `[` or `,[`, and a long answer with `"`. */
   #readLine(line: string): void {
     if (line.startsWith("[")) this.#addValues(JSON.parse(`[${line}]`));
     else if (line.startsWith(",[")) this.#addValues(JSON.parse(`[${line.slice(1)}]`));
+    else if (line.startsWith('"')) this.#rest += this.#long.push(keepValue(JSON.parse(line))) - 1;
     else this.#rest += line;
   }
 

@@ -1,8 +1,21 @@
 /** A key with its value. */
 export type Pair = readonly [key: string, value: string];
 
+/** About what a key costs in a Map, with the headers of its two texts. */
+export const PAIR_BYTES = 100;
+
+/** A text that is not Latin-1 takes two bytes for each character. */
+export const CHARACTER_BYTES = 2;
+
+/** The most memory that a key with this value takes; 0 without a value. */
+export function measurePair(key: string, value: string | null): number {
+  return value === null ? 0 : PAIR_BYTES + CHARACTER_BYTES * (key.length + value.length);
+}
+
 /** The store's values. It also keeps the old values that unfinished snapshots still need. */
 export class Values {
+  /** The sum of `measurePair` over all keys. */
+  bytes = 0;
   #values = new Map<string, string>();
   /** Weak, because a snapshot may be abandoned before its first value is read. */
   #frozen: readonly WeakRef<Frozen>[] = [];
@@ -14,6 +27,7 @@ export class Values {
   /** @param value null removes the key */
   set(key: string, value: string | null): void {
     if (this.#frozen.length > 0) this.#noteChange(key);
+    this.bytes += measurePair(key, value) - measurePair(key, this.get(key));
     if (value === null) this.#values.delete(key);
     else this.#values.set(key, value);
   }
@@ -23,6 +37,8 @@ export class Values {
     // Unfinished snapshots keep reading the old map, which no longer changes.
     this.#frozen = [];
     this.#values = values;
+    this.bytes = 0;
+    for (const [key, value] of values) this.bytes += measurePair(key, value);
   }
 
   list(): readonly Pair[] {

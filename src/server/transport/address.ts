@@ -60,7 +60,8 @@ export function assertTlsBeyondLoopback(address: Address, hasTls: boolean): void
  * Starts listening, and returns the bound address.
  *
  * @throws AddressInUse if another program listens there
- * @throws SettingError for any other failure, or if a supposed loopback name is not loopback
+ * @throws SettingError for a forbidden port, or if a supposed loopback name is not loopback
+ * @throws Error for a failure that may pass by itself
  */
 export async function bindTo(
   server: Server,
@@ -86,24 +87,29 @@ export async function bindTo(
   return { host: bound.address, port: bound.port };
 }
 
+/** Only a missing permission is a wrong setting. At a boot, a name or an address may still come. */
 function faultOf(address: Address, error: NodeJS.ErrnoException): Error {
-  if (error.code !== "EADDRINUSE") return new SettingError(faultText(address, error));
-  const where = addressText(address);
-  return new AddressInUse(`${where} is in use by another program: stop it, or listen elsewhere.`);
-}
-
-function faultText(address: Address, error: NodeJS.ErrnoException): string {
   const where = addressText(address);
   switch (error.code) {
-    case "EADDRNOTAVAIL":
-      return `${where} is not an address of this machine.`;
     case "EACCES":
-      return `${where} may not be listened on by this user: take a port above 1023.`;
+      return new SettingError(
+        `${where} may not be listened on by this user: take a port above 1023.`,
+      );
+    case "EADDRINUSE":
+      return new AddressInUse(
+        `${where} is in use by another program: stop it, or listen elsewhere.`,
+      );
+    case "EADDRNOTAVAIL":
+      return new Error(
+        `${where} is not an address of this machine. Correct it, or start again when the network is up.`,
+      );
     case "ENOTFOUND":
     case "EAI_AGAIN":
-      return `${where}: no machine with this name was found.`;
+      return new Error(
+        `${where}: no machine with this name was found. Correct it, or start again when the name service knows it.`,
+      );
     default:
-      return `${where} cannot be listened on: ${error.message}.`;
+      return new Error(`${where} cannot be listened on: ${error.message}.`);
   }
 }
 

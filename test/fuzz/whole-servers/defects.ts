@@ -48,6 +48,16 @@ const OF_PLANNED_WORK: Readonly<Record<string, readonly Replacement[]>> = {
     at("host/compaction", "!turns.isFree", "turns.isBusy"),
     at("host/backup", "!turns.isFree", "turns.isBusy"),
   ],
+  "slow: a client drops the answer of a slow attempt": [
+    at(
+      "client/attempts",
+      "kind, text, left())",
+      "kind, text, Math.min(left(), attemptMilliseconds))",
+    ),
+  ],
+  "slow: a backup ends at its time limit, although its cursor goes on": [
+    at("client/backup-copies", "pieces > before", "false"),
+  ],
   "planned: commands do not wait for a cursor to open": [
     at("host/machine-turns", "Promise.race([cursor.opened, ended])", "Promise.resolve()"),
   ],
@@ -264,7 +274,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
     at("history/keeper", 'randomBytes(8).toString("hex")', '"same"'),
   ],
   "an emptied server takes part": [at("history/keeper", "!peer.voters.includes(core.id)", "true")],
-  "--no-founding is ignored": [at("start-server", "options.founding === false", "false")],
+  "any start founds a cluster": [at("start-server", "options.founding !== true", "false")],
   "recover keeps the history": [
     at("storage/recover-folder", "await save(historyAfter(history, found));", ""),
   ],

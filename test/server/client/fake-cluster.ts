@@ -18,6 +18,8 @@ export type Behaviour =
   | "loses"
   /** Neither executes nor answers. */
   | "isSilent"
+  /** Executes it and answers when the test calls it in `held`. */
+  | "isSlow"
   | "rejects";
 
 export class FakeCluster {
@@ -29,7 +31,10 @@ export class FakeCluster {
   behaviour: () => Behaviour = () => "answers";
   /** Whether the leader hears a majority. */
   hearsMajority = true;
+  notReady: string | null = null;
   lastIndex = 0;
+  statusRequests = 0;
+  readonly held: (() => void)[] = [];
   readonly requests: Record<string, number> = {};
 
   constructor(options: StoreOptions = {}) {
@@ -73,12 +78,19 @@ export class FakeCluster {
         return;
       case "isSilent":
         return;
+      case "isSlow":
+        this.held.push(() => {
+          const answer = execute();
+          done({ status: "executed", index: this.lastIndex, answer });
+        });
+        return;
       case "rejects":
         done({ status: "refused", reason: "too busy" });
     }
   }
 
   #status(id: string): ServerStatus {
+    this.statusRequests++;
     return {
       id,
       clusterId: "test",
@@ -89,6 +101,7 @@ export class FakeCluster {
       commitIndex: this.lastIndex,
       lastApplied: this.lastIndex,
       snapshotIndex: 0,
+      ...(this.notReady === null ? {} : { notReady: this.notReady }),
       ...(id === this.leader ? { hearsMajority: this.hearsMajority } : {}),
     };
   }

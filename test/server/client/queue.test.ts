@@ -2,6 +2,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { KeyValueMachine, StoreClient } from "../../../src/index.ts";
 import { Connections } from "../../../src/server/client/connections.ts";
+import { ServerConnection } from "../../../src/server/client/server-connection.ts";
 
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
@@ -10,11 +11,15 @@ async function queueCommands(answers: number, milliseconds: number): Promise<str
   vi.useFakeTimers();
   const machine = new KeyValueMachine();
   let index = 0;
-  vi.spyOn(Connections.prototype, "ask").mockImplementation(async (_server, _kind, text) => {
-    if (++index > answers) return { status: "unreachable", reason: "it is gone" };
-    await new Promise((resolve) => setTimeout(resolve, 300));
-    return { status: "executed", index, answer: machine.apply(text, index, true) };
+  const connection = Object.assign(Object.create(ServerConnection.prototype), {
+    async request(_kind: string, text: string) {
+      await new Promise((resolve) => setTimeout(resolve, 300));
+      return { status: "executed", index, answer: machine.apply(text, index, true) };
+    },
   });
+  vi.spyOn(Connections.prototype, "open").mockImplementation(async () =>
+    ++index > answers ? { status: "unreachable", reason: "it is gone" } : connection,
+  );
 
   const servers = { s1: "127.0.0.1:1" };
   const client = new StoreClient({ servers, maxUnderWay: 1, timeoutMilliseconds: 1000 });

@@ -66,24 +66,48 @@ test("a client drops a silent connection, and dials again", async () => {
   expect(dials).toHaveLength(2);
 });
 
-test("a client keeps the connection to a leader that is slow with one request", async () => {
+/** Lets a call wait for so many attempts. Each probe gets its answer before more time passes. */
+async function passWithProbes(cluster: FakeCluster, attempts: number): Promise<void> {
+  for (let half = 0; half < 2 * attempts; half++) {
+    const before = cluster.statusRequests;
+    await pass(ATTEMPT / 2);
+    while (cluster.statusRequests === before) await nextTurn();
+    for (let turns = 0; turns < 20; turns++) await nextTurn();
+  }
+}
+
+test("a client waits for a leader that is only slow, and sends no copy", async () => {
   const { cluster, client, dials } = await connected();
-  cluster.behaviour = () => "isSilent";
-  const failed = expect(client.propose("slow")).rejects.toMatchObject({ code: "unknown" });
-  await pass(ATTEMPT);
-  await failed;
-  // The probe's timer is cleared when its answer arrives.
-  while (vi.getTimerCount() > 0) await nextTurn();
-  await pass(10 * ATTEMPT);
-  expect(await client.status("s1")).toMatchObject({ id: "s1" });
-  expect(dials).toHaveLength(1);
+  cluster.behaviour = () => "isSlow";
+  const executed = client.propose("slow", { mayRepeat: true });
+  while (cluster.held.length === 0) await nextTurn();
+  await passWithProbes(cluster, 3);
+  cluster.held[0]?.();
+  expect(await executed).toMatchObject({ index: 1, wasRepeated: false });
+  expect([cluster.requests, dials.length]).toEqual([{ s1: 1 }, 1]);
 });
 
-test("a request with a longer time limit gets all of it", async () => {
+test.each([false, true])(
+  "the answer of a server that was silent for a while counts; may repeat: %s",
+  async (mayRepeat) => {
+    const { cluster, client, dials } = await connected();
+    const [{ near, far } = expect.fail("no connection")] = dials;
+    far.unpipe(near);
+    const executed = client.propose("late", { mayRepeat });
+    while (cluster.lastIndex === 0) await nextTurn();
+    cluster.behaviour = () => "isSilent";
+    for (let half = 0; half < 4; half++) await pass(ATTEMPT / 2);
+    far.pipe(near);
+    expect(await executed).toMatchObject({ index: 1, wasRepeated: mayRepeat });
+  },
+);
+
+test("a call gets the whole of its time limit", async () => {
   const { client, silence } = await connected();
   silence();
-  const backup = expect(client.backup("s1")).rejects.toThrow(`no answer within ${5 * ATTEMPT} ms`);
-  const status = expect(client.status("s1")).rejects.toThrow(/no answer within/);
-  for (let attempts = 0; attempts < 5; attempts++) await pass(ATTEMPT);
-  await Promise.all([backup, status]);
+  const failed = client.propose("lost").catch((error: unknown) => error);
+  for (let half = 0; half < 9; half++) await pass(ATTEMPT / 2);
+  expect(await Promise.race([failed, nextTurn("waits")])).toBe("waits");
+  await pass(ATTEMPT / 2);
+  expect(await failed).toMatchObject({ code: "unknown", mayHaveBeenExecuted: true });
 });

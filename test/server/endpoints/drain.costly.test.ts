@@ -24,6 +24,7 @@ async function start() {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-drain-"));
   const machine = new Register();
   const server = await startServer({
+    founding: true,
     id: "s2",
     clusterId: "test",
     servers: { s2: "127.0.0.1:0" },

@@ -110,6 +110,16 @@ describe("the store over HTTP", () => {
     expect(await (await fetch(url)).json()).toMatchObject({ value: "\ufffd" });
   });
 
+  test("lets a request wait for a leader that is only slow", async () => {
+    const cluster = new FakeCluster();
+    const x = `${await openApi(cluster, "s1", { requestMilliseconds: 200 })}/kv/x`;
+    cluster.behaviour = () => "isSlow";
+    const reply = ask(x, "PUT", { value: "1" });
+    await expect.poll(() => cluster.statusRequests, { timeout: 60_000 }).toBeGreaterThan(0);
+    cluster.held[0]?.();
+    expect(await reply).toMatchObject({ status: 200 });
+  });
+
   test("says when to retry if no leader is known, and whether the command may have run", async () => {
     const cluster = new FakeCluster();
     const x = `${await openApi(cluster, "s1", { requestMilliseconds: 200 })}/kv/x`;
@@ -123,6 +133,7 @@ describe("the store over HTTP", () => {
     cluster.leader = "s1";
     cluster.behaviour = () => "rejects";
     expect(await ask(x)).toMatchObject({ status: 503, body: { mayHaveBeenExecuted: false } });
+    cluster.notReady = "its state machine hangs";
     for (const behaviour of ["loses", "isSilent"] as const) {
       cluster.behaviour = () => behaviour;
       expect(await ask(x, "DELETE")).toMatchObject({

@@ -30,9 +30,7 @@ function compactionOf(
   const onFailure = (error: unknown): never => {
     throw error;
   };
-  // Equal snapshots would look like a stub.
-  let taken = 0;
-  const snapshot = typeof state === "string" ? () => [`${taken++ % 10}${state.slice(1)}`] : state;
+  const snapshot = typeof state === "string" ? () => [state] : state;
   const turns = { slowMilliseconds: 1000, log: silentLog, onIdle: () => {}, onFailure };
   return new Compaction({
     core,

@@ -57,6 +57,7 @@ afterEach(() => cluster.remove());
 async function serverOf(machine: ReplicatedStateMachine) {
   cluster = new LocalCluster(1);
   const server = await startServer({
+    founding: true,
     id: "s1",
     clusterId: "test",
     servers: cluster.servers,

@@ -23,6 +23,7 @@ async function prepare(size: number, later = 0): Promise<void> {
 async function start(id: string, machine: Machine, { startServer } = current, more = {}) {
   await cluster.stop(id);
   const server = await startServer({
+    founding: true,
     id,
     clusterId: "changing",
     servers,
@@ -303,16 +304,6 @@ test("a cleared object starts again", async () => {
   machine.commands = [];
   await lead(machine);
   expect(machine.commands).toEqual(["once"]);
-  expect(hasLogged("used before")).toBe(false);
-});
-
-test("a used object whose snapshot shows nothing gets a warning", async () => {
-  await prepare(1);
-  const machine = { ...decorated(new Register()), snapshot: () => [] };
-  await (await lead(machine)).execute("once");
-  expect(hasLogged("used before")).toBe(false);
-  await lead(machine);
-  expect(hasLogged("used before")).toBe(true);
 });
 
 test("a reusable object that skips indexes keeps its first answers", async () => {

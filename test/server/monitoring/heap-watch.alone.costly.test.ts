@@ -57,6 +57,8 @@ test("buffers that are held count as alive outside the heap", async () => {
 
 /** Keeps nothing of what it is given. */
 class Forgetful extends Register {
+  mayBeEmpty = true;
+
   override apply(): string {
     return "";
   }

@@ -27,6 +27,7 @@ test("a server that nobody can dial does not keep a mixed majority from electing
     const options = {
       id,
       clusterId: "c",
+      founding: true,
       servers: { s1: id === "s1" ? s1 : `127.0.0.1:${toFirst.port}`, s2, s3 },
       folder: join(root, id),
       timing: { electionTimeoutMs },

@@ -39,7 +39,8 @@ async function errorFor(options: Given): Promise<unknown> {
 
 function whole(more: Given): Given {
   const servers = { s1: "127.0.0.1:0" };
-  return { id: "s1", clusterId: "test", servers, folder, machine: new KeyValueMachine(), ...more };
+  const own = { id: "s1", clusterId: "test", servers, folder, founding: true };
+  return { ...own, machine: new KeyValueMachine(), ...more };
 }
 
 const DELAY = "a positive integer is expected, 1073741823 at the most.";
@@ -170,6 +171,12 @@ test("an address in use is reported with an exported error class", async () => {
   other.close();
   expect(error).toBeInstanceOf(AddressInUse);
   expect(existsSync(folder)).toBe(false);
+});
+
+test.each([undefined, false])("an empty folder needs founding, and not %s", async (founding) => {
+  expect(String(await errorFor(whole({ founding })))).toMatch(/--founding.*client replace s1/);
+  expect(await errorFor(whole({}))).toBe(null);
+  expect(await errorFor(whole({ founding }))).toBe(null);
 });
 
 test("undefined counts as not given", async () => {

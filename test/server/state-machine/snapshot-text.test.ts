@@ -59,3 +59,27 @@ test("a snapshot is the state at the call, even if that changes while it is writ
     { numRuns: 200 },
   );
 });
+
+test("a long remembered answer survives a snapshot, which stays plain JSON", () => {
+  const store = new KeyValueStore();
+  const long = `"value":true \ud800\n${"x".repeat(2000)}`;
+  const put = (value: string) => ({ type: "put", key: "k", value }) as const;
+  const commands = [
+    { type: "register", secret: '"value":true' },
+    { operation: put(long) },
+    { once: "second", operation: put(`${long}2`) },
+    { session: 1, secret: '"value":true', sequence: 1, operation: put("short") },
+  ].map((command) => JSON.stringify(command));
+  const answers = commands.map((command, at) => store.apply(at + 1, command));
+  expect(answers.slice(2)).toMatchObject([{ value: long }, { value: `${long}2` }]);
+
+  const text = [...store.snapshot()].join("");
+  for (const stored of [text, JSON.stringify(JSON.parse(text))]) {
+    const restored = new KeyValueStore();
+    restored.restore(stored);
+    expect(restored.describe()).toBe(store.describe());
+    expect(commands.slice(2).map((command) => restored.apply(5, command))).toEqual(
+      answers.slice(2),
+    );
+  }
+});

@@ -34,6 +34,7 @@ async function run(folder: string, options: Run = {}): Promise<readonly string[]
   const machine = new Register();
   const [port] = await freePorts(1);
   const server = await release.startServer({
+    founding: true,
     id: "s1",
     clusterId,
     servers: { s1: `127.0.0.1:${port}` },

@@ -19,6 +19,7 @@ afterEach(() => {
 
 function start(options: Partial<NodeServerOptions> = {}): Promise<NodeServer> {
   return startServer({
+    founding: true,
     id: "s1",
     clusterId: "test",
     servers: { s1: "127.0.0.1:7001" },

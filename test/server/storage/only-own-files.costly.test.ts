@@ -54,7 +54,7 @@ async function restoreHalf(): Promise<void> {
 async function serve(name: string): Promise<readonly string[]> {
   const machine = new Register();
   const timing = { heartbeatMs: 5, electionTimeoutMs: 10 };
-  const server = await startServer({ ...optionsOf(name), machine, timing });
+  const server = await startServer({ ...optionsOf(name), founding: true, machine, timing });
   await server.waitForLeader();
   await server.execute("served");
   await server.takeSnapshot();

@@ -31,6 +31,7 @@ export function lockstepPeer({ isTraced = false, hasHttp = false } = {}): Peer {
     args: (member, founders) => [
       main,
       "serve",
+      "--founding",
       "--id",
       member.id,
       "--cluster",

@@ -34,6 +34,8 @@ export async function runServer(seams: Seams): Promise<void> {
   });
   process.on("disconnect", () => process.exit());
   const server = await startServer({
+    // A kill may come before the first start has claimed the folder. No fault empties one.
+    founding: true,
     ...own,
     ...seams,
     through: (address) => links[address] ?? address,

@@ -14,6 +14,7 @@ export const CAUSE_KINDS: Readonly<Record<Property, CauseKind>> = {
   ServesAgain: "stall",
   CallsEnd: "stall",
   NothingStarves: "stall",
+  SlowCallsAreAnswered: "stall",
   PlannedWorkFailsNoWrite: "stall",
   NoNeedlessElections: "stall",
   ElectionsHaveCause: "rule",

@@ -42,6 +42,7 @@ export function withStableCursor(
       const step = duration() / pieces.length;
       try {
         for (const piece of pieces) {
+          world.cursorPieceAt = world.clock.now;
           yield piece;
           if (step > 0) await world.clock.sleep(step);
         }

@@ -16,6 +16,7 @@ import { JOIN_UPGRADED_LOG, OTHER_SETTINGS } from "./tasks/other-settings.ts";
 import { OWN_PROGRAM } from "./tasks/own-program.ts";
 import { PLANNED_WORK } from "./tasks/planned-work.ts";
 import { ROUTINE } from "./tasks/routine.ts";
+import { LONG_CURSOR, STEADY_BACKLOG } from "./tasks/slow-answers.ts";
 import { SLOW_LEADER } from "./tasks/slow-leader.ts";
 import { SMALL_FILES } from "./tasks/small-files.ts";
 import { STOP_DURING_REPAIR } from "./tasks/stop-during-repair.ts";
@@ -32,6 +33,8 @@ const TASKS = [
   ...CONNECTIONS,
   OTHER_SETTINGS,
   TWO_CURSORS,
+  STEADY_BACKLOG,
+  LONG_CURSOR,
 ];
 /** Damage has by far the most variants. */
 const DISK_TASKS = [

@@ -12,6 +12,9 @@ export interface Caller {
   fail(what: string): void;
 }
 
+/** One of so many first commands changes the state. The openings of sessions may come before it. */
+const FIRST_COMMANDS = 16;
+
 /** Passes each call on. The monitor of the contract checks which commands and states they carry. */
 export class StrictMachine {
   readonly machine: AnyStateMachine;
@@ -22,6 +25,10 @@ export class StrictMachine {
   #hasState = false;
   #hasStopped = false;
   #lastIndex: Index = 0;
+  /** Whether the last call was an `apply` after which the server may look for a stub. */
+  #mayLookForStub = false;
+  #commands = 0;
+  #wasRestored = false;
 
   constructor(inner: AnyStateMachine, caller: Caller) {
     this.#caller = caller;
@@ -43,6 +50,7 @@ export class StrictMachine {
         return mapResult(pieces, (all) => this.#open(all));
       },
       restore: (text) => {
+        this.#wasRestored = true;
         this.#hasState = true;
         return this.#call("restore", () => inner.restore(text));
       },
@@ -64,6 +72,7 @@ export class StrictMachine {
     if (index <= this.#lastIndex)
       this.#caller.fail(`applies entry ${index} after entry ${this.#lastIndex}`);
     this.#lastIndex = index;
+    this.#mayLookForStub = !this.#wasRestored && ++this.#commands <= FIRST_COMMANDS;
     this.#hasState = true;
   }
 
@@ -73,7 +82,7 @@ export class StrictMachine {
       count("a snapshot is read before the first command");
       return;
     }
-    if (!this.#hidesWrapper && !mayNeedSnapshot())
+    if (!this.#hidesWrapper && !this.#mayLookForStub && !mayNeedSnapshot())
       fail("calls snapshot before its log has grown by snapshotBytes");
   }
 

@@ -73,7 +73,7 @@ async function startMembers(scenario: DiskScenario, clock: Clock, kernel: Kernel
     const storage = { folder, files: disk.files, segmentBytes: 32 * 1024 };
     const options = { id, clusterId: "timed", servers, machine, log, slowDiskHandover, ...storage };
     const process = new Process(id);
-    const server = await clock.call(process, () => startServer(options));
+    const server = await clock.call(process, () => startServer({ ...options, founding: true }));
     return { id, process, disk, state, server };
   };
   return await Promise.all(ids.map(start));

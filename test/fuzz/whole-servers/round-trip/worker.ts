@@ -85,11 +85,13 @@ class TimedRun {
       apply: () => "done",
       query: () => "",
       snapshot: () => ["state"],
+      mayBeEmpty: true,
       restore: () => {},
     };
     const options = {
       id,
       clusterId: "timed",
+      founding: true,
       servers,
       folder,
       files: disk.files,

@@ -96,6 +96,9 @@ export class Caller {
         if (process.held !== null) begunAt = clock.now;
         if (limit === TIMEOUT_MILLISECONDS)
           begunAt = Math.max(begunAt, this.#answeredAt.get(queue) ?? 0);
+        // The client may learn of that piece only at the end of its time limit.
+        if (limit === TIMEOUT_MILLISECONDS && name.endsWith("backup"))
+          begunAt = Math.max(begunAt, world.cursorPieceAt + TIMEOUT_MILLISECONDS);
         const mayWait = !/Server.(query|read|barrier)/.test(name) || computer.disk.stalls !== null;
         if (mayWait || process.held !== null || server.status().role === "Leader")
           ledAt = clock.now;

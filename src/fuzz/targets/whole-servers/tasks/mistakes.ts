@@ -134,7 +134,7 @@ export const MISTAKES: readonly Task[] = [
     },
   },
   {
-    name: "start all servers with --no-founding before their disks are mounted",
+    name: "start all servers without --founding before their disks are mounted",
     endsTraces: true,
     async run({ world, members }) {
       const mistake = async (computer: Computer): Promise<void> => {

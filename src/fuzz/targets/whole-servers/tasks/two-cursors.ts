@@ -29,7 +29,8 @@ export const TWO_CURSORS: Task = {
   },
 };
 
-async function giveCursor(operator: Operator, computer: Computer): Promise<void> {
+/** Restarts the server with a state machine that has a stable cursor. */
+export async function giveCursor(operator: Operator, computer: Computer): Promise<void> {
   await computer.stop();
   computer.cursorMilliseconds = CURSOR_MILLISECONDS;
   await computer.start();

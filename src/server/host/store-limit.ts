@@ -1,0 +1,112 @@
+import { getHeapStatistics } from "node:v8";
+import type { Command, Index, Server } from "../../core/index.ts";
+import { STORE_IS_FULL } from "../codec/client.ts";
+import { findInnermost } from "../machine/used-machines.ts";
+import { readPayload } from "../meaning/wrapper-record.ts";
+import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
+import { CHARACTER_BYTES, PAIR_BYTES } from "../state-machine/values.ts";
+import { KeyValueMachine, type ServedMachine, type StoreRoom } from "../state-machine.ts";
+import type { Execution } from "./execution.ts";
+import { type Proposals, TOO_MANY_COMMANDS } from "./proposals.ts";
+
+interface StoreLimitOptions {
+  readonly core: Server;
+  readonly machine: ServedMachine;
+  readonly proposals: Proposals;
+  readonly execution: Pick<Execution, "executed" | "isRestoring">;
+}
+
+/** For V8's young generation, which counts in the heap's limit, and for the server's own code. */
+const RESERVED_BYTES = 64 * 1024 * 1024;
+const LEAST_BYTES = 4 * 1024 * 1024;
+
+/** A snapshot or a restore may hold a second copy of the store. Commands need room too. */
+const PARTS_OF_HEAP = 4;
+
+/** Long commands stay on the heap, while they wait and in the log. Each place gets this share of the store's. */
+const SHARE_OF_COMMANDS = 1 / 4;
+
+const MAY_FILL = "the writes before this one may fill the store: try again";
+
+/**
+ * Keeps a key-value store within its limit. Only the leader does that, before it appends a write.
+ * The store itself must not: servers with unequal limits would get unequal data.
+ */
+export class StoreLimit {
+  readonly #options: StoreLimitOptions;
+  readonly #store: StoreRoom["store"];
+  readonly #maxBytes: number;
+  /** Writes that do not grow take memory too, for as long as they wait. */
+  readonly #maxWaitingBytes = computeDefaultBytes() * SHARE_OF_COMMANDS;
+  /** The most that the entries of earlier leaders add to the store, until `last` is executed. */
+  #inherited = { term: 0, last: 0, bytes: 0 };
+
+  /** Null if the state machine is no key-value store. */
+  static of(options: StoreLimitOptions): StoreLimit | null {
+    const machine = findInnermost(options.machine);
+    return machine instanceof KeyValueMachine ? new StoreLimit(options, machine.room) : null;
+  }
+
+  private constructor(options: StoreLimitOptions, { store, maxBytes }: StoreRoom) {
+    this.#options = options;
+    this.#store = store;
+    this.#maxBytes = maxBytes ?? computeDefaultBytes();
+  }
+
+  /** Why this leader must not append the command; null if it may. */
+  whyRejected(sent: Command): string | null {
+    const command = readPayload(sent) ?? "";
+    if (isCostlyJson(command)) return `the state machine's store rejects it: ${TOO_MANY_PARTS}`;
+
+    const { proposals } = this.#options;
+    const inherited = this.#measureInherited();
+    const waiting = estimateGrowth(proposals.queued + proposals.inLog, proposals.size);
+    if (waiting > this.#maxWaitingBytes) return TOO_MANY_COMMANDS;
+    const room = this.#maxBytes - this.#store.bytes;
+    const isRoomLeft = (growth: number) => inherited + waiting + growth <= room;
+    // Most commands need not be parsed here.
+    if (isRoomLeft(estimateGrowth(1, command.length))) return null;
+
+    const growth = this.#store.measureGrowth(command);
+    if (growth === 0 || isRoomLeft(growth)) return null;
+    if (growth <= room || inherited > 0) return MAY_FILL;
+    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}. Delete keys, or raise --max-store-bytes (the option maxStoreBytes)`;
+  }
+
+  /** After a restart, the store looks empty until the log is replayed. */
+  #measureInherited(): number {
+    const { core, execution } = this.#options;
+    if (execution.isRestoring) return Number.POSITIVE_INFINITY;
+    if (this.#inherited.term !== core.currentTerm) {
+      const last = core.log.lastIndex;
+      this.#inherited = { term: core.currentTerm, last, bytes: this.#measureUpTo(last) };
+    }
+    return execution.executed < this.#inherited.last ? this.#inherited.bytes : 0;
+  }
+
+  #measureUpTo(last: Index): number {
+    const { core, execution } = this.#options;
+    let bytes = 0;
+    for (let index = execution.executed + 1; index <= last && bytes <= this.#maxBytes; index++) {
+      const { command } = core.log.entryAt(index);
+      if (command !== null) bytes += estimateGrowth(1, command.length);
+    }
+    return bytes;
+  }
+}
+
+/** The most that the log grows between two snapshots, so that it fits beside a full store. */
+export function computeMaxLogGrowth(machine: ServedMachine): number {
+  const isStore = findInnermost(machine) instanceof KeyValueMachine;
+  return isStore ? computeDefaultBytes() * SHARE_OF_COMMANDS : Infinity;
+}
+
+/** The most that so many commands with so many characters add to the store. */
+function estimateGrowth(commands: number, characters: number): number {
+  return commands * PAIR_BYTES + characters * CHARACTER_BYTES;
+}
+
+function computeDefaultBytes(): number {
+  const heap = getHeapStatistics().heap_size_limit - RESERVED_BYTES;
+  return Math.max(LEAST_BYTES, Math.floor(heap / PARTS_OF_HEAP));
+}
