@@ -67,7 +67,7 @@ export const PROBE = { query: `${MARK}?`, answer: `${MARK}yes` } as const;
 export const NO_SESSIONS =
   "the state machine's object is not a SessionMachine: wrap it in one on all servers. If it hides one, name that in its snapshotWrappers";
 
-/** Clients of all releases take a reason with this beginning for final. */
+/** Its beginning makes it final for clients: see `isFinal`. */
 export const KEY_TOO_LONG = `the state machine's sessions take a key or a secret of at most ${MAX_KEY_LENGTH} characters`;
 
 /**
@@ -78,7 +78,7 @@ const MAY_BE_REMEMBERED = /"keyed"|"register"|\\u00[67]/;
 
 /**
  * Whether a SessionMachine would remember too long a key or secret for this command. The leader
- * rejects it. The state machine cannot: servers of earlier releases would still execute it.
+ * rejects it. The state machine must not: a stored log may have such a command.
  */
 export function hasLongKey(text: string): boolean {
   if (text.length <= MAX_KEY_LENGTH || !text.startsWith(MARK)) return false;

@@ -38,8 +38,9 @@ import { FolderWatch } from "./storage/folder-watch.ts";
 import { openHistory, readKeptLimits } from "./storage/history-file.ts";
 import { assertMarkMatches, isClaimed, readOwner, readRestoredBackup } from "./storage/identity.ts";
 import { lockedFiles } from "./storage/locked-files.ts";
+import { migrateFolder } from "./storage/migrate.ts";
 import { nodeFiles } from "./storage/node-files.ts";
-import { checkStamps, checkUnknownFiles, updateStamp } from "./storage/own-files.ts";
+import { checkOwnFiles, updateStamp } from "./storage/own-files.ts";
 import { baseOf, type Snapshots, WholeSnapshots } from "./storage/snapshots.ts";
 import type { Stamp } from "./storage/stamp.ts";
 import type { OpenedStorage, StorageOptions } from "./storage/storage.ts";
@@ -108,8 +109,7 @@ export const startServer: {
 
 /** Throws if the files of a claimed folder do not belong together. Otherwise renews its stamp. */
 async function checkFiles(files: Files, folder: string): Promise<void> {
-  const checked = await checkStamps(files, folder);
-  await checkUnknownFiles(checked);
+  const checked = await checkOwnFiles(files, folder, await migrateFolder(files, folder));
   await assertMarkMatches(files, folder);
   await updateStamp(checked);
 }
@@ -178,7 +178,7 @@ async function startFromFolder(
     const core = createCore(options, servers, opened, traceLog);
     const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
     const history = await openHistory(options.files, folder, storage);
-    // A file of an earlier release gets its checksum now.
+    // `server.json` learns only now that the folder has a flush mark.
     await history.repair();
     await history.keepLimits(knownLimits);
     const overTcp = options.openTransport === undefined && {
@@ -374,11 +374,12 @@ async function openTransport(
     restoredFrom,
     admission: host.admission,
     isOutsider: (server) => host.isOutsider(server),
-    wouldVote: (server, logEnd) => host.wouldVote(server, logEnd),
-    whyUnfitToLead: () => host.whyUnfitToLead,
-    isBacklogFull: () => host.isBacklogFull,
-    wrappers: options.machine.snapshotWrappers ?? [],
-    report: () => host.report,
+    describeSelf: () => ({
+      whyUnfitToLead: host.whyUnfitToLead,
+      isBacklogFull: host.isBacklogFull,
+      wrappers: options.machine.snapshotWrappers ?? [],
+      report: host.report,
+    }),
     onPreVote: onMessage,
     ...(through === undefined ? {} : { through }),
     receiveSnapshot: snapshots.receive?.bind(snapshots),

@@ -126,7 +126,7 @@ export interface ReplicatedStateMachine {
  * A backlog is full at the largest of `limits.maxCharacters`, `limits.snapshotBytes` and the size
  * of a snapshot. During `restore` that is at least 256 MiB: raise `snapshotBytes` if more is
  * written meanwhile. With a trace it is at most 3 MiB. The entries of two more heartbeat intervals
- * may arrive. The limit doubles with your own transport, or a leader of release 0.6.0 or earlier.
+ * may arrive. The limit doubles with your own transport.
  */
 export interface AsyncStateMachine {
   apply(

@@ -88,7 +88,6 @@ export class LocalCluster {
           send: (message) => this.#carry(message),
           peer: (peer) => ({
             isConnected: this.#receivers.has(peer),
-            followsChanges: true,
             isShutOut: false,
           }),
           close: async () => {

@@ -32,28 +32,14 @@ async function startCluster(
   return { cluster, lost };
 }
 
-test.each([
-  ["sendPreVote", (send: Carry) => ({ send, sendPreVote: send })],
-  ["askForVote", (send: Carry) => ({ send, askForVote() {} })],
-])("with %s, a server that is cut off begins no election", async (_, makeMethods) => {
-  const { cluster, lost } = await startCluster(makeMethods);
+test("with sendPreVote, a server that is cut off begins no election", async () => {
+  const { cluster, lost } = await startCluster((send) => ({ send, sendPreVote: send }));
   await cluster.execute("x");
   const { id } = (await cluster.leader()).status();
   cluster.passes = (...ends) => !ends.includes(id);
   await until(() => lost.filter((what) => what === `${id} PreVoteRequest`).length >= 4 || null);
   expect(lost).not.toContain(`${id} RequestVoteRequest`);
   expect((await cluster.execute("y")).status).toBe("executed");
-});
-
-test("with askForVote, a transport that knows only Raft's messages elects", async () => {
-  const { cluster } = await startCluster((carry) => ({
-    askForVote() {},
-    send(message) {
-      if (!("term" in message)) throw new TypeError("unknown message");
-      carry(message);
-    },
-  }));
-  expect((await cluster.execute("x")).status).toBe("executed");
 });
 
 test("a server without sendPreVote answers one that has got it first", async () => {

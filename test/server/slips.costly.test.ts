@@ -7,7 +7,7 @@ import { readBackup } from "../../src/server/backup/backup-file.ts";
 import { encodeSessionCommand } from "../../src/server/session-commands.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
 import { Register, until } from "./cluster.ts";
-import { loadRelease } from "./released/releases.ts";
+import { unpackFolder } from "./released/releases.ts";
 
 const { BytesMachine, ClusterClient, SessionClient, SessionMachine } = current;
 type Machine = current.NodeServerOptions["machine"];
@@ -20,11 +20,17 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.remove());
 
-async function restart(machine: Machine, { startServer } = current) {
+async function restart(machine: Machine) {
   await cluster.stop("s1");
   const own = { id: "s1", clusterId: "changing", servers, folder: cluster.folderOf("s1") };
   const timing = { heartbeatMs: 40, electionTimeoutMs: 300 };
-  const server = await startServer({ ...own, founding: true, machine, timing, segmentBytes: 4096 });
+  const server = await current.startServer({
+    ...own,
+    founding: true,
+    machine,
+    timing,
+    segmentBytes: 4096,
+  });
   cluster.running.set("s1", server);
   await server.waitForLeader().catch(() => {});
   return server;
@@ -48,21 +54,17 @@ const store42 = () => closing(new SessionClient({ servers })).propose("42");
 const expect42 = async (server: current.NodeServer) =>
   expect(await server.query("0")).toMatchObject({ answer: "42" });
 
-test("a log with sessions opens only with a SessionMachine, which may be hidden or older", async () => {
+test("a log with sessions opens only with a SessionMachine, which may be hidden", async () => {
   await restart(withSessions());
   await store42();
   await expect(restart(new Register())).rejects.toThrow(
     "Wrap the state machine in a SessionMachine",
   );
   await expect42(await restart(hide(withSessions())));
-  const old = (await loadRelease("b662354", cluster.folder)) as typeof current;
-  await expect42(await restart(new old.SessionMachine(new Register()), old));
 });
 
 test("a log of release 0.6.0 with sessions stops a server without them", async () => {
-  await restart(withSessions(), (await loadRelease("b662354", cluster.folder)) as typeof current);
-  await store42();
-  await cluster.stop("s1");
+  unpackFolder("0.6.0, one command of a session", cluster.folder);
   await expect(restart(new Register())).rejects.toThrow("no SessionMachine");
   await expect42(await restart(hide(withSessions())));
 });
@@ -119,8 +121,7 @@ test.each([
 });
 
 test("text that a needless BytesMachine of 0.7.0 has written stops no correct server", async () => {
-  const old = (await loadRelease("ff6dbd6", cluster.folder)) as typeof current;
-  await (await restart(withBytes(), old)).execute("42");
+  unpackFolder("0.7.0, text through a BytesMachine", cluster.folder);
   await expect42(await restart(new Register()));
 });
 

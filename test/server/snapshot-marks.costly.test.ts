@@ -6,16 +6,10 @@ import { restoreTo } from "../../src/server/host/machine-calls.ts";
 import { restoreInParts } from "../../src/server/machine/checked-restore.ts";
 import { MARKS } from "../../src/server/machine/snapshot-marks.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
+import { STORED } from "./released/releases.ts";
 import { until } from "./cluster.ts";
 import { PLACES, type Threaded, threaded } from "./threaded-machine.ts";
-import {
-  decorated,
-  holder,
-  NAMES,
-  releasedWrappers,
-  type Stack,
-  snapshotText,
-} from "./wrapped-holder.ts";
+import { decorated, holder, NAMES, type Stack, snapshotText, WRAPPED } from "./wrapped-holder.ts";
 
 const DIRECT = ["plain", "sessions", "bytes", "sessions of bytes"] as const;
 
@@ -62,14 +56,12 @@ test.each(NAMES)("%s restores its own snapshot of any state", async (stack) => {
   }
 });
 
-test.each(NAMES)("release 0.5.0 and this one exchange any state of %s", async (stack) => {
-  const released = await releasedWrappers();
-  for (const state of await statesWithMarks()) {
-    const earlier = holder(stack, "before", {}, released);
-    earlier.machine.restore(await snapshotText(holder(stack, state).machine));
-    expect(earlier.held.state).toBe(state);
+test.each(WRAPPED)("%s restores any state that release 0.5.0 has stored", async (stack) => {
+  const stored = STORED.snapshots.filter((each) => each.stack === stack.replace("decorated ", ""));
+  expect(stored).not.toEqual([]);
+  for (const { state, text } of stored) {
     const { machine, held } = holder(stack, "before");
-    await restore(machine, await ownText(earlier.machine));
+    await restore(machine, text);
     expect(held.state).toBe(state);
   }
 });
@@ -131,9 +123,9 @@ test("a subclass that encodes its snapshot gets no seal", async () => {
 });
 
 test("a state machine that loses an unsealed mark stops", async () => {
-  const released = new (await releasedWrappers()).SessionMachine(counter());
-  for (const writer of [released, decorated(new SessionMachine(counter()))]) {
-    await expect(restore(counter(), await snapshotText(writer))).rejects.toThrow(
+  const ofRelease = STORED.snapshots.find(({ stack }) => stack === "sessions")?.text ?? "";
+  for (const text of [ofRelease, await snapshotText(decorated(new SessionMachine(counter())))]) {
+    await expect(restore(counter(), text)).rejects.toThrow(
       /restore lost data .* Wrap the state machine in a SessionMachine/,
     );
   }

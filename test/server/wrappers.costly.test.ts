@@ -4,14 +4,7 @@ import { SettingError, StateMachineFault } from "../../src/index.ts";
 import { textOf } from "../../src/server/codec/index.ts";
 import { answerOf, applyTo, restoreTo } from "../../src/server/host/machine-calls.ts";
 import { encodeSessionCommand } from "../../src/server/session-commands.ts";
-import {
-  CONTEXT,
-  decorated,
-  holder,
-  releasedWrappers,
-  snapshotText,
-  WRAPPED,
-} from "./wrapped-holder.ts";
+import { CONTEXT, decorated, holder, snapshotText, WRAPPED } from "./wrapped-holder.ts";
 
 describe.each(WRAPPED)("inside %s", (stack) => {
   test.each([
@@ -45,8 +38,7 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     );
   });
 
-  test("a wrapper in another process keeps its snapshots, also with release 0.5.0", async () => {
-    const released = await releasedWrappers();
+  test("a wrapper in another process keeps its snapshots", async () => {
     // The server sees only texts, and no call of a wrapper.
     async function remote(state: string) {
       const { machine, held } = holder(stack, state);
@@ -54,19 +46,10 @@ describe.each(WRAPPED)("inside %s", (stack) => {
       const proxy = { ...decorated(machine), snapshot: () => pieces };
       return { machine: proxy, held };
     }
-    const ofNow = await snapshotText((await remote("of now")).machine);
-    const earlier = holder(stack, "of then", {}, released);
-    const ofThen = [...(await earlier.machine.snapshot())].join("");
-    earlier.machine.restore(ofNow);
-    expect(earlier.held.state).toBe("of now");
-    for (const [text, state] of [
-      [ofNow, "of now"],
-      [ofThen, "of then"],
-    ] as const) {
-      const { machine, held } = await remote("before");
-      await restoreTo(machine, textOf(text), 7);
-      expect(held.state).toBe(state);
-    }
+    const text = await snapshotText((await remote("of now")).machine);
+    const { machine, held } = await remote("before");
+    await restoreTo(machine, textOf(text), 7);
+    expect(held.state).toBe("of now");
   });
 
   test("an object around the wrapper may return the same snapshot twice", async () => {
@@ -84,15 +67,6 @@ describe.each(WRAPPED)("inside %s", (stack) => {
     const { machine, held } = holder(stack, "");
     await restoreTo(machine, textOf(text), 7);
     expect(held.state).toBe("hello");
-  });
-
-  test("release 0.5.0 and this one read each other's snapshots", async () => {
-    const earlier = holder(stack, "of then", {}, await releasedWrappers());
-    const current = holder(stack, "of now");
-    const ofThen = [...(await earlier.machine.snapshot())].join("");
-    earlier.machine.restore(await snapshotText(current.machine));
-    await restoreTo(current.machine, textOf(ofThen), 7);
-    expect([earlier.held.state, current.held.state]).toEqual(["of now", "of then"]);
   });
 });
 

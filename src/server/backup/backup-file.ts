@@ -104,7 +104,7 @@ function headOf({ clusterId, index, term, copyOf }: AnyBackup, version: number, 
   return Buffer.from(`${JSON.stringify({ ...head, headSha256: hashHead(head) })}\n`);
 }
 
-/** The checksum of the header's other fields. Earlier releases ignore it, and write none. */
+/** The checksum of the header's other fields. A stored backup may lack it. */
 function hashHead(fields: object): string {
   return createHash("sha256").update(JSON.stringify(fields)).digest("hex");
 }

@@ -14,23 +14,16 @@ export const FRAME = {
   /** Acknowledges a fragment: the sender may send another. */
   fragmentTaken: 5,
   ping: 6,
-  /** Followed by FOLLOWS_CHANGES, except in releases without membership changes. */
   pong: 7,
   /** A client's request, and the response to it. */
   request: 8,
   response: 9,
-  /** The pre-vote of releases before 0.10.0: the last index and term of the sender's log. */
-  voteQuestion: 10,
-  /** Its answer, on the same connection: 1 for yes, and 0 for no. */
-  voteAnswer: 11,
+  // 10 and 11 are retired.
   /** A question or an answer of a pre-vote, with its round. It goes the way of a message. */
   preVote: 12,
   /** The last frame to a client with READS_GOODBYE: no request without a response was taken. */
   goodbye: 13,
 } as const;
-
-/** Announces that a server understands configuration entries and TimeoutNow. */
-export const FOLLOWS_CHANGES = 1;
 
 /**
  * A frame is the length of its body and a checksum, four bytes each, and then the body. The

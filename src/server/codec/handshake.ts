@@ -29,7 +29,7 @@ export interface Hello {
   readonly servers: string;
 }
 
-/** A client asks for the frame `goodbye` with this. Servers before release 0.12.0 ignore it. */
+/** A client asks for the frame `goodbye` with this. */
 export const READS_GOODBYE = "reads goodbye";
 
 /** The reasons for a rejection after which a client may retry. All others are final. */

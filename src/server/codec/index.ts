@@ -10,7 +10,6 @@ export {
   beginFrame,
   bodyOf,
   endFrame,
-  FOLLOWS_CHANGES,
   FRAME,
   FrameReader,
   FrameTooLong,

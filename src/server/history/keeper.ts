@@ -42,8 +42,8 @@ export class HistoryKeeper implements Admission {
   #durable: History;
   #saving: Promise<void> | null = null;
   #writingSince: number | null = null;
-  /** The last introduction of each admitted peer; null for one that runs an earlier release. */
-  readonly #peers = new Map<ServerId, Introduction | null>();
+  /** The last introduction of each admitted peer. */
+  readonly #peers = new Map<ServerId, Introduction>();
   /** When each peer was last rejected, and whether for a better log than the recovered one. */
   readonly #rejected = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
   /**
@@ -73,10 +73,9 @@ export class HistoryKeeper implements Admission {
     return this.#writingSince;
   }
 
-  /** Commands wait for a settled history, except during an upgrade, which may take days. */
+  /** Commands wait for a settled history. */
   get takesCommands(): boolean {
-    if (this.#history.isSettled) return true;
-    return this.#options.core.peers.some((peer) => this.#peers.get(peer) === null);
+    return this.#history.isSettled;
   }
 
   /** Whether this server's folder was emptied, or its leader has found entries missing. */
@@ -91,9 +90,7 @@ export class HistoryKeeper implements Admission {
     if (recovery === null || id !== null) return [];
     return recovery.members.filter((member) => {
       const peer = this.#peers.get(member);
-      // An earlier release cannot record the recovery, so waiting for it would not end.
-      const runsEarlierRelease = peer === null;
-      if (member === this.#options.core.id || runsEarlierRelease) return false;
+      if (member === this.#options.core.id) return false;
       const wasNeverAdmitted = peer === undefined;
       return wasNeverAdmitted || isAhead(this.#history, peer);
     });
@@ -135,15 +132,13 @@ export class HistoryKeeper implements Admission {
     return this.#introduce(this.#durable);
   }
 
-  admits(server: ServerId, peer: Introduction | null, hasSameFounders: boolean): boolean {
-    if (peer?.isEmptied === true) {
+  admits(peer: Introduction): boolean {
+    const { server } = peer;
+    if (peer.isEmptied) {
       if (this.#history.voters.includes(server)) this.#options.onEmptied(server);
       return false;
     }
-    const conflict =
-      peer === null
-        ? this.#conflictOfOlderRelease(server, hasSameFounders)
-        : this.#conflictOf(peer);
+    const conflict = this.#conflictOf(peer);
     // `#conflictOf` may have set this just now, and has logged it then.
     if (this.#isEmptied) return false;
     if (conflict !== null) {
@@ -151,7 +146,7 @@ export class HistoryKeeper implements Admission {
       return false;
     }
     this.#peers.set(server, peer);
-    if (peer !== null) this.#change(merged(this.#history, peer));
+    this.#change(merged(this.#history, peer));
     this.#advance();
     this.#options.onProgress();
     return true;
@@ -191,13 +186,6 @@ export class HistoryKeeper implements Admission {
     }
     this.#isEmptied = true;
     return "otherHistory";
-  }
-
-  /** A peer of an earlier release cannot name its history. */
-  #conflictOfOlderRelease(server: ServerId, hasSameFounders: boolean): Conflict | null {
-    const { recovery, isRestored } = this.#history;
-    const belongs = recovery?.members.includes(server) ?? (hasSameFounders || !isRestored);
-    return belongs ? null : "otherHistory";
   }
 
   /**

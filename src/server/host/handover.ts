@@ -222,7 +222,7 @@ export class Handover {
     if (!members.gate.answers(successor)) return `${successor} does not answer`;
     const lacking = core.log.lastIndex - (core.matchIndex.get(successor) ?? 0);
     if (lacking > 0) return `${successor} lacks ${counted(lacking, "entry", "entries")}`;
-    // An earlier release does not say why, and a transport of the user's cannot carry that.
+    // A transport of the user's cannot carry the reason.
     return `${successor} has all entries, but its state machine or its disk may be busy`;
   }
 
@@ -282,9 +282,6 @@ export class Handover {
     }
     if (members.lost.includes(successor)) return `${successor} has lost data`;
     if (!members.isUp(successor)) return `${successor} does not answer`;
-    if (members.gate.isTooOld(successor)) {
-      return `${successor} runs a release of lockstep that cannot take over: upgrade it first`;
-    }
     return null;
   }
 }

@@ -64,7 +64,6 @@ export class Members {
         (this.isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
       isPaused: (id) => this.isPaused(id),
       hangs: (id) => this.#hangs(id),
-      isTooOld: (id) => this.#transport?.peer?.(id)?.followsChanges === false,
     };
   }
 

@@ -29,8 +29,6 @@ export class PreVote {
   readonly #options: PreVoteOptions;
   readonly #clock: Clock;
   #transport: Partial<Transport> = {};
-  /** Whether the transport is known to deliver pre-votes. Until then, no election waits for them. */
-  #isCarried = false;
   /** The number of the latest question. */
   #round: number;
   /** The servers that would vote for this one; null while it is not asking. */
@@ -48,15 +46,13 @@ export class PreVote {
 
   start(transport: Partial<Transport>): void {
     this.#transport = transport;
-    this.#isCarried = transport.sendPreVote !== undefined;
   }
 
   /** The election timeout has elapsed. */
   begin(): void {
     const { core, counters, onWinnable } = this.#options;
     this.#round++;
-    if (!this.#isCarried) {
-      for (const peer of core.peers) this.#ask(peer);
+    if (this.#transport.sendPreVote === undefined) {
       onWinnable();
       return;
     }
@@ -66,11 +62,7 @@ export class PreVote {
     core.knownLeader = null;
     counters.preVotes++;
     this.#votes = new Set([core.id]);
-    for (const peer of core.peers) {
-      // Release 0.1.0 cannot be asked. Assume that it would vote, if its vote can arrive.
-      if (this.#transport.peer?.(peer)?.followsChanges !== false) this.#ask(peer);
-      else if (this.#transport.isDialledBy?.(peer) !== false) this.#votes?.add(peer);
-    }
+    for (const peer of core.peers) this.#ask(peer);
     this.#count();
   }
 
@@ -85,7 +77,6 @@ export class PreVote {
       this.#votes?.add(from);
       this.#count();
     }
-    this.#isCarried ||= this.#transport.askForVote !== undefined;
   }
 
   #ask(to: ServerId): void {
@@ -97,9 +88,8 @@ export class PreVote {
   #send(message: PreVoteMessage): void {
     const transport = this.#transport;
     // Servers get `sendPreVote` one by one, and the first needs the answers of the others.
-    const isAnswer = message.type === "PreVoteResponse";
     if (transport.sendPreVote !== undefined) transport.sendPreVote(message);
-    else if (isAnswer || transport.askForVote !== undefined) offerTo(transport, message);
+    else offerTo(transport, message);
   }
 
   /**

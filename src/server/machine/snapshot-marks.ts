@@ -14,9 +14,9 @@ export const WRAPPERS = ["SessionMachine", "BytesMachine"] as const;
 export type Wrapper = (typeof WRAPPERS)[number];
 
 export const MARKS: Readonly<Record<Wrapper, string>> = {
-  // All releases begin the line of the sessions like this.
+  // The line of the sessions begins like this.
   SessionMachine: '§sessions {"sessions":[',
-  // It has no character of base64, so earlier releases read it as an empty piece.
+  // It has no character of base64, so no piece looks like it.
   BytesMachine: "§[#]§,",
 };
 
@@ -92,7 +92,7 @@ function sealed(text: string, declared: readonly Wrapper[], index: Index): strin
   );
 }
 
-/** The seal is bits, as spaces and tabs. The wrappers of all releases skip those after the mark. */
+/** The seal is bits, as spaces and tabs. The wrappers skip those after the mark. */
 function sealedMark(stack: Stack, index: Index): string {
   const flags = WRAPPERS.map((wrapper) => Number(stack.includes(wrapper))).join("");
   const bits = flags + index.toString(2).padStart(INDEX_BITS, "0");

@@ -60,14 +60,12 @@ export class Recorder {
   }
 
   #addLimit(command: Command): Command {
-    const { core, machine, findPeer } = this.#options;
+    const { machine } = this.#options;
     const opening = machine.sessionLimits === undefined ? null : readOpening(command);
     const maxSessions = opening === null ? undefined : machine.sessionLimits?.[opening.owner];
     if (maxSessions === undefined) return command;
 
-    // An earlier release ends at most one session for each opening, and names no wrappers.
-    const endsAllExcess = core.peers.every((peer) => findPeer(peer)?.wrappers !== null);
-    return writeLimit(command, { maxSessions, endsAllExcess });
+    return writeLimit(command, { maxSessions, endsAllExcess: true });
   }
 
   /** The position of the command that will be the log's first with a payload; -1 for none. */
@@ -90,7 +88,7 @@ export class Recorder {
 
   /** What to record with the first payload; null for nothing. */
   #chooseBytes(): boolean | null {
-    const { core, machine, own, findPeer } = this.#options;
+    const { core, machine, own } = this.#options;
     const hasBytes = own.has("BytesMachine");
 
     // The first command decides for good, so the majority must not be the ones who stop.
@@ -99,10 +97,9 @@ export class Recorder {
     const isDeclaredRightly = hasBytes === own.declares("BytesMachine");
     if (isDeclaredRightly && hasMajority(core, differs)) throw describeOddLeader(hasBytes);
 
-    // Release 0.1.0 cannot remove a record. The store must stay readable for it, and is always text.
+    // The store is always text, so it needs no record.
     const isStore = machine.sessionLimits?.KeyValueMachine !== undefined;
-    const hasOldestPeer = core.peers.some((peer) => findPeer(peer)?.followsChanges === false);
-    return !hasBytes && (isStore || hasOldestPeer) ? null : hasBytes;
+    return !hasBytes && isStore ? null : hasBytes;
   }
 
   /** Undefined if the peer has not said. */

@@ -2,8 +2,7 @@
  * `maxSessions` matters only when a session is opened. So the leader writes its own value into each
  * opening, and all servers obey that. A snapshot needs no record: the next opening has its own.
  *
- * The value is a field of the command's JSON. So it reaches a wrapper in another thread too, and
- * earlier releases ignore it.
+ * The value is a field of the command's JSON. So it reaches a wrapper in another thread too.
  */
 import type { Command, Index } from "../../core/index.ts";
 import { beginsLikeSession, decodeSessionCommand } from "../session-commands.ts";

@@ -58,22 +58,11 @@ export class SessionSupport {
 
   get #whyNoMajority(): string | null {
     const { core, findPeer } = this.#options;
-    const lacking = core.peers.filter((peer) => this.#showsNone(peer));
+    const showsSessions = (id: ServerId) => findPeer(id)?.report?.hasSessions === true;
+    // A transport of the user's carries no reports.
+    const lacking = core.peers.filter((peer) => findPeer(peer)?.report && !showsSessions(peer));
     if (lacking.length === 0) return null;
-
-    const wasHeard = (voter: ServerId) => findPeer(voter)?.followsChanges !== null;
-    const canRun = (voter: ServerId) => wasHeard(voter) && !lacking.includes(voter);
-    if (hasMajority(core, canRun)) return null;
+    if (hasMajority(core, (voter) => voter === core.id || showsSessions(voter))) return null;
     return `no majority of the voters shows a SessionMachine: restart ${lacking.join(" and ")} with that wrapper`;
-  }
-
-  /** False also for a peer that cannot say. Its cluster must keep working during an upgrade. */
-  #showsNone(id: ServerId): boolean {
-    const { own, findPeer } = this.#options;
-    const peer = findPeer(id);
-    if (peer?.report) return peer.report.hasSessions !== true;
-
-    // Release 0.8.0 names only what is declared. It may hide the wrapper, if this server does.
-    return own.declares(WRAPPER) && peer?.wrappers?.includes(WRAPPER) === false;
   }
 }

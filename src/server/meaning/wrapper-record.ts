@@ -1,6 +1,6 @@
 /**
  * What a leader records with a command about its wrappers. The record is a number of zeros before
- * the command's time. An earlier release removes it with the time, so no state machine gets it.
+ * the command's time. It is removed with the time, so no state machine gets it.
  */
 import type { Command } from "../../core/index.ts";
 import { isBase64 } from "../bytes.ts";
@@ -15,7 +15,7 @@ export interface WrapperRecord {
   readonly hasBytes: boolean | null;
 }
 
-/** There is one zero, and as many more as these bits say. Release 0.7.0 knows the first two. */
+/** There is one zero, and as many more as these bits say. */
 const BIT = { sessions: 1, bytes: 2, bytesBitIsExact: 4 } as const;
 
 const ZEROS = /^§time (0{1,8})[1-9]\d* /;
@@ -26,7 +26,7 @@ export function writeRecord(sent: Command, time: number, record: WrapperRecord):
   if (record.needsSessions) bits |= BIT.sessions;
   if (record.hasBytes === true) bits |= BIT.bytes;
 
-  // Where the shorter form says the same, release 0.7.0 can obey it too.
+  // The shorter form is enough where it says the same.
   if (record.hasBytes !== readBytes(bits, sent)) bits |= BIT.bytesBitIsExact;
 
   return withTime(sent, time, 1 + bits);

@@ -26,8 +26,6 @@ export interface Gate {
   isPaused(server: ServerId): boolean;
   /** Whether its state machine hangs, or has not caught up since its start. */
   hangs(server: ServerId): boolean;
-  /** Whether its release does not know changes of members. */
-  isTooOld(server: ServerId): boolean;
 }
 
 /** Why the step cannot be appended now; null if it can. */
@@ -116,19 +114,9 @@ function traceFaultOf({ core, traceable }: Gate, { voters, learners }: MembersSt
   return `the trace has version 1, which cannot show a change of the members. ${advice}`;
 }
 
-/**
- * Why the cluster cannot take the step now, as a server is too old or does not answer; null if it
- * can.
- */
-function obstacleOf(
-  { core, answers, isTooOld, isPaused, hangs }: Gate,
-  step: MembersStep,
-): string | null {
+/** Why the cluster cannot take the step now, as a server does not answer; null if it can. */
+function obstacleOf({ core, answers, isPaused, hangs }: Gate, step: MembersStep): string | null {
   const before = core.configuration.voters;
-  const old = [...before, ...step.voters].find(isTooOld);
-  if (old !== undefined) {
-    return `${old} runs a release of lockstep that knows of no changes of the members: upgrade it first`;
-  }
   const silent = step.voters.find((id) => !before.includes(id) && !answers(id));
   if (silent !== undefined) return `${silent} does not answer, so it gets no vote`;
   // The change is committed only by a majority of the old voters and one of the new voters.

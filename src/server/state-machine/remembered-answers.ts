@@ -2,8 +2,8 @@ import { MAX_ANSWERED_CHARACTERS } from "./answered-keys.ts";
 import type { Sessions } from "./sessions.ts";
 
 /**
- * Takes the place of an answer that was dropped, so that its command still counts as executed. It is
- * a status, and not an object: earlier releases also answer with a status that they find there.
+ * Takes the place of an answer that was dropped, so that its command still counts as executed. Stored
+ * snapshots have this text.
  */
 export const FORGOTTEN = "answerForgotten";
 

@@ -17,7 +17,7 @@ import { REPLACE, type Storage } from "./storage.ts";
 /** The history in `server.json`, for the process that has the folder's lock. */
 export interface HistoryFile extends StoredHistory {
   /**
-   * Rewrites the file from memory if it is damaged, missing, outdated or from an earlier release.
+   * Rewrites the file from memory if it is damaged, missing or outdated.
    *
    * @returns whether it had to
    */

@@ -22,7 +22,7 @@ export type IdentityFields = Readonly<Record<string, unknown>>;
  * @throws SettingError if it is damaged
  */
 export async function readIdentity(files: Files, folder: string): Promise<IdentityFields | null> {
-  const text = await readText(files, folder);
+  const text = await readIdentityText(files, folder);
   if (text === null) return null;
   const damage = (what: string) =>
     new SettingError(`${folder}/${IDENTITY_FILE} is damaged: ${what}. ${REPLACE}`);
@@ -41,22 +41,13 @@ export function writeIdentity(files: Files, folder: string, fields: IdentityFiel
 
 /** Whether the file is exactly what `writeIdentity` makes of these fields. */
 export async function isWritten(files: Files, folder: string, fields: IdentityFields) {
-  return (await readText(files, folder)) === textOf(fields);
+  return (await readIdentityText(files, folder)) === textOf(fields);
 }
 
 /** The stamp for new files of a folder; null if it has none yet. */
 export async function storedStamp(files: Files, folder: string): Promise<Stamp | null> {
   const { stamp } = (await readIdentity(files, folder)) ?? {};
   return isStamp(stamp) ? stamp : null;
-}
-
-/**
- * Whether a release before 0.5.0 wrote the file last. Since 0.5.0, it is indented with tabs. Release
- * 0.4.0 writes the file again at each start unless it is indented with spaces. So a roll-back to
- * 0.4.0 shows, although that keeps all fields.
- */
-export async function isOfEarlierRelease(files: Files, folder: string): Promise<boolean> {
-  return (await readText(files, folder))?.includes("\n\t") === false;
 }
 
 function textOf(fields: IdentityFields): string {
@@ -67,7 +58,8 @@ function checksumOf(fields: IdentityFields): number {
   return crc32(JSON.stringify(fields));
 }
 
-async function readText(files: Files, folder: string): Promise<string | null> {
+/** The file as it is; null if there is none. */
+export async function readIdentityText(files: Files, folder: string): Promise<string | null> {
   try {
     return (await readWhole(files, `${folder}/${IDENTITY_FILE}`)).toString("utf8");
   } catch (error) {

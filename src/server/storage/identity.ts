@@ -24,11 +24,11 @@ export interface Identity {
   readonly servers: readonly ServerId[];
   /** The digest of the backup that the cluster was restored from; absent if it began empty. */
   readonly restoredFrom?: string;
-  /** Absent in a new folder, and in one of an earlier release. Earlier releases ignore it. */
+  /** Absent in a new folder, and in one of an earlier release. */
   readonly history?: History;
-  /** The folder has had a flush mark, so one that is missing was lost. Earlier releases ignore it. */
+  /** The folder has had a flush mark, so one that is missing was lost. */
   readonly hasFlushMark?: true;
-  /** What the folder's files are stamped with. Earlier releases ignore it. */
+  /** What the folder's files are stamped with. */
   readonly stamp?: Stamp;
   /** The fingerprints of own files that lack this stamp, by their names. */
   readonly adopted?: Readonly<Record<string, number>>;
@@ -36,7 +36,7 @@ export interface Identity {
 
 const FORMAT = "lockstep-server";
 const VERSION = 1;
-/** For a server that joined later. A release that knows only version 1 would need `servers`. */
+/** For a server that joined later. Its `servers` are empty. */
 const JOINED_VERSION = 2;
 
 /**

@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { askSystem } from "../../support/processes/children.ts";
 import { codeOf } from "../../support/system-error.ts";
 
-/** What a lock file says. Earlier releases read the same three fields. */
+/** What a lock file says. */
 export interface Owner {
   readonly text: string;
   readonly pid: number;

@@ -17,7 +17,8 @@ import { FolderLock } from "./folder-lock.ts";
 import { openHistory } from "./history-file.ts";
 import { assertMarkMatches, RECOVERING, readOwner } from "./identity.ts";
 import { lockedFiles } from "./locked-files.ts";
-import { checkStamps, checkUnknownFiles, renewStamp } from "./own-files.ts";
+import { planMigration } from "./migrate.ts";
+import { type CheckedFolder, checkOwnFiles, renewStamp } from "./own-files.ts";
 import { SnapshotStore } from "./snapshot-store.ts";
 import { type Batch, LogDamage } from "./storage.ts";
 import { Unfinished } from "./unfinished.ts";
@@ -104,6 +105,11 @@ export async function recoverFolder(
   });
 }
 
+/** A recovery accepts a log that has lost its end. So it migrates the folder with its own new stamp. */
+async function checkFiles(files: Files, folder: string): Promise<CheckedFolder> {
+  return await checkOwnFiles(files, folder, (await planMigration(files, folder)).fields);
+}
+
 async function assertRoom(files: Files, folder: string): Promise<void> {
   const name = `${RECOVERING}.room`;
   await writeDurably(files, folder, name, Buffer.alloc(ROOM_BYTES, "room"));
@@ -112,7 +118,7 @@ async function assertRoom(files: Files, folder: string): Promise<void> {
 
 /** Changes the folder: a new stamp, a new history, and then the entry with the new members. */
 async function rewrite(files: Files, folder: string, found: Found, segmentBytes: number) {
-  await renewStamp(await checkStamps(files, folder));
+  await renewStamp(await checkFiles(files, folder));
   // The operator has accepted the loss that the mark shows. The log gets a new mark when it is opened.
   if (found.damage !== null && (await files.list(folder)).includes(FLUSH_MARK)) {
     await files.remove(`${folder}/${FLUSH_MARK}`);
@@ -200,7 +206,7 @@ async function inspect(files: Files, folder: string, members: readonly ServerId[
       `${folder} is the folder of server ${id}, which is not among the members ${members.join(", ")}: add it, because the others get its data.`,
     );
   }
-  await checkUnknownFiles(await checkStamps(files, folder));
+  await checkFiles(files, folder);
   const { state, damage } = await readLog(files, folder);
   const { base, currentTerm } = state;
   const { history } = await openHistory(files, folder);

@@ -1,6 +1,6 @@
 /**
- * A stamp says whose a file is. Each log segment, each snapshot and the file `flushed` has one, in a
- * place that earlier releases skip. `own-files.ts` compares them with the stamp in `server.json`.
+ * A stamp says whose a file is. Each log segment, each snapshot and the file `flushed` has one.
+ * `own-files.ts` compares them with the stamp in `server.json`.
  */
 import { randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";

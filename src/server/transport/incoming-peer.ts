@@ -6,21 +6,22 @@ import {
   announcedIn,
   ByteReader,
   DecodeError,
-  FOLLOWS_CHANGES,
   FRAME,
   isSnapshot,
   readMessage,
 } from "../codec/index.ts";
 import type { Introduction } from "../history/history.ts";
-import { WRAPPERS } from "../machine/snapshot-marks.ts";
 import { type Admission, readIntroduction } from "./admission.ts";
 import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import type { Accepted } from "./listener.ts";
-import { writeReport } from "./peer-report.ts";
-import { readLogEnd, readPreVote } from "./pre-vote-frames.ts";
+import { type Pong, TOO_OLD, writePong } from "./pong.ts";
+import { readPreVote } from "./pre-vote-frames.ts";
 import { type ReceiveSnapshot, receiveInMemory, SnapshotArrival } from "./snapshot-arrival.ts";
-import type { LogEnd, PeerReport, PreVoteMessage, TransportLimits } from "./transport.ts";
+import type { PreVoteMessage, TransportLimits } from "./transport.ts";
+
+/** What a pong says about its sender, beside its cluster identity. */
+export type OwnState = Omit<Pong, "introduction" | "isAdmitted">;
 
 export interface IncomingPeerOptions {
   readonly accepted: Accepted;
@@ -33,21 +34,13 @@ export interface IncomingPeerOptions {
   onAdmitted(): void;
   onMessage(message: Message): void;
   onPreVote(message: PreVoteMessage): void;
-  /** Whether this server would vote for a peer of an earlier release. */
-  wouldVote(logEnd: LogEnd): boolean;
-  whyUnfitToLead(): string | null;
-  isBacklogFull(): boolean;
-  readonly wrappers: readonly string[];
-  readonly report?: (() => PeerReport) | undefined;
+  readonly describeSelf: (() => OwnState) | undefined;
   /** The connection has ended. `reason` is set if the peer is at fault. */
   onEnd(reason: string | null): void;
 }
 
 /** The limit of buffered responses for a peer that does not read them. */
 const MAX_ANSWER_BYTES = 64 * 1024;
-
-/** A peer pings once a second. After a longer silence, its connection may be dead. */
-export const ALIVE_MILLISECONDS = 1500;
 
 /** The connection that a peer has dialled: its messages come here. */
 export class IncomingPeer {
@@ -62,15 +55,13 @@ export class IncomingPeer {
   /** Resolves when all received fragments of a snapshot are stored. */
   #storing: Promise<void> = Promise.resolve();
   #heardAt = performance.now();
-  /** Waits for the next sign of life. */
-  #onAlive: (() => void) | null = null;
   #isEnded = false;
   /**
    * Whether the peer has this server's history; `unknown` until its first frame. Rejection is final
    * for this connection.
    */
   #standing: "unknown" | "admitted" | "rejected" = "unknown";
-  /** From the peer's last ping. Null before the first, and for a peer of an earlier release. */
+  /** From the peer's last ping. Null before the first. */
   #introduction: Introduction | null = null;
 
   constructor(options: IncomingPeerOptions) {
@@ -85,9 +76,6 @@ export class IncomingPeer {
     this.#socket.on("data", (piece) => {
       this.#options.accepted.reader.push(piece);
       this.#readFrames();
-      const onAlive = this.#onAlive;
-      this.#onAlive = null;
-      if (!this.#isEnded) onAlive?.();
     });
     this.#socket.on("close", () => this.end(null));
     if (this.#options.admission === undefined) this.#checkAdmission();
@@ -102,13 +90,6 @@ export class IncomingPeer {
     return announcedIn(this.#options.accepted.hello);
   }
 
-  /** Acts at once if the peer was just heard, and otherwise when it is. A later call replaces this. */
-  whenAlive(act: () => void): void {
-    const isAlive = performance.now() - this.#heardAt <= ALIVE_MILLISECONDS;
-    this.#onAlive = isAlive ? null : act;
-    if (isAlive) act();
-  }
-
   /** This server's history has changed: the peer may no longer belong to it. */
   recheckAdmission(): void {
     if (!this.#checkAdmission()) this.end(null);
@@ -117,12 +98,10 @@ export class IncomingPeer {
   /** Decides whether the peer is admitted. A rejected peer learns that, and disconnects itself. */
   #checkAdmission(): boolean {
     if (this.#standing === "rejected") return false;
-    const { admission, accepted, onAdmitted } = this.#options;
-    // A hello without an address has the digest of the founders. The transport has compared
-    // it, if this server knows them.
-    const hasSameFounders = this.announced === null;
+    const { admission, onAdmitted } = this.#options;
+    const introduction = this.#introduction;
     const isAdmitted =
-      admission?.admits(accepted.hello.from, this.#introduction, hasSameFounders) ?? true;
+      admission === undefined || (introduction !== null && admission.admits(introduction));
     const isFirst = this.#standing === "unknown";
     this.#standing = isAdmitted ? "admitted" : "rejected";
     if (isAdmitted && isFirst) onAdmitted();
@@ -130,28 +109,26 @@ export class IncomingPeer {
   }
 
   #handlePing(reader: ByteReader): void {
-    this.#introduction = readIntroduction(reader, this.#options.accepted.hello.from);
+    const { admission, accepted } = this.#options;
+    if (admission !== undefined) {
+      if (reader.remaining === 0) throw new DecodeError(TOO_OLD);
+      this.#introduction = readIntroduction(reader, accepted.hello.from);
+    }
     this.#sendPong(this.#checkAdmission());
   }
 
-  /** Sends a pong without a ping. Earlier releases take it for a sign of life. */
+  /** Sends a pong without a ping. */
   tellFitness(): void {
     if (this.#isEnded || this.#introduction === null || this.#sender.isFull) return;
     this.#sendPong(this.#standing === "admitted");
   }
 
   #sendPong(isAdmitted: boolean): void {
-    const { admission, whyUnfitToLead, isBacklogFull, wrappers, report } = this.#options;
+    const { admission, describeSelf } = this.#options;
     const writer = this.#beginAnswer();
     writer.byte(FRAME.pong);
-    writer.byte(FOLLOWS_CHANGES);
-    if (admission !== undefined && this.#introduction !== null) {
-      writer.text(JSON.stringify(admission.introduction()));
-      writer.boolean(isAdmitted);
-      writer.text(whyUnfitToLead() ?? "");
-      writer.boolean(isBacklogFull());
-      for (const wrapper of WRAPPERS) writer.boolean(wrappers.includes(wrapper));
-      if (report !== undefined) writeReport(writer, report());
+    if (admission !== undefined && describeSelf !== undefined) {
+      writePong(writer, { introduction: admission.introduction(), isAdmitted, ...describeSelf() });
     }
     this.#sender.end();
   }
@@ -206,10 +183,8 @@ export class IncomingPeer {
   #messageOf(body: Buffer): Message | null {
     const reader = new ByteReader(body);
     const kind = reader.byte();
-    // A peer introduces itself in a ping before any other frame. One that does not is treated as an
-    // earlier release.
-    if (kind !== FRAME.ping && this.#standing !== "admitted" && !this.#checkAdmission())
-      return null;
+    // A peer introduces itself in a ping before any other frame.
+    if (kind !== FRAME.ping && this.#standing !== "admitted") return null;
     switch (kind) {
       case FRAME.message:
         return this.#decode(reader);
@@ -220,12 +195,6 @@ export class IncomingPeer {
           readPreVote(reader, this.#options.accepted.hello.from, this.#options.id),
         );
         return null;
-      case FRAME.voteQuestion: {
-        const logEnd = readLogEnd(reader);
-        reader.end();
-        this.#answer(FRAME.voteAnswer, this.#options.wouldVote(logEnd) ? 1 : 0);
-        return null;
-      }
       case FRAME.ping:
         this.#handlePing(reader);
         return null;
@@ -260,7 +229,7 @@ export class IncomingPeer {
       throw new DecodeError(`a message of ${total} bytes in fragments is too long`);
     }
     this.#parts.push(bytes);
-    this.#answer(FRAME.fragmentTaken);
+    this.#acknowledgeFragment();
     if (!isLast) return null;
     const reader = new ByteReader(Buffer.concat(this.#parts.splice(0)));
     if (reader.byte() !== FRAME.message) throw new DecodeError("no message in fragments");
@@ -278,7 +247,7 @@ export class IncomingPeer {
       const message = await snapshot.take(bytes, isLast);
       // The connection may have ended during the write, or the peer may have been rejected.
       if (this.#isEnded || this.#standing !== "admitted") return;
-      this.#answer(FRAME.fragmentTaken);
+      this.#acknowledgeFragment();
       if (message !== null) this.#options.onMessage(message);
     } catch (error) {
       await snapshot.abandon();
@@ -295,9 +264,8 @@ export class IncomingPeer {
     return this.#sender.begin();
   }
 
-  #answer(...bytes: readonly number[]): void {
-    const writer = this.#beginAnswer();
-    for (const byte of bytes) writer.byte(byte);
+  #acknowledgeFragment(): void {
+    this.#beginAnswer().byte(FRAME.fragmentTaken);
     this.#sender.end();
   }
 }

@@ -3,9 +3,6 @@ import type { TLSSocket } from "node:tls";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index.ts";
 import { errorText } from "../../support/unknown.ts";
 import {
-  announcedIn,
-  ByteReader,
-  FOLLOWS_CHANGES,
   FRAME,
   FrameReader,
   longSnapshot,
@@ -18,18 +15,17 @@ import {
   writeHello,
   writeMessage,
 } from "../codec/index.ts";
-import { WRAPPERS } from "../machine/snapshot-marks.ts";
 import { type QuietLog, shorten } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { TlsOptions } from "../settings/options.ts";
 import type { Address } from "./address.ts";
-import { type Admission, readIntroduction } from "./admission.ts";
+import type { Admission } from "./admission.ts";
 import { watchCertificate } from "./certificate-watch.ts";
 import { OutgoingFragments, SnapshotPacing } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import { limitHandshake } from "./handshake-limit.ts";
-import { readReport } from "./peer-report.ts";
-import { EarlierQuestions, writePreVote } from "./pre-vote-frames.ts";
+import { readPong, TOO_OLD } from "./pong.ts";
+import { writePreVote } from "./pre-vote-frames.ts";
 import { ReadAhead } from "./read-ahead.ts";
 import { connectionFault, dial } from "./tls.ts";
 import type { PeerReport, PeerState, PreVoteMessage, TransportLimits } from "./transport.ts";
@@ -46,8 +42,6 @@ export interface PeerLinkOptions {
   readonly limits: TransportLimits;
   readonly log: QuietLog;
   readonly admission: Admission | undefined;
-  /** A peer of an earlier release has said whether it would vote for this server. */
-  onVoteAnswer(answer: PreVoteMessage): void;
 }
 
 /** A server that is not a member waits this many times longer before it dials again. */
@@ -59,7 +53,6 @@ interface Connection {
   readonly fragments: OutgoingFragments;
   readonly pacing: SnapshotPacing;
   readonly reader: FrameReader;
-  readonly questions: EarlierQuestions;
   stopTimer(): void;
   /** `Hello.servers`, as it was sent. */
   servers: string;
@@ -79,8 +72,8 @@ interface Connection {
 export class PeerLink implements PeerState {
   sent = 0;
   dropped = 0;
-  /** Whether the peer supports membership changes and TimeoutNow; null until it has answered. */
-  followsChanges: boolean | null = null;
+  /** Whether the last connection has ended because the peer's release is too old. */
+  isTooOld = false;
   /** Whether the peer has rejected this server because it is not a member. */
   isShutOut = false;
   /** Whether the last server that answered had another history. */
@@ -117,9 +110,7 @@ export class PeerLink implements PeerState {
     }
     const connection = this.#connection;
     const hasRoom = connection?.isOpen === true && !connection.sender.isFull;
-    // An earlier release does not know TimeoutNow, and a peer that has not answered may run one.
-    const peerKnowsType = message.type !== "TimeoutNow" || this.followsChanges === true;
-    if (hasRoom && peerKnowsType && this.#write(connection, message)) this.sent++;
+    if (hasRoom && this.#write(connection, message)) this.sent++;
     else this.dropped++;
   }
 
@@ -152,7 +143,7 @@ export class PeerLink implements PeerState {
 
   /**
    * Begins to send a snapshot in fragments. Returns false if it is dropped: another one is under
-   * way or has just arrived, another long message is under way, or the peer cannot take it.
+   * way or has just arrived, or another long message is under way.
    */
   #writeSnapshot(
     connection: Connection,
@@ -163,9 +154,6 @@ export class PeerLink implements PeerState {
     const now = performance.now();
     const { lastIncludedIndex } = message;
     if (fragments.isBusy || pacing.hasJustArrived(lastIncludedIndex, now)) return false;
-    // Releases without membership changes do not accept a longer message.
-    const isTooLong = text.bytes > this.#options.limits.maxMessageBytes;
-    if (isTooLong && this.followsChanges !== true) return false;
     pacing.begin(lastIncludedIndex, now);
     const reading = new ReadAhead({
       ...longSnapshot(message, text),
@@ -212,12 +200,10 @@ export class PeerLink implements PeerState {
     this.#end(connection, "this server connects again, to announce its address");
   }
 
-  /** Sends it in the frame that the peer's release reads, if there is one. */
   sendPreVote(message: PreVoteMessage): void {
     const connection = this.#connection;
     if (connection?.isOpen !== true || connection.sender.isFull) return;
-    if (this.report?.readsPreVotes === true) writePreVote(connection.sender, message);
-    else if (this.followsChanges) connection.questions.ask(connection.sender, message);
+    writePreVote(connection.sender, message);
   }
 
   /** Sends a ping with this server's history. It is never dropped: later messages rely on it. */
@@ -249,7 +235,6 @@ export class PeerLink implements PeerState {
       pacing: new SnapshotPacing(),
       sender: new FrameSender(socket, limits.maxQueueBytes, fragments),
       reader: new FrameReader(MAX_HANDSHAKE_BYTES),
-      questions: new EarlierQuestions(),
       stopTimer: limitHandshake(socket, address, {
         milliseconds: limits.handshakeMilliseconds,
         onLate: () => this.#end(connection, "the handshake took too long"),
@@ -337,31 +322,22 @@ export class PeerLink implements PeerState {
     const { peer, log } = this.#options;
     connection.stopTimer();
     connection.isOpen = true;
+    this.isTooOld = false;
     connection.heardAt = performance.now();
     this.#failures = 0;
     log("info", `connected to ${peer}`, peer);
   }
 
-  /**
-   * Reads the peer's answer to a ping: whether it follows changes of members, its history, and
-   * whether it admits this server. The link opens only if each admits the other.
-   */
+  /** Reads the peer's answer to a ping. The link opens only if each server admits the other. */
   #handlePong(connection: Connection, body: Buffer): void {
-    const { admission, peer, servers } = this.#options;
-    this.followsChanges = body[1] === FOLLOWS_CHANGES;
+    const { admission, peer } = this.#options;
     if (admission === undefined) return;
-    // The introduction follows the kind of the frame and FOLLOWS_CHANGES.
-    const reader = new ByteReader(body.subarray(2));
-    const introduction = readIntroduction(reader, peer);
-    // An earlier release sends neither an introduction nor a verdict on this server.
-    const isAdmitted = introduction === null || reader.boolean();
-    this.whyUnfitToLead = (reader.remaining > 0 && shorten(reader.text())) || null;
-    this.isBacklogFull = reader.remaining > 0 && reader.boolean();
-    this.wrappers = reader.remaining > 0 ? WRAPPERS.filter(() => reader.boolean()) : null;
-    this.report = readReport(reader);
-    // A hello without an address has the digest of the founders, and the peer has accepted it.
-    const hasSameFounders = announcedIn({ servers: servers() }) === null;
-    const admits = admission.admits(peer, introduction, hasSameFounders);
+    const { introduction, isAdmitted, ...state } = readPong(body, peer);
+    this.whyUnfitToLead = state.whyUnfitToLead && shorten(state.whyUnfitToLead);
+    this.isBacklogFull = state.isBacklogFull;
+    this.wrappers = state.wrappers;
+    this.report = state.report;
+    const admits = admission.admits(introduction);
     if (admits && !isAdmitted) admission.noteRejection(peer);
     this.hasOtherHistory = !admits || !isAdmitted;
     if (this.hasOtherHistory)
@@ -372,8 +348,6 @@ export class PeerLink implements PeerState {
   #handleFrame(connection: Connection, body: Buffer): void {
     connection.heardAt = performance.now();
     if (body[0] === FRAME.pong) this.#handlePong(connection, body);
-    if (body[0] === FRAME.voteAnswer)
-      this.#options.onVoteAnswer(connection.questions.readAnswer(body));
     if (body[0] !== FRAME.fragmentTaken) return;
     connection.fragments.acknowledge();
     if (!connection.fragments.isBusy) connection.pacing.arrived(connection.heardAt);
@@ -389,7 +363,14 @@ export class PeerLink implements PeerState {
     connection.socket.destroy();
     if (this.#isClosed) return;
     const { peer, log } = this.#options;
-    log("warn", `no connection to ${peer}: ${reason}`, peer, {}, `no connection: ${kind}`);
+    this.isTooOld = reason === TOO_OLD;
+    log(
+      this.isTooOld ? "error" : "warn",
+      `no connection to ${peer}: ${reason}`,
+      peer,
+      {},
+      `no connection: ${kind}`,
+    );
     this.#redial = setTimeout(() => {
       this.#redial = null;
       this.#dial();

@@ -1,6 +1,6 @@
-/** Pre-votes as bytes, for this release and for earlier ones. */
+/** Pre-votes as bytes. */
 import type { Message, ServerId } from "../../core/index.ts";
-import { type ByteReader, type ByteWriter, DecodeError, FRAME } from "../codec/index.ts";
+import { type ByteReader, type ByteWriter, FRAME } from "../codec/index.ts";
 import type { FrameSender } from "./frame-sender.ts";
 import type { LogEnd, PreVoteMessage } from "./transport.ts";
 
@@ -35,36 +35,6 @@ function writeLogEnd(writer: ByteWriter, { lastIndex, lastTerm }: LogEnd): void 
   writer.integer(lastTerm);
 }
 
-/** Throws a DecodeError. */
-export function readLogEnd(reader: ByteReader): LogEnd {
+function readLogEnd(reader: ByteReader): LogEnd {
   return { lastIndex: reader.integer(), lastTerm: reader.integer() };
-}
-
-/**
- * The questions on one connection to a release before 0.10.0. Its answers name no round. But it
- * answers each question, in their order, so only the last answer is of the latest round.
- */
-export class EarlierQuestions {
-  #latest: PreVoteMessage | null = null;
-  #unanswered = 0;
-
-  /** Drops an answer: such a release gets that on the connection of its question. */
-  ask(sender: FrameSender, message: PreVoteMessage): void {
-    if (message.type !== "PreVoteRequest") return;
-    const writer = sender.begin();
-    writer.byte(FRAME.voteQuestion);
-    writeLogEnd(writer, message.logEnd);
-    sender.end();
-    this.#latest = message;
-    this.#unanswered++;
-  }
-
-  /** A granted pre-vote to an older question counts as rejected. Throws a DecodeError. */
-  readAnswer(body: Buffer): PreVoteMessage {
-    if (this.#latest === null || this.#unanswered === 0)
-      throw new DecodeError("it answers a pre-vote that was not asked");
-    const { from, to, round } = this.#latest;
-    const wouldVote = --this.#unanswered === 0 && body[1] === 1;
-    return { type: "PreVoteResponse", from: to, to: from, round, wouldVote };
-  }
 }

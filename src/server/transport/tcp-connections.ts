@@ -13,6 +13,7 @@ import { areSameAddresses, assertTlsBeyondLoopback, parseAddress } from "./addre
 import { IncomingPeer } from "./incoming-peer.ts";
 import { type Accepted, Listener, type Rejection } from "./listener.ts";
 import { PeerLink } from "./peer-link.ts";
+import { TOO_OLD } from "./pong.ts";
 import type { TcpTransportOptions, TransportCounters } from "./tcp-options.ts";
 import { DEFAULT_LIMITS, type Members, type TransportLimits } from "./transport.ts";
 
@@ -70,10 +71,6 @@ export class Connections {
     for (const link of this.links.values()) link.introduce();
   }
 
-  isDialledBy(server: ServerId): boolean {
-    return this.#incoming.has(server);
-  }
-
   tellFitness(): void {
     for (const peer of this.#incoming.values()) peer.tellFitness();
   }
@@ -91,10 +88,11 @@ export class Connections {
     this.#dialAnnounced();
   }
 
-  /** Disconnects non-members. When they dial again, the rejection gives the reason. */
+  /** Disconnects non-members and peers that are too old. When they dial again, the rejection gives the reason. */
   #endOutsiders(): void {
     for (const [server, peer] of this.#incoming) {
-      if (this.#options.isOutsider?.(server) === true) peer.end(null);
+      const isTooOld = this.links.get(server)?.isTooOld === true;
+      if (isTooOld || this.#options.isOutsider?.(server) === true) peer.end(null);
     }
   }
 
@@ -130,9 +128,6 @@ export class Connections {
         limits,
         log,
         admission,
-        onVoteAnswer: (answer) =>
-          // The vote itself will come on the connection that the peer has dialled.
-          this.#incoming.get(peer)?.whenAlive(() => this.#options.onPreVote?.(answer)),
       }),
     );
   }
@@ -191,6 +186,10 @@ export class Connections {
       // The peer recognizes this rejection by the end of its text: see `isShutOut` in peer-link.ts.
       return { kind: NOT_A_MEMBER, reason: `${shorten(from)}${NOT_A_MEMBER}` };
     }
+    // Only a pong shows the release. This server dials again, and so notices an upgrade.
+    if (this.links.get(from)?.isTooOld === true) {
+      return { kind: TOO_OLD, reason: `${shorten(from)}: ${TOO_OLD}` };
+    }
     // A hello has either an address or a digest of the first servers. A peer with an address may be
     // a member that this server does not know yet, so only that address is checked.
     const announced = announcedIn(hello);
@@ -243,11 +242,7 @@ export class Connections {
       onPreVote: (message) => {
         if (canReach()) this.#options.onPreVote?.(message);
       },
-      wouldVote: (logEnd) => canReach() && (this.#options.wouldVote?.(from, logEnd) ?? true),
-      whyUnfitToLead: () => this.#options.whyUnfitToLead?.() ?? null,
-      isBacklogFull: () => this.#options.isBacklogFull?.() === true,
-      wrappers: this.#options.wrappers ?? [],
-      report: this.#options.report,
+      describeSelf: this.#options.describeSelf,
       onEnd: (reason) => {
         this.#unadmitted.delete(peer);
         // Another connection of the same name may be the admitted one.

@@ -2,8 +2,9 @@ import type { Message, ServerId } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { TlsOptions } from "../settings/options.ts";
 import type { Admission } from "./admission.ts";
+import type { OwnState } from "./incoming-peer.ts";
 import type { ReceiveSnapshot } from "./snapshot-arrival.ts";
-import type { LogEnd, PeerReport, PreVoteMessage, TransportLimits } from "./transport.ts";
+import type { PreVoteMessage, TransportLimits } from "./transport.ts";
 
 export interface TcpTransportOptions {
   /** This server. */
@@ -21,15 +22,8 @@ export interface TcpTransportOptions {
   readonly tls: TlsOptions | null;
   /** Gets each message, complete and unchanged, synchronously when its last bytes arrive. */
   onMessage(message: Message): void;
-  /** Whether this server would vote for one of an earlier release; absent: always. */
-  wouldVote?(server: ServerId, logEnd: LogEnd): boolean;
-  /** Why this server would not take over the leadership now; null if it would. */
-  whyUnfitToLead?(): string | null;
-  isBacklogFull?(): boolean;
-  /** Those that the state machine declares. */
-  readonly wrappers?: readonly string[];
-  /** @internal */
-  report?(): PeerReport;
+  /** What each pong says about this server. A transport with `admission` needs it. */
+  readonly describeSelf?: (() => OwnState) | undefined;
   onPreVote?(message: PreVoteMessage): void;
   /** The first servers of the cluster; by default `servers`. Empty if this server joined later. */
   readonly founders?: readonly ServerId[];

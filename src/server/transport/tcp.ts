@@ -58,11 +58,6 @@ export class TcpTransport implements Transport {
     this.#connections.links.get(message.to)?.sendPreVote(message);
   }
 
-  /** @internal */
-  isDialledBy(server: ServerId): boolean {
-    return this.#connections.isDialledBy(server);
-  }
-
   tellFitness(): void {
     this.#connections.tellFitness();
   }

@@ -29,29 +29,17 @@ export interface Transport {
   peer?(server: ServerId): PeerState | null;
   /**
    * Sends a question or an answer of a pre-vote. Use the same connection as for `send`, and give it
-   * to the receiver's `onMessage`. Add this method only when all servers run release 0.10.0 or later.
-   * A server that still lacks it answers through `send`.
+   * to the receiver's `onMessage`. A server that still lacks it answers through `send`.
    *
    * Without pre-votes, a server that was cut off deposes the leader when it returns.
    */
   sendPreVote?(message: PreVoteMessage): void;
-  /**
-   * Use `sendPreVote` instead. This method is never called. If it is present, pre-votes go through
-   * `send`. Elections wait for them only once such a message has arrived.
-   */
-  askForVote?(server: ServerId, logEnd: LogEnd): void;
   /**
    * Tells the peers that this server has become fit or unfit to lead.
    *
    * @internal
    */
   tellFitness?(): void;
-  /**
-   * Whether a server has a connection on which its vote can arrive.
-   *
-   * @internal
-   */
-  isDialledBy?(server: ServerId): boolean;
 }
 
 /** The last entry of a log, which decides a server's vote (§5.4.1). */
@@ -76,8 +64,6 @@ export type PreVoteMessage = {
 /** What a server knows of its connection to another one. */
 export interface PeerState {
   readonly isConnected: boolean;
-  /** Whether its release knows changes of members, TimeoutNow and pre-votes; null until it was heard. */
-  readonly followsChanges: boolean | null;
   /** Whether it rejects this server because this server is not a member. */
   readonly isShutOut: boolean;
   /** Whether it has another cluster identity than this server. May be absent. */
@@ -88,10 +74,10 @@ export interface PeerState {
   readonly whyUnfitToLead?: string | null;
   /** Whether it asks for no more entries, because its state machine is behind. May be absent. */
   readonly isBacklogFull?: boolean;
-  /** Those that its state machine declares; null until it was heard, or before 0.8.0. May be absent. */
+  /** Those that its state machine declares; null until it was heard. May be absent. */
   readonly wrappers?: readonly string[] | null;
   /**
-   * Null until it was heard, or before 0.9.0.
+   * Null until it was heard.
    *
    * @internal
    */
@@ -110,8 +96,6 @@ export interface PeerReport {
   readonly hasSessions: boolean | null;
   /** Its `maxSessions` for the entries of its log that have no record of it. */
   readonly unrecordedLimits: SessionLimits;
-  /** Whether it reads `FRAME.preVote`; false before 0.10.0. */
-  readonly readsPreVotes: boolean;
 }
 
 /** The servers to connect to. */

@@ -10,12 +10,6 @@ export const at = (file: string, find: string, by: string): Replacement => ({
 
 const NO_HISTORY_IN_GATE = at("members/gate", "if (isOther)", "if (false)");
 
-const COUNTS_WITHOUT_CONNECTION = at(
-  "transport/tcp-connections",
-  "this.#incoming.get(peer)?.whenAlive(() => this.#options.onPreVote?.(answer))",
-  "this.#options.onPreVote?.(answer)",
-);
-
 /** A local setting decides what a command does. */
 const OF_SETTINGS: Readonly<Record<string, readonly Replacement[]>> = {
   "settings: a leader does not record maxSessions": [
@@ -142,14 +136,6 @@ const OF_CALLS: Readonly<Record<string, readonly Replacement[]>> = {
 };
 
 const OF_PRE_VOTES: Readonly<Record<string, readonly Replacement[]>> = {
-  "pre-votes: a granted pre-vote returns on the connection of its question": [
-    at("host/host", "readsPreVotes: true", "readsPreVotes: false"),
-    at("transport/tcp-connections", "canReach() && ", ""),
-    COUNTS_WITHOUT_CONNECTION,
-  ],
-  "pre-votes: the yes of an earlier release counts, although its vote cannot arrive": [
-    COUNTS_WITHOUT_CONNECTION,
-  ],
   "timers: each late timeout is thrown away": [
     at("host/election-timer", " && !this.#isExtended", ""),
     at(
@@ -319,7 +305,13 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
   "the rule for TLS is not applied": [
     at("members/gate", 'return { refusal: error.message.replace(/\\.$/, ""), isFinal: true };', ""),
   ],
-  "releases are not checked": [at("members/gate", "if (old !== undefined)", "if (false)")],
+  "a migration writes the stamp before it adopts the files": [
+    at(
+      "storage/migrate",
+      "await writeIdentity(files, folder, fields);",
+      "await writeIdentity(files, folder, { ...fields, adopted: {} }); await writeIdentity(files, folder, fields);",
+    ),
+  ],
   "the progress of a removed server is kept": [
     at("host/members", "if (returning !== undefined)", "if (false)"),
   ],

@@ -3,7 +3,7 @@ import { afterEach, expect, onTestFinished, test } from "vitest";
 import * as current from "../../../src/index.ts";
 import { ChangingCluster } from "../changing-cluster.ts";
 import { Register, until } from "../cluster.ts";
-import { loadRelease } from "../released/releases.ts";
+import { unpackFolder } from "../released/releases.ts";
 import { decorated, holder } from "../wrapped-holder.ts";
 
 const { SessionClient, SessionMachine } = current;
@@ -20,9 +20,9 @@ async function prepare(size: number, later = 0): Promise<void> {
 }
 
 /** Only s1 ever campaigns, so a test knows who leads. */
-async function start(id: string, machine: Machine, { startServer } = current, more = {}) {
+async function start(id: string, machine: Machine, more = {}) {
   await cluster.stop(id);
-  const server = await startServer({
+  const server = await current.startServer({
     founding: true,
     id,
     clusterId: "changing",
@@ -38,8 +38,8 @@ async function start(id: string, machine: Machine, { startServer } = current, mo
   return server;
 }
 
-async function lead(machine: Machine, release = current) {
-  const server = await start("s1", machine, release);
+async function lead(machine: Machine) {
+  const server = await start("s1", machine);
   await until(async () => (await server.barrier()).status === "executed" || null);
   return server;
 }
@@ -53,8 +53,7 @@ async function writeSix(): Promise<void> {
   for (const client of [...clients, ...clients]) await client.propose("x");
 }
 
-const load = async (commit: string) =>
-  (await loadRelease(commit, cluster.folder)) as typeof current;
+const unpack = (name: string) => unpackFolder(name, cluster.folder);
 const hasLogged = (text: string) => cluster.logged.some(({ message }) => message.includes(text));
 const withLimit = (maxSessions: number, inner = new Register()) =>
   new SessionMachine(inner, { maxSessions });
@@ -88,18 +87,14 @@ test("a lower maxSessions changes no replay, and counts from the next session", 
 
 test("sessions of release 0.7.0 need a snapshot before maxSessions changes", async () => {
   await prepare(1);
-  const old = await load("ff6dbd6");
-  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
-  await writeSix();
+  unpack("0.7.0, six commands of sessions");
   await lead(withLimit(10));
   await expect(lead(withLimit(2))).rejects.toThrow("maxSessions has changed from 10 to 2");
-  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
-  await writeSix();
 
   await (await lead(withLimit(10))).takeSnapshot();
   const inner = new Register();
   await lead(withLimit(2, inner));
-  expect(inner.commands).toHaveLength(12);
+  expect(inner.commands).toHaveLength(6);
 });
 
 test("an object that hides maxSessions gets one warning", async () => {
@@ -190,9 +185,7 @@ test("a reusable object starts again, but not in its used wrapper", async () => 
 
 test("a log of bytes of release 0.6.0 opens with strings in base64url", async () => {
   await prepare(1);
-  const old = await load("b662354");
-  const server = await lead(holder("bytes", "", {}, old).machine, old);
-  for (const sent of ["dHdvOw", "dGVuOw"]) await server.execute(sent);
+  unpack("0.6.0, bytes in base64url");
   const applied: string[] = [];
   const apply = (bytes: Buffer) => Buffer.from([applied.push(String(bytes))]);
   await lead(holder("bytes", "", { apply }).machine);
@@ -201,7 +194,7 @@ test("a log of bytes of release 0.6.0 opens with strings in base64url", async ()
 
 test("a log of text of release 0.7.0 opens without a BytesMachine, and not with one", async () => {
   await prepare(1);
-  await (await lead(new Register(), await load("ff6dbd6"))).execute("set x=12");
+  unpack("0.7.0, text");
   await expect(lead(holder("bytes", "").machine)).rejects.toThrow("without that wrapper");
   expect(await (await lead(new Register())).query("0")).toMatchObject({ answer: "set x=12" });
 });
@@ -248,14 +241,12 @@ test("a server does not restore its snapshot into the object of a running one", 
 /** Six writes under release 0.7.0, with a limit of 10. */
 async function prepareOldLog(): Promise<void> {
   await prepare(1, 1);
-  const old = await load("ff6dbd6");
-  await lead(new old.SessionMachine(new Register(), { maxSessions: 10 }), old);
-  await writeSix();
+  unpack("0.7.0, six commands of sessions");
 }
 
 async function join(leader: current.NodeServer, machine: Machine) {
   const address = cluster.addressOf("s2");
-  const server = await start("s2", machine, current, { joins: true, servers: {}, listen: address });
+  const server = await start("s2", machine, { joins: true, servers: {}, listen: address });
   // A server that stops is never added.
   leader.changeMembers({ type: "add", id: "s2", address, learner: true }).catch(() => {});
   return server;
@@ -269,14 +260,10 @@ test("a server with another maxSessions joins an upgraded log, and gets the same
   expect(inner.commands).toHaveLength(6);
 });
 
-test("such a server stops if a leader of 0.8.0 sends it the entries", async () => {
+test("such a server stops if it gets the entries, because the leader has a stub", async () => {
   await prepareOldLog();
-  const previous = await load("b74dcc1");
-  const leader = await lead(
-    new previous.SessionMachine(new Register(), { maxSessions: 10 }),
-    previous,
-  );
-  await writeSix();
+  const stub = { ...decorated(new Register()), snapshot: () => [] };
+  const leader = await lead(new SessionMachine(stub, { maxSessions: 10 }));
   const joined = await join(leader, withLimit(2));
   expect((await joined.stopped)?.message).toContain("maxSessions has changed from 10 to 2");
 });
@@ -333,18 +320,7 @@ test("a stub of a snapshot does not replace an upgraded log", async () => {
 /** s1 and s2 are upgraded from a limit of 10. s3 is down, and no entry records the limit. */
 async function upgradeTwo({ isThirdBehind = true, ofLeader = 10 }): Promise<void> {
   await prepare(3);
-  const old = await load("ff6dbd6");
-  const makeOld = () => new old.SessionMachine(new Register(), { maxSessions: 10 });
-  await start("s2", makeOld(), old);
-  const third = await start("s3", makeOld(), old);
-  const leader = await lead(makeOld(), old);
-
-  if (!isThirdBehind) await writeSix();
-  await until(() => third.status().lastApplied === leader.status().lastIndex || null);
-  await cluster.stop("s3");
-  if (isThirdBehind) await writeSix();
-
-  await cluster.stop("s1");
+  unpack(isThirdBehind ? "0.7.0, three servers, s3 behind" : "0.7.0, three servers");
   await start("s2", withLimit(10));
   await lead(withLimit(ofLeader));
 }

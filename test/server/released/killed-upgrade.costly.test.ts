@@ -4,13 +4,12 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { expect, onTestFinished } from "vitest";
 import { freePorts } from "../../../src/fuzz/cluster/network/ports.ts";
 import { ClientError, SessionClient } from "../../../src/index.ts";
 import { sampled } from "../../sample.ts";
 import { until } from "../cluster.ts";
-import { loadRelease } from "./releases.ts";
+import { unpackLastRelease } from "./releases.ts";
 
 const IDS = ["s1", "s2", "s3", "s4", "s5"];
 
@@ -18,46 +17,20 @@ const IDS = ["s1", "s2", "s3", "s4", "s5"];
 const CLIENTS = 4;
 
 const PLANS = {
-  "an upgrade from 0.11.0 and a roll-back": {
-    commit: "21febd0",
-    releases: ["old", "new", "old"],
-    snapshotBytes: 30_000,
-  },
-  "an upgrade from 0.10.0 and a roll-back": {
-    commit: "c1faeb9",
-    releases: ["old", "new", "old"],
-    snapshotBytes: 30_000,
-  },
-  "an upgrade from 0.9.0 and a roll-back": {
-    commit: "452cb2d",
-    releases: ["old", "new", "old"],
-    snapshotBytes: 30_000,
-  },
-  "an upgrade from 0.8.0 and a roll-back": {
-    commit: "b74dcc1",
-    releases: ["old", "new", "old"],
-    snapshotBytes: 30_000,
-  },
-  "an upgrade from 0.7.0 and a roll-back": {
-    commit: "ff6dbd6",
+  "an upgrade from the last release and a roll-back": {
     releases: ["old", "new", "old"],
     snapshotBytes: 30_000,
   },
   // Without snapshots, the old release replays each record.
-  "a roll-back of a new cluster": {
-    commit: "ff6dbd6",
-    releases: ["new", "old"],
-    snapshotBytes: 1e9,
-  },
+  "a roll-back of a new cluster": { releases: ["new", "old"], snapshotBytes: 1e9 },
 } as const;
 const NAMES = Object.keys(PLANS) as (keyof typeof PLANS)[];
 
 sampled(NAMES, (name) => name === NAMES[0])("%s: no write is lost or changed", async (name) => {
-  const { commit, releases, snapshotBytes } = PLANS[name];
+  const { releases, snapshotBytes } = PLANS[name];
   const root = mkdtempSync(join(tmpdir(), "lockstep-killed-upgrade-"));
-  await loadRelease(commit, root);
   const libraries = {
-    old: pathToFileURL(join(root, `${commit}.mjs`)).href,
+    old: unpackLastRelease(root),
     new: new URL("../../../dist/src/index.js", import.meta.url).href,
   };
   const ports = await freePorts(IDS.length);
@@ -75,6 +48,7 @@ sampled(NAMES, (name) => name === NAMES[0])("%s: no write is lost or changed", a
     const options = {
       id,
       clusterId: "c",
+      founding: !children.has(id),
       servers,
       folder: join(root, id),
       segmentBytes: 1 << 18,

@@ -1,5 +1,5 @@
 /** Files in a server's folder that another cluster, history or server has written. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -9,18 +9,15 @@ import { nodeFiles } from "../../../src/server/storage/node-files.ts";
 import { planRecovery, recoverFolder } from "../../../src/server/storage/recover-folder.ts";
 import { sample } from "../../sample.ts";
 import { Register, until } from "../cluster.ts";
-import { loadRelease, type Release } from "../released/releases.ts";
+import { unpackFolder } from "../released/releases.ts";
 
 const ALL = ["wal", "snapshots", "flushed"];
 
 let root: string;
-let last: Release;
-let beforeLast: Release;
 /** Folders with equal names and sizes, but other commands. Each has a snapshot, and a log after it. */
 const made = { own: "", twin: "", old: "", oldTwin: "" };
 
 interface Run {
-  readonly release?: Release;
   readonly clusterId?: string;
   readonly letter?: string;
   /** It runs until it has taken this many snapshots. */
@@ -30,10 +27,10 @@ interface Run {
 
 /** Starts the server of a folder, executes commands and stops. @returns all its commands */
 async function run(folder: string, options: Run = {}): Promise<readonly string[]> {
-  const { release = current, clusterId = "shop", letter = "a", snapshots = 0 } = options;
+  const { clusterId = "shop", letter = "a", snapshots = 0 } = options;
   const machine = new Register();
   const [port] = await freePorts(1);
-  const server = await release.startServer({
+  const server = await current.startServer({
     founding: true,
     id: "s1",
     clusterId,
@@ -100,12 +97,11 @@ async function expectRejected(folder: string, name: string | undefined): Promise
 }
 
 /** Gives a folder a snapshot with this very index, so that its name is the same in all folders. */
-async function make(release: Release, letter: string): Promise<string> {
+async function make(letter: string): Promise<string> {
   const folder = newFolder();
-  await run(folder, { release, letter, commands: 12 });
-  const { openStorage } = release as typeof current;
+  await run(folder, { letter, commands: 12 });
   const where = { files: nodeFiles, folder, segmentBytes: 4096, onTrace: () => {} };
-  const { storage, state } = await openStorage(where);
+  const { storage, state } = await current.openStorage(where);
   const { currentTerm, votedFor, entries } = state;
   const machine = new Register();
   for (const { command } of entries.slice(0, 2)) {
@@ -121,14 +117,9 @@ async function make(release: Release, letter: string): Promise<string> {
 
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "lockstep-foreign-"));
-  last = await loadRelease("03ecde0", newFolder());
-  beforeLast = await loadRelease("b549071", newFolder());
-  [made.own, made.twin, made.old, made.oldTwin] = await Promise.all([
-    make(current, "a"),
-    make(current, "b"),
-    make(last, "a"),
-    make(last, "b"),
-  ]);
+  [made.own, made.twin] = await Promise.all([make("a"), make("b")]);
+  made.old = unpackFolder("0.4.0, twin a", newFolder());
+  made.oldTwin = unpackFolder("0.4.0, twin b", newFolder());
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -142,9 +133,9 @@ const PARTS: Readonly<Record<string, (donor: string) => readonly string[]>> = {
 
 const PAIRS = [
   ["a stamped folder", "own", "twin"],
-  ["a stamped folder, from the last release", "own", "oldTwin"],
+  ["a stamped folder, from release 0.4.0", "own", "oldTwin"],
   ["an upgraded folder", "old", "twin"],
-  ["an upgraded folder, from the last release", "old", "oldTwin"],
+  ["an upgraded folder, from release 0.4.0", "old", "oldTwin"],
 ] as const;
 const TRIED = sample(PAIRS, ([, own, donor]) => (own === "old") === (donor === "oldTwin"));
 
@@ -196,8 +187,7 @@ describe("a copy into the old folder of another cluster", () => {
   );
 
   test("never makes the server remove a log, if no file has a stamp", async () => {
-    const [folder, donor] = [copyOf(made.old), copyOf(made.oldTwin)];
-    await run(donor, { release: last, snapshots: 3 });
+    const [folder, donor] = [copyOf(made.old), unpackFolder("0.4.0, twin b, later", newFolder())];
     cpSync(donor, folder, { recursive: true, filter: (path) => !path.endsWith("server.json") });
     const before = contentsOf(folder);
     await expect(run(folder)).rejects.toThrow(/record \d+ is missing|the segment before it/);
@@ -205,13 +195,13 @@ describe("a copy into the old folder of another cluster", () => {
   });
 });
 
-test("a folder of the last release rejects a stamped file at its first start", async () => {
+test("a folder of release 0.4.0 rejects a stamped file at its first start", async () => {
   const folder = copyOf(made.old);
   replace(folder, made.twin, ["snapshots"]);
   await expectRejected(folder, namesIn(folder, "snapshots")[0]);
 });
 
-test("a damaged folder of the last release adopts nothing", async () => {
+test("a damaged folder of release 0.4.0 adopts nothing", async () => {
   const folder = copyOf(made.old);
   replace(folder, made.oldTwin, namesIn(folder, "wal").slice(-1));
   await expect(run(folder)).rejects.toBeInstanceOf(current.LogDamage);
@@ -259,32 +249,21 @@ test("a mark that a power loss has left behind does not explain a foreign snapsh
   await expectRejected(folder, namesIn(folder, "snapshots")[0]);
 });
 
-describe("after a roll-back", () => {
-  test("the last release reads stamped files, and all that it writes opens whole", async () => {
-    const folder = copyOf(made.own);
-    const before = [...(await run(folder, { snapshots: 2 }))];
-    const commands = [...(await run(folder, { release: last, letter: "c", snapshots: 3 }))];
-    expect(commands.slice(0, before.length)).toEqual(before);
-    expect(await run(folder)).toEqual([...commands, "end"]);
+describe("after a roll-back to 0.4.0", () => {
+  const unpackRolledBack = () =>
+    unpackFolder("rolled back to 0.4.0, with new snapshots", newFolder());
+
+  test("only the first start adopts files without a stamp", async () => {
+    const folder = unpackRolledBack();
+    await run(folder);
     replace(folder, made.oldTwin, ALL);
     await expectRejected(folder, namesIn(folder, "wal")[0]);
   });
 
   test("a stamped file of another cluster is still rejected", async () => {
-    const folder = copyOf(made.own);
-    await run(folder, { release: last });
+    const folder = unpackRolledBack();
     replace(folder, made.twin, ["flushed"]);
     await expectRejected(folder, "flushed");
-  });
-
-  test("a log that a still earlier release has replaced needs the operator's word, once", async () => {
-    const folder = copyOf(made.own);
-    const commands = [...(await run(folder, { release: beforeLast, snapshots: 3 }))];
-    const error = await run(folder).catch((error) => error);
-    expect(error.message).toContain(`create the empty file ${folder}/rolled-back`);
-    writeFileSync(join(folder, "rolled-back"), "");
-    expect(await run(folder)).toEqual([...commands, "end"]);
-    expect(readdirSync(folder)).not.toContain("rolled-back");
   });
 });
 

@@ -9,8 +9,6 @@ afterEach(closeNodes);
 describe("messages over TCP", () => {
   test("arrive whole and unchanged, and in order while none is lost", async () => {
     const { from, to } = await startPair();
-    // Before, it may be an earlier release, which does not know all messages.
-    await until(() => from.transport.peer("s2")?.followsChanges === true);
     const messages = fc.sample(anyMessage, 500);
     for (const message of messages) from.transport.send(message);
     await until(() => to.received.length === messages.length);

@@ -32,8 +32,6 @@ interface Watched {
 const { sendPreVote } = TcpTransport.prototype;
 
 export class ElectionCauses {
-  /** Release 0.1.0 has no pre-votes, so nothing is promised beside it. */
-  isPromised = true;
   readonly #world: World;
   readonly #watched = new Map<Process, Watched>();
 
@@ -106,7 +104,6 @@ export class ElectionCauses {
     const askedAt = own.askedAt ?? now;
     own.askedAt = null;
     own.campaignedAt = now;
-    if (!this.isPromised) return;
 
     const hasLacked = (voter: ServerId) =>
       voter === core.id || !this.#hasKeptLeader(voter, own.cluster, askedAt);

@@ -22,7 +22,7 @@ import { SMALL_FILES } from "./tasks/small-files.ts";
 import { STOP_DURING_REPAIR } from "./tasks/stop-during-repair.ts";
 import type { Task } from "./tasks/task.ts";
 import { TWO_CURSORS } from "./tasks/two-cursors.ts";
-import { beginWithEarlierRelease, UPGRADE } from "./tasks/upgrade.ts";
+import { UPGRADE } from "./tasks/upgrade.ts";
 
 const TASKS = [
   ...ROUTINE,
@@ -35,6 +35,7 @@ const TASKS = [
   TWO_CURSORS,
   STEADY_BACKLOG,
   LONG_CURSOR,
+  UPGRADE,
 ];
 /** Damage has by far the most variants. */
 const DISK_TASKS = [
@@ -59,21 +60,19 @@ export interface Plan {
 export function drawPlan(operator: Operator, seed: number, isTraced: boolean): Plan {
   const random = operator.world.stream("tasks");
   const subject = chooseSubject(seed);
-  const upgrade =
-    subject === "any" && random.happens(120) ? beginWithEarlierRelease(operator) : null;
   const isPossible = ({ members = 1, endsTraces }: Task): boolean =>
     operator.members.length >= members && !(isTraced && endsTraces);
 
   function* drawTasks(): Generator<Task> {
     // Such a run has only tasks about disks. Most of them need three members, and end the traces.
     const isAboutDisks = !isTraced && operator.members.length >= 3 && random.happens(500);
-    // At least one task is about disks. An upgrade takes the first place.
-    const diskTaskAt = random.between(upgrade === null ? 0 : 1, TASKS_PER_RUN - 1);
+    // At least one task is about disks.
+    const diskTaskAt = random.between(0, TASKS_PER_RUN - 1);
     if (subject === "operations") yield ALL_OPERATIONS;
     if (subject === "recovery" && isPossible(RECOVERY)) yield RECOVERY;
     for (let done = 0; subject !== "operations" && done < TASKS_PER_RUN; done++) {
       const tasks = isAboutDisks || done === diskTaskAt ? DISK_TASKS : TASKS;
-      yield (done === 0 && upgrade) || random.pick(tasks.filter(isPossible));
+      yield random.pick(tasks.filter(isPossible));
     }
     const last = LAST_TASKS[seed % LAST_TASKS.length];
     if (last && isPossible(last)) yield last;
@@ -81,16 +80,15 @@ export function drawPlan(operator: Operator, seed: number, isTraced: boolean): P
   return { tasks: drawTasks(), afterwards: hasPlannedWork(seed) ? PLANNED_WORK : null };
 }
 
-/** A plan with only the task of that name. Call it before the first servers start. */
-export function planOneTask(operator: Operator, name: string): Plan {
-  if (name === UPGRADE) return { tasks: [beginWithEarlierRelease(operator)], afterwards: null };
+/** A plan with only the task of that name. */
+export function planOneTask(name: string): Plan {
   if (name === PLANNED_WORK.name) return { tasks: [], afterwards: PLANNED_WORK };
   return { tasks: [findTask(name)], afterwards: null };
 }
 
 /** What the task of that name needs of its cluster. Throws if there is none. */
 export function findNeeds(name: string): Pick<Task, "members" | "endsTraces"> {
-  return name === UPGRADE ? {} : findTask(name);
+  return findTask(name);
 }
 
 function findTask(name: string): Task {

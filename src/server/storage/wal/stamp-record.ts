@@ -1,6 +1,6 @@
 /**
  * The stamp of a segment is its second record. That record is a batch which changes nothing, and
- * whose traced lines are the stamp. They count as no event, so earlier releases skip them.
+ * whose traced lines are the stamp. They count as no event.
  */
 import { DecodeError } from "../../codec/index.ts";
 import { decodeStamp, encodeStamp, type Stamp } from "../stamp.ts";

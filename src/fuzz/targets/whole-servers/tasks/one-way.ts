@@ -1,9 +1,6 @@
 /** Faults of single connections, between servers with unequal election timeouts. */
-import { FRAME } from "../../../../server/codec/index.ts";
 import { DEFAULT_TIMING } from "../../../../server/settings/options.ts";
-import { ALIVE_MILLISECONDS } from "../../../../server/transport/incoming-peer.ts";
 import type { Computer } from "../computer.ts";
-import { mapFrames } from "../frames.ts";
 import { PORT_FAULTS, type PortFault } from "../network.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
@@ -20,7 +17,7 @@ const LAPS_TO_ELECT = 6;
 const leads = ({ server }: Computer) => server?.status().role === "Leader";
 
 /** Ports close, but a majority still has all its connections. It must get a leader. */
-async function closePorts(operator: Operator, hasEarlierFrames: boolean): Promise<void> {
+async function closePorts(operator: Operator): Promise<void> {
   const { world, members } = operator;
   const { random, network, clock } = world;
   const order = world.shuffled(members);
@@ -49,10 +46,8 @@ async function closePorts(operator: Operator, hasEarlierFrames: boolean): Promis
     }),
   );
 
-  // The yes of an earlier release counts until that server's ping is overdue.
-  const isSilent = hasEarlierFrames && ofAll === "drops packets";
-  const noticedAt = clock.now + network.delay + (isSilent ? ALIVE_MILLISECONDS : 0);
-  await clock.sleep(2 * LAP_MILLISECONDS + (hasEarlierFrames ? 6000 : 0));
+  const noticedAt = clock.now + network.delay;
+  await clock.sleep(2 * LAP_MILLISECONDS);
   for (const deadline = clock.now + LAPS_TO_ELECT * LAP_MILLISECONDS; !members.some(leads); ) {
     if (clock.now > deadline) world.fail("ServesAgain", "a connected majority has no leader");
     await clock.sleep(100);
@@ -83,11 +78,6 @@ async function delayAnswers({ world, members }: Operator): Promise<void> {
   network.cut(() => false);
 }
 
-/** A pong ends with whether its sender reads the pre-votes of this release. */
-function hideSupport(body: Buffer): Buffer {
-  return body[0] === FRAME.pong && body.length > 2 ? body.subarray(0, -1) : body;
-}
-
 async function restartWith(operator: Operator, drawTimeout: () => number): Promise<void> {
   for (const computer of operator.members) {
     computer.electionTimeoutMs = drawTimeout();
@@ -103,23 +93,15 @@ export const ONE_WAY: Task = {
   members: 3,
   async run(operator) {
     const { world } = operator;
-    const { random, network } = world;
-    const { filter } = network;
-    const hasEarlierFrames = random.happens(250);
-    if (hasEarlierFrames) {
-      world.countFault("servers use the pre-votes of an earlier release");
-      network.filter = (bytes) => mapFrames(bytes, hideSupport);
-    }
-
+    const { random } = world;
     const timeouts = world.shuffled(TIMEOUTS);
     await restartWith(operator, () => timeouts.pop() ?? random.pick(TIMEOUTS));
     for (let round = 0; round < ROUNDS; round++) {
       await delayAnswers(operator);
       await operator.expectService();
-      await closePorts(operator, hasEarlierFrames);
+      await closePorts(operator);
       await operator.expectService();
     }
-    network.filter = filter;
     await restartWith(operator, () => DEFAULT_TIMING.electionTimeoutMs);
   },
 };

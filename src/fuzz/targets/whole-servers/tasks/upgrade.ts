@@ -1,56 +1,71 @@
-/**
- * A rolling upgrade. The earlier release is this code with the pings, pongs and `server.json` of
- * release 0.1.0; `test/server/released` upgrades the real ones.
- */
-import { FRAME } from "../../../../server/codec/index.ts";
-import { NO_HISTORY } from "../../../../server/history/history.ts";
-import { openHistory } from "../../../../server/storage/history-file.ts";
-import { mapFrames } from "../frames.ts";
+/** All servers are upgraded together, from folders of an early release. The power fails meanwhile. */
+import { openStorage } from "../../../../server/storage/disk-storage.ts";
+import { type Files, systemError } from "../../../../server/storage/files.ts";
+import { IDENTITY_FILE, readIdentity } from "../../../../server/storage/identity-file.ts";
+import { stampedFilesOf } from "../../../../server/storage/stamped-files.ts";
+import { FLUSH_MARK } from "../../../../server/storage/wal/flush-mark.ts";
+import { writeDurably } from "../../../../server/storage/whole-files.ts";
+import { type Computer, SEGMENT_BYTES } from "../computer.ts";
 import type { Operator } from "../operator.ts";
+import type { World } from "../world.ts";
 import type { Task } from "./task.ts";
 
-export const UPGRADE = "upgrade one server after the other";
+/** The most file operations between two losses of power. One server has one after each. */
+const LONGEST_STEP = 40;
 
-/** Lets the first servers run the earlier release. @returns the task that upgrades them */
-export function beginWithEarlierRelease({ world, members }: Operator): Task {
-  const earlier = new Set(members.map(({ id }) => id));
-  world.elections.isPromised = false;
-  world.network.filter = (bytes, from, to) => {
-    if (earlier.has(to.name) && bytes.includes("§members ")) {
-      world.fail(
-        "CommandsKeepTheirRules",
-        `${to.name} is sent members, which its release cannot read`,
-      );
+export const UPGRADE: Task = {
+  name: "upgrade old folders, and lose the power at each write",
+  endsTraces: true,
+  async run(operator: Operator) {
+    const { world, members } = operator;
+    await Promise.all(members.map((computer) => computer.stop()));
+    for (const { disk, folder } of members) await makeOld(disk.stored, folder);
+
+    for (const [position, computer] of world.shuffled(members).entries()) {
+      const step = position === 0 ? 1 : world.random.between(1, LONGEST_STEP);
+      world.narrate(`${computer.id} is upgraded`);
+      for (let calls = 0; !(await startsWithin(world, computer, calls)); calls += step);
     }
-    return earlier.has(from.name) || earlier.has(to.name) ? mapFrames(bytes, cutPing) : bytes;
-  };
-  return {
-    name: UPGRADE,
-    async run(operator) {
-      for (const computer of world.shuffled(members)) {
-        world.narrate(`${computer.id} is upgraded`);
-        await computer.stop();
-        await (await openHistory(computer.files, computer.folder)).save(NO_HISTORY);
-        earlier.delete(computer.id);
-        await computer.start();
-        await operator.underFaults(() => world.pause(0, 500));
-        // When only one server has the earlier release, and at least two have this one, the operator
-        // asks for a change of members. The filter above fails the run if that server is sent it.
-        const upgraded = members.length - earlier.size;
-        if (earlier.size !== 1 || upgraded === 1) continue;
-        await operator.expectService();
-        const { id, address } = computer;
-        await operator.tryChange({
-          type: "move",
-          id,
-          address: address.replace("127.0.0.1", "localhost"),
-        });
-      }
-    },
-  };
+  },
+};
+
+/** Writes the same data as release 0.3.0 did: without stamps, a flush mark and a checksum. */
+async function makeOld(files: Files, folder: string): Promise<void> {
+  const where = { files, folder, segmentBytes: SEGMENT_BYTES, onTrace: () => {} };
+  const before = await openStorage(where);
+  await before.storage.close();
+  const { currentTerm, votedFor, snapshot, entries } = before.state;
+  const { stamp, adopted, revision, hasFlushMark, ...fields } =
+    (await readIdentity(files, folder)) ?? {};
+  for (const { name } of await stampedFilesOf(files, folder))
+    await files.remove(`${folder}/${name}`);
+  await writeDurably(files, folder, IDENTITY_FILE, Buffer.from(JSON.stringify(fields)));
+
+  const { storage } = await openStorage(where);
+  if (snapshot !== null) await storage.saveSnapshot(snapshot);
+  const base = snapshot && { index: snapshot.lastIncludedIndex, term: snapshot.lastIncludedTerm };
+  const logChangedFrom = (base?.index ?? 0) + 1;
+  await storage.persist({ currentTerm, votedFor, base, logChangedFrom, entries, trace: null });
+  await storage.close();
+  await files.remove(`${folder}/${FLUSH_MARK}`);
+  await files.syncFolder(folder);
 }
 
-/** In the earlier release, a ping or a pong has only its type. */
-function cutPing(body: Buffer): Buffer {
-  return body[0] === FRAME.ping || body[0] === FRAME.pong ? body.subarray(0, 1) : body;
+/** Starts the server. The power fails if that takes more than so many file operations. */
+async function startsWithin(world: World, computer: Computer, calls: number): Promise<boolean> {
+  const { stored } = computer.disk;
+  let left = calls;
+  stored.beforeCall = () => {
+    if (left-- <= 0) throw systemError("EIO", "the power has failed");
+  };
+  const failure = await computer.tryToStart();
+  stored.beforeCall = () => {};
+  if (left >= 0) {
+    if (failure !== null)
+      world.fail("ServersKeepRunning", `${computer.id} does not start after a crash: ${failure}`);
+    return true;
+  }
+  world.countFault("a loss of power during an upgrade");
+  computer.losePower();
+  return false;
 }
