@@ -113,6 +113,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
     log,
     step: (action) => host.step(action),
   });
+  const snapshotsEarly = options.snapshotsEarly === true;
   const compaction = new Compaction({
     core,
     storage,
@@ -124,9 +125,9 @@ export function createParts(options: HostOptions, host: HostCalls) {
     trace,
     onFailure,
     snapshotBytes: limits.snapshotBytes,
-    snapshotsEarly: options.snapshotsEarly === true,
+    snapshotsEarly,
     // A `snapshotBytes` that the user has set counts as it is.
-    maxBound: options.snapshotsEarly === true ? computeMaxLogGrowth(machine) : Infinity,
+    maxBound: snapshotsEarly ? computeMaxLogGrowth(machine) : Infinity,
     isPaused: (peer): boolean => members.isPaused(peer) || upgrade.holdsBack(peer),
     onRepairFailed: () => host.step(() => handover.begin(null)),
     onProgress: () => host.schedule(),

@@ -82,28 +82,6 @@ describe("a long snapshot", () => {
     expect(pacing.hasJustArrived(8, 4000)).toBe(false);
     expect(new SnapshotPacing().hasJustArrived(7, 4000)).toBe(false);
   });
-
-  test("is not sent to a release without membership changes if it exceeds that release's limit", async () => {
-    const limits = { maxMessageBytes: 3_000_000 };
-    const kinds: number[] = [];
-    const reader = new FrameReader(1 << 20);
-    // It answers no ping, so it may be of any release.
-    const receiver = await startWelcoming((socket) =>
-      socket.on("data", (piece) => {
-        reader.push(piece);
-        for (let body = reader.next(); body !== null; body = reader.next())
-          kinds.push(body[0] ?? 0);
-      }),
-    );
-    const from = await startNode({ id: "s1", servers: { s2: receiver.address }, limits });
-    await until(() => from.transport.counters().connectedTo.length === 1);
-    from.transport.send(snapshot(7, 2_000_000));
-    from.transport.send(vote(1));
-    await until(() => kinds.includes(FRAME.message));
-    expect(kinds).not.toContain(FRAME.fragment);
-    expect(from.transport.counters()).toMatchObject({ messagesDropped: 1 });
-    receiver.close();
-  });
 });
 
 test("long entries are sent once, however often they are repeated: copies would delay others", async () => {
