@@ -4,7 +4,7 @@
  */
 
 import type { TermOfReply } from "./echoes.ts";
-import type { Context } from "./entries.ts";
+import { type Context, configurationOf, votersOf } from "./entries.ts";
 import type { Header } from "./header.ts";
 import type { Host } from "./host.ts";
 import { isSame, NONE, nameOf } from "./json.ts";
@@ -126,7 +126,8 @@ export class Network {
     // The tracer of etcd's raft lists no servers, and logs a reply before it is true.
     if (this.#header.format === "etcd") return;
     const message = step === 0 ? undefined : this.sentBy(step);
-    if (message !== undefined) this.#replies.takeBallot(message, host);
+    if (message !== undefined && !this.#isAskOfRemoved(message))
+      this.#replies.takeBallot(message, host);
     if (isReply(logged)) {
       const is = this.#sortTerm(logged, host, line);
       const requests = this.#requests.findAnswered(logged, host, line.received);
@@ -139,6 +140,16 @@ export class Network {
       if (message.type === "Entries") host.offers.send(message);
       if (logged.to > this.#header.listed) this.#context.entries.fixedVoters.takeUnlisted();
     }
+  }
+
+  /** A candidate that the claimed log has removed has no vote of its own to count, so it may give one. */
+  #isAskOfRemoved({ type, from, index, indexTerm }: SpecMessage): boolean {
+    const { spec } = this.#context;
+    if (type !== "Ask" || this.#header.goesByApplied) return false;
+    const last = index > 0 && index <= spec.lastIndex(from) ? spec.entry(from, index) : undefined;
+    if (last === undefined || termOf(last) !== indexTerm) return false;
+    const { voters, newVoters, middleSets = [] } = votersOf(configurationOf(last));
+    return ![voters, newVoters, ...middleSets].some((set) => set.includes(from));
   }
 
   /** A message that no step has sent must claim nothing, or be a reply that promises nothing. */

@@ -183,3 +183,15 @@ test("a restart that loses a term needs no message that its server has not recei
   const cutOff = { server: "n3", restarted: true, state };
   expect(await checkCalls([...calls.slice(0, -2), cutOff])).toBe("cutOffCall");
 });
+
+test.each([
+  ["has been removed", "123", "green"],
+  ["is still a voter", "1234", "voteForRival"],
+])("a candidate that %s votes for its rival", async (_, voters, expected) => {
+  const script = new Script("1234")
+    .elect(1, "23", 1)
+    .copy(1, "234", 1, EMPTY, [entry(1)])
+    .copy(1, "234", 1, [1, 1], [change(1, voters)], 1);
+  script.ask(4, 2, 2, [2, 1]);
+  expect(await findCauses(script.elect(1, "4", 2, [2, 1]))).toBe(expected);
+});
