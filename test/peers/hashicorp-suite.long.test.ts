@@ -13,8 +13,13 @@ import { HASHICORP_WIRE_PLANTS } from "./wire-plants.ts";
 const JOBS = listSeeds({ long: 1, soak: 20 });
 const TESTS_PER_JOB = 100;
 const KNOWN = "* replacedLeaderSends,keepsConflictingTail,lateSnapshotResetsMembers # known faults";
-/** Every tenth test changes the voters. Its leader may use a change that it neither sends nor commits. */
-const UNSENT = "run_*0 unsentChange # no line can show that change";
+/**
+ * Every second test changes the voters. A leader may use a change that it neither sends nor commits,
+ * and a removed server campaigns without its own vote.
+ */
+const OF_CHANGES = [0, 2, 4, 6, 8]
+  .map((digit) => `run_*${digit} unsentChange,voteForRival # no line can show that change`)
+  .join("\n");
 const TRUNCATION = "lets a late request cut its log";
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-hashicorp-suite-"));
@@ -47,7 +52,7 @@ async function runJob(program: string, job: number, { known = "", planted = "" }
     `${job * TESTS_PER_JOB + 1}`,
   ];
   const counts = await drive<Record<string, number>>(program, out, flags, planted);
-  const { rows } = await checkTraces(out, { expect: `${known}\n${UNSENT}` });
+  const { rows } = await checkTraces(out, { expect: `${known}\n${OF_CHANGES}` });
   rmSync(out, { recursive: true });
 
   for (const what of ["leader", "restart", "snapshot installed", "command"])
