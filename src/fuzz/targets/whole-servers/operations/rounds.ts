@@ -186,7 +186,7 @@ export const ALL_OPERATIONS: Task = {
   async run(operator) {
     const { world, members } = operator;
     await Promise.all(members.map((computer) => restart(operator, computer)));
-    for (const state of world.shuffled(Object.keys(STATES) as State[])) {
+    for (const state of world.random.shuffled(Object.keys(STATES) as State[])) {
       // Without its victim, a cluster of two has no majority.
       const needsSpare = state.startsWith("one") || state.startsWith("a follower");
       if (needsSpare && members.length < 3) continue;

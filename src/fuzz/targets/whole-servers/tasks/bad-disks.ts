@@ -14,7 +14,7 @@ const REPORT_MILLISECONDS = 5000;
 
 /** One or more of the members. */
 function someOf({ world, members }: Operator): Computer[] {
-  return world.shuffled(members).slice(0, world.random.pick([1, 1, members.length]));
+  return world.random.shuffled(members).slice(0, world.random.pick([1, 1, members.length]));
 }
 
 async function runOutOfRoom(world: World, computer: Computer): Promise<void> {

@@ -74,7 +74,7 @@ async function loseLeader({ world, members }: Operator): Promise<void> {
 
 /** Followers are paused beyond their timeouts. Each finds its leader's messages when it continues. */
 async function pauseFollowers({ world, members }: Operator): Promise<void> {
-  const followers = world.shuffled(members.filter((member) => !leads(member)));
+  const followers = world.random.shuffled(members.filter((member) => !leads(member)));
   const paused = followers.slice(0, (members.length - 1) >> 1);
   world.narrate(`${paused.map(({ id }) => id).join(", ")} are paused beside a living leader`);
   world.countFault("a follower is paused for more than its timeout");

@@ -51,7 +51,7 @@ async function writeMuch({ world, clients }: Operator, client: StoreClient): Pro
 /** A client with a connection to each member. */
 async function connectedClient({ world, members }: Operator): Promise<StoreClient> {
   const client = new StoreClient({
-    servers: addressesOf(world.shuffled(members)),
+    servers: addressesOf(world.random.shuffled(members)),
     timeoutMilliseconds: 3000,
     attemptMilliseconds: 700,
   });

@@ -154,7 +154,7 @@ async function expectNoticed(world: World, computer: Computer, path: string): Pr
  */
 function assignRoles({ world, members }: Operator, plan: Plan) {
   const { random } = world;
-  const order = world.shuffled(members);
+  const order = world.random.shuffled(members);
   const leaderFirst = ({ server }: Computer): number => Number(server?.status().role !== "Leader");
   if (plan.targetsLeader) order.sort((one, other) => leaderFirst(one) - leaderFirst(other));
   const minority = Math.floor((members.length - 1) / 2);

@@ -100,7 +100,7 @@ async function leaveOneBehind(operator: Operator): Promise<Computer> {
 
 /** Lets the members die one after the other, so that their logs differ. */
 async function dieOneByOne({ world, members, clients }: Operator): Promise<void> {
-  for (const computer of world.shuffled(members)) {
+  for (const computer of world.random.shuffled(members)) {
     world.narrate(`${computer.id} loses power`);
     computer.losePower();
     await world.pause(0, 1000);
@@ -145,7 +145,7 @@ async function recover(operator: Operator): Promise<void> {
   const hasSpareMember = operator.members.length >= 3;
   const behind = hasSpareMember && random.happens(800) ? await leaveOneBehind(operator) : null;
   await dieOneByOne(operator);
-  const gone = world.shuffled(operator.members.filter((member) => member !== behind));
+  const gone = world.random.shuffled(operator.members.filter((member) => member !== behind));
   // `splice` takes the survivors out of `gone`.
   const survivors = gone.splice(0, random.between(1, gone.length - 1));
   if (behind !== null) survivors.push(behind);
@@ -163,7 +163,7 @@ async function recover(operator: Operator): Promise<void> {
     const { id, files, folder } = computer;
     await computer.stop();
     world.monitor.noteNewHistory(computer.disk.stored);
-    const members = world.shuffled(survivors).map((survivor) => survivor.id);
+    const members = world.random.shuffled(survivors).map((survivor) => survivor.id);
     for (let tries = random.pick([0, 1, 3]); tries > 0; tries--) {
       await recoverOnFullDisk(world, computer, members);
     }

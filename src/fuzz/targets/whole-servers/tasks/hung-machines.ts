@@ -53,7 +53,7 @@ function leads({ server }: Computer): boolean {
 
 /** The members in a random order, with the leader first. */
 function leaderFirst({ world, members }: Operator): [Computer, ...Computer[]] {
-  const order = world.shuffled(members);
+  const order = world.random.shuffled(members);
   order.sort((one, other) => Number(leads(other)) - Number(leads(one)));
   return order as [Computer, ...Computer[]];
 }

@@ -20,7 +20,7 @@ const leads = ({ server }: Computer) => server?.status().role === "Leader";
 async function closePorts(operator: Operator): Promise<void> {
   const { world, members } = operator;
   const { random, network, clock } = world;
-  const order = world.shuffled(members);
+  const order = world.random.shuffled(members);
   if (random.happens(800)) {
     // The hard case: the leader fails, and is also the first to ask.
     order.sort((one, other) => one.electionTimeoutMs - other.electionTimeoutMs);
@@ -94,7 +94,7 @@ export const ONE_WAY: Task = {
   async run(operator) {
     const { world } = operator;
     const { random } = world;
-    const timeouts = world.shuffled(TIMEOUTS);
+    const timeouts = world.random.shuffled(TIMEOUTS);
     await restartWith(operator, () => timeouts.pop() ?? random.pick(TIMEOUTS));
     for (let round = 0; round < ROUNDS; round++) {
       await delayAnswers(operator);

@@ -50,7 +50,7 @@ export const JOIN_UPGRADED_LOG: Task = {
   endsTraces: true,
   async run(operator) {
     const { world, members } = operator;
-    const [maxSessions = null, otherLimit = null] = world.shuffled([3, 1000]);
+    const [maxSessions = null, otherLimit = null] = world.random.shuffled([3, 1000]);
     const stopAll = () => Promise.all(members.map((computer) => computer.stop()));
 
     world.narrate(`all servers restart with maxSessions ${maxSessions}, and do not record it`);

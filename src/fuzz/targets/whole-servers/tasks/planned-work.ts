@@ -60,7 +60,7 @@ class PlannedWork {
       "a change of the members": () => this.#replaceVoter(),
       "a snapshot": () => this.#takeSnapshots(),
     };
-    for (const work of world.shuffled(Object.keys(acts) as Work[])) {
+    for (const work of world.random.shuffled(Object.keys(acts) as Work[])) {
       world.narrate(`${work} begins`);
       world.countFault(`planned work: ${work}`);
       this.#work = work;
@@ -114,7 +114,7 @@ class PlannedWork {
   /** This client has no session, so it cannot repeat a write whose outcome is unknown. */
   async #write(rest: () => Promise<void>): Promise<void> {
     const { world, clients, members } = this.#operator;
-    const client = new ClusterClient({ servers: addressesOf(world.shuffled(members)) });
+    const client = new ClusterClient({ servers: addressesOf(world.random.shuffled(members)) });
     while (!this.#isOver) {
       const key = `planned ${this.#writes++}`;
       try {
@@ -173,7 +173,7 @@ class PlannedWork {
 
   async #restartAll(): Promise<void> {
     const { world, members } = this.#operator;
-    for (const computer of world.shuffled(members)) {
+    for (const computer of world.random.shuffled(members)) {
       world.narrate(`${computer.id} is stopped and started`);
       await this.#stop(computer);
       await world.pause(0, 200);

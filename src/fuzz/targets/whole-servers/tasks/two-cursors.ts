@@ -47,7 +47,7 @@ async function overlap(operator: Operator): Promise<void> {
       world.clock.call(process, () => server.takeSnapshot()).catch(() => {});
     }
   };
-  const [first, second] = world.shuffled([takeSnapshots, () => operator.backup()]);
+  const [first, second] = world.random.shuffled([takeSnapshots, () => operator.backup()]);
 
   const firstDone = first?.();
   const beganAt = world.clock.now;

@@ -21,7 +21,7 @@ export const UPGRADE: Task = {
     await Promise.all(members.map((computer) => computer.stop()));
     for (const { disk, folder } of members) await makeOld(disk.stored, folder);
 
-    for (const [position, computer] of world.shuffled(members).entries()) {
+    for (const [position, computer] of world.random.shuffled(members).entries()) {
       const step = position === 0 ? 1 : world.random.between(1, LONGEST_STEP);
       world.narrate(`${computer.id} is upgraded`);
       for (let calls = 0; !(await startsWithin(world, computer, calls)); calls += step);
