@@ -112,7 +112,7 @@ test("the report counts a request that the certificate assumes to be safe", asyn
   const text = withoutIds(oldReply().lines).map((line) => JSON.stringify(line));
   const { exitCode, stdout } = await withScratchFolder("lockstep-undecided-", async (folder) => {
     await writeFile(join(folder, "run.ndjson"), text.join("\n"));
-    return await check(folder);
+    return await check("--allow=freshReply", folder);
   });
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^PASSED.*assumed:? +the safe reading of 1 request/s);
