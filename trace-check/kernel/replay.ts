@@ -2,7 +2,6 @@
 
 import { ACTIONS, type Sort } from "./actions.ts";
 import { compareApplied, requireWholeSnapshots, showSnapshots } from "./applied.ts";
-import { AskedChanges } from "./asked-changes.ts";
 import { Assumptions } from "./assumed.ts";
 import type { Matches, Move, Start } from "./certificate.ts";
 import { Clients } from "./clients.ts";
@@ -37,7 +36,6 @@ export class Replay {
   readonly #network: Network;
   readonly #reads: Reads;
   readonly #clients: Clients;
-  readonly #askedChanges: AskedChanges;
   readonly #assumptions: Assumptions;
   readonly #etcd: EtcdLines | undefined;
   readonly #losses: Losses | undefined;
@@ -71,7 +69,6 @@ export class Replay {
     );
     this.#network = new Network(header, this.#context);
     this.#reads = new Reads(this.#context);
-    this.#askedChanges = new AskedChanges(this.#context);
     this.#clients = new Clients(this.#reads, this.#context, lines.isOneFile);
     this.#etcd = header.format === "etcd" ? new EtcdLines(this.#context) : undefined;
     this.#assumptions = new Assumptions(first, lines, this.#context);
@@ -128,10 +125,10 @@ export class Replay {
       !this.#clients.hasAnswers || this.#lines.isInOrder,
       "the certificate reorders a trace with clients",
     );
-    this.#askedChanges.finish();
-    const hasUnloggedChange = entries.contents.some(({ isUnloggedChange }) => isUnloggedChange);
+    const changes = entries.contents.filter(({ isChange }) => isChange);
+    const hasOnlyUnlogged = changes.length > 0 && changes.every((it) => it.isUnloggedChange);
     need(
-      !hasUnloggedChange || this.#header.votersChange,
+      !hasOnlyUnlogged || this.#header.votersChange,
       "the certificate changes the voters, and no line logs that",
     );
     const silent = [...reader.servers].filter(([, it]) => this.#server(it).lastLine < 0);
@@ -169,10 +166,9 @@ export class Replay {
   }
 
   /** Tells the parts that follow some kinds of steps about the one that was just taken. */
-  #announce(name: string, server: number, move: Move): void {
+  #announce(name: string, server: number): void {
     const { spec } = this.#context;
     if (name === "Lead") this.#losses?.takeLeader(server, spec.of("currentTerm", server));
-    if (name === "AskForVote") this.#askedChanges.ask(server, move[2] as number);
     if (name === "Acknowledge")
       this.#losses?.takeAcknowledgement(this.#network.sentBy(this.#network.steps));
     if (name.startsWith("Commit") && this.#lastLogged) this.#assumptions.oldAcks.commit(server);
@@ -200,7 +196,7 @@ export class Replay {
     if (name === "InstallSnapshot") noteSnapshot(this.#network.sentBy(move[2]), host, spec);
     const sent = spec.take(name, server, ...args);
     this.#network.addStep(host, sends && sent);
-    this.#announce(name, server, move);
+    this.#announce(name, server);
     if (name === "Drop" && host.unchangedUpTo < Number.POSITIVE_INFINITY)
       host.unchangedUpTo = Math.min(host.unchangedUpTo, spec.lastIndex(server));
     if (sorts[0] !== "command") return;

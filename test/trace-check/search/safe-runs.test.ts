@@ -84,20 +84,23 @@ describe("a leader restarts, and asks for votes in its own term again", () => {
 });
 
 describe("a leader is elected by a change that it has not sent", () => {
-  /** n4 has joined. n1 has an unsent entry 3, asks these servers, and leads with one vote. */
-  function campaigns(asked: string, header: Line = {}, last = 3): Script {
+  /** n4 has joined. n1 has an unsent entry 3, asks these servers, and leads with so many votes. */
+  function campaigns(asked: string, header: Line = {}, last = 3, votes = 1): Script {
     const script = new Script("12345", { voters: ["n1", "n2", "n3"], ...header })
       .elect(1, "2", 1)
       .copy(1, "23", 1, EMPTY, [entry(1)])
       .copy(1, "234", 1, EMPTY, [entry(1), change(1, "1234")], 1)
       .restart(1);
-    const [first] = [...asked].map((to) => script.ask(1, Number(to), 2, [last, 1]));
-    return script.accept(first as Line).commit(1, 2, [last, 1], 0);
+    const requests = [...asked].map((to) => script.ask(1, Number(to), 2, [last, 1]));
+    for (const request of requests.slice(0, votes)) script.accept(request);
+    return script.commit(1, 2, [last, 1], 0);
   }
 
   test.each([
-    ["it asks the three voters that remain", campaigns("23"), "green"],
-    ["the header says that the voters change", campaigns("24", { votersChange: true }), "green"],
+    // A candidate that cannot reach n4, and leads with two of four votes, writes the same lines.
+    ["it asks the three voters that remain", campaigns("23"), "hiddenChange"],
+    ["the header allows a change", campaigns("24", { votersChange: true }), "hiddenChange"],
+    ["its votes are a majority of the four too", campaigns("23", {}, 3, 2), "green"],
     ["it asks all four", campaigns("234"), "unsentChange"],
     [
       "it asks all four, and the voters may change",
@@ -108,6 +111,11 @@ describe("a leader is elected by a change that it has not sent", () => {
     ["it has no unsent entry", campaigns("23", {}, 2), "IsMajority"],
   ])("%s", async (_, { lines }, expected) => {
     expect(await findCauses({ lines })).toBe(expected);
+  });
+
+  test("the name of the assumption makes it green", async () => {
+    const report = await checkTraces(campaigns("23"), { allow: ["hiddenChange"] });
+    expect(report).toMatchObject({ certified: true, accepted: true });
   });
 
   test("the requests show no change in a cluster whose voters are fixed", async () => {

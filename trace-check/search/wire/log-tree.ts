@@ -24,7 +24,7 @@ export class Entry {
   isLogged = true;
   /** Whether no other server than its leader can have it: it is neither logged nor committed. */
   isPrivate = false;
-  /** For the first private entry of a term: the voters by which its leader has campaigned later. */
+  /** For the first private entry of a term: the servers that its leader has asked for votes later. */
   asked: Voters | undefined;
   /** An ancestor. The distances are those of a skew-binary list, so any is a few jumps away. */
   readonly #jump: Entry;

@@ -42,7 +42,10 @@ export function assignVoters(
   if (header.votersChange || showsChange) for (const it of leaderships) noteAsked(it, mentions);
 }
 
-/** A candidate asks its voters. So its requests show a change among the entries that only it has. */
+/**
+ * A candidate asks its voters, so its requests suggest a change among the entries that only it has.
+ * They prove none: it may not have reached the others. A certificate that uses it assumes it.
+ */
 function noteAsked({ term, leader, base }: Leadership, mentions: Mentions): void {
   const asked = mentions.terms.get(term)?.asked.get(leader);
   if (asked === undefined || !base.isPrivate) return;

@@ -106,7 +106,6 @@ export const CERTIFICATES: readonly Case[] = [
   ["a term that is lost after the recovery", "TakeBack needs a restart", (ok) => inTermOne().call(3, { restarted: true, state: ok ? {} : RECOVERED }).call(3, {}, TAKE_BACK)],
   ["a log that comes back without a restart", "RecoverLog needs a restart", (ok) => asked().take(["StoreLog", 3]).call(3, { restarted: ok }, ["RecoverLog", 3, LAST])],
   ["a smaller claim of a candidate whose log is not logged", "needs a line that has the log", (ok) => handlers().call(1, { sent: ASK, state: ok ? { log: [] } : {} }, ...CAMPAIGN, ["AskForVoteWith", 1, 2, 0, 0])],
-  ["a campaign that asks others than the voters of its unlogged change", "no line logs that", (ok) => wire().committed().take(["ChangeConfiguration", 1, [1, 2], []], ["RaiseTerm", 1, 2], ["Campaign", 1]).call(1, { sent: { ...ASK, to: ok ? "n2" : "n3", term: 2, lastLogIndex: 2, lastLogTerm: 1 } }, ["AskForVote", 1, ok ? 2 : 3])],
   ["a change of the voters that no line shows", "no line logs that", (ok) => wire({ votersChange: ok }).committed().take(["ChangeConfiguration", 1, [1, 2], []])],
 
   ["initial states in a wire trace", "has begun already", (ok) => (ok ? handlers() : wire().begins()).asks()],
