@@ -17,6 +17,7 @@ import {
   verifyFiles,
 } from "../../trace-check/index.ts";
 import { keepWhole } from "../support/keep-whole.ts";
+import { suggestion } from "../support/suggest.ts";
 import { TraceFormatError } from "../trace/error.ts";
 import { allowOption } from "./check/allow.ts";
 import { engineNamed } from "./check/engine.ts";
@@ -122,7 +123,11 @@ export const verifyCommand: Command = {
 function findFaultInAssumptions(names: readonly string[]): readonly string[] | null {
   const other = names.find((name) => !Object.hasOwn(ASSUMPTIONS, name));
   if (other === undefined) return null;
-  return [`${JSON.stringify(other)} is not an assumption`, "Use the name that the report gives"];
+  const meant = suggestion(other, Object.keys(ASSUMPTIONS));
+  return [
+    `${JSON.stringify(other)} is not an assumption${meant}`,
+    "Use the name that the report gives",
+  ];
 }
 
 /** A certificate counts only if each of its assumptions is allowed. */

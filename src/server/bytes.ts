@@ -1,6 +1,7 @@
 import type { Index } from "../core/index.ts";
 import { BYTES, checkedAnswer, checkMachine } from "./machine/checks.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
+import { watchRestored } from "./machine/shown-states.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { mapSnapshot } from "./machine/stable-cursor.ts";
 import { noteWrapped } from "./machine/used-machines.ts";
@@ -79,7 +80,7 @@ export class BytesMachine implements AsyncStateMachine {
   }
 
   restore(snapshot: string): unknown {
-    return this.#machine.restore(bytesOfSnapshot(snapshot));
+    return this.#machine.restore(watchRestored(this.#machine, bytesOfSnapshot(snapshot)));
   }
 }
 

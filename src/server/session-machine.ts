@@ -2,6 +2,7 @@ import type { Command, Index } from "../core/index.ts";
 import { checkedAnswer, checkMachine, TEXTS } from "./machine/checks.ts";
 import { FirstAnswers } from "./machine/first-answers.ts";
 import { readSnapshot } from "./machine/read-snapshot.ts";
+import { watchRestored, watchRestoredParts } from "./machine/shown-states.ts";
 import { MARKS } from "./machine/snapshot-marks.ts";
 import { mapSnapshot } from "./machine/stable-cursor.ts";
 import { findInnermost, noteWrapped } from "./machine/used-machines.ts";
@@ -100,7 +101,8 @@ export class SessionMachine implements AnyStateMachine {
     this.snapshotWrappers = ["SessionMachine", ...(machine.snapshotWrappers ?? [])];
     this.timestamps = machine.timestamps === true;
     if (!machine.restoreParts) return;
-    this.restoreParts = async (parts) => machine.restoreParts?.(this.#restoreSessionsFrom(parts));
+    this.restoreParts = async (parts) =>
+      machine.restoreParts?.(watchRestoredParts(machine, this.#restoreSessionsFrom(parts)));
   }
 
   apply(
@@ -151,7 +153,7 @@ export class SessionMachine implements AnyStateMachine {
   }
 
   restore(snapshot: string): unknown {
-    return this.#machine.restore(this.#restoreSessions(snapshot));
+    return this.#machine.restore(watchRestored(this.#machine, this.#restoreSessions(snapshot)));
   }
 
   /** Restores the sessions from the start of a snapshot, and returns the rest. */

@@ -8,6 +8,7 @@ import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
+import { assertStoreFitsHeap } from "./host/store-limit.ts";
 import { assertNotRunning } from "./machine/used-machines.ts";
 import { verifyLog } from "./meaning/stored-log.ts";
 import { findDemandedLimits } from "./meaning/unrecorded-limits.ts";
@@ -67,6 +68,7 @@ export const startServer: {
   start(given: NodeServerOptions<AnyStateMachine | CursorStateMachine>): Promise<NodeServer>;
 }["start"] = async (given) => {
   checkOptions(given);
+  assertStoreFitsHeap(given.machine);
   const tls =
     (given.tls ?? null) === null ? null : new RenewableTls(given.id, given.tls as TlsOptions);
   const options = {

@@ -41,7 +41,7 @@ export interface SessionLimits {
  * - `snapshot`, to notice a stub or a used object: before the log's first command, and after 1, 2, 4
  *   and so on commands until the result differs. A used object also gets this call at the start. It
  *   may throw there, or return nothing. A result of a wrong type stops the server. `isReusable`
- *   turns these calls off.
+ *   and `mayBeEmpty` together turn these calls off.
  * - `query` and `snapshot`, to find a hidden wrapper: see `snapshotWrappers`.
  */
 export interface ReplicatedStateMachine {

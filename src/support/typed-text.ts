@@ -38,6 +38,7 @@ function findMistake(text: string): number {
 
 function describeMistake(rest: string): string {
   if (rest === "") return "the text ends too early";
+  if (rest.startsWith("\0")) return "save the file as UTF-8, or as UTF-16 with its byte-order mark";
   if (/^(\/[/*]|#)/.test(rest)) return "remove the comment";
   const found = /^[^\s\p{C}]{1,20}/u.exec(rest)?.[0] ?? "an invisible character";
   return `${found} is unexpected; check the commas, the double quotes and the backslashes`;

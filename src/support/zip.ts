@@ -27,7 +27,7 @@ export function entriesOfZip(bytes: Buffer): readonly ZipEntry[] {
   const AdmZip = loadPackage("adm-zip");
   const zip = orThrow("is not a zip archive", () => new AdmZip(bytes, { noSort: true }));
   if (zip.getEntryCount() > MAX_ENTRIES) throw new ZipError("has more than 65,534 files");
-  return orThrow("is damaged", () => zip.getEntries())
+  return orThrow("is damaged, or has one name twice", () => zip.getEntries())
     .filter(({ isDirectory }) => !isDirectory)
     .map(describeEntry);
 }

@@ -49,6 +49,28 @@ test("a full store rejects only writes that grow, and a delete makes room", asyn
   expect(await settlePut("e")).toBe("executed");
 });
 
+test("a full store answers a repeated write, and a compareAndSet that sets nothing", async () => {
+  cluster = new LocalCluster(1, { traceFile: null });
+  await start("s1", LIMIT);
+  const server = await cluster.leader();
+  const keyed = encodeCommand({ once: "k1", operation: { type: "put", key: "e", value: VALUE } });
+  await server.execute(keyed);
+  await settle({ type: "delete", key: "e" });
+  for (const key of "abcd") await settlePut(key);
+
+  expect(await server.execute(keyed)).toMatchObject({ answer: '{"status":"done","value":null}' });
+  const operation = { type: "compareAndSet", key: "e", expected: "other", value: VALUE } as const;
+  expect(await run(server, operation)).toMatchObject({
+    answer: expect.stringMatching("different"),
+  });
+  expect(await settlePut("e")).toMatch(FULL);
+});
+
+test("a limit that the heap cannot hold stops the start", async () => {
+  cluster = new LocalCluster(1, { traceFile: null });
+  await expect(start("s1", 2 ** 50)).rejects.toThrow("--max-old-space-size");
+});
+
 test("writes that wait together do not pass the limit", async () => {
   cluster = new LocalCluster(1, { traceFile: null });
   await start("s1", LIMIT);

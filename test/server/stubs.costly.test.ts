@@ -28,7 +28,7 @@ async function writeOneMegabyte(): Promise<void> {
 }
 
 test("no snapshot comes before a snapshotBytes that is set", async () => {
-  const machine = Object.assign(new Register(), { isReusable: true });
+  const machine = Object.assign(new Register(), { isReusable: true, mayBeEmpty: true });
   const snapshot = vi.spyOn(machine, "snapshot");
   await restart(machine, { limits: { snapshotBytes: 2 ** 30 } });
   await cluster.execute("first");
@@ -73,6 +73,25 @@ test("a state machine that may be empty compacts its log, and opens again", asyn
 
   const withoutOption = await restart(new SessionMachine(makeStub()));
   expect(withoutOption.status().snapshotIndex).toBe(index);
+});
+
+test.each([
+  ["alone", (stub: Register) => stub],
+  ["in a SessionMachine", (stub: Register) => new SessionMachine(stub)],
+])("a constant stub that was stored before replaces no further log, %s", async (_, wrap) => {
+  const first = await restart(wrap(Object.assign(makeStub("later"), { mayBeEmpty: true })));
+  await cluster.execute("lost");
+  await first.takeSnapshot();
+
+  const server = await restart(wrap(makeStub("later")));
+  await cluster.execute("kept");
+  await expect(server.takeSnapshot()).rejects.toThrow(NAMES_THE_OPTION);
+});
+
+test("a reusable constant stub replaces no log", async () => {
+  const server = await restart(Object.assign(makeStub("later"), { isReusable: true }));
+  await cluster.execute("kept");
+  await expect(server.takeSnapshot()).rejects.toThrow(NAMES_THE_OPTION);
 });
 
 test("a state that has changed may be empty again without the option", async () => {

@@ -63,9 +63,9 @@ Examples:
   lockstep client cas colour green blue --config s1.json --json
   lockstep client replace s3 s4=127.0.0.1:7004
 
-Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the store is full,
-the cluster does not answer (the message says whether the command may have been executed), or a change of the members
-makes no progress.
+Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the store is
+full, the cluster does not answer (the message says whether the command may have been executed), or
+a change of the members makes no progress.
 `;
 
 /**

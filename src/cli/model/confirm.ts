@@ -93,8 +93,6 @@ interface ReadSubject extends Subject {
 async function repeatSearch(passed: SearchResult, subject: ReadSubject): Promise<SearchResult> {
   const begin = performance.now();
   const { custom, build, formulas, used, doubts } = subject;
-  if (custom.model.simulate !== undefined && doubts.length === 0)
-    return giveUp(passed, "TLC's behaviors are random.", doubts);
   if (!build.isPinned && used.some((each) => formulas.nameOperator(each) === "TLCGet")) {
     const why = "TLCGet differs between versions of TLC, and it follows the pinned one.";
     return giveUp(passed, why, doubts);

@@ -3,6 +3,7 @@ import type { Command, Index, Server } from "../../core/index.ts";
 import { STORE_IS_FULL } from "../codec/client.ts";
 import { findInnermost } from "../machine/used-machines.ts";
 import { readPayload } from "../meaning/wrapper-record.ts";
+import { SettingError } from "../settings/settings.ts";
 import { isCostlyJson, TOO_MANY_PARTS } from "../state-machine/costly-json.ts";
 import { CHARACTER_BYTES, PAIR_BYTES } from "../state-machine/values.ts";
 import { KeyValueMachine, type ServedMachine, type StoreRoom } from "../state-machine.ts";
@@ -25,6 +26,9 @@ const PARTS_OF_HEAP = 4;
 
 /** Long commands stay on the heap, while they wait and in the log. Each place gets this share of the store's. */
 const SHARE_OF_COMMANDS = 1 / 4;
+
+/** Latin-1 takes half of what is counted. So a user with such values may double the default. */
+const MOST_OF_DEFAULT = 2;
 
 const MAY_FILL = "the writes before this one may fill the store: try again";
 
@@ -67,10 +71,10 @@ export class StoreLimit {
     // Most commands need not be parsed here.
     if (isRoomLeft(estimateGrowth(1, command.length))) return null;
 
-    const growth = this.#store.measureGrowth(command);
+    const growth = this.#store.measureGrowth(command, { isNext: inherited + waiting === 0 });
     if (growth === 0 || isRoomLeft(growth)) return null;
     if (growth <= room || inherited > 0) return MAY_FILL;
-    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}. Delete keys, or raise --max-store-bytes (the option maxStoreBytes)`;
+    return `${STORE_IS_FULL}: it takes ${this.#store.bytes} bytes, this write needs ${growth} more, and the limit is ${this.#maxBytes}. Delete keys. Or give Node a larger heap with --max-old-space-size, and raise --max-store-bytes (the option maxStoreBytes) if you have set it`;
   }
 
   /** After a restart, the store looks empty until the log is replayed. */
@@ -93,6 +97,17 @@ export class StoreLimit {
     }
     return bytes;
   }
+}
+
+/** Throws a SettingError if the store would run out of memory before its limit. */
+export function assertStoreFitsHeap(machine: ServedMachine): void {
+  const innermost = findInnermost(machine);
+  const maxBytes = innermost instanceof KeyValueMachine ? (innermost.room.maxBytes ?? 0) : 0;
+  const most = MOST_OF_DEFAULT * computeDefaultBytes();
+  if (maxBytes <= most) return;
+  throw new SettingError(
+    `--max-store-bytes (the option maxStoreBytes) is ${maxBytes}, but this heap has room for ${most}. Lower it, or give Node a larger heap with --max-old-space-size.`,
+  );
 }
 
 /** The most that the log grows between two snapshots, so that it fits beside a full store. */

@@ -6,6 +6,7 @@ import type { Index } from "../../core/index.ts";
 import type { ServedMachine } from "../state-machine.ts";
 import { TEXTS } from "./checks.ts";
 import { inspectSnapshot } from "./read-snapshot.ts";
+import { watchRestored, watchRestoredParts } from "./shown-states.ts";
 import {
   type Beginning,
   isTooShort,
@@ -29,7 +30,9 @@ export class MissingWrapper extends Error {
 
 /** Calls `restore`. Rejects with a MissingWrapper if the text is not for this state machine. */
 export function restoreWhole(machine: ServedMachine, text: string, index: Index): Promise<void> {
-  return restoreChecked(machine, readBeginning(text, index), (own) => machine.restore(own));
+  return restoreChecked(machine, readBeginning(text, index), (own) =>
+    machine.restore(watchRestored(machine, own)),
+  );
 }
 
 /** The same for `restoreParts`. */
@@ -46,7 +49,7 @@ export async function restoreInParts(
       first += next.value;
     }
     await restoreChecked(machine, readBeginning(first, index), (own) =>
-      machine.restoreParts?.(joined(own, parts)),
+      machine.restoreParts?.(watchRestoredParts(machine, joined(own, parts))),
     );
   } finally {
     // Closes the snapshot's file, even if the state machine has read nothing.

@@ -48,12 +48,44 @@ export function* watchPieces<Piece extends string | Uint8Array>(
   }
 
   const digest = hash.digest("hex");
-  const before = seen.get(machine) ?? { digest, commands };
+  const stored = restored.get(machine);
+  const before = seen.get(machine) ?? (stored?.digest === digest ? stored : { digest, commands });
   const isEqual = before !== "differ" && before.digest === digest;
   seen.set(
     machine,
     isEqual ? { ...before, isRepeated: commands > before.commands, isBlank } : "differ",
   );
+}
+
+/** A stub is short. So a longer text is not worth its digest. */
+const MAX_STUB_LENGTH = 1024 * 1024;
+
+/** What each object has restored last, if that was short. */
+const restored = new WeakMap<object, Pick<EqualSnapshots, "digest" | "commands">>();
+
+/**
+ * Returns the text that the object is about to restore. A later snapshot with the same text is
+ * suspected. Another text proves nothing, because the program may have changed since.
+ */
+export function watchRestored<Text extends string | Uint8Array>(machine: object, text: Text): Text {
+  restored.delete(machine);
+  if (text.length > MAX_STUB_LENGTH) return text;
+  const digest = createHash("sha256").update(text).digest("hex");
+  restored.set(machine, { digest, commands: countCommands(machine) });
+  return text;
+}
+
+/** The same for a text in parts. */
+export async function* watchRestoredParts(
+  machine: object,
+  parts: AsyncIterable<string>,
+): AsyncGenerator<string> {
+  let beginning = "";
+  for await (const part of parts) {
+    if (beginning.length <= MAX_STUB_LENGTH) beginning += part;
+    yield part;
+  }
+  watchRestored(machine, beginning);
 }
 
 /** Whether its snapshots are real: two have differed, or the program says so. */

@@ -141,11 +141,14 @@ export function beginUse(
   { mayBeStub }: { readonly mayBeStub: boolean },
 ): Promise<void> | null {
   const innermost = findInnermost(machine);
+  const isReusable = isTrusted(machine);
   const inspect = async (): Promise<void> => {
     if (used.has(innermost)) return await assertUnused(machine);
-    initial.set(innermost, await takeDigest(innermost, { mayBeStub }));
+    initial.set(innermost, await takeDigest(innermost, { mayBeStub: mayBeStub || isReusable }));
   };
-  const inspection = isTrusted(machine) ? null : inspect();
+  // A reusable object needs its first snapshot only to show that it has no stub.
+  const needsNone = isReusable && (used.has(innermost) || givesRealSnapshots(innermost));
+  const inspection = needsNone ? null : inspect();
   // This does not wait for the inspection, because two servers may begin at the same time.
   if (used.get(innermost)?.() !== true) used.set(innermost, isRunning);
   return inspection;

@@ -40,6 +40,10 @@ export class AnsweredKeys<Answer> {
     return answer;
   }
 
+  has(key: string): boolean {
+    return this.#answers.has(key);
+  }
+
   /** The oldest first. */
   list(): readonly AnsweredKey<Answer>[] {
     return [...this.#answers.values()];

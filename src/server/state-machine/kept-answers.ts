@@ -5,7 +5,7 @@
 import type { StoreAnswer } from "./store-answer.ts";
 
 /** A value with more characters is kept as bytes. */
-const LONG_CHARACTERS = 1024;
+const LONG_CHARACTERS = 256;
 
 /** A long value, as the UTF-8 of its JSON. That keeps half of a surrogate pair too. */
 export class LongValue {

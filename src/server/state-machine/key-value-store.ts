@@ -110,17 +110,25 @@ export class KeyValueStore implements StateMachine<StoreAnswer> {
   }
 
   /**
-   * By how much this command could raise `bytes` if it ran now.
+   * By how much this command could raise `bytes`.
    *
+   * @param isNext whether no other command runs before it
    * @internal
    */
-  measureGrowth(command: Command): number {
+  measureGrowth(command: Command, { isNext }: { readonly isNext: boolean }): number {
     const decoded = decodeCommand(command);
     if (typeof decoded === "string" || "type" in decoded) return 0;
     const { operation } = decoded;
-    if (!("value" in operation)) return 0;
+    if (!("value" in operation) || this.#hasRun(decoded)) return 0;
     const { key, value } = operation;
-    return Math.max(0, measurePair(key, value) - measurePair(key, this.#values.get(key)));
+    const present = this.#values.get(key);
+    if (isNext && operation.type === "compareAndSet" && operation.expected !== present) return 0;
+    return Math.max(0, measurePair(key, value) - measurePair(key, present));
+  }
+
+  #hasRun(command: SessionCommand | SingleCommand): boolean {
+    if ("session" in command) return this.#sessions.hasRun(command.session, command.sequence);
+    return command.once !== undefined && this.#answered.has(command.once);
   }
 
   describe(): string {

@@ -37,6 +37,11 @@ export class Session<Answer> {
     return answer;
   }
 
+  /** Whether a command with this number would not run again. */
+  hasRun(sequence: number): boolean {
+    return sequence < this.#lowestUnanswered || this.#answers.has(sequence);
+  }
+
   /** The lowest unanswered number, and the answers from there on, in the order of their numbers. */
   list(): readonly [lowestUnanswered: number, ...(readonly [sequence: number, answer: Answer])[]] {
     return [this.#lowestUnanswered, ...[...this.#answers].sort(([a], [b]) => a - b)];
@@ -132,6 +137,11 @@ export class Sessions<Answer> {
     this.#sessions.delete(number);
     this.#sessions.set(number, open);
     return open.session;
+  }
+
+  /** Whether that command of a session would not run again. It does not count as a use. */
+  hasRun(number: number, sequence: number): boolean {
+    return this.#sessions.get(number)?.session.hasRun(sequence) === true;
   }
 
   /** All sessions in the order of their last use, each with what it remembers. */

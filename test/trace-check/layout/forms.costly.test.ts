@@ -215,7 +215,7 @@ test.each([
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const notesOf = async (own: string) => {
     const file = join(folder, "trace.ndjson");
-    writeFileSync(file, text.join("").replaceAll('"C"', `"${own}"`), encoding);
+    writeFileSync(file, `\uFEFF${text.join("").replaceAll('"C"', `"${own}"`)}`, encoding);
     return JSON.stringify(await checkTraces(file, { engine: "compiled" }));
   };
   expect(await notesOf(command)).toContain(note);

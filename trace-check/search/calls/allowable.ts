@@ -4,6 +4,7 @@ import { suggestion } from "../../../src/support/suggest.ts";
 import { RULES } from "../../../src/trace/protocol/index.ts";
 import { compile } from "../../kernel/spec.ts";
 import { ACCEPTABLE_CAUSES } from "../../verdict/contract.ts";
+import { KNOWN_FAULTS } from "../../verdict/known-faults.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
 import { rulesOf } from "../safe-raft/allowed.ts";
 import { DESIGN_NAMES, HANDLERS, omitHandler } from "./cases.ts";
@@ -61,6 +62,10 @@ export function faultInAllowed(
   if (rule === "applied" || Object.hasOwn(OUTCOME_PROPERTIES, rule)) {
     const problem = `${rule} is a property of the outcome, and cannot be allowed`;
     return [problem, "Correct the program or its logging"];
+  }
+  if (Object.hasOwn(KNOWN_FAULTS, rule)) {
+    const problem = `${rule} is a known bug, and cannot be allowed`;
+    return [problem, `Write the line "* ${rule}" into a file, and give that to check --expect`];
   }
   const orDemand = more.length > 0 ? ", or of a liveness check" : "";
   const remedy = `${rule}`.includes("@")

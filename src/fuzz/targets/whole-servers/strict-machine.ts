@@ -78,7 +78,7 @@ export class StrictMachine {
 
   #expectReason(): void {
     const { mayNeedSnapshot, count, fail } = this.#caller;
-    if (!this.#hasState && this.machine.isReusable !== true) {
+    if (!this.#hasState && !(this.machine.isReusable && this.machine.mayBeEmpty)) {
       count("a snapshot is read before the first command");
       return;
     }
