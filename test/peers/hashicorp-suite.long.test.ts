@@ -14,11 +14,11 @@ const JOBS = listSeeds({ long: 1, soak: 20 });
 const TESTS_PER_JOB = 100;
 const KNOWN = "* replacedLeaderSends,keepsConflictingTail,lateSnapshotResetsMembers # known faults";
 /**
- * Every second test changes the voters. A leader may use a change that it neither sends nor commits,
- * and a removed server campaigns without its own vote.
+ * Every second test changes the voters. A leader may use a change that it neither sends nor commits.
+ * The wrapper logs no line for such a change.
  */
 const OF_CHANGES = [0, 2, 4, 6, 8]
-  .map((digit) => `run_*${digit} unsentChange,voteForRival # no line can show that change`)
+  .map((digit) => `run_*${digit} unsentChange # no line shows that change`)
   .join("\n");
 const TRUNCATION = "lets a late request cut its log";
 

@@ -9,7 +9,7 @@ import { WireReader } from "../read/wire/read.ts";
 import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import type { KnownFault } from "../verdict/known-faults.ts";
 import { WireChecker } from "../violations/wire/checker.ts";
-import { fitKnownFault, OF_LEADER } from "../violations/wire/known-shapes.ts";
+import { commitsLaterEntry, fitKnownFault, OF_LEADER } from "../violations/wire/known-shapes.ts";
 
 /** A request of those faults stops the search with one of these causes. */
 const CAUSES = ["unexplainedCommit", "unexplainedElection", "unexplainedLine"];
@@ -25,15 +25,20 @@ export function* fitStop(
   const reader = new WireReader(sections);
   const checker = new WireChecker(reader.header);
   const atStop: WireEvent[] = [];
-  let lateSend: WireEvent | undefined;
+  const lateSends: WireEvent[] = [];
   yield* reader.read((event) => {
     checker.take(event);
     if (event.line === line && event.file === file) atStop.push(event);
-    else if (cause === "unexplainedCommit" && isLateSend(event, atStop[0])) lateSend = event;
+    else if (isLateSend(event, atStop[0])) lateSends.push(event);
   });
 
   checker.facts.logs.close();
 
+  const lateSend = lateSends.findLast((late) => {
+    const stop = atStop[0] as WireEvent;
+    if (cause === "unexplainedLine") return commitsLaterEntry(checker.facts, late, stop);
+    return cause === "unexplainedCommit" && !isOfLeader(stop);
+  });
   // If the line has several events, the stop may be at any of them.
   const suspects = lateSend === undefined ? atStop : [lateSend];
   const [fault, ...others] = new Set(suspects.map((event) => fitKnownFault(checker.facts, event)));
@@ -42,12 +47,14 @@ export function* fitStop(
 
 /**
  * The search explains a request of an old term where its server leaves that term. So a stop at a
- * line that commits nothing may be about such a request in a later line.
+ * line that commits nothing may be about such a request in a later line. A single voter can commit
+ * anything in its old term. Its search stops only where the new term has another entry.
  */
 function isLateSend(event: WireEvent, stop: WireEvent | undefined): boolean {
   if (event.kind !== "sent" || stop?.kind !== "sent" || event.server !== stop.server) return false;
-  const [late, leaving] = [event.message, stop.message];
-  return (
-    OF_LEADER.includes(late.type) && !OF_LEADER.includes(leaving.type) && late.term < leaving.term
-  );
+  return isOfLeader(event) && event.message.term < stop.message.term;
+}
+
+function isOfLeader(event: WireEvent): boolean {
+  return event.kind === "sent" && OF_LEADER.includes(event.message.type);
 }

@@ -127,6 +127,36 @@ describe("a leader is elected by a change that it has not sent", () => {
   });
 });
 
+describe("a leader commits by a removal that it never sends, as hashicorp/raft can", () => {
+  /** n4 has joined. n1 commits entry 3 with n2 alone. Its pre-votes have an entry 4, and skip n4. */
+  function commitsByTwo(header: Line = {}): Script {
+    const script = new Script("1234", { voters: ["n1", "n2", "n3"], ...header })
+      .elect(1, "2", 1)
+      .copy(1, "23", 1, EMPTY, [entry(1)])
+      .copy(1, "234", 1, EMPTY, [entry(1), change(1, "1234")], 1)
+      .copy(1, "2", 1, [2, 1], [entry(1)], 2)
+      .commit(1, 1, [3, 1]);
+    const preVote = { type: "PreVoteRequest", term: 2, lastLogIndex: 4, lastLogTerm: 1 };
+    for (const to of [2, 3]) script.send(1, to, preVote);
+    return script;
+  }
+  function sendsEntry(fourth: Line): Script {
+    const script = commitsByTwo();
+    script.append(1, 2, 1, [3, 1], [fourth], 3);
+    return script;
+  }
+
+  test.each([
+    // A leader that commits by two of four, and cannot reach n4, writes the same lines.
+    ["its pre-votes prove no change", commitsByTwo(), "unsentChange"],
+    ["the header allows a change", commitsByTwo({ votersChange: true }), "hiddenChange"],
+    ["a line shows that entry 4 removes n4", sendsEntry(change(1, "123")), "green"],
+    ["a line shows that entry 4 is a command", sendsEntry(entry(1)), "unsentChange"],
+  ])("%s", async (_, { lines }, expected) => {
+    expect(await findCauses({ lines })).toBe(expected);
+  });
+});
+
 describe("a part of a file with nothing to check", () => {
   const whole = new Script().elect(1, "2", 1).lines;
   const late = { ...whole[0], lateStart: true };

@@ -38,7 +38,25 @@ test("a leader loses what it has wrongly committed, and the next leader is not a
   });
 });
 
+/** A single voter leads term 1 and then term 2, and sends one more request in term 1. */
+function leadsAgain(commitBefore: number, lateCommit: number): Script {
+  return new Script("12", { voters: ["n1"] })
+    .copy(1, "2", 1, EMPTY, [entry(1)])
+    .commit(1, 1, [1, 1], commitBefore)
+    .copy(1, "2", 2, [1, 1], [entry(2)], 2)
+    .commit(1, 1, [1, 1], lateCommit);
+}
+
 test.each([
+  ["has the commit index of its next term", leadsAgain(1, 2), true],
+  ["is harmless, after the loss of a committed entry", leadsAgain(2, 1), false],
+  ["repeats the commit of an entry that is lost", leadsAgain(2, 2), false],
+])("the late request of a single voter %s", async (_, script, accepted) => {
+  expect(await listCauses(script)).toMatchObject({ accepted, causes: [expect.any(String)] });
+});
+
+test.each([
+  ["late-commit-alone", "replacedLeaderSends", "UNCERTIFIED"],
   ["own-next-term", "replacedLeaderSends", "UNCERTIFIED"],
   ["late-request", "replacedLeaderSends", "UNCERTIFIED"],
   ["late-snapshot-sent", "replacedLeaderSends", "FAILED"],

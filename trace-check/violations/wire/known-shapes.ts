@@ -78,6 +78,24 @@ function isOfReplacedLeader(facts: Facts, event: WireEvent): boolean {
   );
 }
 
+/**
+ * Whether a request of an old term calls an entry committed that its sender has from a later term.
+ * If it had called that index committed before it left the old term, it has lost an entry instead.
+ *
+ * @param leaving an earlier request of that sender, in the later term
+ */
+export function commitsLaterEntry(facts: Facts, late: WireEvent, leaving: WireEvent): boolean {
+  if (late.kind !== "sent" || leaving.kind !== "sent") return false;
+  const { from, term, leaderCommit = 0 } = late.message;
+  const isLater = (index: number) =>
+    (facts.logs.pointAt(leaving.message.term, index)?.term ?? 0) > term;
+  const { commits = [] } = facts.server(from).tenures.get(term) ?? {};
+  const before = commits.filter(({ at }) => at < leaving.at);
+  return (
+    isLater(leaderCommit) && !before.some(({ index }) => index >= leaderCommit || isLater(index))
+  );
+}
+
 /** Whether a candidate claims an entry at or behind the end of a snapshot that it has got, and of an earlier term. */
 function claimsConflictingTail(facts: Facts, event: WireEvent): boolean {
   if (event.kind !== "sent" || event.message.type !== "RequestVoteRequest") return false;
