@@ -55,7 +55,8 @@ Options:
 ${optionsHelp(OPTIONS)}
 
 Examples:
-  lockstep model spec/models/MCBehaviours.cfg --simulate 100 --out behaviours
+  lockstep model spec/models/MCBehaviours.cfg --simulate 100 --out behaviours \\
+    --allow TlcBug1145 --allow TlcBug1302
   lockstep replay behaviours
   lockstep replay spec/examples spec/counterexamples/Figure8.ndjson
   lockstep replay --forget VoteIsFree spec/counterexamples/ForgetVoteIsFree.ndjson

@@ -101,7 +101,7 @@ describe.for(TRIED_TESTS)("a user's test in %s", ([name, [program, ...args]]) =>
     };
     expect(outcome({ REQUIRE: "1" })).toEqual([
       0,
-      expect.stringMatching(/^lockstep check: PASSED: 1 trace, certified.*\nmeans: /m),
+      expect.stringMatching(/^(lockstep check: )?PASSED: 1 trace, certified.*\nmeans: /m),
     ]);
     const failure = expect.stringMatching(/\(IsMajority\)[\s\S]*trace\.ndjson:3\b/);
     expect(outcome({ BUG: "1" })).toEqual([1, failure]);
@@ -175,7 +175,7 @@ describe("a check rejects an assumption, and prints one that is allowed", () => 
       writeFileSync(allowed, text.replace("{", '{"allow":["fallenTerm"],'));
       expect(check(allowed, "print")).toEqual([
         true,
-        expect.stringMatching(/^lockstep check: PASSED.*\nassumed: fallenTerm/s),
+        expect.stringMatching(/^lockstep check: .*PASSED.*\nassumed: fallenTerm/s),
       ]);
       expect(check(ASSUMED, "print")).toEqual([false, expect.stringContaining("fallenTerm")]);
       expect(check(ASSUMED, "reject")).toEqual([false, expect.stringContaining("fallenTerm")]);

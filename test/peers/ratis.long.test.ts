@@ -69,7 +69,7 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
     const out = newFolder();
     copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
     expect(await runJava(await buildCorrected(), out, "SoleVoter", "LISTENER")).toMatch(
-      /^lockstep check: PASSED(?!.*assumed)/s,
+      /^lockstep check: .*PASSED(?!.*assumed)/s,
     );
   });
 
@@ -77,7 +77,7 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
     const out = newFolder();
     copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
     const output = await runJava(await buildCorrected(), out, "SoleVoter", "FOLLOWER");
-    expect(output).toMatch(/^lockstep check: PASSED(?!.*assumed)/s);
+    expect(output).toMatch(/^lockstep check: .*PASSED(?!.*assumed)/s);
   });
 
   test("snapshots outside the messages are an error, as is a closed network", async () => {

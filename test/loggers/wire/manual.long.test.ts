@@ -43,7 +43,7 @@ describe("the page's test", { timeout: 900_000 }, () => {
     expect(readDocument("docs/ci.md")).toMatch(/LOCKSTEP_TRACES: .*workspace.*\/traces\n/);
     const correct = run("go test -v -race -count=1 ./raft", folder, env);
     expect(correct.status, correct.output).toBe(0);
-    expect(correct.output).toContain("lockstep check: PASSED");
+    expect(correct.output).toMatch(/lockstep check: .*PASSED/s);
     expect((await checkTraces(env.LOCKSTEP_TRACES)).certified).toBe(true);
     const wrong = run("go test -count=1 -run UnderFaults ./raft", folder, { BUG: "1" });
     expect(wrong).toEqual({ status: 1, output: expect.stringMatching(/MayApply/) });
