@@ -1,5 +1,5 @@
 /** Lets a program end its wait for a server in its own process. */
-import { type Abort, unlessAborted } from "./client/abort.ts";
+import { ABORTED, type Abort, describeAbort, unlessAborted } from "./client/abort.ts";
 import { READ_SETTINGS } from "./client/client-options.ts";
 import type { Outcome } from "./running-server.ts";
 import { checkSettings, faultOf, isObject, SettingError } from "./settings/settings.ts";
@@ -9,8 +9,6 @@ export interface CallOptions {
   /** An AbortSignal, such as `AbortSignal.timeout(5000)`. It ends the wait, but not the work. */
   readonly signal?: Abort;
 }
-
-const ABORTED = "the request was aborted";
 
 /**
  * Begins a request, and resolves to its outcome. It never rejects.
@@ -48,11 +46,6 @@ export async function resultOf<Result>(
   const { signal } = options;
   if (signal?.aborted === true) throw describeAbort();
   return await (signal === undefined ? begin() : unlessAborted(signal, begin(), describeAbort));
-}
-
-/** The error of a call whose signal has aborted. */
-export function describeAbort(): Error {
-  return Object.assign(new Error(ABORTED), { name: "AbortError" });
 }
 
 /** Throws a SettingError for options in the place of a server's name. */

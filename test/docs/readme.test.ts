@@ -46,7 +46,7 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npx lockstep check docs/examples/wire-votes-twice.ndjson": ["FAILED", "instead"],
   "npx lockstep check --allow VoteIsFree docs/examples/votes-twice.ndjson": [
     "UNCERTIFIED",
-    "--expect file",
+    "to do (allowedRule)",
   ],
   "npx lockstep check --read AppendEntries:leaderCommit=decided docs/examples/own-names.ndjson": [
     "FAILED",
@@ -255,8 +255,8 @@ describe("the documents", () => {
     const [withoutBug, withBug] = [rows.slice(0, 2), rows.slice(2)];
     expect(add(rows, 0)).toBe(1000);
     expect(add(withoutBug, 3)).toBe(0);
-    expect(readme).toContain("found [about half]");
-    expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.5, 1);
+    expect(readme).toContain("found [a little over half]");
+    expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.55, 1);
 
     const trials = readRows("docs/real-bugs.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
     expect(readDocument("docs/real-bugs.md")).toContain(

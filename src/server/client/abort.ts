@@ -57,3 +57,11 @@ export function within<Result>(
     });
   });
 }
+
+/** Why a call has ended at its signal. */
+export const ABORTED = "the request was aborted";
+
+/** The error of a call whose signal has aborted. */
+export function describeAbort(): Error {
+  return Object.assign(new Error(ABORTED), { name: "AbortError" });
+}

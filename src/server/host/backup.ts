@@ -1,7 +1,6 @@
 import type { Index, Server, Term } from "../../core/index.ts";
 import { readOnce } from "../backup/read-once.ts";
-import { describeAbort } from "../call-options.ts";
-import { type Abort, unlessAborted } from "../client/abort.ts";
+import { type Abort, describeAbort, unlessAborted } from "../client/abort.ts";
 import { dropRest, type SnapshotPieces } from "../machine/read-snapshot.ts";
 import { findCursor, type StableCursor } from "../machine/stable-cursor.ts";
 import { type StubWatch, SUSPECTED_STUB } from "../machine/stub-watch.ts";
