@@ -18,7 +18,7 @@ const KNOWN = "* replacedLeaderSends,keepsConflictingTail,lateSnapshotResetsMemb
  * The wrapper logs no line for such a change.
  */
 const OF_CHANGES = [0, 2, 4, 6, 8]
-  .map((digit) => `run_*${digit} unsentChange # no line shows that change`)
+  .map((digit) => `run_*${digit} unsentChange,hiddenChange # no line shows that change`)
   .join("\n");
 const TRUNCATION = "lets a late request cut its log";
 
