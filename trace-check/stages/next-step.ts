@@ -7,6 +7,7 @@ import type { Section } from "../read/files/sections.ts";
 import { receive, type Work } from "../read/files/work.ts";
 import { KnownSpellings } from "../read/mapping/spellings.ts";
 import { describeKnownFault } from "../report/explain/known-findings.ts";
+import type { UncertifiedTrace } from "../report/formats/certification.ts";
 import { NEXT_STEPS } from "../verdict/uncertified.ts";
 import type { Decide } from "./advice.ts";
 import { findHelpingSetting } from "./helping-setting.ts";
@@ -43,10 +44,10 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
   if (cause === "unmatchedCommand" && (yield* lacksLog(execution)))
     return { ...outcome, part: uncertified(stuck, `${ADD_LOG}. ${NEXT_STEPS[cause]}`) };
 
-  const fault = execution.format === "wire" ? yield* fitStop(execution.sections, stuck) : undefined;
-  if (fault !== undefined) {
-    const next = `${describeKnownFault(fault)} If that is the cause, expect it`;
-    return { ...outcome, part: uncertified({ ...stuck, knownFault: fault }, next) };
+  const known = yield* nameKnownFault(execution, stuck);
+  if (known !== undefined) {
+    const { next, ...named } = known;
+    return { ...outcome, part: uncertified(named, next) };
   }
 
   const setting = yield* findHelpingSetting(logged, execution, { cause }, settings, decide);
@@ -58,6 +59,17 @@ export function* addAdvice(outcome: Outcome, subject: Subject, decide: Decide): 
       ? `${NEXT_STEPS[cause]}. ${advice}`
       : `${advice}. Otherwise suspect a bug here`;
   return { ...outcome, part: uncertified({ ...stuck, setting: setting.text }, next) };
+}
+
+/** The same stop, with the known fault that its line fits. Undefined if it fits none. */
+export function* nameKnownFault(
+  { format, sections }: Execution,
+  stop: Omit<UncertifiedTrace, "next">,
+): Work<UncertifiedTrace | undefined> {
+  const knownFault = format === "wire" ? yield* fitStop(sections, stop) : undefined;
+  if (knownFault === undefined) return undefined;
+  const next = `${describeKnownFault(knownFault)} If that is the cause, expect it`;
+  return { ...stop, knownFault, next };
 }
 
 /** Whether it is a handler trace in which no call has the field `log`. */

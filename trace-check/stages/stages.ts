@@ -22,7 +22,7 @@ import { type Unknown, weigh } from "../verdict/findings.ts";
 import { writeInOneLine } from "./advice.ts";
 import { checkOnce } from "./check-once.ts";
 import { examineStop } from "./examine-stop.ts";
-import { addAdvice } from "./next-step.ts";
+import { addAdvice, nameKnownFault } from "./next-step.ts";
 import { resolveOptions, type Settings, type StageOptions } from "./options.ts";
 import { type Outcome, report } from "./outcome.ts";
 import { Progress } from "./progress.ts";
@@ -69,18 +69,28 @@ function mayBeAccepted(outcome: Outcome, options: StageOptions): boolean {
   return missing !== undefined && listOpenCauses({ missing }, names).length === 0;
 }
 
-/** Adds what the lines around the failure, or around the end of the certificate, assume. */
-function* addRest(outcome: Outcome, { sections }: Execution, settings: Settings): Work<Outcome> {
+/** Adds the assumptions and the other stops around the failure, or around the end of the certificate. */
+function* addRest(outcome: Outcome, execution: Execution, settings: Settings): Work<Outcome> {
+  const { sections } = execution;
   const { part, broken } = outcome;
   const stop = broken ?? part.stuck;
   if (stop === undefined) return outcome;
 
   const options = limitEffort(settings, EFFORT.certificate);
-  const rest =
+  const { stops, ...rest } =
     settings.from === undefined
       ? yield* examineRest(sections, stop, (piece) => checkLines(openExecution(piece), options))
       : skipRest(sections);
-  return { ...outcome, part: { ...part, counts: { ...part.counts, ...rest } } };
+
+  const all = [...(part.counts.uncertified ?? [])];
+  // On a guessed name, the lines may not mean what the check has read.
+  for (const found of part.stuck?.cause === "guessedName" ? [] : stops) {
+    const named = (yield* nameKnownFault(execution, found)) ?? found;
+    const { cause, knownFault } = named;
+    if (!all.some((it) => it.cause === cause && it.knownFault === knownFault)) all.push(named);
+  }
+  const counts = { ...part.counts, ...rest, ...(all.length > 0 && { uncertified: all }) };
+  return { ...outcome, part: { ...part, counts } };
 }
 
 /** The stages before the report. @throws TraceFormatError if a header or a mapping is invalid */

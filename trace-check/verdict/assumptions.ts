@@ -82,7 +82,7 @@ export const ASSUMPTIONS: Readonly<Record<AssumptionName, Description>> = {
   hiddenChange: {
     seen: "only a change of the voters that no line shows explains a decision or a snapshot",
     safe: "a leader uses a change of the voters before it has sent that change",
-    bug: "a leader commits without a majority, or a snapshot has the wrong voters",
+    bug: "a leader is elected or commits without a majority, or a snapshot has the wrong voters",
     remedy: `In a wire trace, log each change as applied, with exactly {"term":…,"command":null,"configuration":…} as its command`,
   },
   lostLines: {
