@@ -51,6 +51,14 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
+/** A command of these has two forms, or a batch lacks a request. That accuses nobody, and proves nothing. */
+const UNCERTIFIED = [
+  "batch",
+  "applies-entry",
+  "other-class-in-message",
+  "same-class-in-message",
+].map((name) => `${name}.ndjson`);
+
 function run(command: string, cwd?: string) {
   const [program = "", ...args] = command.split(" ");
   return spawnSync(program, args, { cwd, encoding: "utf8" });
@@ -120,6 +128,11 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) 
       // Without `log`, a shorter log is only at stake.
       if (trace === "corrupt-end-shrinks.ndjson") {
         expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining("LeaderAppendOnly")]);
+        continue;
+      }
+
+      if (UNCERTIFIED.includes(trace)) {
+        expect.soft([exitCode, stdout]).toEqual([1, expect.stringMatching(/^UNCERTIFIED/)]);
         continue;
       }
 
