@@ -52,6 +52,15 @@ test("under a lease, a read needs no evidence, and is not certified", async () =
     written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines,
   );
   expect(standingOf(report)).toBe("uncertified");
+  expect(report).toMatchObject({ accepted: true, uncertified: [{ cause: "allowedRule" }] });
+});
+
+test("a lease does not cover a line without a certificate before its first read", async () => {
+  const run = written({ reads: "lease" }).call("n3", { asked: [{ id: "c2", command: "noop" }] });
+  run.reject("n3", "c2").append("n1", "noop").commit("n1", "n2");
+  const { lines } = run.read("n1", "r").answer("n1", "r", 2);
+  const report = await check(lines);
+  expect([standingOf(report), report.accepted]).toEqual(["uncertified", false]);
 });
 
 test.each([

@@ -12,6 +12,8 @@ export class Undecided {
   count = 0;
   /** The first answer to a read whose evidence may be the copy of an older reply. */
   firstGuessedRead: FileLocation | undefined;
+  /** The first answer that rests on a lease. */
+  firstLeaseRead: FileLocation | undefined;
 
   readonly #ids = new Recent<string, true>(RECENT_IDS);
 

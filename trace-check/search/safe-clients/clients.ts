@@ -280,6 +280,7 @@ export class Clients {
     const { id, reads } = request;
     if (this.#cluster.header.reads === "lease") {
       if (!this.#isInOrder) this.#undecided.add(id);
+      this.#undecided.firstLeaseRead ??= { file: call.file, line: call.line };
       // Even with a lease, the index of the answer must be committed.
       if (index > server.commitIndex) answerAt(this.spec, server, index);
       return;
