@@ -83,8 +83,12 @@ test("a leader that an operator has chosen stays for a minute", async () => {
 });
 
 test("peers that report no times do not count as fast", async () => {
-  const noReport = at("transport/incoming-peer", "report !== undefined", "false");
-  const earlier = await start("slow-disk-worker.ts", [noReport]);
-  onTestFinished(() => earlier.close());
-  expect(await earlier.measure(SLOW)).toMatchObject(UNMOVED);
+  const noReport = at(
+    "transport/pong",
+    "diskCosts: { recent, lasting }",
+    "diskCosts: { recent: null, lasting: null }",
+  );
+  const silent = await start("slow-disk-worker.ts", [noReport]);
+  onTestFinished(() => silent.close());
+  expect(await silent.measure(SLOW)).toMatchObject(UNMOVED);
 });
