@@ -206,3 +206,12 @@ test.each([
   const stops = rows[0]?.causes.flatMap(({ cause }) => cause ?? []);
   expect([rows[0]?.verdict, stops]).toEqual(["FAILED", expected]);
 });
+
+test("a later cause does not move the line of an earlier one", async () => {
+  const stopOf = async ({ lines }: Run) => (await checkTraces({ lines })).uncertified[0];
+  const alone = await stopOf(new Run().shortenedLog());
+  expect(await stopOf(new Run().shortenedLog().unloggedSend())).toMatchObject({
+    cause: "shortenedLog",
+    line: alone?.line,
+  });
+});
