@@ -6,8 +6,8 @@ import { restoreTo } from "../../src/server/host/machine-calls.ts";
 import { restoreInParts } from "../../src/server/machine/checked-restore.ts";
 import { MARKS } from "../../src/server/machine/snapshot-marks.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
-import { STORED } from "./released/releases.ts";
 import { until } from "./cluster.ts";
+import { STORED } from "./released/releases.ts";
 import { PLACES, type Threaded, threaded } from "./threaded-machine.ts";
 import { decorated, holder, NAMES, type Stack, snapshotText, WRAPPED } from "./wrapped-holder.ts";
 
