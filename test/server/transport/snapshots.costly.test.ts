@@ -27,15 +27,13 @@ function snapshot(lastIncludedIndex: number, length: number): InstallSnapshotReq
 describe("a long snapshot", () => {
   test("is sent once, however often it is repeated meanwhile, and other messages overtake it", async () => {
     const { from, to } = await startPair();
+    // No acknowledgement can arrive within one turn, so the snapshot is in flight for each repeat.
     for (let term = 1; term <= 20; term++) {
       from.transport.send(snapshot(7, 3_000_000));
       from.transport.send(vote(term));
-      await new Promise((resolve) => setTimeout(resolve, 5));
     }
     await until(() => to.received.length === 21);
-    expect(to.received.filter(({ type }) => type === "InstallSnapshotRequest")).toEqual([
-      snapshot(7, 3_000_000),
-    ]);
+    expect(to.received.slice(20)).toEqual([snapshot(7, 3_000_000)]);
     expect(from.transport.counters()).toMatchObject({ messagesSent: 21, messagesDropped: 19 });
   });
 
