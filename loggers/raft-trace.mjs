@@ -427,6 +427,16 @@ export class WireTrace {
     this.#file.close();
   }
 
+  /** Only for the chaos test, which gives each line to its plan. */
+  static _writeLine(
+    /** @type {string | number} */ server,
+    /** @type {string} */ event,
+    /** @type {object} */ value,
+  ) {
+    const logged = event === "applied" ? value : typed(value);
+    return JSON.stringify({ server, [event]: plain(logged, [event], null) });
+  }
+
   #log(
     /** @type {string | number | Life} */ who,
     /** @type {string} */ event,

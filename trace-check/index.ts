@@ -8,6 +8,7 @@
 
 export * from "./browser.ts";
 export { findValueType, type MessageKind } from "./kernel/canonical.ts";
+export { decodeMembers } from "./kernel/decode.ts";
 export { Interpreter } from "./kernel/interpreter.ts";
 export { filterMet, requireRule } from "./kernel/mapping.ts";
 export { parseRule, type Rule, readPath, writePath } from "./kernel/notation.ts";
@@ -27,6 +28,7 @@ export { writeType } from "./read/mapping/spellings.ts";
 export { listFieldsIn } from "./read/mapping/values.ts";
 export { writeSection } from "./read/mapping/write.ts";
 export { Receipts } from "./read/steps/receipts.ts";
+export type { RequestKind, StallName } from "./read/wire/observed.ts";
 export { diagnose } from "./report/explain/diagnose.ts";
 export { minimise } from "./report/explain/minimise.ts";
 export type { KnownDesign } from "./report/explain/safe-designs.ts";

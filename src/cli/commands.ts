@@ -129,6 +129,12 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import("./start/start.ts")).startCommand,
   },
   {
+    name: "chaos-plan",
+    summary: "Choose the faults of a chaos test. The test starts it.",
+    use: ITSELF,
+    load: async () => (await import("./chaos/chaos-plan.ts")).chaosPlanCommand,
+  },
+  {
     name: "doctor",
     summary: "Say what this machine lacks, and how to get it.",
     use: ITSELF,

@@ -1,5 +1,6 @@
 /** Validates the values of options. */
 import { badInput } from "./command.ts";
+import { parseMilliseconds } from "./spellings.ts";
 
 /**
  * The whole number that an option gives, if any.
@@ -53,4 +54,12 @@ export function requireNonEmpty(option: string, path: string | undefined): void 
 export function requireNonEmptyPaths(paths: readonly string[]): void {
   if (!paths.includes("")) return;
   throw badInput("a path is empty: name a file or a folder, or leave it out.");
+}
+
+/** In seconds. A number without a unit counts as seconds. Null if the option is not given. */
+export function parseDuration(option: string, text: string | undefined): number | null {
+  if (text === undefined) return null;
+  const seconds = (parseMilliseconds(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / 1000;
+  if (seconds > 0) return seconds;
+  throw badInput(`${option} ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }

@@ -66,6 +66,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/server/state-machine": ["src/core"],
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],
+  "src/chaos": ["trace-check", "src/trace"],
   "src/fuzz/history": ["src/server/state-machine"],
   "src/fuzz/moves": ["src/fuzz/engine", "src/core", "src/trace"],
   "src/fuzz/targets/core": [

@@ -19,6 +19,7 @@ const COMMANDS = {
   model: "model/model.ts",
   "trace-logger": "trace-logger.ts",
   adapter: "adapter.ts",
+  "chaos-plan": "chaos/chaos-plan.ts",
 };
 
 /** The files that those commands read: folders, and the names in them. */

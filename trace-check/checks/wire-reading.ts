@@ -84,11 +84,18 @@ function* checkEvents(
       throw new Question(gap, { field: "seq", problem, ...LATE_START });
     }
   };
-  yield* reader.read((event) => {
-    checker.take(event);
-    if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
-    if (keepsEvents) all.push(event);
-  }, takeGap);
+  yield* reader.read(
+    (event) => {
+      checker.take(event);
+      if (checker.events % RECENT_EVENTS === 0) forget?.(checker);
+      if (keepsEvents) all.push(event);
+    },
+    takeGap,
+    (event) => {
+      checker.service.take(event);
+      if (keepsEvents) all.push(event);
+    },
+  );
   const notes = gatherNotices(sections);
   if (checker.messages === 0)
     rejectSilence(file, checker, [...notes.listLosses(), ...describeGaps(gaps)]);

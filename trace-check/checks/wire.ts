@@ -36,12 +36,13 @@ import type { Findings, WireFinding } from "../violations/wire/findings.ts";
 import { appointmentIn, restsOnAbsence } from "../violations/wire/gaps.ts";
 import { HALF_COMMITS } from "../violations/wire/quorums.ts";
 import {
+  ALL_WIRE_RULES,
   HARMS,
   LATE_VOTERS,
   MAY_BE_LOST,
   UNSENT_CHANGE,
-  WIRE_RULES,
 } from "../violations/wire/rules.ts";
+import { CLIENT_HARMS } from "../violations/wire/service-rules.ts";
 import { mayBeUnsentChange, suspectUnsentChange, takesVotersChange } from "./unsent-change.ts";
 import { checkBestReading } from "./wire-reading.ts";
 
@@ -99,12 +100,17 @@ interface Read extends ResultOf<typeof checkBestReading> {
 const HARM_OF_TWO_LINES = ["OneLeaderPerTerm", "OneEntryPerIndex", "OneStatePerIndex"];
 
 function isHarm({ rule, isWrongCommand = false }: WireFinding): boolean {
-  return isWrongCommand || rule === "AppliedInOrder" || HARM_OF_TWO_LINES.includes(rule);
+  return (
+    isWrongCommand ||
+    rule === "AppliedInOrder" ||
+    HARM_OF_TWO_LINES.includes(rule) ||
+    rule in CLIENT_HARMS
+  );
 }
 
 function listReads(finding: WireFinding): Accusation["reads"] {
   if (finding.isBetweenApplied) return ["appliedPair"];
-  const { reads } = WIRE_RULES[finding.rule];
+  const { reads } = ALL_WIRE_RULES[finding.rule];
   return isHarm(finding) ? reads : [...reads, "history"];
 }
 
@@ -257,7 +263,8 @@ function* applyRules(
 function* readEvents(reader: WireReader, wanted: readonly At[]) {
   const numbers = new Set(wanted);
   const events: WireEvent[] = [];
-  if (numbers.size > 0) yield* reader.read((it) => void (numbers.has(it.at) && events.push(it)));
+  const keep = (it: WireEvent) => void (numbers.has(it.at) && events.push(it));
+  if (numbers.size > 0) yield* reader.read(keep, undefined, keep);
   return (at: At) => events.find((it) => it.at === at) as WireEvent;
 }
 
@@ -274,6 +281,8 @@ function* show(
 
   const failing = eventAt(finding.at);
   const evidence = finding.evidence.map(eventAt);
+  if (failing.kind === "observed")
+    return showObserved(read, finding, [...evidence, failing], allBroken, eventAt);
   const snapshots = snapshotsBefore(checker.facts, failing, evidence);
   const events = [...evidence, ...snapshots.map(yield* readEvents(reader, snapshots))];
   const background = yield* readBackground(reader, failing, events, finding);
@@ -305,6 +314,34 @@ function* show(
     ...(instead && { instead }),
   };
   return explained(whole, picture, drawn, { first, header, hints, lastHints, fieldNames, faults });
+}
+
+/** The lines of clients, and the last exchange before a stall, need no further background. */
+function showObserved(
+  { first, reader: { header }, options, checker, all }: Read,
+  finding: WireFinding,
+  events: readonly WireEvent[],
+  allBroken: readonly WireFinding[],
+  eventAt: (at: At) => WireEvent,
+) {
+  const drawn = events.toSorted((one, other) => one.at - other.at);
+  const picture = pictureOf(
+    executionName(first, header),
+    header,
+    options.needsEvents ? all : drawn,
+    finding.at,
+    undefined,
+    drawn,
+  );
+  const faults = nameFaults(checker.facts, finding, allBroken, eventAt);
+  return explained(finding, picture, drawn, {
+    first,
+    header,
+    hints: [],
+    lastHints: [],
+    fieldNames: {},
+    faults,
+  });
 }
 
 /** The question, if a finding may come only from what the trace leaves out. */

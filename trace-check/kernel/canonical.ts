@@ -6,7 +6,9 @@ const split = (text: string): readonly string[] => text.trim().split(/\s+/);
 export const PLACES = {
   header: split(`format version servers voters witnesses goesByApplied commitQuorum reads allow
     firstIndex startIndex lateStart votersChange server execution group replay`),
-  line: split("server group seq initial restarted received sent state applied asked answered"),
+  line: split(
+    "server group seq initial restarted received sent state applied asked answered chaos",
+  ),
   state: split(`currentTerm votedFor role log lastLogIndex lastLogTerm commitIndex lastApplied
     snapshotIndex snapshotTerm votesGranted matchIndex nextIndex stateDigest`),
   entry: split("term index command configuration $types"),

@@ -232,7 +232,11 @@ const applied = objectOf(
   { index: count, command: anything, stateDigest: anything },
   "index",
 );
-const wireLine = objectOf("a line", { ...LINE, applied: form.oneOrMany(applied) }, "server");
+const wireLine = objectOf(
+  "a line",
+  { ...LINE, applied: form.oneOrMany(applied), chaos: anything },
+  "server",
+);
 
 export type DecodedState = ReturnType<typeof state>;
 export type DecodedCall = ReturnType<typeof call>;

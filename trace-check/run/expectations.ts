@@ -131,7 +131,7 @@ export function reviewEntries(entries: readonly Expectation[], suite: Suite): re
 }
 
 /** Returns a function that writes the entry for some causes of a row. That gives null if none is safe. */
-export function prepareEntries({ rows, paths }: Suite) {
+export function prepareEntries({ rows, paths }: Suite, isRacy = false) {
   // By each pattern without a wildcard: how many rows it fits.
   const fitting = new Map<string, number>();
   for (const row of rows)
@@ -148,7 +148,7 @@ export function prepareEntries({ rows, paths }: Suite) {
   return (row: TraceRow, causes: readonly RowCause[]): string | null => {
     if (causes.length === 0 || !causes.every(mayPropose)) return null;
     // A race shows in another test in each run.
-    const pattern = causes.every(({ fits }) => fits) ? "*" : writePattern(row);
+    const pattern = isRacy || causes.every(({ fits }) => fits) ? "*" : writePattern(row);
     const reason = writeReason(pattern === "*" ? pattern : row.name);
     return `${pattern}  ${nameCauses(causes).join()}  # ${reason}`;
   };

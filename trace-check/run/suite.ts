@@ -16,6 +16,8 @@ export interface SuiteOptions {
   readonly expectations?: readonly Expectation[] | undefined;
   readonly allow?: readonly string[] | undefined;
   readonly requireCoverage?: boolean;
+  /** Whether a failure shows in another trace in each job, as in a chaos test. */
+  readonly isRacy?: boolean;
 }
 
 /** Applies what the user demands and expects to the result of all traces. */
@@ -57,12 +59,12 @@ function setQuietApart(result: CheckResult): CheckResult {
 
 function applyExpectations(
   result: CheckResult,
-  { expectations, paths, allow = [] }: SuiteOptions,
+  { expectations, paths, allow = [], isRacy = false }: SuiteOptions,
 ): CheckResult {
   if (hasCheckedNothing(result)) return result;
 
   const suite = { rows: result.rows, paths };
-  const writeEntry = prepareEntries(suite);
+  const writeEntry = prepareEntries(suite, isRacy);
   const entries = (expectations ?? []).map((entry) => ({
     entry: { ...entry },
     expects: acceptsAll(entry, suite) ? () => false : compileEntry(entry, suite),

@@ -29,9 +29,11 @@ async function play(run) {
   for (const { kind, server, command } of run.steps()) {
     if (kind === "start") start(server, trace.life(server));
     if (kind === "stop") await servers.get(server).stop();
-    if (kind === "propose") servers.get(server).propose(command);
+    if (kind === "propose") servers.get(server).propose(command, () => run.answered(command));
+    if (kind === "read") servers.get(server).read((state) => run.answered(command, state));
+    if (kind === "inspect") run.answered(command, servers.get(server).state);
     if (kind === "wait") await wait();
   }
 }
 
-test("chaos", () => chaosTest({ ordered: false }, play));
+test("chaos", () => chaosTest({ ordered: false, offers: ["read", "inspect"], together: 3 }, play));

@@ -1,5 +1,5 @@
 // A small Raft with `async` calls and an `async` disk. It knows nothing of Lockstep.
-// It has the paper's Figure 2, and a new leader appends an empty entry.
+// It has the paper's Figure 2, and a new leader appends an empty entry. A read goes through the log.
 
 export const ELECTION_TIMEOUT = 20;
 const MAX_ENTRIES = 2;
@@ -7,6 +7,10 @@ const MAX_ENTRIES = 2;
 export class Server {
   role = "follower";
   commitIndex = 0;
+  /** The applied commands. */
+  state = [];
+  /** By the index and the term of an entry: the client that waits for it. */
+  #waiting = new Map();
   #turn = Promise.resolve();
   #timer;
   #isStopped = false;
@@ -21,8 +25,13 @@ export class Server {
     this.#resetTimer();
   }
 
-  propose(command) {
-    this.#inTurn(() => this.role === "leader" && this.#append(command));
+  /** Calls `done` if the command commits while this server waits for it. */
+  propose(command, done) {
+    this.#inTurn(() => this.role === "leader" && this.#append(command, done));
+  }
+
+  read(done) {
+    this.propose("noop", () => done(this.state));
   }
 
   /** Gives the reply, or undefined if the server has stopped. */
@@ -94,8 +103,9 @@ export class Server {
     return this.#append("noop");
   }
 
-  async #append(command) {
+  async #append(command, done) {
     await this.#saveLog([...this.log, { term: this.term, command }]);
+    this.#waiting.set(`${this.log.length} ${this.term}`, done);
     this.#replicate();
   }
 
@@ -140,8 +150,10 @@ export class Server {
 
   #commit(index) {
     while (this.commitIndex < index) {
-      const { command } = this.log[this.commitIndex++];
+      const { term, command } = this.log[this.commitIndex++];
       this.apply(this.commitIndex, command);
+      if (command !== "noop") this.state.push(command);
+      this.#waiting.get(`${this.commitIndex} ${term}`)?.();
     }
   }
 

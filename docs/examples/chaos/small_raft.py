@@ -1,6 +1,6 @@
 """A small Raft with a thread and two files for each server. It knows nothing of Lockstep.
 
-It has the paper's Figure 2 and no more: no snapshots, no reads and no changes of members.
+It has the paper's Figure 2, and a read goes through the log. Its state is the list of its commands.
 """
 
 import json
@@ -23,14 +23,15 @@ class Server:
         self.vote_file, self.log_file = os.path.join(folder, "vote.json"), os.path.join(folder, "log.json")
         self.term, self.voted_for = read(self.vote_file, [0, None])
         self.log = read(self.log_file, [])
-        self.role, self.commit_index = "follower", 0
+        self.role, self.commit_index, self.state, self.waiting = "follower", 0, [], {}
         self.reset_timer()
         self.inbox = queue.SimpleQueue()
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
 
-    def propose(self, command):
-        self.inbox.put({"type": "Propose", "term": 0, "command": command})
+    def propose(self, command, done=None):
+        """Calls done(state) if the command commits while this server waits for it. None is a read."""
+        self.inbox.put({"type": "Propose", "term": 0, "command": command, "done": done})
 
     def stop(self):
         self.inbox.put(None)
@@ -78,6 +79,7 @@ class Server:
     def onPropose(self, proposal):
         if self.role == "leader":
             self.save_log([*self.log, {"term": self.term, "command": proposal["command"]}])
+            self.waiting[len(self.log), self.term] = proposal.get("done")
             self.replicate()
 
     def replicate(self):
@@ -119,7 +121,12 @@ class Server:
     def commit(self, index):
         while self.commit_index < index:
             self.commit_index += 1
-            self.apply(self.me, self.commit_index, self.log[self.commit_index - 1]["command"])
+            entry = self.log[self.commit_index - 1]
+            self.apply(self.me, self.commit_index, entry["command"])
+            self.state = self.state + [entry["command"]] if entry["command"] else self.state
+            # Another leader may have replaced the client's entry.
+            if done := self.waiting.pop((self.commit_index, entry["term"]), None):
+                done(self.state)
 
     def term_at(self, index):
         return self.log[index - 1]["term"] if index > 0 else 0

@@ -6,9 +6,8 @@ def play(run):
     def send(message):
         if run.trace.sent(message["from"], message):
             for each in run.arrivals(message["from"], message["to"], message):
-                receiver = servers[each["to"]]
                 run.trace.received(each["to"], each)
-                receiver.inbox.put(each)
+                servers[each["to"]].inbox.put(each)
 
     servers = {}
     with tempfile.TemporaryDirectory() as disk:
@@ -16,8 +15,10 @@ def play(run):
             if kind == "start":
                 servers[me] = Server(me, run.servers, f"{disk}/{me}", send, run.trace.applied, run.before_write)
             if kind == "stop": servers[me].stop()
-            if kind == "propose": servers[me].propose(command)
+            if kind == "propose": servers[me].propose(command, lambda _, it=command: run.answered(it))
+            if kind == "read": servers[me].propose(None, lambda state, it=command: run.answered(it, state))
+            if kind == "inspect": run.answered(command, servers[me].state)
             if kind == "wait": time.sleep(ELECTION_TIMEOUT / 10)
 
 def test_chaos():
-    chaos_test(play, ordered=False)
+    chaos_test(play, ordered=False, offers=["read", "inspect"], together=3)

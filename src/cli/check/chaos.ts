@@ -4,10 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { type CheckResult, SITUATIONS } from "../../../trace-check/index.ts";
+import { STEPS_HEADER } from "../../chaos/recording.ts";
 import { withCommas } from "../../support/counted.ts";
 import { statsOf } from "../../support/folders.ts";
-
-const FIRST_LINE = "lockstep chaos steps";
 
 /** Before each line that explains a failure, the report shows at most so many steps. */
 const STEPS_PER_LINE = 4;
@@ -23,9 +22,9 @@ export function addSteps(result: CheckResult): CheckResult {
   return { ...result, divergences: result.divergences.map(mergeSteps) };
 }
 
-/** Whether a chaos test has written this file. */
-export function isChaosTrace(file: string): boolean {
-  return readSteps(file) !== undefined;
+/** Whether a chaos test has written one of its traces. */
+export function isOfChaosTest({ rows }: CheckResult): boolean {
+  return rows.some(({ name }) => readSteps(name) !== undefined);
 }
 
 /** How often each hard situation has occurred. */
@@ -42,8 +41,8 @@ type Divergence = CheckResult["divergences"][number];
 
 function mergeSteps(divergence: Divergence): Divergence {
   const { file, line, before } = divergence;
-  // Proposals and reads are many, and their messages show them.
-  const steps = readSteps(file)?.filter(({ text }) => !/^(propose|read) /.test(text));
+  // The requests of clients are many, and the trace shows them.
+  const steps = readSteps(file)?.filter(({ text }) => !/^(propose|read|inspect) /.test(text));
   if (steps === undefined) return divergence;
   const placed = placeSteps(file, steps);
   const shown = new Set(
@@ -70,7 +69,7 @@ function readSteps(trace: string): readonly Step[] | undefined {
   const file = trace.replace(/\.ndjson$/, ".steps");
   if (file === trace || !statsOf(file)?.isFile()) return undefined;
   const [first, ...lines] = readFileSync(file, "utf8").split(/\r?\n/);
-  if (first !== FIRST_LINE) return undefined;
+  if (first !== STEPS_HEADER) return undefined;
   return lines.flatMap((line) => {
     const [, size, text] = /^(\d+) (.+)$/.exec(line) ?? [];
     return text === undefined ? [] : [{ size: Number(size), text }];

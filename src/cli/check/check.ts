@@ -40,6 +40,7 @@ import {
   parseCheckArguments,
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
+import { isOfChaosTest } from "./chaos.ts";
 import { engineNamed, styleOf } from "./engine.ts";
 import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
 import { findFreeMappingFile, openMappingWriters } from "./mapping.ts";
@@ -108,26 +109,35 @@ export const checkCommand: Command = {
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
     await requireNoOverwriting(options);
-    const files = new ReportFiles("check", io);
-    try {
-      const paths = await copyStandardInput(options.paths);
-      const exitCode = await checkAndReport({ ...options, paths }, files, io);
-      // A file that could not be written fails a pass, but does not hide another verdict.
-      return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
-    } finally {
-      files.close();
-    }
+    return await checkAndReport({ ...options, paths: await copyStandardInput(options.paths) }, io);
   },
 };
+
+/** @param checkAll gives the result. A chaos test has its own, because it checks while it writes. */
+export async function checkAndReport(
+  options: CheckArguments,
+  io: CommandIo,
+  checkAll = checkPaths,
+): Promise<ExitCode> {
+  const files = new ReportFiles("check", io);
+  try {
+    const exitCode = await writeReports(options, files, io, checkAll);
+    // A file that could not be written fails a pass, but does not hide another verdict.
+    return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
+  } finally {
+    files.close();
+  }
+}
 
 /**
  * Checks the traces, and finishes every report. After an error, the reports say why the check has
  * stopped, so that their files do not stay empty.
  */
-async function checkAndReport(
+async function writeReports(
   options: CheckArguments,
   files: ReportFiles,
   io: CommandIo,
+  checkAll: typeof checkPaths,
 ): Promise<ExitCode> {
   const {
     format,
@@ -150,7 +160,7 @@ async function checkAndReport(
       add({ format: "html", file: page });
       reports.push(explored);
     }
-    checked = await checkFiles(options, reports, io, files);
+    checked = await checkFiles(options, reports, io, files, checkAll);
   } catch (error) {
     const stopped = stoppedResult(options.engine, firstPath, messageOf(error));
     // `dispatch` prints the error as text, and as the document of --json.
@@ -159,7 +169,7 @@ async function checkAndReport(
     for (const report of reports.slice(isPrintedByDispatch ? 1 : 0)) report.finish?.(stopped, []);
     throw error;
   }
-  const result = concludeRun(checked.result, options);
+  const result = concludeRun(checked.result, { ...options, isRacy: isOfChaosTest(checked.result) });
   for (const report of reports) report.finish?.(result, checked.pictured);
   if (result.proposal)
     (format === "text" ? io.stdout : io.stderr)(`\n${proposalText(result.proposal, styleOf(io))}`);
@@ -208,6 +218,7 @@ async function checkFiles(
   reports: readonly Report[],
   io: CommandIo,
   reportFiles: ReportFiles,
+  checkAll: typeof checkPaths,
 ): Promise<ResumedResult> {
   const { countRules, strict, lateStart, allow, read, mapping, engine } = options;
   const check: CheckOptions = {
@@ -225,13 +236,12 @@ async function checkFiles(
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),
   };
   const { files } = await filesOf(options.paths, options);
-  for (const report of reports) report.begin?.(files);
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });
     const certificates = certificateWriter(options.certificateFile, reportFiles);
     const writers = openMappingWriters(options, files, reportFiles);
-    const result = await checkPaths(options.paths, {
+    const result = await checkAll(options.paths, {
       ...check,
       ...writers.hooks,
       ...(certificates && { onCertificate: certificates.write }),

@@ -22,14 +22,12 @@ import {
 import { badInput } from "../command.ts";
 import type { Write } from "../report-files.ts";
 import type { Format } from "./arguments.ts";
-import { addSteps, describeSituations, isChaosTrace } from "./chaos.ts";
+import { addSteps, describeSituations, isOfChaosTest } from "./chaos.ts";
 
 /** A report that is being written. */
 export interface Report {
   /** Whether it also needs the events of valid traces. */
   readonly needsEvents?: boolean;
-  /** Called with the files to check. */
-  begin?(files: readonly string[]): void;
   /** Called for each trace when it has a verdict. */
   take?(checked: CheckedTrace): void;
   /**
@@ -67,14 +65,10 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
 }
 
 function textTo(write: Write, { style, isVerbose }: ReportContext): Report {
-  let isChaos = false;
   return {
-    begin: (files) => {
-      isChaos = files.some(isChaosTrace);
-    },
     finish: (result) => {
       const report = textReport(addSteps(result), style, isVerbose);
-      const situations = isChaos ? describeSituations(result) : "";
+      const situations = isOfChaosTest(result) ? describeSituations(result) : "";
       // A pass begins with its verdict, and a failure ends with it.
       write(hasFailures(result) ? situations + report : report + situations);
     },
@@ -130,7 +124,7 @@ function itfTo(write: Write): Report {
     take: (checked) => {
       if (only !== null) {
         const first = only.loaded.trace.name;
-        // `checkAndReport` calls `finish` after an error too. It must not write the first trace.
+        // `writeReports` calls `finish` after an error too. It must not write the first trace.
         only = null;
         throw badInput(
           "a report in the itf format holds one trace, but there are more: " +

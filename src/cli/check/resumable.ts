@@ -13,15 +13,14 @@ import {
   type CheckResult,
   checkPaths,
   createPathRows,
-  emptyRuleCounts,
   executionsOf,
   listTraces,
   type PicturedDivergence,
-  Tally,
 } from "../../../trace-check/index.ts";
 import { SINGLE_FILE } from "../../support/single-file.ts";
 import { loadCloneBuild } from "../../support/up-to-date.ts";
 import { specModules } from "../../tla/setup/spec-folders.ts";
+import { combineResults } from "./combine.ts";
 import { addPart, type CheckedBy, digestFile, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
 
@@ -200,19 +199,12 @@ async function checkPart(
 function combinedResult(
   parts: readonly Part[],
   unread: Pick<CheckResult, "malformed" | "notes" | "assumptions">,
-  { engine, countRules }: CheckedBy,
+  checkedBy: CheckedBy,
   indexOfFile: ReadonlyMap<string, number>,
 ): CheckResult {
   const results = parts.map(({ result }) => result);
-  const rules = countRules ? emptyRuleCounts(Object.keys(results[0]?.rules ?? {})) : null;
-  // A result of two engines names them as "tlc and compiled". Each name must appear only once.
-  const engines = new Set(results.flatMap((each) => each.engine.split(" and ")));
-  const tally = new Tally([...engines].join(" and ") || engine, rules);
-  for (const part of [{ ...unread, rows: createPathRows(unread.malformed) }, ...results])
-    tally.add(part);
-  // A result has only its speed, so its time is computed from that. A speed of 0 counts as no time.
-  const seconds = results.map(({ events, eventsPerSecond: rate }) => rate && events / rate);
-  const result = tally.result(seconds.reduce((sum, each) => sum + each, 0));
+  const rows = createPathRows(unread.malformed);
+  const result = combineResults(results, checkedBy, { ...unread, rows });
   return {
     ...result,
     divergences: inOrder(result.divergences, ({ file }) => indexOfFile.get(file)),

@@ -20,11 +20,11 @@ import {
   given,
   integerOption,
   oneOf,
+  parseDuration,
   requireNonEmpty,
 } from "../options.ts";
 import { LOCKSTEP } from "../quoted.ts";
 import { reportChoices, reportOptions } from "../report-files.ts";
-import { parseMilliseconds } from "../spellings.ts";
 import {
   LABRPC_OPTIONS,
   MAELSTROM_OPTIONS,
@@ -225,13 +225,6 @@ function parseExplaining(values: Values, explainSeconds: number | null) {
 /** How long an adapter may take for an answer. */
 export function answerSeconds(text: string | undefined): number {
   return integerOption("--timeout", text, 1, 86_400, "seconds") ?? 5;
-}
-
-function parseDuration(option: string, text: string | undefined): number | null {
-  if (text === undefined) return null;
-  const seconds = (parseMilliseconds(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / 1000;
-  if (seconds > 0) return seconds;
-  throw badInput(`${option} ${text}: expected a duration, such as 90s, 10m or 1h30m.`);
 }
 
 /** Only a search of our core that ends at its first failure, or a replay of it, can use TLC. */

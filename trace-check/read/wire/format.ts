@@ -13,6 +13,7 @@ import {
   type OtherMessage,
   readHandlerHeader,
 } from "../handlers/call.ts";
+import type { Observation } from "./observed.ts";
 
 /** Below every index. A program may give its first entry the index 0. */
 export const NO_INDEX = -1;
@@ -63,6 +64,12 @@ export interface AppliedEvent extends EventPlace {
   readonly stateDigest: string | undefined;
 }
 
+/** What a chaos test has seen of the service. It is no step of a server. */
+export interface ObservedEvent extends EventPlace {
+  readonly kind: "observed";
+  readonly observation: Observation;
+}
+
 /** Lines of a server that `seq` shows to be lost. Its place is that of the next event. */
 export interface Gap extends EventPlace {
   readonly count: number;
@@ -70,12 +77,15 @@ export interface Gap extends EventPlace {
   readonly isFirst: boolean;
 }
 
-/** One thing that a line logs. */
-export type WireEvent =
+/** One thing that a server logs. */
+export type ServerEvent =
   | MessageEvent
   | OtherEvent
   | AppliedEvent
   | (EventPlace & { readonly kind: "restarted" });
+
+/** One thing that a line logs. */
+export type WireEvent = ServerEvent | ObservedEvent;
 
 /** Whether a first line belongs to a wire trace. */
 export function isWireHeader(value: unknown): boolean {

@@ -23,10 +23,12 @@ import { MessageReader, readOther } from "../handlers/read-message.ts";
 import {
   type EventPlace,
   type Gap,
+  type ObservedEvent,
   readWireHeader,
-  type WireEvent,
+  type ServerEvent,
   type WireHeader,
 } from "./format.ts";
+import { readObservation } from "./observed.ts";
 
 /** The lines of one server so far. */
 interface Writer {
@@ -81,9 +83,14 @@ export class WireReader {
   /**
    * Calls `take` for each event. Each reading gives the events the same numbers.
    *
+   * @param onObserved takes the lines `chaos`, which `take` never gets
    * @throws TraceFormatError also for a FormatError of `take`
    */
-  *read(take: (event: WireEvent) => void, onGap?: (gap: Gap) => void): Work<void> {
+  *read(
+    take: (event: ServerEvent) => void,
+    onGap?: (gap: Gap) => void,
+    onObserved?: (event: ObservedEvent) => void,
+  ): Work<void> {
     const writers = new Map<string, Writer>();
     let count = 0;
     for (const { file, read, notices, mapping } of this.#sections) {
@@ -94,7 +101,11 @@ export class WireReader {
         const isFirst = !writers.has(server);
         const lost = followSeq(fields, file, writers);
         if (lost > 0) onGap?.({ at: count, file, line, server, count: lost, isFirst });
-        this.#readEvents(fields, () => ({ at: count++, file, line, server }), readers, take);
+        const placeNext = () => ({ at: count++, file, line, server });
+        this.#readEvents(fields, placeNext, readers, take);
+        if (fields.chaos === undefined) return;
+        const place = placeNext();
+        onObserved?.({ kind: "observed", ...place, observation: readObservation(fields.chaos) });
       };
 
       try {
@@ -112,7 +123,7 @@ export class WireReader {
     fields: DecodedWireLine,
     placeNext: () => EventPlace,
     readers: Readers,
-    take: (event: WireEvent) => void,
+    take: (event: ServerEvent) => void,
   ): void {
     if (fields.restarted) take({ kind: "restarted", ...placeNext() });
 
@@ -141,7 +152,7 @@ export class WireReader {
       stateDigest,
     }: { index: number; command?: unknown; stateDigest?: unknown },
     { at, file, line, server }: EventPlace,
-  ): WireEvent {
+  ): ServerEvent {
     return {
       kind: "applied",
       at,
@@ -162,7 +173,7 @@ function readMessage(
   kind: "sent" | "received",
   { at, file, line, server }: EventPlace,
   { messages, ends }: Readers,
-): WireEvent {
+): ServerEvent {
   const isSent = kind === "sent";
   const end = isSent ? "from" : "to";
   const message = messages.read(fields, server, end);

@@ -86,7 +86,18 @@ const OF_RULE: Readonly<Record<string, string>> = {
   SnapshotHasVoters: "has a snapshot with the wrong voters",
   CompactedEntriesAgree: "took a step after which a snapshot contradicts a leader's log",
 
+  // Progress.
+  MajorityElects: "stalled: a majority elected no leader",
+  MajorityCommits: "stalled: it did not commit with a majority",
+  FollowerGetsEntries: "stalled: it did not get the entries that it lacks",
+  FollowerAnswers: "stalled: it did not answer its leader",
+  FollowerAcceptsEntries: "stalled: it kept rejecting entries",
+  SnapshotIsInstalled: "stalled: it got no further than a snapshot",
+  FollowerApplies: "stalled: it did not apply its entries",
+
   // Clients.
+  OneHistory: "showed a client a wrong state",
+  KeepsAnswer: "acknowledged a command that was lost",
   AnswerIsCommitted: "answered a client too early",
   AnswerHoldsCommand: "acknowledged a command that is not committed at that index",
   AcknowledgedIsCommitted: "contradicts an acknowledged command",

@@ -1,6 +1,7 @@
 /** Shows the events of a finding, in the form that reports and pictures take. */
 
 import { obtain } from "../../../src/support/collections.ts";
+import { counted } from "../../../src/support/counted.ts";
 import { truncate } from "../../../src/support/text.ts";
 import {
   TRACE_FORMAT,
@@ -12,11 +13,13 @@ import { messageData } from "../../diagnosis/call-json.ts";
 import type { LoadedTrace } from "../../read/files/traces.ts";
 import { partsOf } from "../../read/handlers/same-message.ts";
 import type { At, MessageEvent, WireEvent, WireHeader } from "../../read/wire/format.ts";
+import type { Observation } from "../../read/wire/observed.ts";
 import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
-import { WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
+import { ALL_WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
+import { CLIENT_HARMS, STALL_RULES } from "../../violations/wire/service-rules.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
 
@@ -101,6 +104,7 @@ function inCausalOrder(
 function eventText(event: WireEvent): string {
   const { server } = event;
   if (event.kind === "restarted") return `${server} restarted`;
+  if (event.kind === "observed") return describeObservation(server, event.observation);
   if (event.kind === "other" && event.logEnd)
     return `${server} sent a pre-vote of term ${event.logEnd.term}, last entry ${event.logEnd.index}`;
   if (event.kind === "other") return `${server} logged another message`;
@@ -118,6 +122,15 @@ function eventText(event: WireEvent): string {
   const log = type === "RequestVoteRequest" && end;
   const commit = leaderCommit !== undefined && `, commit index ${leaderCommit}`;
   return `${server} ${event.kind} ${messageText(message)} ${peer}${log || commit || ""}`;
+}
+
+function describeObservation(server: string, it: Observation): string {
+  if (it.is === "stall") return `the test gave up on ${server}`;
+  if (it.is === "refusal") return `${server} refused ${it.id}`;
+  if (it.is === "request") return `a client asked ${server} to ${it.kind}: ${it.id}`;
+  if (it.state === undefined) return `${server} acknowledged ${it.id}`;
+  const last = it.state.length === 0 ? "" : `, the last of them ${it.state.at(-1)}`;
+  return `${server} answered ${it.id} with ${counted(it.state.length, "command")}${last}`;
 }
 
 /**
@@ -163,6 +176,7 @@ function shownBy(event: WireEvent): TraceEvent["changed"] {
  * fails.
  *
  * @param remarks by event, what its text adds
+ * @param observed the lines of clients that are drawn
  */
 export function pictureOf(
   name: string,
@@ -170,14 +184,14 @@ export function pictureOf(
   all: readonly WireEvent[],
   failing?: At,
   remarks?: ReadonlyMap<At, string>,
+  observed: readonly WireEvent[] = [],
 ): Picture {
   const sends = new Map<string, WireEvent>();
   for (const event of all) if (event.kind === "sent") obtain(sends, keyOf(event), () => event);
   const sendOf = (it: WireEvent) => (it.kind === "received" ? sends.get(keyOf(it)) : undefined);
-  const events = inCausalOrder(
-    all.filter((event) => event.kind !== "other" || event.at === failing),
-    sendOf,
-  );
+  const isDrawn = ({ kind, at }: WireEvent) =>
+    kind === "observed" ? observed.some((it) => it.at === at) : kind !== "other" || at === failing;
+  const events = inCausalOrder(all.filter(isDrawn), sendOf);
   const steps = events.map((event) => {
     const send = sendOf(event);
     const sent =
@@ -185,7 +199,7 @@ export function pictureOf(
     const step = {
       server: event.server,
       seq: event.line,
-      action: actionOf(event) ?? "Timeout",
+      action: actionOf(event) ?? (event.kind === "observed" ? "ClientRequest" : "Timeout"),
       sent,
       changed: shownBy(event),
     };
@@ -234,7 +248,7 @@ export function explainFinding(
     trace: { ...whole.trace, causes: positionsOf(all) },
   });
   const step = whole.trace.events[position] as TraceEvent;
-  const { section, sentence, instead, hint }: WireRule = WIRE_RULES[rule];
+  const { section, sentence, instead, hint }: WireRule = ALL_WIRE_RULES[rule];
   const meaning = { section, sentence };
   const divergence = {
     server: step.server,
@@ -256,9 +270,14 @@ export function explainFinding(
     event: eventText(event) + ownFieldsText(event, names),
     received:
       event.kind === "received" ? (messageData(event.message) as unknown as TraceMessage) : null,
-    spec: `spec/Wire.tla, ${rule}`,
+    spec: locateRule(rule),
   };
   return { loaded: withCauses(drawn), divergence, explanation };
+}
+
+function locateRule(rule: string): string | null {
+  if (rule in STALL_RULES) return null;
+  return `${rule in CLIENT_HARMS ? "spec/ServiceHistory.tla" : "spec/Wire.tla"}, ${rule}`;
 }
 
 /** By the format's name of a field: the program's. */

@@ -25,6 +25,7 @@ import type {
   AppliedEvent,
   Gap,
   OtherEvent,
+  ServerEvent,
   WireEvent,
   WireHeader,
 } from "../../read/wire/format.ts";
@@ -44,13 +45,14 @@ import type { Ended } from "./leaders.ts";
 import { checkLosses, collectLogEnd } from "./losses.ts";
 import { checkDigest, checkJumps, checkSnapshotVoters } from "./machines.ts";
 import { Members } from "./members.ts";
+import { Service } from "./service.ts";
 import { Situations } from "./situations.ts";
 import { testedRules } from "./tested.ts";
 import { excuseByUnknown, noteUnknown } from "./unknown-messages.ts";
 
 /** The action of the paper that an event belongs to. */
 export function actionOf(event: WireEvent): TraceAction | undefined {
-  if (event.kind === "other") return undefined;
+  if (event.kind === "other" || event.kind === "observed") return undefined;
   if (event.kind === "restarted") return "Restart";
   if (event.kind === "applied") return "Apply";
   return ACTIONS[event.kind][event.message.type];
@@ -82,6 +84,7 @@ const MAX_APPLIED_PER_INDEX = 3;
 export class WireChecker {
   readonly facts: Facts;
   readonly gaps: Gaps;
+  readonly service: Service;
   readonly coverage = noActions();
   events = 0;
   /** How many of the events are messages about votes or logs. */
@@ -91,17 +94,19 @@ export class WireChecker {
   constructor(header: WireHeader) {
     this.facts = new Facts(header);
     this.gaps = new Gaps(header.isByHandler);
+    this.service = new Service(this.facts.findings);
   }
 
   /** Takes the next event. @throws FormatError */
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
-  take(event: WireEvent): void {
+  take(event: ServerEvent): void {
     const { facts, gaps } = this;
     const server = facts.server(event.server);
     server.firstAt = Math.min(server.firstAt, event.at);
     server.lastAt = event.at;
     facts.lineOrder.saw(facts, event);
     this.events++;
+    this.service.noteMessage(event);
     if (event.kind === "received" || (event.kind === "other" && !event.isSent))
       hearNamedCommit(facts, server, event.message);
     if (event.kind === "sent" || event.kind === "other") collectLogEnd(server, event);
@@ -209,6 +214,7 @@ export class WireChecker {
       checkClaims(ended, server, isExact);
       checkReceipts(facts, server);
     }
+    this.service.end();
     this.#countDecisions(ended);
     return { ended, commits: committed, basis: this.#basis(committed) };
   }

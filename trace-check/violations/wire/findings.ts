@@ -3,7 +3,7 @@
 import { obtain } from "../../../src/support/collections.ts";
 import type { At } from "../../read/wire/format.ts";
 import type { KnownFault } from "../../verdict/known-faults.ts";
-import { WIRE_RULES, type WireRuleName } from "./rules.ts";
+import { ALL_WIRE_RULES, type WireRuleName } from "./rules.ts";
 
 /** A few events that no correct Raft logs together. */
 export interface WireFinding {
@@ -36,7 +36,7 @@ export interface WireFinding {
 
 type Place = Pick<WireFinding, "rule" | "term" | "at" | "isConsequence">;
 
-const ORDER = Object.keys(WIRE_RULES);
+const ORDER = Object.keys(ALL_WIRE_RULES);
 
 /** The earlier term comes first, and then the rule that may have caused the other. */
 function compare(one: Place, other: Place): number {

@@ -19,7 +19,7 @@ import type { Ended } from "./leaders.ts";
 import { type LogPoint, nameOf } from "./logs.ts";
 import type { Voters } from "./members.ts";
 import { isSameSet } from "./quorums.ts";
-import { WIRE_RULES, type WireRuleName } from "./rules.ts";
+import { ALL_WIRE_RULES, WIRE_RULES, type WireRuleName } from "./rules.ts";
 
 /** What programs call an entry that changes the members. */
 const WORDS_OF_CHANGES = /conf(ig|_?change)|member|voter|(add|remove)_?(node|server|peer)/i;
@@ -55,7 +55,7 @@ const IN_ANY_LINE: readonly Value[] = [
 
 /** Whether a finding rests on the absence of a line, so that a lost one could explain it. */
 export function restsOnAbsence({ rule, isWrongCommand }: WireFinding): boolean {
-  return !isWrongCommand && readsAny(WIRE_RULES[rule], IN_ANY_LINE);
+  return !isWrongCommand && readsAny(ALL_WIRE_RULES[rule], IN_ANY_LINE);
 }
 
 export class Gaps {
@@ -137,7 +137,7 @@ export class Gaps {
       const problem = term === facts.firstTerm && appointmentIn(facts, term);
       return problem ? ask(rule, where, { cause: "appointedLeader", problem }) : null;
     };
-    return findQuestion(WIRE_RULES[rule], [
+    return findQuestion(ALL_WIRE_RULES[rule], [
       ...ofFields,
       { doubts: ["receivedVotes"], askAbout: askAboutAppointment },
     ]);
@@ -152,7 +152,7 @@ export class Gaps {
       ask(rule, this.#orphans.get(type), WITHOUT_ID) ??
       ask(rule, where, findUnknownChange(ended, term));
 
-    return findQuestion(WIRE_RULES[rule], [
+    return findQuestion(ALL_WIRE_RULES[rule], [
       {
         doubts: ["receivedEntries"],
         askAbout: () => this.#askForReceipts(rule, "AppendEntriesRequest"),

@@ -1,5 +1,6 @@
 /** The rules of spec/Wire.tla, in words, and the values that each reads. */
 import type { Reader } from "../../verdict/doubt.ts";
+import { CLIENT_HARMS, STALL_RULES } from "./service-rules.ts";
 
 export interface WireRule extends Reader {
   /** The section of the Raft paper. */
@@ -229,7 +230,10 @@ export const WIRE_RULES = {
   },
 } as const satisfies Record<string, WireRule>;
 
-export type WireRuleName = keyof typeof WIRE_RULES;
+/** With those of a chaos test. */
+export const ALL_WIRE_RULES = { ...WIRE_RULES, ...CLIENT_HARMS, ...STALL_RULES };
+
+export type WireRuleName = keyof typeof ALL_WIRE_RULES;
 
 /**
  * `--allow` does not apply to these. Harm is done, or the other rules have no log or message to
@@ -244,4 +248,6 @@ export const HARMS: readonly string[] = [
   "SnapshotHasVoters",
   "OneStatePerIndex",
   "WasSent",
+  ...Object.keys(CLIENT_HARMS),
+  ...Object.keys(STALL_RULES),
 ];

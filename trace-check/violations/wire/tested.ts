@@ -1,7 +1,7 @@
 /** Which rules a wire trace has tested. A pass says nothing about the others. */
 import type { TraceAction } from "../../../src/trace/format.ts";
 import type { Facts, WireServer } from "./facts.ts";
-import type { WireRuleName } from "./rules.ts";
+import type { WIRE_RULES } from "./rules.ts";
 
 /** By rule: 1 if the trace has a line that the rule applies to, and otherwise 0. */
 export function testedRules(
@@ -16,7 +16,7 @@ export function testedRules(
   const hasCommit = coverage.AdvanceCommitIndex > 0;
   const hasChange = coverage.ChangeConfiguration > 0;
   const hasApplied = coverage.Apply > 0;
-  const isTested: Record<WireRuleName, boolean> = {
+  const isTested: Record<keyof typeof WIRE_RULES, boolean> = {
     WasSent: servers.some(({ received }) => received.size > 0),
     KeepsShownTerm: facts.lastTerm > facts.firstTerm,
     VoteIsFree: tenures.some(({ vote }) => vote !== undefined),

@@ -1,0 +1,68 @@
+/** Answers the lines that are about one run. loggers/chaos-protocol.md describes each. */
+import type { Server } from "./plan/server.ts";
+import type { Run } from "./run.ts";
+import { ClientMistake } from "./settings.ts";
+
+/** Gives the fields before the state. */
+type Question = (run: Run, fields: readonly string[]) => string | number;
+type Notice = (run: Run, fields: readonly string[]) => void;
+
+/** Each has a reply, which ends with the state. */
+export const QUESTIONS: Readonly<Record<string, Question>> = {
+  next(run) {
+    const { kind = "end", server, command = "", member } = run.next() ?? {};
+    return `${kind}\t${server?.number ?? ""}\t${command}\t${member?.number ?? ""}`;
+  },
+  send: (run, fields) => Number(run.log(fields.join("\t"), true)),
+  write: (run, [server, mayFail, mayWait]) =>
+    run.plan.disks.decide(findServer(run, server), mayFail === "1", mayWait === "1"),
+  crash(run, [server]) {
+    run.plan.cluster.crash(findServer(run, server));
+    return 1;
+  },
+  state: () => 1,
+};
+
+/** None has a reply. */
+export const NOTICES: Readonly<Record<string, Notice>> = {
+  log: (run, fields) => void run.log(fields.join("\t"), false),
+  answered: (run, fields) => run.answer(fields.join("\t")),
+  error: (run, fields) => run.fail(`had an error:\n${readError(fields)}`),
+  used(run, [part]) {
+    run.plan.usesNetwork ||= part === "network";
+    run.usesStorage ||= part === "storage";
+  },
+};
+
+/** The text in a line `error`. It is kept even if its JSON is wrong, because no error may be lost. */
+export function readError(fields: readonly string[]): string {
+  const text = fields.join("\t");
+  try {
+    return String(JSON.parse(text));
+  } catch {
+    return text;
+  }
+}
+
+/** @throws ClientMistake */
+export function findServer(run: Run, number = ""): Server {
+  const server = /^\d+$/.test(number) ? run.servers[Number(number)] : undefined;
+  if (server !== undefined) return server;
+  throw new ClientMistake(`"${number}" is no server of it. Write 0 to ${run.servers.length - 1}.`);
+}
+
+/** The reply to a question about a run. A mistake makes the run red, and gets the result 0. */
+export function answerQuestion(run: Run, question: Question, fields: readonly string[]): string {
+  return `${orFail(run, () => question(run, fields)) ?? 0}\t${run.plan.writeState()}`;
+}
+
+/** Undefined if the client has made a mistake, which makes the run red. */
+export function orFail<Result>(run: Run, action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof ClientMistake)) throw error;
+    run.fail(`has a mistake in its test. ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,83 @@
+/** Follows the terms and the leaders in the sent messages, and aims faults at new ones. */
+import type { Cluster } from "./cluster.ts";
+import { isLeaders, type Message } from "./message.ts";
+import { happens } from "./rates.ts";
+import type { Server } from "./server.ts";
+
+/** A new leader may not know yet what its predecessor has committed. So it gets reads at once. */
+const READS_OF_NEW_LEADER = 3;
+
+/** When a server must ask before it sends. loggers/chaos-protocol.md explains the numbers. */
+const ASKS = { never: 0, unlessReply: 1, always: 2 } as const;
+
+/** A server asks only if its next message may be dropped, or may begin a fault. */
+export function chooseAsking(cluster: Cluster, server: Server): number {
+  const { rates, story, network, settings, now } = cluster;
+  const mayBeDropped = server.hasFailedWrite || now < server.silentUntil;
+  if (mayBeDropped || server.hasCrashed || server.isUnplugged) return ASKS.always;
+
+  const isAiming = story ? story.favourite !== undefined : rates.ambush + rates.contest > 0;
+  const isSpared = rates.sparesLeader || !network.isFaulty || settings.isOnlyNetwork;
+  if (!isAiming || isSpared || server.role === "leader") return ASKS.never;
+  return server.role === "candidate" ? ASKS.always : ASKS.unlessReply;
+}
+
+/** Whether a message that its sender has asked about must be dropped, and stay out of the trace. */
+export function shouldDrop({ story, now }: Cluster, server: Server, message: Message): boolean {
+  if (server.hasCrashed) return true;
+  if (message.kind === "campaign") return (story?.favourite ?? server) !== server;
+  if (!message.isRejection) return false;
+
+  // A server that has really lost entries rejects later requests too.
+  const isFirst = server.hasFailedWrite;
+  server.hasFailedWrite = false;
+  return isFirst || now < server.silentUntil;
+}
+
+/** Takes a message before it meets the network. */
+export function followSender(cluster: Cluster, server: Server, message: Message): void {
+  const { kind, term } = message;
+  if (kind === "other" || kind === "preVote") return;
+
+  const isNewCandidate = cluster.servers.every((other) => term > other.term);
+  server.role = isLeaders(message) ? "leader" : kind === "campaign" ? "candidate" : "follower";
+  if (term > server.term) Object.assign(server, { term, hasNewTerm: true });
+
+  if (kind === "entries" && term > cluster.leaderTerm) greetLeader(cluster, server, term);
+  else if (isNewCandidate && mayAim(cluster, cluster.rates.contest)) contest(cluster, server);
+}
+
+function greetLeader(cluster: Cluster, server: Server, term: number): void {
+  if (server !== cluster.leader) cluster.previousLeader = cluster.leader;
+  cluster.leader = server;
+  cluster.leaderTerm = term;
+  cluster.readBurst = cluster.story ? 0 : READS_OF_NEW_LEADER;
+  cluster.story?.onLeader?.();
+  if (mayAim(cluster, cluster.rates.ambush)) ambush(cluster, server);
+}
+
+function mayAim(cluster: Cluster, rate: number): boolean {
+  const { network, story, rates, chance, servers } = cluster;
+  const isFree = network.isFaulty && story === undefined && !rates.sparesLeader;
+  return isFree && servers.length > 1 && happens(chance, rate);
+}
+
+/** The candidate reaches one voter, and a rival may ask that voter in the same term. */
+function contest(cluster: Cluster, server: Server): void {
+  const { network, chance } = cluster;
+  network.split([server]);
+  network.connect(server, chance.pick(cluster.others(server)));
+  cluster.phaseEnd = cluster.now + chance.between(15, 34);
+  cluster.burst = 0;
+}
+
+/** The leader's entries reach nobody, or one follower whose replies are lost, or a minority. */
+function ambush(cluster: Cluster, server: Server): void {
+  const { network, chance, servers } = cluster;
+  const other = chance.pick(cluster.others(server));
+  const shape = chance.pick(["alone", "oneWay", "minority"] as const);
+  network.split(shape === "minority" && servers.length > 3 ? [server, other] : [server]);
+  if (shape === "oneWay") network.connect(server, other);
+  cluster.phaseEnd = cluster.now + chance.between(15, 34);
+  cluster.burst = chance.below(5);
+}

@@ -1,0 +1,29 @@
+/** What the plan reads of a message. The names are the format's, after the user's mapping. */
+
+/** The voter sets of a configuration, and all its members. */
+export interface Members {
+  readonly sets: readonly (readonly string[])[];
+  readonly all: readonly string[];
+}
+
+export interface Entry {
+  readonly term: number;
+  readonly members: Members | undefined;
+}
+
+export interface Message {
+  /** `vote` is the reply to a campaign. `preVote` is a request or a reply, whose term nobody is in. */
+  readonly kind: "campaign" | "vote" | "preVote" | "entries" | "snapshot" | "reply" | "other";
+  readonly term: number;
+  /** The index and the term before the entries, or those of a snapshot's last entry. */
+  readonly index: number;
+  readonly indexTerm: number;
+  readonly entries: readonly Entry[];
+  readonly commit: number;
+  readonly isRejection: boolean;
+}
+
+/** Whether only a leader sends it. */
+export function isLeaders({ kind }: Message): boolean {
+  return kind === "entries" || kind === "snapshot";
+}

@@ -1,0 +1,45 @@
+/** Who the members are, and which of them a cluster must be able to do without. */
+import type { Cluster } from "./cluster.ts";
+import type { Members } from "./message.ts";
+import { happens } from "./rates.ts";
+import type { Server } from "./server.ts";
+
+/** The chance that the minority has the last leader, so that the others must elect too. */
+const LEADER_RATE = 60;
+
+/** The servers of the latest configuration, with its learners. */
+export function listMembers(cluster: Cluster): Server[] {
+  const { all } = findMembers(cluster);
+  return cluster.servers.filter(({ name }) => all.includes(name));
+}
+
+/** As many members as the quorums can spare. It is empty for two voters. */
+export function chooseMinority(cluster: Cluster): Server[] {
+  const { random, leader } = cluster;
+  const members = random.shuffled(listMembers(cluster));
+  const rank = happens(random, LEADER_RATE) ? -1 : 1;
+  members.sort((one, other) => rank * (Number(one === leader) - Number(other === leader)));
+
+  const minority: Server[] = [];
+  for (const server of members)
+    if (canDoWithout(cluster, [...minority, server])) minority.push(server);
+  return minority;
+}
+
+function canDoWithout(cluster: Cluster, absent: readonly Server[]): boolean {
+  const { commitQuorum, witnesses } = cluster.settings;
+  return findMembers(cluster).sets.every((voters) => {
+    const present = voters.filter((voter) => !absent.some(({ name }) => name === voter));
+    const majority = Math.floor(voters.length / 2) + 1;
+    const commits = commitQuorum ?? majority;
+    // Each quorum that elects must meet each that commits, and each other that elects.
+    const elects = Math.max(majority, voters.length - commits + 1);
+    const mayLead = present.some((voter) => !witnesses.includes(voter));
+    return mayLead && present.length >= Math.max(commits, elects);
+  });
+}
+
+function findMembers({ logs, settings, servers }: Cluster): Members {
+  const first = settings.voters ?? servers.map(({ name }) => name);
+  return logs.findConfiguration()?.members ?? { sets: [first], all: first };
+}

@@ -1,0 +1,52 @@
+/** One server of a run, as the plan knows it. Times are counted in waits. */
+
+/** The time of something that has not happened. */
+export const NEVER = Number.NEGATIVE_INFINITY;
+
+export class Server {
+  readonly name: string;
+  /** Its place in the option `names`. */
+  readonly number: number;
+
+  /** How often it has started. */
+  starts = 0;
+  /** From its step `start` to its step `stop`. */
+  runs = false;
+  /** Whether the test is in its step `start`, `stop` or `unplug`. */
+  isChanging = false;
+  /** A write has ended it, and the plan has not yet restarted it. */
+  hasCrashed = false;
+  /** Its power is off, so nothing that it still does has happened. */
+  isUnplugged = false;
+  /** The test has asked for its address, and its process has not yet joined. */
+  isAwaited = false;
+  /** By the plan's latest request, which the Raft may have rejected. */
+  isRemoved = false;
+  wasRemoved = false;
+
+  /** The highest term that it has sent. */
+  term = 0;
+  /** Whether that term has risen since the last wait. */
+  hasNewTerm = false;
+  /** As its last message shows it. */
+  role: "follower" | "candidate" | "leader" = "follower";
+  /** The last index that this incarnation has applied. */
+  applied = -1;
+  /** By index: the terms of the entries that it has sent or received. */
+  readonly entries = new Map<number, number>();
+
+  /** A write has failed, and it has sent no rejection since. */
+  hasFailedWrite = false;
+  /** Until then its rejections are lost, because they would look like lost entries. */
+  silentUntil = 0;
+
+  constructor(name: string, number: number) {
+    this.name = name;
+    this.number = number;
+  }
+
+  /** Whether a message can reach it. */
+  get isReachable(): boolean {
+    return this.runs && !this.hasCrashed && !this.isChanging;
+  }
+}

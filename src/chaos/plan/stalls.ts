@@ -1,0 +1,120 @@
+/** Decides why a calm phase makes no progress: the Raft has stalled, or the machine has starved it. */
+import type { StallName } from "../../../trace-check/index.ts";
+import { counted } from "../../support/counted.ts";
+import type { Cluster } from "./cluster.ts";
+import { listNames } from "./network.ts";
+import type { Server } from "./server.ts";
+import type { Exchanges, Tenure, Watch } from "./watch.ts";
+
+/** In waits. A leader's pause between retries may have doubled for as long as the faults have lasted. */
+const PATIENCE = 600;
+/** A disk or a thread can hang for a moment. In simulated time, more waits stand for these seconds. */
+const PATIENT_SECONDS = 5;
+const SIMULATED_PATIENCE = 5 * PATIENCE;
+
+/** A leader that has kept its term for so many waits and requests has had its chance. */
+const STEADY_WAITS = 200;
+const STEADY_REQUESTS = 30;
+/** So many elections that all voters have answered at once cannot all be split by chance. */
+const PROMPT_CAMPAIGNS = 20;
+/** On a busy machine, the test's waits get longer, and the Raft's timeouts do not. */
+const MIN_WAITS_PER_TERM = 3;
+/** After so many terms, their pace is known. */
+const HASTY_TERMS = 60;
+
+export interface Stall {
+  readonly name: StallName;
+  readonly server: Server;
+  /** One or two sentences, without the last full stop. */
+  readonly text: string;
+}
+
+/** The run says nothing about progress. */
+export const STARVED = "starved";
+
+/**
+ * Undefined while it is too early to say.
+ *
+ * @param behind the servers that must still catch up. Empty if the group must commit.
+ */
+export function judgeIdleness(
+  cluster: Cluster,
+  watch: Watch,
+  behind: readonly Server[],
+): Stall | typeof STARVED | undefined {
+  const { since, terms, longestTenure } = watch.idleness;
+  const waits = cluster.now - since;
+  const isHasty = waits < MIN_WAITS_PER_TERM * terms;
+  if (isHasty && terms >= HASTY_TERMS) return STARVED;
+  if (waits < PATIENCE || (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS))
+    return undefined;
+
+  if (isHasty || watch.group.some((server) => server.isAwaited)) return STARVED;
+  if (longestTenure === undefined) return judgeElections(watch, waits);
+  if (!isSteady(longestTenure)) return judgeSilence(cluster, watch, longestTenure);
+  return judgeTenure(cluster, watch, longestTenure, behind);
+}
+
+function isSteady({ since, until, requests }: Tenure): boolean {
+  return until - since >= STEADY_WAITS && requests >= STEADY_REQUESTS;
+}
+
+function judgeElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {
+  const { campaigns, promptCampaigns, lastCandidate } = idleness;
+  if (campaigns > 0 && promptCampaigns < PROMPT_CAMPAIGNS) return STARVED;
+  const evidence =
+    campaigns === 0
+      ? `Nobody campaigned in ${counted(waits, "wait")}`
+      : `All of them answered ${counted(promptCampaigns, "campaign")} at once`;
+  const text = `${listNames(group)} could reach each other, and elected no leader. ${evidence}`;
+  return { name: "MajorityElects", server: lastCandidate ?? (group[0] as Server), text };
+}
+
+/** A leader has fallen silent, and nobody has tried to replace it. */
+function judgeSilence({ now }: Cluster, watch: Watch, tenure: Tenure): Stall | typeof STARVED {
+  const silence = now - tenure.until;
+  if (watch.idleness.campaigns > 0 || silence < STEADY_WAITS) return STARVED;
+  const text = `${tenure.leader.name} sent no request for ${counted(silence, "wait")}, and nobody campaigned`;
+  return { name: "MajorityElects", server: tenure.leader, text };
+}
+
+function judgeTenure(
+  cluster: Cluster,
+  watch: Watch,
+  { leader, term, requests, until }: Tenure,
+  behind: readonly Server[],
+): Stall {
+  const led = `${leader.name} led in term ${term}, and sent ${counted(requests, "request")}`;
+  const followers = (behind.length > 0 ? behind : watch.group).filter((it) => it !== leader);
+  // A leader that appends nothing has nothing to give.
+  const end = Math.min(cluster.logs.lastIndex, watch.backlog + 1);
+  for (const server of followers) {
+    const fault = findFault(watch.exchangesOf(server), until - STEADY_WAITS, end, server);
+    if (fault) return { name: fault[0], server, text: `${led}. ${server.name} ${fault[1]}` };
+  }
+
+  const [server] = behind;
+  if (server !== undefined) {
+    const applied = server.applied < 0 ? "nothing" : `only up to index ${server.applied}`;
+    const text = `${led}. ${server.name} got its entries, and applied ${applied}`;
+    return { name: "FollowerApplies", server, text };
+  }
+  const text = `${led}. ${listNames(watch.group)} could reach each other, and applied no new command`;
+  return { name: "MajorityCommits", server: leader, text };
+}
+
+/** @param lately the time from which an exchange belongs to the end of the leader's tenure */
+function findFault(
+  { requestAt, snapshotAt, replyAt, rejectionAt, reach }: Exchanges,
+  lately: number,
+  end: number,
+  { entries }: Server,
+): readonly [StallName, string] | undefined {
+  if (requestAt < lately) return ["FollowerGetsEntries", "got none of the last ones"];
+  if (replyAt < lately) return ["FollowerAnswers", "answered none of the last ones"];
+  if (snapshotAt >= lately) return ["SnapshotIsInstalled", "got a snapshot again and again"];
+  if (rejectionAt >= lately) return ["FollowerAcceptsEntries", "rejected them again and again"];
+  if (reach < end && !entries.has(end))
+    return ["FollowerGetsEntries", `answered them, and never got entry ${end}`];
+  return undefined;
+}

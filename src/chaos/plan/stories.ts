@@ -1,0 +1,92 @@
+/**
+ * A story is a row of faults, each of which waits for the effect of the one before. It aims at a kind
+ * of situation. Each begins with a leader that is cut off, takes commands, and is deposed.
+ */
+import type { Cluster, Steps, Story } from "./cluster.ts";
+import { happens } from "./rates.ts";
+import type { Server } from "./server.ts";
+import { FAULTY_WAITS, waitBusily } from "./traffic.ts";
+
+/** In waits: long enough for an election with a few split votes. */
+const ELECTION = 40;
+/** In waits: long enough for a leader to repair a short log. */
+const REPAIR = 14;
+/** In waits: long enough for one commit. */
+const COMMIT = 5;
+
+/** Tells one story, and leaves the network whole. */
+export function* tellStory(cluster: Cluster): Steps {
+  const { network, servers, random, rates } = cluster;
+  const story: Story = {};
+  cluster.story = story;
+  network.heal();
+  yield* cluster.start(servers);
+  yield* waitFor(cluster, REPAIR);
+
+  // Only with five servers can a majority replace entries that a follower has acknowledged.
+  if (servers.length === 5 && happens(random, 70)) yield* replyToNextReign(cluster, story);
+  else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
+  else yield* readFromDeposed(cluster, [cluster.leader]);
+
+  network.release();
+  network.heal();
+  cluster.story = undefined;
+}
+
+/** A deposed leader gets a read after its successor has committed. It must not serve that alone. */
+function* readFromDeposed(cluster: Cluster, side: readonly Server[], commands = 1): Steps {
+  const old = cluster.leader;
+  cluster.network.split(side);
+  cluster.burst = cluster.random.between(2, 4);
+  yield* waitFor(cluster, ELECTION, () => cluster.leader !== old);
+  cluster.burst = commands;
+  yield* waitFor(cluster, COMMIT);
+  yield* cluster.ask("read", old);
+  yield* waitFor(cluster, 1);
+}
+
+/**
+ * A third leader replaces the deposed leader's entries. It must search for the conflict, so its
+ * request may begin before that. `disks.ts` then crashes the follower between two writes.
+ */
+function* replaceAfterSearch(cluster: Cluster): Steps {
+  const old = cluster.leader;
+  yield* readFromDeposed(cluster, [old]);
+  const term = cluster.leaderTerm;
+  yield* cluster.restart([...new Set([old, cluster.leader])]);
+  yield* waitFor(cluster, ELECTION, () => cluster.leaderTerm > term);
+  cluster.network.heal();
+  yield* waitFor(cluster, 2 * REPAIR);
+}
+
+/**
+ * A follower's replies wait until their receiver leads again. By then, other entries stand at the
+ * indexes that they acknowledge. With one real acknowledgement, they would look like a majority.
+ */
+function* replyToNextReign(cluster: Cluster, story: Story): Steps {
+  const { network, random, leader: old } = cluster;
+  const friend = random.pick(cluster.others(old));
+  network.hold(friend, old);
+  // The successor's log must stay shorter than what the friend has acknowledged.
+  yield* readFromDeposed(cluster, [old, friend], random.below(2));
+  const successor = cluster.leader;
+  if (successor === old || successor === friend) return;
+
+  network.heal();
+  yield* waitFor(cluster, REPAIR);
+  const helper = random.pick(cluster.others(old, friend, successor));
+  network.split([successor]);
+  story.favourite = old;
+  story.onLeader = () => {
+    network.split([old, helper]);
+    network.release();
+    cluster.burst = 1;
+  };
+  yield* waitFor(cluster, ELECTION, () => cluster.leader === old);
+  yield* waitFor(cluster, 2 * COMMIT);
+}
+
+function* waitFor(cluster: Cluster, waits: number, isDone = () => false): Steps {
+  const end = Math.min(cluster.now + waits, FAULTY_WAITS);
+  while (cluster.now < end && !isDone()) yield* waitBusily(cluster);
+}

@@ -1,0 +1,163 @@
+/**
+ * Watches a group of servers in a calm phase, and counts in the Raft's own terms: tenures, elections
+ * and exchanges. A busy machine makes all of them rare, so it gives no evidence of a stall.
+ */
+import { obtain } from "../../support/collections.ts";
+import type { Cluster } from "./cluster.ts";
+import { isLeaders, type Message } from "./message.ts";
+import { NEVER, type Server } from "./server.ts";
+
+/** In waits. An election whose replies come so soon was not overtaken by a timeout. */
+const PROMPT = 3;
+
+/** What one server has last got from a leader, and when it has last answered. */
+export interface Exchanges {
+  requestAt: number;
+  snapshotAt: number;
+  replyAt: number;
+  rejectionAt: number;
+  /** The end of the longest request. */
+  reach: number;
+  /** Where its requests have begun. A new place shows that the leader's search or its repair moves on. */
+  readonly places: Set<number>;
+}
+
+/** The time in which one leader has sent requests. */
+export interface Tenure {
+  readonly leader: Server;
+  readonly term: number;
+  readonly since: number;
+  until: number;
+  requests: number;
+}
+
+/** What has happened since the last progress. */
+export interface Idleness {
+  readonly since: number;
+  /** By the machine's clock. */
+  readonly sinceSeconds: number;
+  longestTenure: Tenure | undefined;
+  terms: number;
+  campaigns: number;
+  /** Campaigns that each other server of the group has answered at once. */
+  promptCampaigns: number;
+  lastCandidate: Server | undefined;
+}
+
+export class Watch {
+  readonly group: readonly Server[];
+  /** The end of the leader's log when the phase began. Only a repair below it counts as progress. */
+  readonly backlog: number;
+  idleness: Idleness;
+  readonly #cluster: Cluster;
+  readonly #readSeconds: () => number;
+  readonly #exchanges = new Map<Server, Exchanges>();
+  readonly #campaigns = new Map<Server, { at: number; replies: number }>();
+  #tenure: Tenure | undefined;
+  #term = 0;
+
+  constructor(cluster: Cluster, group: readonly Server[], readSeconds: () => number) {
+    this.#cluster = cluster;
+    this.#readSeconds = readSeconds;
+    this.group = group;
+    this.backlog = Math.max(cluster.logs.lastIndex, ...group.map(findLastIndex));
+    this.idleness = this.#beginIdleness();
+  }
+
+  /** The seconds since the last progress. */
+  get idleSeconds(): number {
+    return this.#readSeconds() - this.idleness.sinceSeconds;
+  }
+
+  noteProgress(): void {
+    this.idleness = this.#beginIdleness();
+    this.#tenure = undefined;
+  }
+
+  exchangesOf(server: Server): Exchanges {
+    return obtain(this.#exchanges, server, () => ({
+      requestAt: NEVER,
+      snapshotAt: NEVER,
+      replyAt: NEVER,
+      rejectionAt: NEVER,
+      reach: -1,
+      places: new Set(),
+    }));
+  }
+
+  noteSent(server: Server, message: Message): void {
+    if (!this.group.includes(server)) return;
+    const { kind, term, isRejection } = message;
+    const { now } = this.#cluster;
+    if (kind === "campaign" && term > this.#term) {
+      this.#term = term;
+      this.idleness.terms++;
+    }
+    if (kind === "campaign" || kind === "preVote") this.#noteCampaign(server);
+    if (isLeaders(message)) this.#noteRequest(server, term);
+    if (kind !== "reply") return;
+    const exchanges = this.exchangesOf(server);
+    exchanges.replyAt = now;
+    if (isRejection) exchanges.rejectionAt = now;
+  }
+
+  noteReceived(server: Server, message: Message): void {
+    if (!this.group.includes(server)) return;
+    const { kind, index, entries } = message;
+    if (kind === "vote" || kind === "preVote") this.#noteVote(server);
+    if (!isLeaders(message)) return;
+
+    const exchanges = this.exchangesOf(server);
+    exchanges.requestAt = this.#cluster.now;
+    if (kind === "snapshot") exchanges.snapshotAt = this.#cluster.now;
+    if (kind === "snapshot" || entries.length > 0)
+      exchanges.reach = Math.max(exchanges.reach, index + entries.length);
+    if (index >= this.backlog || exchanges.places.has(index)) return;
+    exchanges.places.add(index);
+    this.noteProgress();
+  }
+
+  #noteRequest(leader: Server, term: number): void {
+    const { now } = this.#cluster;
+    if (term < (this.#tenure?.term ?? 0)) return;
+    if (term !== this.#tenure?.term)
+      this.#tenure = { leader, term, since: now, until: now, requests: 0 };
+    const tenure = this.#tenure;
+    tenure.until = now;
+    tenure.requests++;
+    if (tenure.requests > (this.idleness.longestTenure?.requests ?? 0))
+      this.idleness.longestTenure = tenure;
+  }
+
+  #noteCampaign(server: Server): void {
+    const { now } = this.#cluster;
+    if (now - (this.#campaigns.get(server)?.at ?? NEVER) <= PROMPT) return;
+    this.#campaigns.set(server, { at: now, replies: 0 });
+    this.idleness.campaigns++;
+    this.idleness.lastCandidate = server;
+  }
+
+  #noteVote(server: Server): void {
+    const campaign = this.#campaigns.get(server);
+    if (campaign === undefined || this.#cluster.now - campaign.at > PROMPT) return;
+    if (++campaign.replies === this.group.length - 1) this.idleness.promptCampaigns++;
+  }
+
+  #beginIdleness(): Idleness {
+    return {
+      since: this.#cluster.now,
+      sinceSeconds: this.#readSeconds(),
+      longestTenure: undefined,
+      terms: 0,
+      campaigns: 0,
+      promptCampaigns: 0,
+      lastCandidate: undefined,
+    };
+  }
+}
+
+function findLastIndex({ entries }: Server): number {
+  let last = 0;
+  for (const index of entries.keys()) last = Math.max(last, index);
+  return last;
+}

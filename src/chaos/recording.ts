@@ -1,0 +1,70 @@
+/** The two files of a run: its trace, and its steps. */
+import { appendFileSync } from "node:fs";
+
+/** The first line of a file of steps. Each later line has the size of the trace, and a step. */
+export const STEPS_HEADER = "lockstep chaos steps";
+
+/** So many characters wait for one write. */
+const BUFFER = 65_536;
+
+/** The beginning of a logged line: its server, and perhaps its `seq`. */
+const OPENING = /^\s*\{\s*"server"\s*:\s*("(?:[^"\\]|\\.)*"|-?\d+)\s*,(?:\s*"seq"\s*:\s*\d+\s*,)?/;
+
+export class Recording {
+  /** The trace. */
+  readonly file: string;
+  readonly #stepsFile: string;
+  readonly #counts = new Map<string, number>();
+  #lines = "";
+  #steps = `${STEPS_HEADER}\n`;
+  #size = 0;
+
+  /** @param stem the path of both files, without an ending */
+  constructor(stem: string, header: object) {
+    this.file = `${stem}.ndjson`;
+    this.#stepsFile = `${stem}.steps`;
+    this.#append(JSON.stringify(header));
+  }
+
+  /**
+   * Adds a line of a client. Its values stay text, because a number may have more than 53 bits. The
+   * plan drops some lines, so it numbers the others itself.
+   *
+   * @returns false unless the line begins with its server
+   */
+  addLogged(server: string, text: string): boolean {
+    const [opening, name] = OPENING.exec(text) ?? [];
+    if (opening === undefined) return false;
+    this.#append(`{"server":${name},"seq":${this.#count(server)},${text.slice(opening.length)}`);
+    return true;
+  }
+
+  /** Adds a line of the plan's own. */
+  add(server: string, fields: object): void {
+    this.#append(JSON.stringify({ server, seq: this.#count(server), ...fields }));
+  }
+
+  /** The size of the trace lets `lockstep check` put the step between the right lines. */
+  note(step: string): void {
+    this.#steps += `${this.#size} ${step}\n`;
+  }
+
+  flush(): void {
+    appendFileSync(this.file, this.#lines);
+    appendFileSync(this.#stepsFile, this.#steps);
+    this.#lines = "";
+    this.#steps = "";
+  }
+
+  #count(server: string): number {
+    const count = (this.#counts.get(server) ?? 0) + 1;
+    this.#counts.set(server, count);
+    return count;
+  }
+
+  #append(line: string): void {
+    this.#lines += `${line}\n`;
+    this.#size += Buffer.byteLength(line) + 1;
+    if (this.#lines.length > BUFFER) this.flush();
+  }
+}

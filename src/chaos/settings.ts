@@ -1,0 +1,113 @@
+/** The options of a chaos test, as its client sends them. docs/chaos.md explains each. */
+import { suggestion } from "../support/suggest.ts";
+import { isObject } from "../support/unknown.ts";
+
+export const OFFERS = ["compact", "read", "inspect", "members", "transfer", "unplug"] as const;
+export type Offer = (typeof OFFERS)[number];
+
+/** No run has more servers. */
+export const MAX_SERVERS = 16;
+/** So that a seed has 32 bits in each language. */
+export const MAX_SEED = 999_999_999;
+
+const OPTIONS = [
+  "ordered",
+  "runs",
+  "together",
+  "offers",
+  "names",
+  "header",
+  "check",
+  "onlyNetwork",
+];
+const NAMES = ["n1", "n2", "n3", "n4", "n5"];
+const MAX_TOGETHER = 64;
+
+/** The test, or its client, has used the plan wrongly. The message says what to do. */
+export class ClientMistake extends Error {}
+
+export interface Settings {
+  readonly isOrdered: boolean;
+  /** Undefined if the plan chooses how many runs it makes. */
+  readonly runs: number | undefined;
+  readonly together: number;
+  readonly offers: readonly Offer[];
+  readonly names: readonly string[];
+  /** The same as the test logs them, which may be as numbers. */
+  readonly loggedNames: readonly (string | number)[];
+  readonly header: Readonly<Record<string, unknown>>;
+  /** More arguments of `lockstep check`. */
+  readonly check: readonly string[];
+  /** Whether the test takes only the faults of the network, by `networkSeed`. */
+  readonly isOnlyNetwork: boolean;
+  readonly networkSeed: number;
+  /** What the header declares. */
+  readonly voters: readonly string[] | undefined;
+  readonly witnesses: readonly string[];
+  readonly commitQuorum: number | undefined;
+}
+
+/** @throws ClientMistake */
+export function readSettings(options: unknown): Settings {
+  if (!isObject(options)) reject("The first line", options, "Write the options as an object");
+  for (const name of Object.keys(options).filter((it) => !OPTIONS.includes(it)))
+    throw new ClientMistake(`There is no option ${name}${suggestion(name, OPTIONS) || "."}`);
+
+  const { ordered, runs, together = 1, offers = [], names = NAMES, check = [] } = options;
+  const { header = {}, onlyNetwork } = options;
+  if (typeof ordered !== "boolean")
+    reject(
+      "ordered",
+      ordered,
+      "Give true if each link keeps its order, as one TCP connection does, or else false",
+    );
+  if (!isListOf(offers, (it): it is Offer => OFFERS.includes(it as Offer)))
+    reject("offers", offers, `Give a list with some of ${OFFERS.join(", ")}`);
+  if (!isListOf(check, (it) => typeof it === "string"))
+    reject("check", check, 'Give a list of arguments, such as ["--mapping", "raft.mapping"]');
+  if (!isObject(header)) reject("header", header, 'Give its fields, such as {"firstIndex": 0}');
+
+  const isOnlyNetwork = onlyNetwork !== undefined;
+  const loggedNames = readNames(names, isOnlyNetwork);
+  const listNames = (value: unknown) => (Array.isArray(value) ? value.map(String) : undefined);
+  return {
+    isOrdered: ordered,
+    runs: runs === undefined ? undefined : readCount("runs", runs, MAX_SEED),
+    together: readCount("together", together, MAX_TOGETHER),
+    offers,
+    names: loggedNames.map(String),
+    loggedNames,
+    header,
+    check,
+    isOnlyNetwork,
+    // A test may take its seed from a clock.
+    networkSeed: 1 + (Math.abs(Math.trunc(Number(onlyNetwork) || 0)) % MAX_SEED),
+    voters: listNames(header.voters),
+    witnesses: listNames(header.witnesses) ?? [],
+    commitQuorum: typeof header.commitQuorum === "number" ? header.commitQuorum : undefined,
+  };
+}
+
+function readNames(names: unknown, isOnlyNetwork: boolean): readonly (string | number)[] {
+  const [least, most] = isOnlyNetwork ? [1, MAX_SERVERS] : [NAMES.length, NAMES.length];
+  const advice = `Give ${isOnlyNetwork ? `1 to ${most}` : "five"} different names`;
+  if (!isListOf(names, (it) => typeof it === "string" || typeof it === "number"))
+    reject("names", names, advice);
+  const count = new Set(names.map(String)).size;
+  if (count < names.length || count < least || count > most) reject("names", names, advice);
+  return names;
+}
+
+function readCount(name: string, value: unknown, most: number): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= most)
+    return value;
+  return reject(name, value, `Give a whole number from 1 to ${most}`);
+}
+
+function isListOf<Item>(value: unknown, isItem: (it: unknown) => it is Item): value is Item[] {
+  return Array.isArray(value) && value.every(isItem);
+}
+
+function reject(name: string, value: unknown, advice: string): never {
+  throw new ClientMistake(`${name} is ${JSON.stringify(value) ?? "missing"}. ${advice}.`);
+}

@@ -1,0 +1,89 @@
+/** What all runs of a test have shown together, and whether that is enough for a pass. */
+import { counted } from "../support/counted.ts";
+import { countServers } from "./plan/cluster.ts";
+import { STARVED } from "./plan/stalls.ts";
+import type { Run } from "./run.ts";
+import type { Settings } from "./settings.ts";
+
+/** After so many runs without the network, more runs would not use it either. */
+const RUNS_WITHOUT_NETWORK = 3;
+/** After so many starved runs with no other, more runs would starve too. */
+const HOPELESS_RUNS = 12;
+
+const BUSY_ADVICE =
+  "In the others, the leaders kept changing. Choose a longer election timeout, or play fewer runs together. If the machine is idle, your Raft cannot keep a leader.";
+
+export class Totals {
+  runs = 0;
+  starved = 0;
+  #recovered = 0;
+  readonly #seeds = new Set<number>();
+  /** The seeds with a run that has recovered or stalled. */
+  readonly #judged = new Set<number>();
+  readonly #answers = { propose: 0, read: 0, inspect: 0 };
+  readonly #uses = { network: false, storage: false, applied: false };
+
+  add({ seed, plan, answers, usesStorage, hasApplied }: Run): void {
+    this.runs++;
+    this.starved += Number(plan.setback === STARVED);
+    this.#recovered += Number(plan.hasRecovered);
+    this.#seeds.add(seed);
+    if (plan.hasRecovered || typeof plan.setback === "object") this.#judged.add(seed);
+    for (const kind of ["propose", "read", "inspect"] as const)
+      this.#answers[kind] += answers[kind];
+    this.#uses.network ||= plan.usesNetwork;
+    this.#uses.storage ||= usesStorage;
+    this.#uses.applied ||= hasApplied;
+  }
+
+  /** Whether no further run could turn the test green. */
+  get isHopeless(): boolean {
+    if (!this.#uses.network) return this.runs >= RUNS_WITHOUT_NETWORK;
+    return this.#judged.size === 0 && this.runs >= HOPELESS_RUNS;
+  }
+
+  /** Why a pass would say too little. Undefined if it would not. */
+  findLack({ offers }: Settings): string | undefined {
+    if (!this.#uses.network)
+      return "No message has met the network's faults. Pass each one through run.arrivals or run.call.";
+    if (2 * this.#judged.size < this.#seeds.size)
+      return `Too few runs could be judged: ${this.#judged.size} of ${counted(this.#seeds.size, "seed")}. ${BUSY_ADVICE}`;
+    const size = this.#findUnjudgedSize();
+    if (size !== undefined)
+      return `Too few runs could be judged: none with ${size} servers. ${BUSY_ADVICE}`;
+    if (this.#recovered === 0)
+      return `Each run has stalled or starved, so none shows that your Raft works.${this.#uses.applied ? "" : " Log each applied command."}`;
+    if (offers.includes("inspect") && this.#answers.inspect === 0)
+      return 'The test offers "inspect", and has answered none. Call run.answered(command, state) in that step.';
+    return undefined;
+  }
+
+  /** What a pass has seen, and what it has not. */
+  listNotes({ isOrdered }: Settings): readonly string[] {
+    const { propose, read, inspect } = this.#answers;
+    const starved = this.starved === 0 ? "" : `, and ${this.starved} starved`;
+    const seen = [
+      counted(propose, "acknowledged command"),
+      counted(read, "read"),
+      counted(inspect, "state"),
+    ];
+    return [
+      `in ${this.#recovered} of ${counted(this.runs, "run")}, a majority committed and each member caught up${starved}`,
+      propose + read + inspect > 0 && `clients saw ${seen.join(", ")}`,
+      propose === 0 &&
+        "not checked: that an acknowledged command stays. Report each with run.answered",
+      propose > 0 &&
+        read + inspect === 0 &&
+        'not checked: that an acknowledged command stays. Offer "inspect"',
+      read === 0 && 'not checked: that a read is fresh. Offer "read", and report each result',
+      isOrdered && "no message was repeated or overtaken, because the links are ordered",
+      !this.#uses.storage && "no write could fail, because the test announces none",
+    ].filter((note) => note !== false);
+  }
+
+  /** Some bugs need four or five servers. */
+  #findUnjudgedSize(): number | undefined {
+    const judged = new Set([...this.#judged].map(countServers));
+    return [...this.#seeds].map(countServers).find((size) => !judged.has(size));
+  }
+}

@@ -1,0 +1,121 @@
+/** `lockstep chaos-plan`: the child process of a chaos test. */
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { chooseBudget, Seeds } from "../../chaos/seeds.ts";
+import { ClientLines, serveClient } from "../../chaos/serve.ts";
+import { ClientMistake, readSettings, type Settings } from "../../chaos/settings.ts";
+import { ChaosTest } from "../../chaos/test.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
+import { parseCheckArguments } from "../check/arguments.ts";
+import { checkAndReport, checkCommand } from "../check/check.ts";
+import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { parseWords } from "../option-table.ts";
+import { parseDuration } from "../options.ts";
+import { respell } from "../spellings.ts";
+import { describeEnding } from "./ending.ts";
+import { Waves } from "./waves.ts";
+
+const HELP = `Chooses the faults of a chaos test, writes its traces, and gives its verdict. The test starts this
+command itself, and talks to it through its input and its output. docs/chaos.md explains the test, and
+loggers/chaos-protocol.md has the lines.
+
+Usage: lockstep chaos-plan
+
+Examples:
+  lockstep trace-logger python-chaos --out raft_chaos.py
+  lockstep trace-logger javascript-chaos --out raft-chaos.mjs
+
+The report goes to standard error.
+
+Exit codes: 0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is malformed.
+`;
+
+/** A library may take many seconds to shut down on a busy machine. */
+const STEP_SECONDS = 60;
+
+export const chaosPlanCommand: Command = {
+  name: "chaos-plan",
+  help: HELP,
+  options: {},
+  run: async (args, io) => {
+    const [word] = parseWords(args, {}).positionals;
+    if (word !== undefined)
+      throw badInput(`${word}: this command takes its options from its input.`);
+    const lines = new ClientLines(process.stdin);
+    try {
+      const settings = readSettings(parseOptions((await lines.take(1))[0]));
+      return await (settings.isOnlyNetwork
+        ? serveNetwork(settings, lines)
+        : serveTest(settings, lines, io));
+    } catch (error) {
+      throw error instanceof ClientMistake ? badInput(error.message) : error;
+    } finally {
+      process.stdin.destroy();
+    }
+  },
+};
+
+function parseOptions(line = ""): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    throw badInput(
+      "the first line must have the options as JSON. A chaos test writes it: see docs/chaos.md.",
+    );
+  }
+}
+
+function reply(line: string): void {
+  process.stdout.write(line);
+}
+
+async function serveNetwork(settings: Settings, lines: ClientLines): Promise<ExitCode> {
+  const seeds = new Seeds(chooseBudget(undefined, String(settings.networkSeed), undefined));
+  const test = new ChaosTest({ settings, seeds, mapping: [], folder: null });
+  await serveClient(test, lines, reply, Infinity);
+  await test.end();
+  if (test.problem !== undefined) throw badInput(test.problem.text);
+  return EXIT.holds;
+}
+
+async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo): Promise<ExitCode> {
+  const { LOCKSTEP_SEEDS, LOCKSTEP_FOR, LOCKSTEP_STEP_SECONDS, LOCKSTEP_TRACES } = io.env;
+  const seconds = parseDuration("LOCKSTEP_FOR", LOCKSTEP_FOR || undefined) ?? undefined;
+  const seeds = new Seeds(chooseBudget(settings.runs, LOCKSTEP_SEEDS, seconds));
+  const stepSeconds =
+    parseDuration("LOCKSTEP_STEP_SECONDS", LOCKSTEP_STEP_SECONDS || undefined) ?? STEP_SECONDS;
+  const traces = LOCKSTEP_TRACES || "traces";
+  const given = parseCheckArguments([...respell(settings.check, checkCommand.options), traces]);
+
+  mkdirSync(traces, { recursive: true });
+  const folder = keepWhole(mkdtempSync(resolve(traces, "chaos-")));
+  const options = { ...given, paths: [folder] };
+  const mapping = [...(options.mapping ?? []), ...options.read];
+  const test = new ChaosTest({ settings, seeds, mapping, folder });
+
+  // The report follows the reason of a red test, which is known only at the end.
+  let report = "";
+  const keep = (text: string) => {
+    report += text;
+  };
+  const held = {
+    ...io,
+    stdout: keep,
+    stderr: keep,
+    verbatim: keep,
+    unbroken: { stdout: keep, stderr: keep },
+  };
+  const checked = await checkAndReport(options, held, async (_, check) => {
+    const waves = new Waves(options, check);
+    test.check = (files) => waves.check(files);
+    await serveClient(test, lines, reply, stepSeconds).finally(() => test.end());
+    return waves.combine();
+  });
+
+  const { isGreen, before, after } = describeEnding(test, settings, checked === EXIT.holds, folder);
+  // A stack trace keeps its lines.
+  (io.unbroken ?? io).stderr(before);
+  io.stderr(report + after);
+  if (isGreen && !LOCKSTEP_TRACES) rmSync(folder, { recursive: true });
+  return isGreen ? EXIT.holds : checked || EXIT.violated;
+}

@@ -1,0 +1,33 @@
+/** What the report of a chaos test has before and after that of its check. */
+import type { Settings } from "../../chaos/settings.ts";
+import type { ChaosTest } from "../../chaos/test.ts";
+
+const CLIENT_LEFT = "The test ended before its last run.";
+const THREADS = "A seed does not fix threads and timers, so the failure may need several tries.";
+
+/** The one place that decides whether a chaos test is green. */
+export function describeEnding(
+  test: ChaosTest,
+  settings: Settings,
+  isAccepted: boolean,
+  folder: string,
+): { readonly isGreen: boolean; readonly before: string; readonly after: string } {
+  const { problem, redSeed, totals, isOver } = test;
+  // A red trace ends the test early, so it explains any lack of runs.
+  const lack =
+    redSeed === undefined ? (isOver ? totals.findLack(settings) : CLIENT_LEFT) : undefined;
+  const reason = problem?.text ?? lack;
+  if (isAccepted && reason === undefined) {
+    const notes = totals.listNotes(settings).map((note) => `chaos: ${note}\n`);
+    return { isGreen: true, before: "", after: notes.join("") };
+  }
+
+  const seeds = problem?.seeds ?? (redSeed === undefined ? [] : [redSeed]);
+  const range = seeds.length > 1 ? `${Math.min(...seeds)}-${Math.max(...seeds)}` : seeds[0];
+  const again = `To repeat it, put LOCKSTEP_SEEDS=${range} before your test's command.\n${THREADS}\n`;
+  return {
+    isGreen: false,
+    before: `The chaos test failed.\n${reason === undefined ? "" : `${reason.trimEnd()}\nThe check of its traces says:\n`}`,
+    after: `\nThe traces and their steps are in ${folder}\n${range === undefined ? "" : again}`,
+  };
+}

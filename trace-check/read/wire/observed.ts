@@ -1,0 +1,46 @@
+/** The lines `chaos` of a wire trace: what the clients of a chaos test have asked and seen, and a stall. */
+import { FormatError } from "../../../src/trace/error.ts";
+import { isObject } from "../../kernel/json.ts";
+
+const REQUESTS = ["propose", "read", "inspect"] as const;
+
+/** The ways in which a Raft can fail to make progress. */
+export const STALLS = [
+  "MajorityElects",
+  "MajorityCommits",
+  "FollowerGetsEntries",
+  "FollowerAnswers",
+  "FollowerAcceptsEntries",
+  "SnapshotIsInstalled",
+  "FollowerApplies",
+] as const;
+
+export type StallName = (typeof STALLS)[number];
+export type RequestKind = (typeof REQUESTS)[number];
+
+/** The id of a proposal is its command. */
+export type Observation =
+  | { readonly is: "request"; readonly id: string; readonly kind: RequestKind }
+  | { readonly is: "answer"; readonly id: string; readonly state: readonly string[] | undefined }
+  | { readonly is: "refusal"; readonly id: string }
+  | { readonly is: "stall"; readonly name: StallName; readonly text: string };
+
+/** @throws FormatError */
+export function readObservation(value: unknown): Observation {
+  const fields = isObject(value) ? value : {};
+  const { answered, state, refused, stalled, text } = fields;
+  const kind = REQUESTS.find((it) => typeof fields[it] === "string");
+  if (kind !== undefined) return { is: "request", id: fields[kind] as string, kind };
+  if (typeof refused === "string") return { is: "refusal", id: refused };
+
+  const isState = Array.isArray(state) && state.every((it) => typeof it === "string");
+  if (typeof answered === "string" && (isState || state === undefined))
+    return { is: "answer", id: answered, state };
+  const name = STALLS.find((it) => it === stalled);
+  if (name !== undefined && typeof text === "string") return { is: "stall", name, text };
+  throw new FormatError(
+    "chaos",
+    "it is no request, answer, refusal or stall of a chaos test",
+    "Write it as docs/wire.md shows. If the field is your own, add --read line.ignore=chaos",
+  );
+}

@@ -1,0 +1,99 @@
+/** What a chaos test demands of the service, in words. spec/ServiceHistory.tla has the rules for clients. */
+import type { StallName } from "../../read/wire/observed.ts";
+import type { WireRule } from "./rules.ts";
+
+const STATE =
+  "A state must be the list of the applied commands of the steps, as texts. Leave out empty entries, and entries of your own.";
+
+/** Clients have seen these, so they read no value of a message. */
+export const CLIENT_HARMS = {
+  OneHistory: {
+    reads: [],
+    section: "5.4.3",
+    sentence: "Each state must be a beginning of one list of proposed commands.",
+    instead:
+      "It should apply each committed command once, and load the whole state from a snapshot.",
+    hint: STATE,
+  },
+  KeepsAnswer: {
+    reads: [],
+    section: "8",
+    sentence: "An acknowledged command must run before each command that is proposed later.",
+    instead:
+      "It should answer a command only after the entry with its index and its term is committed.",
+    hint: "Report a command as answered only if the Raft has reported its success.",
+  },
+  RefusedNeverRuns: {
+    reads: [],
+    section: "8",
+    sentence: "A refused command must never run.",
+    instead: "It should refuse only a command that it has not appended.",
+    hint: "After a timeout or a lost leadership, a command may still run. Report nothing for it.",
+  },
+  ReadIsFresh: {
+    reads: [],
+    section: "8",
+    sentence: "A read must show each command that a client had seen before it began.",
+    instead:
+      "A leader should commit an entry of its term, hear from a majority, and apply its commit index, before it serves a read.",
+    hint: 'Offer "read" only for linearizable reads. Any other state is for "inspect".',
+  },
+} as const satisfies Record<string, WireRule>;
+
+/** The plan has found these in the messages, so a doubt about any name of a message covers them. */
+const reads = ["message", "term", "sentLog", "acknowledgements", "appliedIndex"] as const;
+const WAIT = "A step wait must last a tenth of an election timeout.";
+const APPLIED = "Each server must log each command that it applies.";
+
+export const STALL_RULES = {
+  MajorityElects: {
+    reads,
+    section: "5.2",
+    sentence: "A majority whose servers reach each other must elect a leader.",
+    instead:
+      "A server without a leader should campaign after a random timeout, and lead with the votes of a majority.",
+    hint: WAIT,
+  },
+  MajorityCommits: {
+    reads,
+    section: "5.3",
+    sentence: "A leader that reaches a majority must commit new commands.",
+    instead: "It should commit an entry of its term as soon as a majority has stored it.",
+    hint: APPLIED,
+  },
+  FollowerGetsEntries: {
+    reads,
+    section: "5.3",
+    sentence: "A leader must send each member the entries that it lacks.",
+    instead: "The leader should retry for ever, with entries or with a snapshot.",
+  },
+  FollowerAnswers: {
+    reads,
+    section: "5.1",
+    sentence: "A running member must answer the requests of its leader.",
+    instead:
+      "It should reply to each request. Look for a deadlock, or for a thread that has ended.",
+  },
+  FollowerAcceptsEntries: {
+    reads,
+    section: "5.3",
+    sentence: "A leader must find the last entry in which a member's log matches its own.",
+    instead: "After a rejection, the leader should try an earlier index, or send a snapshot.",
+  },
+  SnapshotIsInstalled: {
+    reads,
+    section: "7",
+    sentence: "After a snapshot, a member must get the entries that follow it.",
+    instead:
+      "The member should install the snapshot, and the leader should go on after its last index.",
+  },
+  FollowerApplies: {
+    reads,
+    section: "5.3",
+    sentence: "A member must apply the committed entries that it has.",
+    instead: "It should follow the leader's commit index, and apply each entry up to there.",
+    hint: APPLIED,
+  },
+} as const satisfies Record<StallName, WireRule>;
+
+export type ServiceRuleName = keyof typeof CLIENT_HARMS | StallName;
