@@ -33,7 +33,6 @@ export class Run {
   step: Step | undefined;
   hasTakenAll = false;
   usesStorage = false;
-  hasApplied = false;
   /** How many requests of each kind have succeeded. */
   readonly answers = { propose: 0, read: 0, inspect: 0 };
   readonly #reader: LineReader;
@@ -107,7 +106,6 @@ export class Run {
     for (const message of events.received) this.plan.noteReceived(server, message);
     for (const message of events.sent) this.plan.noteSent(server, message);
     for (const index of events.applied) this.plan.noteApplied(server, index);
-    this.hasApplied ||= events.applied.length > 0;
     return true;
   }
 

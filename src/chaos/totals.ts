@@ -21,9 +21,9 @@ export class Totals {
   /** The seeds with a run that has recovered or stalled. */
   readonly #judged = new Set<number>();
   readonly #answers = { propose: 0, read: 0, inspect: 0 };
-  readonly #uses = { network: false, storage: false, applied: false };
+  readonly #uses = { network: false, storage: false };
 
-  add({ seed, plan, answers, usesStorage, hasApplied }: Run): void {
+  add({ seed, plan, answers, usesStorage }: Run): void {
     this.runs++;
     this.starved += Number(plan.setback === STARVED);
     this.#recovered += Number(plan.hasRecovered);
@@ -33,7 +33,6 @@ export class Totals {
       this.#answers[kind] += answers[kind];
     this.#uses.network ||= plan.usesNetwork;
     this.#uses.storage ||= usesStorage;
-    this.#uses.applied ||= hasApplied;
   }
 
   /** Whether no further run could turn the test green. */
@@ -51,8 +50,6 @@ export class Totals {
     const size = this.#findUnjudgedSize();
     if (size !== undefined)
       return `Too few runs could be judged: none with ${size} servers. ${BUSY_ADVICE}`;
-    if (this.#recovered === 0)
-      return `Each run has stalled or starved, so none shows that your Raft works.${this.#uses.applied ? "" : " Log each applied command."}`;
     if (offers.includes("inspect") && this.#answers.inspect === 0)
       return 'The test offers "inspect", and has answered none. Call run.answered(command, state) in that step.';
     return undefined;

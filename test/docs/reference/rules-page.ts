@@ -3,6 +3,7 @@ import { EXPLAINED_RULES } from "../../../trace-check/report/explain/rules/index
 import { CLIENT_RULES, SAFE_RULES } from "../../../trace-check/report/explain/rules/safe-rules.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/violations/invariants/violation.ts";
 import { HARMS, WIRE_RULES } from "../../../trace-check/violations/wire/rules.ts";
+import { CLIENT_HARMS, STALL_RULES } from "../../../trace-check/violations/wire/service-rules.ts";
 import { code, codeList, page, table } from "./markdown.ts";
 
 function sentences(rules: Readonly<Record<string, { readonly sentence: string }>>): string {
@@ -34,6 +35,9 @@ export function rulesPage(): string {
     table(["property", "requires"], outcome),
     "## Messages",
     sentences(WIRE_RULES),
-    `\`--allow\` does not apply to ${codeList(HARMS)}.`,
+    `\`--allow\` does not apply to ${codeList(HARMS.filter((it) => it in WIRE_RULES))}.`,
+    "## The chaos test",
+    "[A chaos test](chaos.md) also checks what its clients see, and that the Raft makes progress. Only `--expect` accepts a failure of these.",
+    sentences({ ...CLIENT_HARMS, ...STALL_RULES }),
   );
 }

@@ -97,6 +97,7 @@ const OF_RULE: Readonly<Record<string, string>> = {
 
   // Clients.
   OneHistory: "showed a client a wrong state",
+  ReadIsFresh: "served a stale read",
   KeepsAnswer: "acknowledged a command that was lost",
   AnswerIsCommitted: "answered a client too early",
   AnswerHoldsCommand: "acknowledged a command that is not committed at that index",

@@ -1,0 +1,54 @@
+/** Each place of docs/chaos.md in which a Raft in JavaScript can have an error, under each runner. */
+import { join } from "node:path";
+import { ROOT } from "../../../docs/documents.ts";
+import type { ErrorRow } from "./row.ts";
+
+const OPENING = `
+import { chaosTest } from "./raft-chaos.mjs";
+const crash = () => { throw new Error("the planted bug"); };
+const finish = (run) => [...run.steps()];`;
+
+const PLACES = {
+  "the test's own step": "run.steps().next(); crash();",
+  "a timer": "await new Promise((done) => { setTimeout(crash); setTimeout(done); }); finish(run);",
+  "a promise that nobody awaits": "Promise.resolve().then(crash); finish(run);",
+  "a called server": 'for (const _ of run.steps()) await run.call("n1", "n2", crash, () => {});',
+  "a catch, reported": "try { crash(); } catch (error) { run.report(error); } finish(run);",
+};
+
+/** The first line of its test file, and its command. */
+type Runner = readonly [name: string, opening: string, command: string];
+
+const NODE: Runner = ["node:test", 'import { test } from "node:test";', "node it.test.mjs"];
+const VITEST: Runner = [
+  "Vitest",
+  "",
+  `node ${join(ROOT, "node_modules/vitest/vitest.mjs")} run --globals --testTimeout=0 it.test.mjs`,
+];
+
+function toRow(place: string, body: string, [runner, opening, command]: Runner): ErrorRow {
+  const test = `test("chaos", () => chaosTest({ ordered: false }, async (run) => { ${body} }));`;
+  const files = { "it.test.mjs": [opening, OPENING, test].join("\n"), "package.json": "{}" };
+  return { name: `JavaScript, ${runner}: ${place}`, files, commands: [command] };
+}
+
+/** The rows of one runner. */
+export function listRows(runner: Runner): readonly ErrorRow[] {
+  return Object.entries(PLACES).map(([place, body]) => toRow(place, body, runner));
+}
+
+const BLOCKED = {
+  env: { LOCKSTEP_STEP_SECONDS: "3" },
+  says: /was blocked (in the step "start n1"|before its first step) for 3 seconds.*The check of its traces says/s,
+};
+const SLEEPS = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
+
+export const JAVASCRIPT: readonly ErrorRow[] = [
+  ...listRows(NODE),
+  ...listRows(VITEST),
+  {
+    ...toRow("a step that blocks", "run.steps().next(); await new Promise(() => {});", NODE),
+    ...BLOCKED,
+  },
+  { ...toRow("a step that blocks its thread", `run.steps().next(); ${SLEEPS}`, NODE), ...BLOCKED },
+];

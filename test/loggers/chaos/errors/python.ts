@@ -1,0 +1,91 @@
+/** Each place of docs/chaos.md in which a Raft in Python can have an error, under each runner. */
+import type { ErrorRow } from "./row.ts";
+
+const OPENING = `
+import asyncio, concurrent.futures, subprocess, sys, threading, unittest
+from raft_chaos import chaos_test
+
+def crash():
+    raise RuntimeError("the planted bug")
+
+async def crash_later():
+    crash()
+
+def finish(run):
+    for _ in run.steps(): pass
+`;
+
+const IN_THREAD = `def play(run):
+    thread = threading.Thread(target=crash)
+    thread.start(), thread.join(), finish(run)`;
+
+const PLACES = {
+  "the test's own step": "def play(run):\n    next(run.steps()), crash()",
+  "a thread": IN_THREAD,
+  "a called server": `def play(run):
+    for _ in run.steps(): run.call("n1", "n2", crash, lambda: None)`,
+  "an executor, reported": `def play(run):
+    run.report(concurrent.futures.ThreadPoolExecutor().submit(crash).exception()), finish(run)`,
+  "a task that the test keeps": `async def play(run):
+    play.task = asyncio.create_task(crash_later())
+    await asyncio.sleep(0), finish(run)`,
+  "a task that is later cancelled and gathered": `async def play(run):
+    task = asyncio.create_task(crash_later())
+    await asyncio.sleep(0), task.cancel(), await asyncio.gather(task, return_exceptions=True), finish(run)`,
+  "a callback of the event loop": `async def play(run):
+    asyncio.get_running_loop().call_soon(crash)
+    await asyncio.sleep(0), finish(run)`,
+};
+
+const RUNNERS = {
+  pytest: ["def test_it():\n    CALL", "python3 -m pytest -q test_it.py"],
+  unittest: [
+    "class It(unittest.TestCase):\n    def test(self): CALL",
+    "python3 -m unittest test_it",
+  ],
+  "no runner": ["CALL", "python3 test_it.py"],
+} as const;
+
+function toRow(name: string, play: string, runner: keyof typeof RUNNERS, options = ""): ErrorRow {
+  const [test, command] = RUNNERS[runner];
+  const call = test.replace("CALL", `chaos_test(play, ordered=False${options})`);
+  const files = { "test_it.py": [OPENING, play, call, ""].join("\n\n") };
+  return { name: `Python, ${runner}: ${name}`, files, commands: [command] };
+}
+
+const BLOCKS = `def play(run):
+    for step in run.steps():
+        if step.server == "n2": threading.Event().wait()`;
+const BLOCKED = {
+  env: { LOCKSTEP_STEP_SECONDS: "3" },
+  says: /was blocked (in the step "start n\d"|before its first step) for 3 seconds.*The check of its traces says/s,
+};
+
+/** The first process ends only when the plan has stopped the run for it. */
+const inProcess = (code: string) => `def play(run):
+    for step in run.steps():
+        if step[:2] == ("start", "n1"):
+            code = "import raft_chaos, sys; run = raft_chaos.join(sys.argv[1]); ${code}"
+            subprocess.run([sys.executable, "-c", code, run.address("n1")])`;
+
+export const PYTHON: readonly ErrorRow[] = [
+  ...Object.entries(PLACES).flatMap(([place, play]) => [
+    toRow(place, play, "pytest"),
+    toRow(place, play, "unittest"),
+  ]),
+  toRow("a thread", IN_THREAD, "no runner"),
+  {
+    ...toRow("a thread, with two runs together", IN_THREAD, "pytest", ", together=2"),
+    env: { LOCKSTEP_SEEDS: "1-2" },
+  },
+  { ...toRow("a step that blocks", BLOCKS, "pytest"), ...BLOCKED },
+  {
+    ...toRow("a step that blocks, with two runs together", BLOCKS, "pytest", ", together=2"),
+    ...BLOCKED,
+    env: { ...BLOCKED.env, LOCKSTEP_SEEDS: "1-2" },
+  },
+  {
+    ...toRow("a process that ends by itself", inProcess("sys.exit(1)"), "no runner"),
+    says: /the process of n1 ended before its step "stop"/,
+  },
+];

@@ -1,0 +1,32 @@
+/** The chaos test under Jest, which has hundreds of packages. So a clone does not install it. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { run } from "../wire/folder.ts";
+import { listRows } from "./errors/javascript.ts";
+import { expectRed } from "./errors/row.ts";
+import { createFolder } from "./project.ts";
+
+const prefix = mkdtempSync(join(tmpdir(), "lockstep-jest-"));
+const SETTINGS = JSON.stringify({ transform: {}, testTimeout: 600_000 });
+const JEST = `node --experimental-vm-modules ${prefix}/node_modules/jest/bin/jest.js --config ${SETTINGS}`;
+
+beforeAll(() => {
+  const { status, output } = run(
+    "npm install --prefix . --ignore-scripts --no-audit jest@30.5.2",
+    prefix,
+  );
+  expect(status, output).toBe(0);
+}, 600_000);
+afterAll(() => rmSync(prefix, { recursive: true }));
+
+test.for(listRows(["Jest", "", `${JEST} it.test.mjs`]))("$name is red", expectRed);
+
+test("the guide's Raft is green, although nothing catches the failed writes of its timers", () => {
+  const folder = createFolder();
+  const file = join(folder, "chaos.test.mjs");
+  writeFileSync(file, readFileSync(file, "utf8").replace('import { test } from "node:test";', ""));
+  const { status, output } = run(`${JEST} chaos.test.mjs`, folder, { LOCKSTEP_SEEDS: "1-12" });
+  expect(status, output).toBe(0);
+});
