@@ -1,4 +1,5 @@
 /** Answers the lines that are about one run. loggers/chaos-protocol.md describes each. */
+import { shouldDropRejection } from "./plan/elections.ts";
 import type { Server } from "./plan/server.ts";
 import type { Run } from "./run.ts";
 import { ClientMistake } from "./settings.ts";
@@ -14,6 +15,8 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
     return `${kind}\t${server?.number ?? ""}\t${command}\t${member?.number ?? ""}`;
   },
   send: (run, fields) => Number(run.log(fields.join("\t"), true)),
+  reject: (run, [server]) =>
+    Number(!shouldDropRejection(run.plan.cluster, findServer(run, server))),
   write: (run, [server, mayFail, mayWait]) =>
     run.plan.disks.decide(findServer(run, server), mayFail === "1", mayWait === "1"),
   crash(run, [server]) {

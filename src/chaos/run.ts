@@ -97,7 +97,7 @@ export class Run {
     this.#requireStopped(server, events);
 
     const { cluster } = this.plan;
-    if (server.isUnplugged && !events.isRestart) return false;
+    if (server.isUnplugged && events.sent.length + events.applied.length > 0) return false;
     if (isAsked && events.sent.some((it) => shouldDrop(cluster, server, it))) return false;
     if (this.recording?.addLogged(server.name, text) === false)
       throw new ClientMistake(`A line of the trace must begin with "server": ${text}`);

@@ -72,13 +72,8 @@ export class ChaosTest {
     const run = inStep ?? (isOld(null) ? this.#runs[0] : undefined);
     if (run === undefined) return false;
 
-    const outside = run.hasTakenAll ? "after its last step" : "before its first step";
-    const place = run.step ? `in the step "${describeStep(run.step)}"` : outside;
     const advice = "If that is no deadlock, set LOCKSTEP_STEP_SECONDS to a higher limit.";
-    const text = `was blocked ${place} for ${counted(seconds, "second")}. ${advice}`;
-    // An earlier error may be what blocks it.
-    this.#noteProblems();
-    this.problem ??= { text: `The run with seed ${run.seed} ${text}`, seeds: [run.seed] };
+    this.#interrupt(run, `was blocked ${locate(run)} for ${counted(seconds, "second")}. ${advice}`);
     return true;
   }
 
@@ -89,6 +84,8 @@ export class ChaosTest {
 
   /** Checks the open runs, and frees all that the test holds. */
   async end(): Promise<void> {
+    const run = this.#runs.find(({ hasTakenAll }) => !hasTakenAll);
+    if (run !== undefined) this.#interrupt(run, `has ended ${locate(run)}, and so has the test.`);
     this.#processes.close();
     await this.#endWave();
   }
@@ -128,6 +125,12 @@ export class ChaosTest {
     this.redSeed ??= red === undefined ? undefined : runs[files.indexOf(red)]?.seed;
   }
 
+  #interrupt({ seed }: Run, text: string): void {
+    // An earlier error may be the cause.
+    this.#noteProblems();
+    this.problem ??= { text: `The run with seed ${seed} ${text}`, seeds: [seed] };
+  }
+
   #noteProblems(): void {
     const run = this.#runs.find(({ problem }) => problem !== undefined);
     if (run === undefined) return;
@@ -153,4 +156,9 @@ export class ChaosTest {
     const now = process.uptime();
     this.#activeAt.set(null, now).set(run, now);
   }
+}
+
+function locate({ step, hasTakenAll }: Run): string {
+  if (step !== undefined) return `in the step "${describeStep(step)}"`;
+  return hasTakenAll ? "after its last step" : "before its first step";
 }

@@ -126,9 +126,11 @@ export class Cluster {
     const running = servers.filter(({ runs }) => runs);
     const mayUnplug = running.length > 0 && this.network.isFaulty && this.isOffered("unplug");
     const isUnplugged = mayUnplug && happens(this.random, this.rates.unplug);
-    for (const server of running) server.isUnplugged = isUnplugged;
+    // No message may make a server flush while it waits for its turn.
+    for (const server of running) server.isChanging = isUnplugged;
     for (const server of running) {
       server.runs = false;
+      server.isUnplugged = isUnplugged;
       yield* this.#change({ kind: isUnplugged ? "unplug" : "stop", server });
     }
   }

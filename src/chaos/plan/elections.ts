@@ -23,15 +23,18 @@ export function chooseAsking(cluster: Cluster, server: Server): number {
 }
 
 /** Whether a message that its sender has asked about must be dropped, and stay out of the trace. */
-export function shouldDrop({ story, now }: Cluster, server: Server, message: Message): boolean {
-  if (server.hasCrashed) return true;
-  if (message.kind === "campaign") return (story?.favourite ?? server) !== server;
-  if (!message.isRejection) return false;
+export function shouldDrop(cluster: Cluster, server: Server, message: Message): boolean {
+  if (message.isRejection) return shouldDropRejection(cluster, server);
+  const isUnheard = message.kind === "campaign" && (cluster.story?.favourite ?? server) !== server;
+  return server.hasCrashed || isUnheard;
+}
 
+/** The same for a rejection of entries. After a failed write, it would look like lost entries. */
+export function shouldDropRejection({ now }: Cluster, server: Server): boolean {
   // A server that has really lost entries rejects later requests too.
   const isFirst = server.hasFailedWrite;
   server.hasFailedWrite = false;
-  return isFirst || now < server.silentUntil;
+  return server.hasCrashed || isFirst || now < server.silentUntil;
 }
 
 /** Takes a message before it meets the network. */

@@ -3,10 +3,17 @@ import type { Members, Message } from "./message.ts";
 
 interface SentEntry {
   readonly index: number;
+  readonly term: number;
   /** How many entries had been sent before this one was first sent. */
   readonly serial: number;
   readonly members: Members | undefined;
-  readonly previous: SentEntry | undefined;
+  /** A new leader may send the entry before it only later. */
+  readonly previousTerm: number;
+}
+
+export interface Configuration {
+  readonly index: number;
+  readonly members: Members;
 }
 
 export class Logs {
@@ -14,9 +21,8 @@ export class Logs {
   commit = 0;
   /** Some Rafts carry the commit index in a message of their own. */
   showsCommit = false;
-  /** How many entries that change the members have been sent. */
-  changes = 0;
   readonly #entries = new Map<string, SentEntry>();
+  readonly #configurations: (SentEntry & Configuration)[] = [];
   /** The last entry that the newest leader has named, and that leader's term. */
   #end: SentEntry | undefined;
   #term = 0;
@@ -24,6 +30,11 @@ export class Logs {
   /** How many different entries have been sent. */
   get size(): number {
     return this.#entries.size;
+  }
+
+  /** How many entries that change the members have been sent. */
+  get changes(): number {
+    return this.#configurations.length;
   }
 
   /** The index of the last entry that the newest leader has named. */
@@ -36,11 +47,12 @@ export class Logs {
     let last = this.#entries.get(`${before} ${indexTerm}`);
     for (const [offset, { term, members }] of entries.entries()) {
       const index = before + 1 + offset;
+      const previousTerm = last?.term ?? indexTerm;
       const known = this.#entries.get(`${index} ${term}`);
-      last = known ?? { index, serial: this.size, members, previous: last };
+      last = known ?? { index, term, serial: this.size, members, previousTerm };
       if (known !== undefined) continue;
       this.#entries.set(`${index} ${term}`, last);
-      if (members !== undefined) this.changes++;
+      if (members !== undefined) this.#configurations.push({ ...last, members });
     }
 
     if (leaderTerm < this.#term) return;
@@ -53,16 +65,27 @@ export class Logs {
 
   /** How many entries of the newest leader, up to an index, were first sent after `size` others. */
   countFresh(upTo: number, size: number): number {
-    let count = 0;
-    for (let entry = this.#end; entry !== undefined && entry.serial >= size; entry = entry.previous)
-      if (entry.index <= upTo) count++;
-    return count;
+    return this.#listBackwards().filter(({ index, serial }) => index <= upTo && serial >= size)
+      .length;
   }
 
   /** The latest configuration in the log of the newest leader. */
-  findConfiguration(): { readonly index: number; readonly members: Members } | undefined {
-    for (let entry = this.#end; entry !== undefined; entry = entry.previous)
-      if (entry.members !== undefined) return { index: entry.index, members: entry.members };
-    return undefined;
+  findConfiguration(): Configuration | undefined {
+    const known = this.#listBackwards();
+    const { index, members } = known.find((it) => it.members !== undefined) ?? {};
+    if (index !== undefined && members !== undefined) return { index, members };
+
+    // No request has shown what comes before. The newest configuration there is the likeliest.
+    const { index: first = Infinity, term = Infinity } = known.at(-1) ?? {};
+    const earlier = this.#configurations.filter((it) => it.index < first && it.term <= term);
+    return earlier.sort((one, other) => one.term - other.term || one.index - other.index).at(-1);
+  }
+
+  /** The log of the newest leader from its end, as far as requests have shown it. */
+  #listBackwards(): readonly SentEntry[] {
+    const log: SentEntry[] = [];
+    for (let it = this.#end; it; it = this.#entries.get(`${it.index - 1} ${it.previousTerm}`))
+      log.push(it);
+    return log;
   }
 }

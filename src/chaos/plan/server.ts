@@ -12,11 +12,11 @@ export class Server {
   starts = 0;
   /** From its step `start` to its step `stop`. */
   runs = false;
-  /** Whether the test is in its step `start`, `stop` or `unplug`. */
+  /** Whether the test is in its step `start` or `stop`, or is about to unplug it. */
   isChanging = false;
   /** A write has ended it, and the plan has not yet restarted it. */
   hasCrashed = false;
-  /** Its power is off, so nothing that it still does has happened. */
+  /** Its power is off, so what it still sends, applies or answers has not happened. */
   isUnplugged = false;
   /** The test has asked for its address, and its process has not yet joined. */
   isAwaited = false;

@@ -73,7 +73,6 @@ async function serveNetwork(settings: Settings, lines: ClientLines): Promise<Exi
   const seeds = new Seeds(chooseBudget(undefined, String(settings.networkSeed), undefined));
   const test = new ChaosTest({ settings, seeds, mapping: [], folder: null });
   await serveClient(test, lines, reply, Infinity);
-  await test.end();
   if (test.problem !== undefined) throw badInput(test.problem.text);
   return EXIT.holds;
 }

@@ -86,7 +86,10 @@ test("the plan reads messages by the mapping, and accuses no stall without one",
   const { output, folder } = play("ownNames", "1");
   expect(output).toContain("NO VERDICT");
   expect(output).not.toContain("FAILED");
-  writeFileSync(join(folder, "raft.mapping"), "term=era\nentries=load\nleaderCommit=settled\n");
+  writeFileSync(
+    join(folder, "raft.mapping"),
+    "term=era\nentries=load\nleaderCommit=settled\nignore=round\nignore=data\nignore=conflictIndex\n",
+  );
   const mapped = play("ownNames", "1-3", { check: ["--mapping", "raft.mapping"] }, folder);
   expect(mapped.output).toContain("in 3 of 3 runs, a majority committed");
 });

@@ -17,7 +17,7 @@ export function checkLines(lines: readonly unknown[]) {
     ...OPENING.map((it) => JSON.parse(it)),
     ...lines.map((chaos) => ({ server: "n1", chaos })),
   ];
-  return checkTraces(all);
+  return checkTraces({ lines: all });
 }
 
 /** The sorted names of the rules that a history breaks. */
