@@ -323,7 +323,7 @@ const pipelineLength = 8
 // AppendEntriesPipeline makes a call of each request. Only under faults may they overtake each other.
 // They always end in order. With Record and no faults, the transport's own pipeline is used.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
-	if network := t.node.network; network.recording != nil && !network.hasFaults() {
+	if network := t.node.network; network.recording != nil && !network.mayReorder() {
 		return t.openLoggedPipeline(id, to)
 	}
 	p := &pipeline{ended: make(chan raft.AppendFuture), closed: make(chan struct{}), previous: make(chan struct{})}
@@ -367,7 +367,7 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	go func() {
 		defer close(taken)
 		call.err = raft.ErrPipelineShutdown
-		if p.network.hasFaults() || p.isOpenAfter(lastCall) {
+		if p.network.mayReorder() || p.isOpenAfter(lastCall) {
 			call.err = p.send(call)
 		}
 		close(call.done)
@@ -443,9 +443,9 @@ func (t *transport) openLoggedPipeline(id raft.ServerID, to raft.ServerAddress) 
 // AppendEntries fails once faults have begun, or the peer is another. The library then opens a new pipeline.
 func (p *loggedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	n, from, request := p.node.network, p.node.life.server, hashicorpFields(args)
-	id, _, _ := n.plan(from, request)
+	id := n.nextID()
 	text, receiver := n.textOf(request, from, p.peer, id), n.register(p.peer)
-	if n.hasFaults() || p.findPeer() != p.peer || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
+	if n.mayReorder() || p.findPeer() != p.peer || !p.node.logText("sent", p.peer, text) || !receiver.logText("received", from, text) {
 		return nil, raft.ErrPipelineShutdown
 	}
 	p.applied.noteCommit(args.LeaderCommitIndex)

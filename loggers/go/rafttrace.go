@@ -416,7 +416,7 @@ type WireTrace struct {
 	trace *Trace
 	lines map[string]int
 	lives map[string]int
-	out   io.Writer // it gets one line in each call
+	out   func(server, event string, line []byte) error
 	line  []byte
 
 	pausedAt int64 // the size of the file before a forced step, or 0
@@ -441,7 +441,11 @@ func OpenWire(path string, servers []string, execution string, more ...Header) (
 		return nil, err
 	}
 	trace.encoder.sentEntries = map[interface{}]json.RawMessage{}
-	return &WireTrace{trace: trace, lines: map[string]int{}, lives: map[string]int{}, out: trace.file}, nil
+	out := func(_, _ string, line []byte) error {
+		_, err := trace.file.Write(line)
+		return err
+	}
+	return &WireTrace{trace: trace, lines: map[string]int{}, lives: map[string]int{}, out: out}, nil
 }
 
 // Sent logs a message that was made with To. Call it before the message leaves.
@@ -561,7 +565,7 @@ func (w *WireTrace) write(server, event string, value interface{}) error {
 	line, err := appendJSON(append(line, `,"`+event+`":`...), value)
 	if err == nil {
 		w.line = append(line, "}\n"...)
-		_, err = w.out.Write(w.line)
+		err = w.out(server, event, w.line)
 	}
 	return err
 }

@@ -9,8 +9,8 @@
 //
 // In tests that were not written for it, use rafttrace.Record(t) in place of the first two lines.
 //
-// A call has one result, so the caller never gets a reply twice. The seed chooses the faults, but the
-// Raft's goroutines and timers differ from run to run.
+// A call has one result, so the caller never gets a reply twice. The plan in lockstep.mjs chooses the faults
+// from the seed, but the Raft's goroutines and timers differ from run to run.
 
 package rafttrace
 
@@ -22,8 +22,8 @@ import (
 	"fmt"
 	"io"
 	"io/ioutil"
-	"math/rand"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -33,13 +33,8 @@ import (
 	"time"
 )
 
-// How many requests or replies of a hundred have each fault.
-const percentLost, percentRepeated, percentLate = 4, 4, 4
-
-// A late message takes up to so many election timeouts. A split, or the time between two, lasts up to so many.
-const longestDelay, longestPhase = 4, 8
-
 var errNoReply = errors.New("rafttrace: no reply")
+var errShortTimeout = errors.New("the election timeout is less than 1 ms: give a duration, such as 50*time.Millisecond")
 
 // Network logs the calls between servers, and disturbs them. Any goroutine may call its methods.
 type Network struct {
@@ -50,8 +45,6 @@ type Network struct {
 	closed chan struct{}
 	// Nil unless Record has made it. The mutex of the trace guards its fields.
 	recording *recording
-	// Nil unless a chaos test has made it.
-	director director
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
@@ -62,21 +55,10 @@ type Network struct {
 	// By a name that several servers have: the key of the one that has started last.
 	latest map[string]string
 
-	random     *rand.Rand // nil while there are no faults
-	timeout    time.Duration
-	leader     string          // the last server that sent entries in a new term
-	leaderTerm int             // that term
-	isCutOff   map[string]bool // one side of the split
-	phaseEnd   time.Time
-}
-
-// director chooses the faults in place of StartFaults. The chaos test is one.
-type director interface {
-	// noteLine gets each line "sent" or "applied" first. It returns false if the server has crashed.
-	noteLine(server, event string, text []byte) bool
-	// chooseDelays has one delay for each copy of a message that arrives.
-	chooseDelays(from, to string) []time.Duration
-	reorders() bool
+	// Nil while there are none.
+	faults *faults
+	// Nil except between StartFaults and EndFaults. It plans the faults for the servers that are known.
+	ownFaults *ownFaults
 }
 
 // Node is one incarnation of a server in a network.
@@ -154,22 +136,27 @@ func Numbered(count int) (servers []string) {
 }
 
 // StartFaults begins to lose, repeat and delay messages, and to split the network. The Raft's election
-// timeout scales the delays.
+// timeout scales the delays. It needs Node.js and lockstep.mjs, as Check does, and panics without them.
 func (n *Network) StartFaults(seed int64, electionTimeout time.Duration) {
 	if electionTimeout < time.Millisecond {
-		panic("rafttrace: the election timeout is less than 1 ms: give a duration, such as 300*time.Millisecond")
+		panic("rafttrace: " + errShortTimeout.Error())
 	}
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	n.random, n.timeout = rand.New(rand.NewSource(seed)), electionTimeout
-	n.isCutOff, n.phaseEnd = nil, time.Now().Add(n.upTo(longestPhase))
+	if n.faults != nil && n.ownFaults == nil {
+		panic("rafttrace: the network of a chaos test has its faults already: remove StartFaults")
+	}
+	n.endFaults()
+	// JSON would round the last digits of a seed from a clock.
+	n.ownFaults = &ownFaults{seed: seed % 1e15, wait: electionTimeout / 10}
+	n.updateFaults()
 }
 
 // EndFaults heals the network. Late messages still arrive.
 func (n *Network) EndFaults() {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	n.random, n.isCutOff = nil, nil
+	n.endFaults()
 }
 
 // Start begins an incarnation of a server. If the server has run before, it logs a restart. The old
@@ -266,6 +253,7 @@ func (n *Network) Close() error {
 	case <-n.closed:
 	default:
 		close(n.closed)
+		n.endFaults()
 		if err := n.closeTrace(); n.failure == nil {
 			n.failure = err
 		}
@@ -295,9 +283,6 @@ func (node *Node) Wrap(peer interface{}, call Call) Call {
 
 // Applied logs that the state machine gets the command of the entry at this index.
 func (node *Node) Applied(index, command interface{}) {
-	if director := node.network.director; director != nil {
-		director.noteLine(node.life.server, "applied", []byte(fmt.Sprintf(`{"index":%d}`, index)))
-	}
 	node.log(func(trace *WireTrace) error { return trace.Applied(node.life, index, command) })
 }
 
@@ -357,54 +342,49 @@ type outcome struct {
 	err   error
 }
 
-// exchange sends a request, and fills the reply with the first one that comes back in time.
+// exchange sends a request, and fills the reply with the first one that comes back.
 func (node *Node) exchange(peer string, request encoded, args, reply interface{}, deliver deliverer) error {
-	n, from := node.network, node.life.server
-	id, copies, patience := n.plan(from, request)
+	n, from, id := node.network, node.life.server, node.network.nextID()
 	text := n.textOf(request, from, peer, id)
 	if !node.logText("sent", peer, text) {
 		// A stopped server may retry in a loop.
 		time.Sleep(10 * time.Millisecond)
 		return errNoReply
 	}
-	trips := n.chooseTrips(from, peer, copies)
-	copies = len(trips)
-	outcomes := make(chan outcome, copies)
-	send := func(args interface{}, travel trip) {
+	send := func(args interface{}) outcome {
 		fresh := reflect.New(reflect.TypeOf(reply).Elem())
-		response, err := n.roundTrip(from, peer, id, text, travel, func() (encoded, error) { return deliver(args, fresh.Interface()) })
-		outcomes <- outcome{fresh, response, err}
+		response, err := n.handle(from, peer, id, text, func() (encoded, error) { return deliver(args, fresh.Interface()) })
+		return outcome{fresh, response, err}
 	}
-	if n.recording != nil && copies == 1 && patience == 0 {
-		// The transport gets the very call that it would get without the wrapper.
-		send(args, trips[0])
-	} else {
-		for _, travel := range trips {
-			// The caller may change its arguments once it has given up.
-			go send(deepCopy(reflect.ValueOf(args)).Interface(), travel)
+	faults := n.findFaults()
+	isOnTime := false
+	for _, each := range faults.takeFate(from, peer) {
+		if each.isOnTime && !isOnTime {
+			isOnTime = true
+			continue
 		}
+		// The caller may change its arguments once its call has ended.
+		copied := deepCopy(reflect.ValueOf(args)).Interface()
+		go faults.deliverLater(each, func() { send(copied) })
 	}
-	var givesUp <-chan time.Time
-	if patience > 0 {
-		timer := time.NewTimer(patience)
-		defer timer.Stop()
-		givesUp = timer.C
+	if !isOnTime {
+		// The call fails, so that the next one can overtake it. That takes time, because a Raft may retry at once.
+		time.Sleep(faults.wait)
+		return errNoReply
 	}
-	err := errNoReply
-	for ; copies > 0; copies-- {
-		select {
-		case first := <-outcomes:
-			if first.err != nil {
-				err = first.err
-			} else if node.logText("received", peer, first.text) {
-				reflect.ValueOf(reply).Elem().Set(first.reply.Elem())
-				return nil
-			}
-		case <-givesUp:
-			return errNoReply
-		}
+	if n.recording == nil || faults != nil {
+		// As on a wire, the peer shares no memory with the caller.
+		args = deepCopy(reflect.ValueOf(args)).Interface()
 	}
-	return err
+	result := send(args)
+	if result.err != nil {
+		return result.err
+	}
+	if !n.findFaults().awaitReply(peer, from) || !node.logText("received", peer, result.text) {
+		return errNoReply
+	}
+	reflect.ValueOf(reply).Elem().Set(result.reply.Elem())
+	return nil
 }
 
 // textOf writes a message once for both its ends, and names these. Otherwise the check would take a field
@@ -422,15 +402,12 @@ func (n *Network) textOf(message encoded, from, to string, id int64) jsonText {
 	return text
 }
 
-// roundTrip takes one copy of a request to the peer, and its reply back.
-func (n *Network) roundTrip(from, to string, id int64, request jsonText, travel trip, deliver func() (encoded, error)) (jsonText, error) {
-	if !travel() {
-		return nil, errNoReply
-	}
+// handle gives one copy of a request to the peer, and logs its reply as sent.
+func (n *Network) handle(from, to string, id int64, request jsonText, deliver func() (encoded, error)) (jsonText, error) {
 	receiver := n.register(to)
 	isListed := n.recording != nil || contains(n.servers, to) || n.started(to) != nil
 	if isListed && !receiver.logText("received", from, request) {
-		n.sleep(10 * time.Millisecond)
+		time.Sleep(10 * time.Millisecond)
 		return nil, errNoReply
 	}
 	fields, err := deliver()
@@ -443,7 +420,7 @@ func (n *Network) roundTrip(from, to string, id int64, request jsonText, travel 
 	// If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is
 	// lost.
 	response := n.textOf(fields, to, from, id)
-	if !receiver.logText("sent", from, response) || !n.chooseTrips(to, from, 1)[0]() {
+	if !receiver.logText("sent", from, response) {
 		return nil, errNoReply
 	}
 	return response, nil
@@ -458,123 +435,18 @@ func contains(servers []string, server string) bool {
 	return false
 }
 
-// plan gives a request its id, says how often it is sent, and when the caller gives up: never, if that is 0.
-func (n *Network) plan(from string, request encoded) (id int64, copies int, patience time.Duration) {
+func (n *Network) nextID() int64 {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	n.calls++
-	if request["type"] == "AppendEntriesRequest" {
-		if term := termOf(request); term > n.leaderTerm {
-			n.leader, n.leaderTerm = from, term
-		}
-	}
-	copies = 1
-	if n.happens(percentRepeated) {
-		copies = 2
-	}
-	// In a chaos test, two of three callers give up.
-	if n.happens(70) || n.director != nil && n.director.reorders() && n.calls%3 != 0 {
-		patience = n.timeout / 2
-	}
-	return n.firstID + n.calls, copies, patience
+	return n.firstID + n.calls
 }
 
-func termOf(request encoded) int {
-	if term, isPlain := request["term"].(uint64); isPlain {
-		return int(term)
-	}
-	term, _ := strconv.Atoi(fmt.Sprint(fieldOf(request, "term")))
-	return term
-}
-
-func (n *Network) hasFaults() bool {
+// mayReorder says whether one request may overtake another.
+func (n *Network) mayReorder() bool {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	return n.random != nil || n.director != nil && n.director.reorders()
-}
-
-// trip waits as long as one copy of a message takes, and says whether it arrives.
-type trip func() bool
-
-// chooseTrips gives at least one trip. A director chooses the number of copies itself.
-func (n *Network) chooseTrips(from, to string, copies int) (trips []trip) {
-	if n.director == nil {
-		for ; copies > 0; copies-- {
-			trips = append(trips, func() bool { return n.travel(from, to) })
-		}
-		return trips
-	}
-	for _, delay := range n.director.chooseDelays(from, to) {
-		delay := delay
-		trips = append(trips, func() bool { return n.sleep(delay) })
-	}
-	if trips != nil {
-		return trips
-	}
-	// A loss takes time too, because a Raft may retry at once.
-	return []trip{func() bool {
-		n.sleep(n.timeout / 10)
-		return false
-	}}
-}
-
-// travel waits as long as a message takes, and says whether it arrives. A loss takes time too.
-func (n *Network) travel(from, to string) bool {
-	n.mutex.Lock()
-	n.changeSplit()
-	var delay time.Duration
-	isLost := n.happens(percentLost) || n.isCutOff[from] != n.isCutOff[to]
-	if isLost {
-		delay = n.upTo(0.5)
-	} else if n.happens(percentLate) {
-		delay = n.upTo(longestDelay)
-	} else if n.random != nil {
-		delay = n.upTo(0.05)
-	}
-	n.mutex.Unlock()
-	return n.sleep(delay) && !isLost
-}
-
-// changeSplit heals or splits the network when its time has come. Every second split cuts off the leader.
-func (n *Network) changeSplit() {
-	if n.random == nil || time.Now().Before(n.phaseEnd) {
-		return
-	}
-	n.phaseEnd = time.Now().Add(n.upTo(longestPhase))
-	if n.isCutOff != nil && n.happens(70) {
-		n.isCutOff = nil
-		return
-	}
-	n.isCutOff = map[string]bool{}
-	percent := 50
-	if n.happens(50) {
-		n.isCutOff[n.leader], percent = true, 15
-	}
-	for _, server := range n.servers {
-		n.isCutOff[server] = n.isCutOff[server] || n.happens(percent)
-	}
-}
-
-func (n *Network) happens(percent int) bool { return n.random != nil && n.random.Intn(100) < percent }
-
-// upTo gives a random time of up to so many election timeouts.
-func (n *Network) upTo(timeouts float64) time.Duration {
-	return time.Duration(n.random.Float64() * timeouts * float64(n.timeout))
-}
-
-// sleep returns false if the network is closed first.
-func (n *Network) sleep(duration time.Duration) bool {
-	if duration == 0 {
-		return true
-	}
-	timer := time.NewTimer(duration)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-n.closed:
-		return false
-	}
+	return n.ownFaults != nil || n.faults != nil && !n.faults.isOrdered
 }
 
 // started gives nil for a server that has never started.
@@ -594,7 +466,7 @@ func (n *Network) note(err error) {
 	}
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	if n.failure == nil && !errors.Is(err, os.ErrClosed) {
+	if n.failure == nil && !errors.Is(err, os.ErrClosed) && !errors.Is(err, errCutOff) {
 		n.failure = err
 	}
 }
@@ -614,10 +486,8 @@ func (n *Network) encode(server string, message interface{}) encoded {
 
 // logText writes a line whose value is encoded already. The peer is the server itself if it is no message.
 func (node *Node) logText(event, peer string, text jsonText) bool {
-	if director := node.network.director; director != nil && event != "received" {
-		if node.hasStopped() || !director.noteLine(node.life.server, event, text) {
-			return false
-		}
+	if event == "sent" {
+		node.network.showToOwnPlan(node.life.server, text)
 	}
 	// To allocate under the lock of the trace would hold up all servers.
 	var life, value interface{} = node.life, text
@@ -676,6 +546,304 @@ func deepCopy(value reflect.Value) reflect.Value {
 		}
 	}
 	return copied
+}
+
+// The next part takes the faults from the plan. Lockstep's loggers/chaos-protocol.md describes the lines.
+
+var errCutOff = errors.New("rafttrace: the chaos test drops this message")
+
+// A call waits so many waits for a late reply. Otherwise it could block a step.
+const longestWait = 120
+
+// plan is a connection to `lockstep.mjs chaos-plan`. Its mutex also guards all faults that come from it.
+type plan struct {
+	sync.Mutex
+	connection io.Closer
+	lines      *bufio.Writer
+	replies    *bufio.Reader
+	isGone     bool
+
+	child *exec.Cmd
+	// A pipe would need a goroutine that reads it, and that would stop the clock of testing/synctest.
+	report *os.File
+}
+
+func startPlan(options map[string]interface{}) (*plan, error) {
+	program := findLockstep()
+	if program == "" {
+		return nil, errors.New("lockstep.mjs was not found: put it into your repository, or set LOCKSTEP to its path")
+	}
+	first, err := json.Marshal(options)
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{child: exec.Command("node", program, "chaos-plan")}
+	if p.report, err = ioutil.TempFile("", "lockstep-report-"); err != nil {
+		return nil, err
+	}
+	// A panic must leave no file behind. Windows cannot remove an open file, so finish tries again.
+	_ = os.Remove(p.report.Name())
+	p.child.Stderr = p.report
+	input, err := p.child.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	output, err := p.child.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	p.connection, p.lines, p.replies = input, bufio.NewWriterSize(input, 1<<16), bufio.NewReader(output)
+	p.tell(string(first))
+	return p, p.child.Start()
+}
+
+// tell needs the mutex. The writer keeps its first error for the next question.
+func (p *plan) tell(fields ...string) {
+	_, _ = p.lines.WriteString(strings.Join(fields, "\t") + "\n")
+}
+
+// ask needs the mutex. It gives nil if the reply is empty, or if the plan has exited.
+func (p *plan) ask(fields ...string) []string {
+	p.tell(fields...)
+	_ = p.lines.Flush()
+	reply, err := p.replies.ReadString('\n')
+	p.isGone = p.isGone || err != nil
+	if reply = strings.TrimRight(reply, "\r\n"); p.isGone || reply == "" {
+		return nil
+	}
+	return strings.Split(reply, "\t")
+}
+
+// finish waits for the plan's exit. The error is nil only if its verdict is green.
+func (p *plan) finish() (report string, err error) {
+	p.Lock()
+	defer p.Unlock()
+	p.isGone = true
+	_ = p.lines.Flush()
+	_ = p.connection.Close()
+	err = p.child.Wait()
+	text, _ := ioutil.ReadAll(io.NewSectionReader(p.report, 0, 1<<30))
+	_ = p.report.Close()
+	_ = os.Remove(p.report.Name())
+	return string(text), err
+}
+
+// faults has the plan's last word on one run. A nil pointer stands for a network without faults.
+type faults struct {
+	plan      *plan
+	seed      string
+	servers   []string
+	isOrdered bool
+	wait      time.Duration
+	// refresh renews the state where no step of the test does. It runs under the mutex.
+	refresh func()
+
+	state   []int
+	turns   map[int]int // by a link: how many messages have taken its fates
+	isOver  bool
+	hasUsed map[string]bool
+	// Late messages still arrive after EndFaults, but not after the end of a chaos run.
+	hasHealed bool
+}
+
+// The places of a server's numbers in the state.
+const (
+	stateAsks = iota
+	stateReachable
+	stateWrite
+)
+
+func newFaults(p *plan, seed string, servers []string, isOrdered bool, wait time.Duration) *faults {
+	f := &faults{plan: p, seed: seed, servers: servers, isOrdered: isOrdered, wait: wait, refresh: func() {}}
+	f.state = make([]int, 1+3*len(servers)+6*len(servers)*len(servers))
+	f.turns, f.hasUsed = map[int]int{}, map[string]bool{}
+	return f
+}
+
+// ask needs the mutex. It stores the state, and gives the fields before that. They are nil after the run.
+func (f *faults) ask(question string, more ...string) []string {
+	if f.isOver {
+		return nil
+	}
+	reply := f.plan.ask(append([]string{question, f.seed}, more...)...)
+	count := len(reply) - len(f.state)
+	if count <= 0 {
+		f.isOver = true
+		return nil
+	}
+	for place, number := range reply[count:] {
+		f.state[place], _ = strconv.Atoi(number)
+	}
+	return reply[:count]
+}
+
+// tell needs the mutex.
+func (f *faults) tell(kind, text string) {
+	if !f.isOver {
+		f.plan.tell(kind, f.seed, text)
+	}
+}
+
+// noteUse needs the mutex.
+func (f *faults) noteUse(what string) {
+	if !f.hasUsed[what] {
+		f.hasUsed[what] = true
+		f.tell("used", what)
+	}
+}
+
+// placeOf gives -1 for a server that the plan does not know.
+func (f *faults) placeOf(server string) int {
+	for place, each := range f.servers {
+		if each == server {
+			return place
+		}
+	}
+	return -1
+}
+
+// read needs the mutex.
+func (f *faults) read(place, field int) int { return f.state[1+3*place+field] }
+
+// messageCopy is a copy of a message on its way.
+type messageCopy struct {
+	receiver, due int
+	isOnTime      bool
+}
+
+// takeFate gives the copies of the next message on a link.
+func (f *faults) takeFate(from, to string) (copies []messageCopy) {
+	if f == nil || f.placeOf(from) < 0 || f.placeOf(to) < 0 {
+		return []messageCopy{{isOnTime: true}}
+	}
+	f.plan.Lock()
+	defer f.plan.Unlock()
+	f.noteUse("network")
+	f.refresh()
+	if f.isOver {
+		return nil
+	}
+	count, receiver := len(f.servers), f.placeOf(to)
+	link := f.placeOf(from)*count + receiver
+	first := 1 + 3*count + 6*link + 2*(f.turns[link]%3)
+	f.turns[link]++
+	for _, delay := range f.state[first : first+2] {
+		// On an ordered link, another goroutine could overtake one that sleeps. So nothing is late there.
+		isOnTime := delay == 0 || f.isOrdered
+		if delay >= 0 && (!isOnTime || f.read(receiver, stateReachable) == 1) {
+			copies = append(copies, messageCopy{receiver, f.state[0] + delay, isOnTime})
+		}
+	}
+	return copies
+}
+
+// look says how a copy stands now.
+func (f *faults) look(message messageCopy) (isDue, isReachable, isOver bool) {
+	f.plan.Lock()
+	defer f.plan.Unlock()
+	f.refresh()
+	if f.isOver {
+		return f.hasHealed, f.hasHealed, true
+	}
+	return f.state[0] >= message.due, f.read(message.receiver, stateReachable) == 1, false
+}
+
+// deliverLater keeps a copy while its receiver is down, so that it can meet the next incarnation.
+func (f *faults) deliverLater(message messageCopy, deliver func()) {
+	for ; ; time.Sleep(f.wait) {
+		if isDue, isReachable, isOver := f.look(message); isDue && isReachable {
+			deliver()
+			return
+		} else if isOver {
+			return
+		}
+	}
+}
+
+// awaitReply says whether a reply arrives. A loss takes time too, because a Raft may retry at once.
+func (f *faults) awaitReply(from, to string) bool {
+	copies := f.takeFate(from, to)
+	if len(copies) == 0 {
+		time.Sleep(f.wait)
+		return false
+	}
+	isDue, isReachable := copies[0].isOnTime, true
+	for waits := 0; !isDue && isReachable && waits < longestWait; waits++ {
+		time.Sleep(f.wait)
+		isDue, isReachable, _ = f.look(copies[0])
+	}
+	return isDue && isReachable
+}
+
+// ownFaults has the arguments of StartFaults.
+type ownFaults struct {
+	seed int64
+	wait time.Duration
+}
+
+// The plan knows at most so many servers. The links of further ones have no faults.
+const mostServers = 16
+
+func (n *Network) findFaults() *faults {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.updateFaults()
+	return n.faults
+}
+
+// updateFaults needs the mutex of the network. With Record, servers appear later, and each needs a new plan.
+func (n *Network) updateFaults() {
+	own, servers := n.ownFaults, n.servers[:smaller(len(n.servers), mostServers)]
+	if own == nil || len(servers) < 2 || n.faults != nil && len(n.faults.servers) == len(servers) {
+		return
+	}
+	n.endFaults()
+	p, err := startPlan(map[string]interface{}{"ordered": false, "onlyNetwork": own.seed, "names": servers})
+	if err != nil {
+		panic("rafttrace: StartFaults: " + err.Error())
+	}
+	run := p.ask("runs")
+	if run == nil {
+		report, err := p.finish()
+		panic(fmt.Sprintf("rafttrace: StartFaults: %v\n%s", err, report))
+	}
+	f := newFaults(p, run[0], servers, false, own.wait)
+	f.ask("next")
+	// The messages move the plan's clock, so that no goroutine outlives the test.
+	asked := time.Now()
+	f.refresh = func() {
+		for ; !f.isOver && time.Since(asked) >= f.wait; asked = asked.Add(f.wait) {
+			f.ask("next")
+		}
+	}
+	n.faults, n.ownFaults = f, own
+}
+
+// endFaults needs the mutex of the network. It ends only those of StartFaults.
+func (n *Network) endFaults() {
+	if f := n.faults; f != nil && n.ownFaults != nil {
+		f.plan.Lock()
+		hasFailed := f.isOver
+		f.isOver, f.hasHealed = true, !n.isClosed()
+		f.plan.Unlock()
+		if report, err := f.plan.finish(); hasFailed && n.failure == nil {
+			n.failure = fmt.Errorf("the plan of the faults has ended early: %v\n%s", err, report)
+		}
+		n.faults = nil
+	}
+	n.ownFaults = nil
+}
+
+// showToOwnPlan lets the plan of StartFaults find the leader. That of a chaos test gets the whole trace.
+func (n *Network) showToOwnPlan(server string, message jsonText) {
+	n.mutex.Lock()
+	f, isOwn := n.faults, n.ownFaults != nil
+	n.mutex.Unlock()
+	if isOwn && f != nil && f.placeOf(server) >= 0 {
+		f.plan.Lock()
+		defer f.plan.Unlock()
+		f.tell("log", fmt.Sprintf(`{"server":%s,"sent":%s}`, appendString(nil, server), []byte(message)))
+	}
 }
 
 // The rest of this file is for tests that were not written for the wrapper.
@@ -770,7 +938,7 @@ func startRecording(test NetworkTest, name string, more []Header) (*Network, err
 	network.recording = &recording{file: file, buffer: bufio.NewWriterSize(file, recordingBuffer), name: name, more: more}
 	network.recording.parts = []*part{{links: map[string]string{}}}
 	network.recording.firstVoters, network.recording.follows = map[string][]string{}, map[string]string{}
-	trace.out = network.recording
+	trace.out = network.recording.write
 	// The headers come last. If the process dies first, the check asks about this file.
 	return network, file.Truncate(0)
 }
@@ -859,7 +1027,6 @@ func (n *Network) closeTrace() (err error) {
 	if n.recording == nil {
 		return n.trace.Close()
 	}
-	n.random, n.isCutOff = nil, nil
 	n.changeRecording("Close", func(r *recording) {
 		r.pauses++
 		err = r.finish(n.servers)
@@ -911,12 +1078,13 @@ func (r *recording) beginPart(voters []string) {
 
 func (r *recording) last() *part { return r.parts[len(r.parts)-1] }
 
-func (r *recording) Write(line []byte) (int, error) {
+func (r *recording) write(_, _ string, line []byte) error {
 	if r.pauses > 0 {
-		return len(line), nil
+		return nil
 	}
 	r.last().size += int64(len(line))
-	return r.buffer.Write(line)
+	_, err := r.buffer.Write(line)
+	return err
 }
 
 // finish replaces the file by one that has a header and the lines for each cluster of each part.

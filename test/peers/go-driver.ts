@@ -152,7 +152,12 @@ export async function drive<Printed = Driven>(
   planted = "",
 ): Promise<Printed> {
   const args = ["-out", out, ...flags];
-  const env = { ...process.env, [PLANTED]: planted };
+  // The wrapper for Go takes its faults from the built file.
+  const env = {
+    ...process.env,
+    [PLANTED]: planted,
+    LOCKSTEP: join(HERE, "../../dist/lockstep.mjs"),
+  };
   try {
     return JSON.parse((await execute(program, args, { env })).stdout);
   } catch (error) {

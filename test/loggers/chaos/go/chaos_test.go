@@ -1,139 +1,234 @@
-// The plan's table, and chaos tests without a Raft. It is copied beside the logger.
+// Chaos tests in one process. go.costly.test.ts runs each, and reads its report.
 
-package rafttrace
+package cases
 
 import (
 	"errors"
-	"fmt"
-	"io/ioutil"
-	"strconv"
-	"strings"
+	"os"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"cases/rafttrace"
 )
 
-// table.ts explains the inputs.
-func TestTable(t *testing.T) {
-	table, err := ioutil.ReadFile("../plan.tsv")
-	if err != nil {
-		t.Fatal(err)
+// plant says whether the variable PLANT names this bug.
+func plant(name string) bool { return os.Getenv("PLANT") == name }
+
+type cluster struct {
+	run          *rafttrace.ChaosRun
+	incarnations sync.Map
+}
+
+type incarnation struct {
+	*cluster
+	life     rafttrace.Life
+	server   *server
+	disk     stored
+	commands []string
+	waiting  sync.Map
+}
+
+func (i *incarnation) save(state stored) error {
+	err := i.run.BeforeWrite(i.life, false)
+	if err == nil {
+		i.disk = state
 	}
-	var plan *chaosPlan
-	var log []string
-	for _, line := range strings.Split(strings.TrimSpace(string(table)), "\n") {
-		columns := strings.Split(line, "\t")
-		words := strings.Fields(columns[0])
-		if log = nil; words[0] == "plan" {
-			seed, _ := strconv.Atoi(words[1])
-			note := func(text string) { log = append(log, text) }
-			plan = newChaosPlan(seed, strings.Split("abcde", ""), words[2] == "ordered", strings.Split(words[3], ","), note)
+	return err
+}
+
+func (i *incarnation) send(m message) {
+	if i.run.Trace.Sent(i.life, rafttrace.To(m.To, m)) != nil {
+		return
+	}
+	i.run.Carry(m.From, m.To, func() {
+		if peer := i.find(m.To); peer != nil && i.run.Trace.Received(peer.life, rafttrace.From(m.From, m)) == nil {
+			go peer.server.receive(m)
 		}
-		first := answer(plan, words)
-		if given := strings.Join(append([]string{first}, log...), "; "); given != columns[1] {
-			t.Fatalf("the table has\n%s\nand Go answers\n%s", line, given)
+	})
+}
+
+func (i *incarnation) apply(index int, command any) {
+	_ = i.run.Trace.Applied(i.life, index, command)
+	if text, isCommand := command.(string); isCommand {
+		i.commands = append(i.commands, text)
+		if _, isAwaited := i.waiting.LoadAndDelete(text); isAwaited {
+			i.run.Answered(text)
 		}
 	}
 }
 
-func answer(plan *chaosPlan, words []string) string {
-	number := func(at int) int { value, _ := strconv.Atoi(words[at]); return value }
-	var parts []string
-	switch words[0] {
-	case "waits":
-		for end := plan.now + number(1); plan.now < end && plan.next() != nil; {
-		}
-		return strconv.Itoa(plan.now)
-	case "delays":
-		for _, from := range plan.all {
-			for _, to := range plan.all {
-				parts = append(parts, strings.NewReplacer("[]", "-", "[", "", "]", "", " ", "+").Replace(fmt.Sprint(plan.chooseDelays(from, to))))
-			}
-		}
-		return strings.Join(parts, " ")
-	case "writes":
-		for turn := 0; turn < 3*len(plan.all); turn++ {
-			parts = append(parts, map[bool]string{false: "0", true: "1"}[plan.allowsWrite(turn/3, words[1] == "mayFail")])
-		}
-		return strings.Join(parts, "")
-	case "rejections":
-		for turn := 0; turn < 2*len(plan.all); turn++ {
-			parts = append(parts, map[bool]string{false: "0", true: "1"}[plan.allowsRejection(turn/2)])
-		}
-		return strings.Join(parts, "")
-	case "sent":
-		plan.noteSent(number(1), int64(number(2)), words[3] == "leader")
-	case "applied":
-		plan.noteApplied(int64(number(1)))
-	}
-	return map[bool]string{false: "ok", true: "committed"}[plan.hasCommitted]
+func (c *cluster) find(name string) *incarnation {
+	found, _ := c.incarnations.Load(name)
+	last, _ := found.(*incarnation)
+	return last
 }
 
-var quick = Chaos{Links: Unordered, ElectionTimeout: time.Millisecond, Runs: 2}
+func (c *cluster) start(name string) {
+	c.run.Network.Start(name)
+	next := &incarnation{cluster: c, life: c.run.Trace.Life(name)}
+	if last := c.find(name); last != nil {
+		next.disk = last.disk
+	}
+	next.server = startServer(name, c.run.Servers, next.disk, next)
+	next.server.step(func() { next.server.votesTwice = plant("second vote") })
+	c.incarnations.Store(name, next)
+}
 
-func idle(run *ChaosRun) {
-	for run.Next() != nil {
+func (i *incarnation) propose(command string) {
+	i.waiting.Store(command, true)
+	if isTaken := i.server.propose(command); !isTaken || plant("wrong refusal") {
+		i.waiting.Delete(command)
+		i.run.Refused(command)
+	} else if plant("early answer") {
+		i.waiting.Delete(command)
+		i.run.Answered(command)
 	}
 }
 
-func TestNeverGreenForNothing(t *testing.T) {
-	for text, play := range map[string]func(*ChaosRun){
-		"No run committed": idle,
-		"No message has met": func(run *ChaosRun) {
-			node := run.Network.Start("n1")
-			for number := 1; run.Next() != nil; number++ {
-				node.Applied(number, "c")
-			}
-		},
-		"has not taken all steps": func(*ChaosRun) {},
-		"LOCKSTEP_SEEDS=2 go test -run '^TestNeverGreenForNothing$'": func(run *ChaosRun) {
-			if idle(run); run.Seed == 2 {
-				run.Report(errors.New("broken"))
-			}
-		},
-	} {
-		if err := quick.test(t, play); err == nil || !strings.Contains(err.Error(), text) {
-			t.Errorf("expected %q, and got %v", text, err)
+func play(run *rafttrace.ChaosRun) {
+	c := &cluster{run: run}
+	for step := run.Next(); step != nil; step = run.Next() {
+		switch last := c.find(step.Server); step.Kind {
+		case "start":
+			c.start(step.Server)
+		case "stop":
+			last.server.stop()
+		case "propose":
+			last.propose(step.Command)
+		case "inspect":
+			last.server.step(func() {
+				state := slices.Clone(last.commands)
+				if plant("wrong state") {
+					slices.Reverse(state)
+				}
+				run.Answered(step.Command, state)
+			})
+		case "wait":
+			time.Sleep(timeout / 10)
 		}
 	}
-	if err := (Chaos{ElectionTimeout: time.Second}).test(t, idle); !strings.Contains(fmt.Sprint(err), "set Links") {
-		t.Errorf("expected a question about the links, and got %v", err)
-	}
+}
+
+var chaos = rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: timeout, Runs: 6, Together: 3, Offers: []string{"inspect"}}
+
+// In virtual time, a busy machine starves no run.
+func TestRaft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		chaos.Test(t, play)
+		// The clock stops when this function returns, so the last goroutines must end first.
+		time.Sleep(time.Minute)
+	})
+}
+
+func TestWithoutLinks(t *testing.T) { rafttrace.Chaos{ElectionTimeout: timeout}.Test(t, play) }
+
+func TestUnknownOffer(t *testing.T) {
+	rafttrace.Chaos{Links: rafttrace.Ordered, ElectionTimeout: timeout, Offers: []string{"dance"}}.Test(t, play)
+}
+
+func TestTakesNoStep(t *testing.T) { chaos.Test(t, func(*rafttrace.ChaosRun) {}) }
+
+// TestError has an error in the place that PLANT names.
+func TestError(t *testing.T) {
+	planted := errors.New("the planted error")
+	chaos.Test(t, func(run *rafttrace.ChaosRun) {
+		step := run.Next()
+		switch os.Getenv("PLANT") {
+		case "play":
+			panic(planted)
+		case "goroutine":
+			go func() { panic(planted) }()
+			select {}
+		case "report":
+			run.Report(planted)
+		case "t.Error":
+			t.Error(planted)
+		case "t.Fatal":
+			t.Fatal(planted)
+		case "handler":
+			node := run.Network.Start(step.Server)
+			for run.Next() != nil {
+				node.Wrap("n2", func(string, any, any) bool { panic(planted) })("Ping", &ping{}, &ping{})
+			}
+		case "blocked step":
+			select {}
+		}
+		for run.Next() != nil {
+		}
+	})
 }
 
 type ping struct{ Number int }
 
+// withoutVerdict is for a test that has no Raft.
+type withoutVerdict struct{ *testing.T }
+
+func (withoutVerdict) Fatalf(string, ...any) {}
+
+type pings struct {
+	answered, lost, copies, overtaken, crashes, heardAfterCrash, slowWrites atomic.Int32
+}
+
 // n1 writes and then calls n2, in each wait.
-func TestNetworkFollowsThePlan(t *testing.T) {
-	for _, links := range []Links{Unordered, Ordered} {
-		var lost, copies, crashes, heardAfterCrash int32
-		Chaos{Links: links, ElectionTimeout: time.Millisecond, Runs: 3}.Test(t, func(run *ChaosRun) {
-			var node *Node
-			for step, number := run.Next(), 0; step != nil; step, number = run.Next(), number+1 {
-				if step.Kind == "start" && step.Server == "n1" {
-					node = run.Network.Start("n1")
-				}
-				if step.Kind != "wait" {
-					continue
-				}
-				hasCrashed, arrivals := run.BeforeWrite("n1", false) != nil, new(int32)
-				isAnswered := node.Wrap("n2", func(string, interface{}, interface{}) bool {
-					if atomic.AddInt32(arrivals, 1) > 1 {
-						atomic.AddInt32(&copies, 1)
-					}
-					return true
-				})("Ping", &ping{number}, &ping{})
-				node.Applied(number, "c")
-				if hasCrashed {
-					crashes++
-					heardAfterCrash += atomic.LoadInt32(arrivals)
-				} else if !isAnswered {
-					lost++
+func (p *pings) play(run *rafttrace.ChaosRun) {
+	var node *rafttrace.Node
+	var latest atomic.Int32
+	for step, number := run.Next(), 0; step != nil; step, number = run.Next(), number+1 {
+		switch {
+		case step.Kind == "start":
+			if started := run.Network.Start(step.Server); step.Server == "n1" {
+				node = started
+			}
+		case step.Kind == "stop":
+			run.Network.Stop(step.Server)
+		case step.Kind == "wait":
+			before := time.Now()
+			hasCrashed := run.BeforeWrite("n1", false) != nil
+			count(&p.slowWrites, time.Since(before) > 0)
+			var arrivals atomic.Int32
+			own := int32(number)
+			isAnswered := node.Wrap("n2", func(string, any, any) bool {
+				count(&p.copies, arrivals.Add(1) > 1)
+				count(&p.overtaken, latest.Swap(own) > own)
+				count(&p.heardAfterCrash, hasCrashed)
+				return true
+			})("Ping", &ping{number}, &ping{})
+			count(&p.crashes, hasCrashed)
+			count(&p.answered, isAnswered)
+			count(&p.lost, !isAnswered && !hasCrashed)
+			time.Sleep(timeout / 10)
+		}
+	}
+}
+
+func count(counter *atomic.Int32, holds bool) {
+	if holds {
+		counter.Add(1)
+	}
+}
+
+func TestCallsFollowThePlan(t *testing.T) {
+	for _, links := range []rafttrace.Links{rafttrace.Unordered, rafttrace.Ordered} {
+		synctest.Test(t, func(t *testing.T) {
+			var p pings
+			rafttrace.Chaos{Links: links, ElectionTimeout: timeout, Runs: 12, Together: 12}.Test(withoutVerdict{t}, p.play)
+			time.Sleep(time.Minute)
+			expect := func(what string, counter *atomic.Int32, isExpected bool) {
+				if counter.Load() > 0 != isExpected {
+					t.Errorf("links %d: %d %s", links, counter.Load(), what)
 				}
 			}
+			expect("answered calls", &p.answered, true)
+			expect("lost calls", &p.lost, true)
+			expect("crashes", &p.crashes, true)
+			expect("slow writes", &p.slowWrites, true)
+			expect("requests of a crashed server", &p.heardAfterCrash, false)
+			expect("repeated requests", &p.copies, links == rafttrace.Unordered)
+			expect("overtaken requests", &p.overtaken, links == rafttrace.Unordered)
 		})
-		if hasCopies := atomic.LoadInt32(&copies) > 0; lost == 0 || crashes == 0 || heardAfterCrash > 0 || hasCopies != (links == Unordered) {
-			t.Errorf("links %d: %d lost, %d crashes, %d heard after them, copies: %v", links, lost, crashes, heardAfterCrash, hasCopies)
-		}
 	}
 }

@@ -3,6 +3,11 @@
 package example
 
 import (
+	"encoding/json"
+	"io"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,21 +19,21 @@ const timeout = 50 * time.Millisecond
 
 type cluster struct {
 	t          *testing.T
-	servers    map[string]*raft.Raft
-	stores     map[string]*raft.InmemStore
-	snapshots  map[string]*raft.InmemSnapshotStore
+	servers    map[string]*server
+	disks      map[string]*disk
 	transports map[string]*raft.InmemTransport
 }
 
 func newCluster(t *testing.T, names []string) *cluster {
-	c := &cluster{t, map[string]*raft.Raft{}, map[string]*raft.InmemStore{}, map[string]*raft.InmemSnapshotStore{}, map[string]*raft.InmemTransport{}}
+	c := &cluster{t, map[string]*server{}, map[string]*disk{}, map[string]*raft.InmemTransport{}}
 	var members raft.Configuration
 	for _, name := range names {
 		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
 	}
 	for _, name := range names {
-		c.stores[name], c.snapshots[name] = raft.NewInmemStore(), raft.NewInmemSnapshotStore()
-		if err := raft.BootstrapCluster(configOf(name), c.stores[name], c.stores[name], c.snapshots[name], c.connect(name), members); err != nil {
+		c.disks[name] = newDisk()
+		store := store{c.disks[name], func(bool) error { return nil }}
+		if err := raft.BootstrapCluster(configOf(name), store, store, store, c.connect(name), members); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -48,22 +53,22 @@ func (c *cluster) connect(name string) raft.Transport {
 
 type constructor func(*raft.Config, raft.FSM, raft.LogStore, raft.StableStore, raft.SnapshotStore, raft.Transport) (*raft.Raft, error)
 
-func (c *cluster) start(name string, newRaft constructor, beforeWrite func() error) {
-	logs := hookedLogs{c.stores[name], beforeWrite}
-	server, err := newRaft(configOf(name), &raft.MockFSM{}, logs, c.stores[name], c.snapshots[name], c.connect(name))
+func (c *cluster) start(name string, newRaft constructor, beforeWrite func(name any, mayFail bool) error) {
+	store := store{c.disks[name], func(mayFail bool) error { return beforeWrite(name, mayFail) }}
+	machine := &machine{}
+	started, err := newRaft(configOf(name), machine, store, store, store, c.connect(name))
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	c.servers[name] = server
+	c.servers[name] = &server{Raft: started, machine: machine}
 }
 
-// setVoter asks a server for the change, and does not wait for the result.
-func (c *cluster) setVoter(name, member string, votes bool) {
-	if votes {
-		c.servers[name].AddVoter(raft.ServerID(member), raft.ServerAddress(member), 0, time.Millisecond)
-	} else {
-		c.servers[name].RemoveServer(raft.ServerID(member), 0, time.Millisecond)
+// stop with losesPower keeps only the writes that have ended. The library expects that each of those is flushed.
+func (c *cluster) stop(name string, losesPower bool) error {
+	if losesPower {
+		c.disks[name] = c.disks[name].clone()
 	}
+	return c.servers[name].Shutdown().Error()
 }
 
 func configOf(name string) *raft.Config {
@@ -72,24 +77,84 @@ func configOf(name string) *raft.Config {
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
 	// With the default of 10,240 trailing entries, a short test would never send a snapshot.
 	config.CommitTimeout, config.TrailingLogs = timeout/4, 2
+	// A removed server may be added again.
+	config.ShutdownOnRemove = false
 	return config
 }
 
-type hookedLogs struct {
-	raft.LogStore
-	beforeWrite func() error
+type server struct {
+	*raft.Raft
+	machine *machine
+	// The last term in which this server, as the leader, has applied all earlier entries.
+	readyTerm atomic.Uint64
 }
 
-func (l hookedLogs) StoreLogs(logs []*raft.Log) error {
-	if err := l.beforeWrite(); err != nil {
-		return err
+func (s *server) propose(command string, answer func(string, ...[]string), refuse func(string)) {
+	switch s.Apply([]byte(command), timeout).Error() {
+	case nil:
+		answer(command)
+	case raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress:
+		// Only these come before the command is in the log. After ErrLeadershipLost, it may still run.
+		refuse(command)
 	}
-	return l.LogStore.StoreLogs(logs)
 }
 
-func (l hookedLogs) DeleteRange(first, last uint64) error {
-	if err := l.beforeWrite(); err != nil {
-		return err
+// read writes one barrier in each term. Later reads of that term only confirm the leader.
+func (s *server) read(id string, answer func(string, ...[]string)) {
+	term := s.CurrentTerm()
+	if s.readyTerm.Load() != term && s.Barrier(timeout).Error() != nil {
+		return
 	}
-	return l.LogStore.DeleteRange(first, last)
+	s.readyTerm.Store(term)
+	if s.VerifyLeader().Error() == nil && s.CurrentTerm() == term {
+		answer(id, s.machine.list())
+	}
 }
+
+// administer ignores the result, because the server may reject each of these.
+func (s *server) administer(kind, member string) {
+	switch id, address := raft.ServerID(member), raft.ServerAddress(member); kind {
+	case "compact":
+		s.Snapshot()
+	case "add":
+		s.AddVoter(id, address, 0, timeout)
+	case "remove":
+		s.RemoveServer(id, 0, timeout)
+	case "transfer":
+		s.LeadershipTransferToServer(id, address)
+	}
+}
+
+// machine is the list of its commands.
+type machine struct {
+	mutex    sync.Mutex
+	commands []string
+}
+
+func (m *machine) list() []string {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return slices.Clone(m.commands)
+}
+
+func (m *machine) Apply(entry *raft.Log) any {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.commands = append(m.commands, string(entry.Data))
+	return nil
+}
+
+func (m *machine) Restore(from io.ReadCloser) error {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.commands = nil
+	return json.NewDecoder(from).Decode(&m.commands)
+}
+
+func (m *machine) Snapshot() (raft.FSMSnapshot, error) { return listSnapshot(m.list()), nil }
+
+type listSnapshot []string
+
+// The library closes the sink.
+func (s listSnapshot) Persist(to raft.SnapshotSink) error { return json.NewEncoder(to).Encode(s) }
+func (listSnapshot) Release()                             {}
