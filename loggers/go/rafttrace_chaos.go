@@ -94,13 +94,9 @@ func (c Chaos) Test(test NetworkTest, play func(*ChaosRun)) {
 	for runs := c.askRuns(p); len(runs) > 0; runs = c.askRuns(p) {
 		playTogether(test, runs, play)
 	}
-	report, err := p.finish()
-	if err != nil {
-		test.Fatalf("lockstep chaos-plan: %v\n%s", err, report)
-		return
+	if err := p.finish(); err != nil {
+		test.Fatalf("The chaos test failed (%v). Its report is above.", err)
 	}
-	// The test's log would show it only with -v.
-	fmt.Print(report)
 }
 
 func (c Chaos) start() (*plan, error) {
@@ -156,8 +152,6 @@ func newRun(f *faults) *ChaosRun {
 func playTogether(test NetworkTest, runs []*ChaosRun, play func(*ChaosRun)) {
 	p, ended := runs[0].faults.plan, make(chan struct{}, len(runs))
 	for _, run := range runs {
-		// A panic in a goroutine of the Raft ends the process, so this is the last chance to name the seed.
-		fmt.Printf("chaos: playing LOCKSTEP_SEEDS=%d\n", run.Seed)
 		go run.play(test, play, ended)
 	}
 	looks := time.NewTicker(100 * runs[0].faults.wait)
@@ -167,7 +161,8 @@ func playTogether(test NetworkTest, runs []*ChaosRun, play func(*ChaosRun)) {
 		case <-ended:
 			playing--
 		case <-looks.C:
-			// Only a question shows that the plan has exited. It also brings the lines of a blocked step there.
+			// This shows whether the plan has exited. A goroutine that waits for that would stop the clock of
+			// testing/synctest.
 			p.Lock()
 			isGone = p.ask("state", runs[0].faults.seed) == nil
 			p.Unlock()
@@ -186,7 +181,7 @@ func (r *ChaosRun) play(test NetworkTest, play func(*ChaosRun), ended chan<- str
 		defer r.faults.plan.Unlock()
 		if test.Failed() && !hadFailed {
 			// Any of the runs that play together may have called t.Error.
-			r.faults.plan.tell("error", "0", `"the test has reported an error: see above"`)
+			r.faults.plan.tell("error", "0", `"the test has reported an error, as with t.Error"`)
 		}
 		r.faults.isOver = true
 		ended <- struct{}{}

@@ -562,10 +562,7 @@ type plan struct {
 	lines      *bufio.Writer
 	replies    *bufio.Reader
 	isGone     bool
-
-	child *exec.Cmd
-	// A pipe would need a goroutine that reads it, and that would stop the clock of testing/synctest.
-	report *os.File
+	child      *exec.Cmd
 }
 
 func startPlan(options map[string]interface{}) (*plan, error) {
@@ -578,12 +575,8 @@ func startPlan(options map[string]interface{}) (*plan, error) {
 		return nil, err
 	}
 	p := &plan{child: exec.Command("node", program, "chaos-plan")}
-	if p.report, err = ioutil.TempFile("", "lockstep-report-"); err != nil {
-		return nil, err
-	}
-	// A panic must leave no file behind. Windows cannot remove an open file, so finish tries again.
-	_ = os.Remove(p.report.Name())
-	p.child.Stderr = p.report
+	// So its report also shows after a panic has ended this process.
+	p.child.Stderr = os.Stderr
 	input, err := p.child.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -615,17 +608,13 @@ func (p *plan) ask(fields ...string) []string {
 }
 
 // finish waits for the plan's exit. The error is nil only if its verdict is green.
-func (p *plan) finish() (report string, err error) {
+func (p *plan) finish() error {
 	p.Lock()
 	defer p.Unlock()
 	p.isGone = true
 	_ = p.lines.Flush()
 	_ = p.connection.Close()
-	err = p.child.Wait()
-	text, _ := ioutil.ReadAll(io.NewSectionReader(p.report, 0, 1<<30))
-	_ = p.report.Close()
-	_ = os.Remove(p.report.Name())
-	return string(text), err
+	return p.child.Wait()
 }
 
 // faults has the plan's last word on one run. A nil pointer stands for a network without faults.
@@ -804,8 +793,7 @@ func (n *Network) updateFaults() {
 	}
 	run := p.ask("runs")
 	if run == nil {
-		report, err := p.finish()
-		panic(fmt.Sprintf("rafttrace: StartFaults: %v\n%s", err, report))
+		panic(fmt.Sprint("rafttrace: StartFaults: lockstep.mjs has no plan, and says why above: ", p.finish()))
 	}
 	f := newFaults(p, run[0], servers, false, own.wait)
 	f.ask("next")
@@ -826,8 +814,8 @@ func (n *Network) endFaults() {
 		hasFailed := f.isOver
 		f.isOver, f.hasHealed = true, !n.isClosed()
 		f.plan.Unlock()
-		if report, err := f.plan.finish(); hasFailed && n.failure == nil {
-			n.failure = fmt.Errorf("the plan of the faults has ended early: %v\n%s", err, report)
+		if err := f.plan.finish(); hasFailed && n.failure == nil {
+			n.failure = fmt.Errorf("the plan of the faults has ended early: %v", err)
 		}
 		n.faults = nil
 	}

@@ -173,11 +173,11 @@ type pings struct {
 	answered, lost, copies, overtaken, crashes, heardAfterCrash, slowWrites atomic.Int32
 }
 
-// n1 writes and then calls n2, in each wait.
+// n1 writes and then calls n2, in each wait. It leaves before the faults end.
 func (p *pings) play(run *rafttrace.ChaosRun) {
 	var node *rafttrace.Node
 	var latest atomic.Int32
-	for step, number := run.Next(), 0; step != nil; step, number = run.Next(), number+1 {
+	for step, number := run.Next(), 0; step != nil && number < 300; step, number = run.Next(), number+1 {
 		switch {
 		case step.Kind == "start":
 			if started := run.Network.Start(step.Server); step.Server == "n1" {

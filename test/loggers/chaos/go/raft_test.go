@@ -5,7 +5,6 @@ package cases
 import (
 	"math/rand"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -40,7 +39,8 @@ type host interface {
 }
 
 type server struct {
-	sync.Mutex
+	// A slow write sleeps under this lock. Who waits for a sync.Mutex would stop the clock of testing/synctest.
+	lock chan struct{}
 	stored
 	host                host
 	name                string
@@ -61,7 +61,7 @@ func startServer(name string, names []string, state stored, host host) *server {
 	if state.Log == nil {
 		state.Log = []entry{{}}
 	}
-	s := &server{stored: state, host: host, name: name, names: names}
+	s := &server{lock: make(chan struct{}, 1), stored: state, host: host, name: name, names: names}
 	s.resetTimer()
 	go func() {
 		for s.step(s.tick) {
@@ -73,8 +73,8 @@ func startServer(name string, names []string, state stored, host host) *server {
 
 // step stores the state before any of its effects. It returns false if the server has stopped.
 func (s *server) step(work func()) bool {
-	s.Lock()
-	defer s.Unlock()
+	s.lock <- struct{}{}
+	defer func() { <-s.lock }()
 	if s.isStopped {
 		return false
 	}
