@@ -1,0 +1,68 @@
+/** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { has, newFolder, run, withLoggers } from "../wire/folder.ts";
+
+const home = mkdtempSync(join(tmpdir(), "lockstep-chaos-go-"));
+afterAll(() => rmSync(home, { recursive: true, force: true }));
+
+let program: string | undefined;
+
+/** Linking takes seconds, so all tests share one program. */
+function build(): string {
+  const path = join(home, "cases.test");
+  const source = withLoggers("../chaos/go", "module cases\n\ngo 1.25\n");
+  const { status, output } = run(`go test -c -trimpath -o ${path} .`, source);
+  expect(status, output).toBe(0);
+  return path;
+}
+
+function runTest(name: string, env: NodeJS.ProcessEnv = {}) {
+  program ??= build();
+  return run(`${program} -test.v -test.run ^${name}$`, newFolder(), env);
+}
+
+describe.runIf(has("go", "version"))("the chaos test in Go", () => {
+  test("passes a correct Raft, whose runs play together in virtual time", () => {
+    const { status, output } = runTest("TestRaft");
+    expect(status, output).toBe(0);
+    expect(output).toMatch(/PASSED: \d+ traces, certified/);
+    expect(output).toMatch(/clients saw [1-9]\S* acknowledged commands, 0 reads, [1-9]\S* states/);
+  });
+
+  test.for([
+    ["second vote", "VoteIsFree"],
+    ["wrong refusal", "RefusedNeverRuns"],
+    ["early answer", "KeepsAnswer|OneHistory"],
+    ["wrong state", "OneHistory"],
+  ])("fails a Raft with a %s", ([PLANT, rule]) => {
+    // The test ends at its first red run.
+    const { status, output } = runTest("TestRaft", { PLANT, LOCKSTEP_SEEDS: "1-300" });
+    expect(output).toMatch(new RegExp(`^FAILED .*\\((${rule})\\)`, "m"));
+    expect(status).toBe(1);
+  });
+
+  test("gives blocking calls and writes each fault of the plan", () => {
+    const { status, output } = runTest("TestCallsFollowThePlan");
+    expect(output).toContain("--- PASS: TestCallsFollowThePlan");
+    expect(status).toBe(0);
+  });
+
+  test("checks servers in other processes, which it kills", () => {
+    // A busy machine may starve the run, so only the verdict of its trace is certain.
+    const { output } = runTest("TestProcesses");
+    expect(output).toMatch(/^PASSED: \d traces?, certified/m);
+    expect(output).toMatch(/^seen: 3 servers .* restarts/m);
+    expect(output).not.toContain("had an error");
+  });
+
+  test.for([
+    ["TestWithoutLinks", "set Links to Ordered or Unordered"],
+    ["TestUnknownOffer", 'offers is ["dance"]'],
+    ["TestTakesNoStep", "has not taken all steps"],
+  ] as const)("fails %s", ([name, text]) => {
+    expect(runTest(name)).toMatchObject({ status: 1, output: expect.stringContaining(text) });
+  });
+});
