@@ -756,6 +756,10 @@ func (f *faults) awaitReply(from, to string) bool {
 		time.Sleep(f.wait)
 		return false
 	}
+	if f != nil && !f.isOrdered {
+		// Otherwise a Raft that calls in a loop would flood the trace, or stop a virtual clock.
+		time.Sleep(f.wait / 4)
+	}
 	isDue, isReachable := copies[0].isOnTime, true
 	for waits := 0; !isDue && isReachable && waits < longestWait; waits++ {
 		time.Sleep(f.wait)

@@ -1,11 +1,12 @@
 /** An error of the Raft is never lost: each place that the manual names, under each runner. */
 import { test } from "vitest";
 import { has } from "../wire/folder.ts";
+import { GO } from "./errors/go.ts";
 import { JAVASCRIPT } from "./errors/javascript.ts";
 import { PYTHON } from "./errors/python.ts";
 import { expectRed } from "./errors/row.ts";
 
-const ROWS = [...PYTHON, ...JAVASCRIPT];
+const ROWS = [...PYTHON, ...JAVASCRIPT, ...GO];
 
 for (const row of ROWS)
   test.skipIf(row.needs !== undefined && !has(...row.needs))(`${row.name} is red`, () =>

@@ -37,7 +37,7 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     ["wrong refusal", "RefusedNeverRuns"],
     ["early answer", "KeepsAnswer|OneHistory"],
     ["wrong state", "OneHistory"],
-  ])("fails a Raft with a %s", ([PLANT, rule]) => {
+  ])("fails a Raft with the bug: %s", ([PLANT, rule]) => {
     // The test ends at its first red run.
     const { status, output } = runTest("TestRaft", { PLANT, LOCKSTEP_SEEDS: "1-300" });
     expect(output).toMatch(new RegExp(`^FAILED .*\\((${rule})\\)`, "m"));
@@ -56,6 +56,12 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     expect(output).toMatch(/^PASSED: \d traces?, certified/m);
     expect(output).toMatch(/^seen: 3 servers .* restarts/m);
     expect(output).not.toContain("had an error");
+  });
+
+  test("fails if a process ends by itself", () => {
+    const { status, output } = runTest("TestProcesses", { PLANT: "process" });
+    expect(output).toMatch(/the process of n\d ended before its step "stop"/);
+    expect(status).toBe(1);
   });
 
   test.for([

@@ -3,7 +3,6 @@
 package cases
 
 import (
-	"errors"
 	"os"
 	"slices"
 	"sync"
@@ -118,9 +117,9 @@ var chaos = rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: timeout
 // In virtual time, a busy machine starves no run.
 func TestRaft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		chaos.Test(t, play)
 		// The clock stops when this function returns, so the last goroutines must end first.
-		time.Sleep(time.Minute)
+		defer time.Sleep(time.Minute)
+		chaos.Test(t, play)
 	})
 }
 
@@ -131,36 +130,6 @@ func TestUnknownOffer(t *testing.T) {
 }
 
 func TestTakesNoStep(t *testing.T) { chaos.Test(t, func(*rafttrace.ChaosRun) {}) }
-
-// TestError has an error in the place that PLANT names.
-func TestError(t *testing.T) {
-	planted := errors.New("the planted error")
-	chaos.Test(t, func(run *rafttrace.ChaosRun) {
-		step := run.Next()
-		switch os.Getenv("PLANT") {
-		case "play":
-			panic(planted)
-		case "goroutine":
-			go func() { panic(planted) }()
-			select {}
-		case "report":
-			run.Report(planted)
-		case "t.Error":
-			t.Error(planted)
-		case "t.Fatal":
-			t.Fatal(planted)
-		case "handler":
-			node := run.Network.Start(step.Server)
-			for run.Next() != nil {
-				node.Wrap("n2", func(string, any, any) bool { panic(planted) })("Ping", &ping{}, &ping{})
-			}
-		case "blocked step":
-			select {}
-		}
-		for run.Next() != nil {
-		}
-	})
-}
 
 type ping struct{ Number int }
 

@@ -49,6 +49,9 @@ func serve(address string) {
 	_ = os.Remove(p.Server + ".socket")
 	socket := must(net.ListenPacket("unixgram", p.Server+".socket"))
 	server := startServer(p.Server, p.Servers, state, p)
+	if plant("process") {
+		panic("the planted bug")
+	}
 	fmt.Println("ready")
 	go func() {
 		// The input closes if the test dies.
@@ -82,9 +85,6 @@ func (p process) send(m message) {
 }
 
 func (p process) apply(index int, command any) {
-	if plant("process") {
-		panic("the planted error")
-	}
 	_ = p.Trace.Applied(p.Server, index, command)
 }
 
