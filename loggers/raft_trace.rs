@@ -140,6 +140,12 @@ impl TraceHeader {
     }
 
     fn line(&self, format: &str) -> String {
+        let servers = list(self.servers.iter().map(|name| text(name)));
+        format!("{{\"format\":\"{format}\",\"version\":1,\"servers\":{servers}{}}}\n", self.more_fields())
+    }
+
+    /// The optional fields as JSON, each after a comma.
+    pub(crate) fn more_fields(&self) -> String {
         let names = |names: &[String]| list(names.iter().map(|name| text(name)));
         let fields = [
             ("execution", self.execution.as_deref().map(text)),
@@ -148,8 +154,7 @@ impl TraceHeader {
             ("firstIndex", self.first_index.map(|index| index.to_string())),
             ("lateStart", self.is_late.then(|| "true".into())),
         ];
-        let more: String = fields.iter().filter_map(|(name, json)| Some(format!(",\"{name}\":{}", json.as_ref()?))).collect();
-        format!("{{\"format\":\"{format}\",\"version\":1,\"servers\":{}{more}}}\n", names(&self.servers))
+        fields.iter().filter_map(|(name, json)| Some(format!(",\"{name}\":{}", json.as_ref()?))).collect()
     }
 }
 
@@ -403,10 +408,20 @@ pub struct WireTrace(Mutex<WireFile>);
 struct WireFile {
     /// The size of the file before a forced step.
     paused_at: Option<u64>,
-    file: TraceFile,
+    output: Output,
     restarted: HashSet<String>,
     lines: HashMap<String, u64>,
     restarts: HashMap<String, u64>,
+}
+
+/// It gets the server, the kind of event and the line. It says whether it has logged that line.
+type Sink = Box<dyn Fn(&str, &str, &str) -> bool + Send>;
+
+enum Output {
+    File(TraceFile),
+    /// The plan of a chaos test.
+    #[allow(dead_code)]
+    Sink(Sink),
 }
 
 /// An incarnation: a server between two restarts. A name stands for the current incarnation.
@@ -504,7 +519,17 @@ impl WireTrace {
     /// The same, with any header.
     pub fn open_with(path: impl AsRef<Path>, header: TraceHeader) -> io::Result<WireTrace> {
         let (file, restarted) = TraceFile::open(path.as_ref(), "lockstep-raft-wire", header)?;
-        Ok(WireTrace(Mutex::new(WireFile { paused_at: None, file, restarted, lines: HashMap::new(), restarts: HashMap::new() })))
+        Ok(WireTrace::new(Output::File(file), restarted))
+    }
+
+    /// The trace of a chaos test, whose plan writes the file.
+    #[allow(dead_code)]
+    pub(crate) fn to_sink(sink: Sink) -> WireTrace {
+        WireTrace::new(Output::Sink(sink), HashSet::new())
+    }
+
+    fn new(output: Output, restarted: HashSet<String>) -> WireTrace {
+        WireTrace(Mutex::new(WireFile { paused_at: None, output, restarted, lines: HashMap::new(), restarts: HashMap::new() }))
     }
 
     /// Opens a new file for one cluster of the current test. Give it the first voters, or a `TraceHeader`.
@@ -581,9 +606,9 @@ impl WireTrace {
     /// Ends the trace before a step outside the protocol, such as a forced restore. Lines are left out from now on.
     pub fn begin_forced(&self) -> io::Result<()> {
         let mut wire = self.locked();
-        wire.paused_at = wire.paused_at.or(Some(wire.file.size()?));
+        wire.paused_at = wire.paused_at.or(Some(wire.file()?.size()?));
         // The check rejects this line, so that a step without its end cannot hide the rest of a test.
-        wire.file.write_all(b"{\"server\":\"a forced step has begun, and has no end\"}\n")
+        wire.file()?.write_all(b"{\"server\":\"a forced step has begun, and has no end\"}\n")
     }
 
     /// Begins a trace with a late start after that step, in the same file. Name the voters that it has.
@@ -591,9 +616,9 @@ impl WireTrace {
         let mut wire = self.locked();
         wire.lines.clear();
         if let Some(size) = wire.paused_at.take() {
-            wire.file.cut(size)?;
+            wire.file()?.cut(size)?;
         }
-        wire.file.begin_further(Some(voters))
+        wire.file()?.begin_further(Some(voters))
     }
 
     fn log(&self, Life { server, restarts }: Life, event: &str, json: &str) -> io::Result<bool> {
@@ -604,7 +629,7 @@ impl WireTrace {
         if wire.restarted.remove(&server) {
             wire.write(&server, "restarted", "true")?;
         }
-        wire.write(&server, event, json).map(|()| true)
+        wire.write(&server, event, json)
     }
 
     fn locked(&self) -> MutexGuard<'_, WireFile> {
@@ -618,20 +643,31 @@ impl WireFile {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, "a forced step has begun: call end_forced first"));
         }
         self.lines.clear();
-        self.file.end_set_up(voters)
+        self.file()?.end_set_up(voters)
+    }
+
+    fn file(&mut self) -> io::Result<&mut TraceFile> {
+        match &mut self.output {
+            Output::File(file) => Ok(file),
+            Output::Sink(_) => Err(io::Error::new(io::ErrorKind::Unsupported, "a chaos test has no set-up and no forced steps")),
+        }
     }
 
     fn life(&self, server: &str) -> Life {
         Life { server: server.to_string(), restarts: Some(self.restarts.get(server).copied().unwrap_or(0)) }
     }
 
-    fn write(&mut self, server: &str, event: &str, json: &str) -> io::Result<()> {
+    fn write(&mut self, server: &str, event: &str, json: &str) -> io::Result<bool> {
         if self.paused_at.is_some() {
-            return Ok(());
+            return Ok(true);
         }
         let seq = self.lines.entry(server.to_string()).or_default();
         *seq += 1;
-        self.file.write_all(format!("{{\"server\":{},\"seq\":{seq},\"{event}\":{json}}}\n", text(server)).as_bytes())
+        let line = format!("{{\"server\":{},\"seq\":{seq},\"{event}\":{json}}}", text(server));
+        match &mut self.output {
+            Output::File(file) => file.write_all((line + "\n").as_bytes()).map(|()| true),
+            Output::Sink(sink) => Ok(sink(server, event, &line)),
+        }
     }
 }
 
@@ -721,11 +757,11 @@ fn parse_server(line: &str) -> Option<String> {
     }
 }
 
-/// JSON has line breaks only between its values. `lockstep check` reports any other fault of the text.
+/// JSON has line breaks and tabs only between its values. `lockstep check` reports any other fault of the text.
 fn object_on_one_line(json: &str) -> io::Result<String> {
     let json = json.trim();
     if json.starts_with('{') && json.ends_with('}') {
-        return Ok(json.replace('\n', " ").replace('\r', " "));
+        return Ok(json.replace(['\n', '\r', '\t'], " "));
     }
     let start: String = json.chars().take(60).collect();
     Err(io::Error::new(io::ErrorKind::InvalidInput, format!("a message must be the text of a JSON object, and this is not: {start}")))
@@ -900,12 +936,12 @@ fn command_json(command: &Option<String>) -> String {
     command.as_deref().map_or("null".into(), text)
 }
 
-fn list(items: impl Iterator<Item = String>) -> String {
+pub(crate) fn list(items: impl Iterator<Item = String>) -> String {
     format!("[{}]", items.collect::<Vec<_>>().join(","))
 }
 
 /// A string as JSON has it.
-fn text(value: &str) -> String {
+pub(crate) fn text(value: &str) -> String {
     let mut json = String::from("\"");
     for letter in value.chars() {
         match letter {

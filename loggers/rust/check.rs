@@ -1,12 +1,9 @@
 //! Runs `lockstep check` inside a test.
 
-use std::env;
+use crate::chaos::find_lockstep;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
-
-const PLACES: [&str; 3] =
-    ["lockstep.mjs", ".github/lockstep/lockstep.mjs", "node_modules/lockstep-raft/dist/lockstep.mjs"];
 
 /// Checks a trace, or a folder of traces. It panics with the report unless they pass.
 /// A pass prints the report too.
@@ -20,10 +17,8 @@ pub fn check(path: impl AsRef<Path>) {
 #[track_caller]
 pub fn check_allowing(path: impl AsRef<Path>, names: &[&str]) {
     let path = path.as_ref();
-    let program =
-        find_lockstep().expect("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.");
     let mut command = Command::new("node");
-    command.arg(program).args(["check", "--engine", "compiled"]);
+    command.arg(find_lockstep()).args(["check", "--engine", "compiled"]);
     command.args(names.iter().map(|name| format!("--allow={name}"))).arg("--").arg(path);
     let output = command.output().expect("lockstep check needs Node on the PATH");
     let report = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
@@ -42,15 +37,4 @@ pub fn check_certified(path: impl AsRef<Path>) {
 #[track_caller]
 pub fn check_without_assumptions(path: impl AsRef<Path>) {
     check(path)
-}
-
-fn find_lockstep() -> Option<PathBuf> {
-    if let Some(named) = env::var_os("LOCKSTEP").filter(|named| !named.is_empty()) {
-        return Some(named.into());
-    }
-    env::current_dir()
-        .ok()?
-        .ancestors()
-        .flat_map(|folder| PLACES.map(|place| folder.join(place)))
-        .find(|path| path.is_file())
 }

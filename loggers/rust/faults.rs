@@ -1,25 +1,20 @@
-//! The decisions of a faulty network. They need no clock and no runtime, so they fit any transport.
+//! The faults of a network alone. They come from the plan of the chaos test, and fit any transport and any clock.
 
+use crate::chaos::{list_texts, ChaosRun, Links, Plan};
+use crate::{Content, Message};
 use std::time::Duration;
-
-const PERCENT_LOST: u32 = 4;
-const PERCENT_REPEATED: u32 = 4;
-const PERCENT_LATE: u32 = 4;
-const PERCENT_IMPATIENT: u32 = 70;
-const PERCENT_HEALED: u32 = 70;
-/// In election timeouts.
-const LONGEST_DELAY: f64 = 4.0;
-/// A split, or the time between two, lasts up to so many election timeouts.
-const LONGEST_PHASE: f64 = 8.0;
 
 /// Loses, repeats and delays messages, and splits the network. Servers are numbered from 0.
 pub struct Faults {
-    random: u64,
-    election_timeout: Duration,
-    /// The highest term with a leader, and that leader.
-    leader: (u64, usize),
-    is_cut_off: Vec<bool>,
-    phase_end: Duration,
+    plan: Plan,
+    run: ChaosRun<usize>,
+    /// A tenth of the election timeout.
+    wait: Duration,
+    /// The time up to which the plan has gone.
+    planned: Duration,
+    leader_term: Option<u64>,
+    has_second_copy: bool,
+    is_last_late: bool,
 }
 
 /// What happens to one copy of a message. A loss takes time too.
@@ -31,64 +26,53 @@ pub struct Trip {
 
 impl Faults {
     /// The same seed and the same calls give the same faults. The election timeout scales the delays.
+    /// It starts `lockstep.mjs`, which ends when this is dropped.
+    #[track_caller]
     pub fn new(seed: u64, servers: usize, election_timeout: Duration) -> Faults {
         assert!(election_timeout.as_millis() > 0, "the election timeout is less than 1 ms: give that of your Raft");
-        let is_cut_off = vec![false; servers];
-        let mut faults =
-            Faults { random: seed, election_timeout, leader: (0, 0), is_cut_off, phase_end: Duration::ZERO };
-        faults.phase_end = faults.choose_time(LONGEST_PHASE);
-        faults
+        let names: Vec<usize> = (0..servers).collect();
+        let options = format!("{{\"ordered\":false,\"onlyNetwork\":{seed},\"names\":{}}}", list_texts(&names));
+        let mut plan = Plan::start(&options);
+        let Some(run) = plan.begin_round(&names, Links::Unordered, false).pop() else {
+            panic!("{}", plan.finish().unwrap_or_else(|report| report))
+        };
+        let (wait, planned) = (election_timeout / 10, Duration::ZERO);
+        Faults { plan, run, wait, planned, leader_term: None, has_second_copy: false, is_last_late: false }
     }
 
-    /// Call it when a server sends entries. Every second split cuts off the newest leader.
+    /// Call it when a server sends entries, so that the plan can aim at the newest leader.
     pub fn note_leader(&mut self, server: usize, term: u64) {
-        self.leader = self.leader.max((term, server));
+        if Some(term) <= self.leader_term {
+            return;
+        }
+        self.leader_term = Some(term);
+        let content =
+            Content::AppendEntriesRequest { prev_log_index: 0, prev_log_term: 0, entries: vec![], leader_commit: 0 };
+        let [from, to] = [server, (server + 1) % self.run.servers.len()].map(|server| server.to_string());
+        let _ = self.run.trace.sent(&from.clone(), &Message { from, to, term, content });
     }
 
-    /// Whether a request is sent twice.
+    /// Whether a request is sent twice. Ask it after `choose_trip`.
     pub fn should_repeat(&mut self) -> bool {
-        self.happens(PERCENT_REPEATED)
+        std::mem::take(&mut self.has_second_copy)
     }
 
     /// When the caller gives up on a call, which may still arrive. With `None`, it waits.
     pub fn choose_timeout(&mut self) -> Option<Duration> {
-        self.happens(PERCENT_IMPATIENT).then_some(self.election_timeout / 2)
+        std::mem::take(&mut self.is_last_late).then_some(self.wait * 5)
     }
 
     /// Decides on one message. `now` is the time since the faults began, by the test's clock.
     pub fn choose_trip(&mut self, from: usize, to: usize, now: Duration) -> Trip {
-        if now >= self.phase_end {
-            self.phase_end = now + self.choose_time(LONGEST_PHASE);
-            self.change_split();
+        while self.planned <= now {
+            if self.run.steps().next().is_none() {
+                panic!("{}", self.plan.finish().unwrap_or_else(|report| report));
+            }
+            self.planned += self.wait;
         }
-        if self.happens(PERCENT_LOST) || self.is_cut_off[from] != self.is_cut_off[to] {
-            return Trip { delay: self.choose_time(0.5), is_lost: true };
-        }
-        let longest = if self.happens(PERCENT_LATE) { LONGEST_DELAY } else { 0.05 };
-        Trip { delay: self.choose_time(longest), is_lost: false }
-    }
-
-    fn change_split(&mut self) {
-        if self.is_cut_off.contains(&true) && self.happens(PERCENT_HEALED) {
-            return self.is_cut_off.fill(false);
-        }
-        let (leader, percent) = if self.happens(50) { (Some(self.leader.1), 15) } else { (None, 50) };
-        for server in 0..self.is_cut_off.len() {
-            self.is_cut_off[server] = leader == Some(server) || self.happens(percent);
-        }
-    }
-
-    fn happens(&mut self, percent: u32) -> bool {
-        self.choose_fraction() * 100.0 < percent.into()
-    }
-
-    fn choose_time(&mut self, most_timeouts: f64) -> Duration {
-        self.election_timeout.mul_f64(most_timeouts * self.choose_fraction())
-    }
-
-    /// A linear congruential generator with Knuth's constants. Only its high bits are good.
-    fn choose_fraction(&mut self) -> f64 {
-        self.random = self.random.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
-        (self.random >> 32) as f64 / (1u64 << 32) as f64
+        let delays = self.run.choose_delays(from, to);
+        self.has_second_copy |= delays.len() > 1;
+        self.is_last_late = delays.first().is_some_and(|waits| *waits > 0);
+        Trip { delay: self.wait * delays.first().copied().unwrap_or(1), is_lost: delays.is_empty() }
     }
 }

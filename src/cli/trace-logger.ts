@@ -20,6 +20,7 @@ const FILES: Readonly<Record<string, string>> = {
   "python-chaos": "raft_chaos.py",
   "go-chaos": "rafttrace_chaos.go",
   "rust-chaos": "raft_chaos.rs",
+  "cpp-chaos": "raft_chaos.hpp",
   "java-chaos": "RaftChaos.java",
   "javascript-chaos": "raft-chaos.mjs",
   "typescript-chaos": "raft-chaos.ts",
@@ -35,6 +36,7 @@ it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/g
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
 etcd-recorder is a proxy that records an unchanged etcd. See docs/record-etcd.md.
 A name that ends in -chaos gives the chaos test, which goes beside the logger. See docs/chaos.md.
+cpp-chaos has its logger in the same header.
 To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
 
 Usage: lockstep trace-logger LANGUAGE [--out FILE] [--json]
@@ -51,6 +53,7 @@ Examples:
   lockstep trace-logger go-network --out rafttrace/rafttrace_network.go
   lockstep trace-logger go-hashicorp --out rafttrace/rafttrace_hashicorp.go
   lockstep trace-logger rust --out src/raft_trace.rs
+  lockstep trace-logger cpp-chaos --out raft_chaos.hpp
   lockstep trace-logger java --out RaftTrace.java
   lockstep trace-logger java-network --out FaultyNetwork.java
   lockstep trace-logger java-ratis --out RatisNetwork.java

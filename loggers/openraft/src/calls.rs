@@ -3,7 +3,7 @@
 use crate::messages::{Body, Supported};
 use crate::network::Node;
 use openraft::errors::NetworkError;
-use raft_trace::{Content, Faults, Message, Trip};
+use raft_trace::{chaos::Transit, Content, Faults, Message, Trip};
 use std::{future::Future, io, sync::Arc, time::Duration};
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
@@ -17,6 +17,14 @@ struct Letter {
     from: usize,
     to: usize,
     body: Option<Body>,
+}
+
+/// How one copy of a message travels.
+enum Way {
+    /// As a chaos test plans it, whose waits take so long. A lost message has no transit.
+    Planned(Option<Transit>, Duration),
+    /// As `start_faults` has chosen it.
+    Timed(Trip),
 }
 
 pub(crate) fn report_loss<C: Supported>() -> NetworkError<C> {
@@ -42,16 +50,13 @@ impl<C: Supported> Node<C> {
         }
         let request = Arc::new(Letter { id: self.take_id(), from: self.server, to, body });
         self.log_or_fail(&request).await?;
-        let copies = if self.ask_faults(|faults, _| faults.should_repeat()) { 2 } else { 1 };
-        let trips = self.direct_trips(&request).unwrap_or(vec![None; copies]);
-        let time_limit = self.choose_time_limit(request.id, trips[0]);
-        let (sender, mut outcomes) = mpsc::channel(trips.len());
-        for (delivery, trip) in deliveries.into_iter().zip(trips) {
+        let ways = self.choose_ways(&request);
+        let time_limit = self.choose_time_limit(request.id, &ways[0]);
+        let (sender, mut outcomes) = mpsc::channel(ways.len());
+        for (delivery, way) in deliveries.into_iter().zip(ways) {
             let (node, request, sender) = (self.clone(), request.clone(), sender.clone());
             // In a task of its own, a request still arrives after its caller has given up.
-            tokio::spawn(
-                async move { sender.send(node.make_round_trip(&request, trip, delivery).await).await.is_ok() },
-            );
+            tokio::spawn(async move { sender.send(node.make_round_trip(&request, way, delivery).await).await.is_ok() });
         }
         drop(sender);
         let first_reply = async {
@@ -75,61 +80,48 @@ impl<C: Supported> Node<C> {
     async fn make_round_trip<Reply, Error: From<NetworkError<C>>>(
         &self,
         request: &Letter,
-        trip: Option<Trip>,
+        way: Way,
         delivery: impl Future<Output = Result<(Reply, Option<Body>), Error>>,
     ) -> Result<(Reply, Letter), Error> {
-        self.travel(request, trip).await?;
+        travel(way).await?;
         let receiver = self.find_peer(request.to);
         receiver.log_or_fail(request).await?;
         let (reply, body) = delivery.await?;
         let letter = Letter { id: request.id, from: request.to, to: request.from, body };
         // If the peer has restarted meanwhile, either incarnation may have replied. Then the reply is lost.
         receiver.log_or_fail(&letter).await?;
-        self.travel(&letter, self.direct_trips(&letter).and_then(|trips| trips[0])).await?;
+        travel(self.choose_ways(&letter).remove(0)).await?;
         Ok((reply, letter))
     }
 
-    /// In a chaos test: the trip of each copy of a message. A lost message has one too.
-    fn direct_trips(&self, letter: &Letter) -> Option<Vec<Option<Trip>>> {
-        let (run, wait) = self.shared.chaos.as_ref()?;
-        let delays = run.choose_delays(&self.shared.names[letter.from], &self.shared.names[letter.to]);
-        if delays.is_empty() {
-            return Some(vec![Some(Trip { delay: *wait, is_lost: true })]);
-        }
-        Some(delays.into_iter().map(|waits| Some(Trip { delay: *wait * waits, is_lost: false })).collect())
+    /// The way of each copy of a message. A lost message has one too.
+    fn choose_ways(&self, letter: &Letter) -> Vec<Way> {
+        let Some((run, wait)) = &self.shared.chaos else {
+            let choose = || Way::Timed(self.ask_faults(|faults, now| faults.choose_trip(letter.from, letter.to, now)));
+            let mut ways = vec![choose()];
+            ways.extend(self.ask_faults(|faults, _| faults.should_repeat()).then(choose));
+            return ways;
+        };
+        let mut transits = run.transits(&self.shared.names[letter.from], &self.shared.names[letter.to]).into_iter();
+        let mut ways = vec![Way::Planned(transits.next(), *wait)];
+        ways.extend(transits.map(|transit| Way::Planned(Some(transit), *wait)));
+        ways
     }
 
-    /// When the caller gives up. In a chaos test, two of three callers do that if their request is late.
-    fn choose_time_limit(&self, id: u64, trip: Option<Trip>) -> Option<Duration> {
-        match (&self.shared.chaos, trip) {
-            (Some((_, wait)), Some(trip)) => (!trip.delay.is_zero() && id % 3 != 0).then_some(*wait * 5),
-            _ => self.ask_faults(|faults, _| faults.choose_timeout()),
-        }
+    /// When the caller gives up. Two of three callers do that if their request is late, and the others get a late reply.
+    fn choose_time_limit(&self, id: u64, way: &Way) -> Option<Duration> {
+        let limit = match way {
+            Way::Planned(Some(transit), wait) if !transit.has_arrived() => Some(*wait * 5),
+            Way::Planned(..) => None,
+            Way::Timed(_) => self.ask_faults(|faults, _| faults.choose_timeout()),
+        };
+        limit.filter(|_| id % 3 != 0)
     }
 
-    /// Without a trip from a chaos test, the network's own faults choose one.
-    async fn travel(&self, letter: &Letter, trip: Option<Trip>) -> Result<(), NetworkError<C>> {
-        let trip =
-            trip.unwrap_or_else(|| self.ask_faults(|faults, now| faults.choose_trip(letter.from, letter.to, now)));
-        sleep(trip.delay).await;
-        if trip.is_lost {
-            return Err(report_loss());
-        }
-        Ok(())
-    }
-
-    /// Logs that this server sends or receives a message. It fails if this incarnation has ended.
+    /// Logs that this server sends or receives a message. It fails if this incarnation has ended or crashed.
     async fn log_or_fail(&self, letter: &Letter) -> Result<(), NetworkError<C>> {
-        let mut has_crashed = false;
-        let is_running = self.log(|trace, name| {
+        let may_pass = self.log(|trace, name| {
             let Some(body) = &letter.body else { return Ok(true) };
-            if let Some((run, _)) = self.shared.chaos.as_ref().filter(|_| letter.from == self.server) {
-                let is_append = matches!(body.content, Content::AppendEntriesRequest { .. });
-                has_crashed = !run.may_send(name, if body.is_pre_vote { 0 } else { body.term }, is_append);
-                if has_crashed {
-                    return Ok(false);
-                }
-            }
             let [from, to] = [letter.from, letter.to].map(|server| self.shared.names[server].clone());
             let message = Message { from, to, term: body.term, content: body.content.clone() };
             let mut message = message.with_id(letter.id);
@@ -148,7 +140,7 @@ impl<C: Supported> Node<C> {
                 trace.received(name, message)
             }
         });
-        if !is_running || has_crashed {
+        if !may_pass {
             sleep(TIME_TO_FAIL).await;
             return Err(report_loss());
         }
@@ -165,6 +157,27 @@ impl<C: Supported> Node<C> {
     fn ask_faults<T: Default>(&self, ask: impl FnOnce(&mut Faults, Duration) -> T) -> T {
         self.shared.lock().faults.as_mut().map(|(faults, start)| ask(faults, start.elapsed())).unwrap_or_default()
     }
+}
+
+/// Each copy has a task of its own, so no step waits for it.
+async fn travel<C: Supported>(way: Way) -> Result<(), NetworkError<C>> {
+    let has_arrived = match way {
+        Way::Timed(trip) => {
+            sleep(trip.delay).await;
+            !trip.is_lost
+        }
+        Way::Planned(None, wait) => {
+            sleep(wait).await;
+            false
+        }
+        Way::Planned(Some(mut transit), wait) => {
+            while transit.is_pending() {
+                sleep(wait).await;
+            }
+            transit.has_arrived()
+        }
+    };
+    has_arrived.then_some(()).ok_or_else(report_loss)
 }
 
 fn borrow_names(sets: &[Vec<String>]) -> Vec<Vec<&str>> {

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 use std::{env, fs, io, thread};
-use tokio::time::Instant;
+use tokio::{task::JoinHandle, time::Instant};
 
 /// Logs the calls between the servers of a test, and disturbs them.
 /// End the test with [`Network::check_without_assumptions`].
@@ -41,6 +41,10 @@ pub(crate) struct State {
     pub calls: u64,
     incarnations: Vec<u64>,
     is_running: Vec<bool>,
+    /// Whether the writes that a server has begun still reach its store.
+    has_power: Vec<bool>,
+    /// Each server's newest write in the background. It waits for those before it.
+    pub last_flushes: Vec<Option<JoinHandle<()>>>,
 }
 
 impl<C: Supported> Network<C> {
@@ -112,14 +116,27 @@ impl<C: Supported> Network<C> {
             self.shared.note_error(self.shared.trace.restarted(&self.shared.names[server]));
         }
         state.incarnations[server] += 1;
-        state.is_running[server] = true;
+        (state.is_running[server], state.has_power[server]) = (true, true);
         Node { shared: self.shared.clone(), server, incarnation: state.incarnations[server] }
     }
 
     /// Cuts a server off until its next `start`. Call it before you copy the storage of a running server.
     pub fn stop(&self, id: C::NodeId) {
-        let server = self.shared.cluster.find_server(&id);
-        self.shared.lock().is_running[server] = false;
+        self.unplug(&id);
+    }
+
+    /// The same. It gives the incarnation that has ended.
+    pub(crate) fn unplug(&self, id: &C::NodeId) -> Node<C> {
+        let node = self.stop_with_power(id);
+        self.shared.lock().has_power[node.server] = false;
+        node
+    }
+
+    /// The same, but the server's slow writes still reach its store, as after the crash of a process.
+    pub(crate) fn stop_with_power(&self, id: &C::NodeId) -> Node<C> {
+        let (server, mut state) = (self.shared.cluster.find_server(id), self.shared.lock());
+        state.is_running[server] = false;
+        Node { shared: self.shared.clone(), server, incarnation: state.incarnations[server] }
     }
 
     /// Cuts all servers off, and checks the trace. It panics with the report unless that passes.
@@ -160,10 +177,10 @@ impl<C: Supported> Shared<C> {
         self.state.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
     }
 
-    fn note_error<T>(&self, written: io::Result<T>) {
-        if let Err(error) = written {
-            self.cluster.problem.get_or_init(|| format!("the trace cannot be written: {error}"));
-        }
+    fn note_error<T>(&self, written: io::Result<T>) -> Option<T> {
+        written
+            .map_err(|error| self.cluster.problem.get_or_init(|| format!("the trace cannot be written: {error}")))
+            .ok()
     }
 }
 
@@ -173,14 +190,22 @@ impl<C: Supported> Node<C> {
         Node { shared: self.shared.clone(), server, incarnation: self.shared.lock().incarnations[server] }
     }
 
-    /// Writes a line if this incarnation still runs, and says whether it does. No line follows `stop`, because of the lock.
+    pub(crate) fn is_running(&self) -> bool {
+        let state = self.shared.lock();
+        state.is_running[self.server] && state.incarnations[self.server] == self.incarnation
+    }
+
+    pub(crate) fn has_power(&self) -> bool {
+        let state = self.shared.lock();
+        state.has_power[self.server] && state.incarnations[self.server] == self.incarnation
+    }
+
+    /// Writes a line if this incarnation still runs, and says whether its message may pass.
+    /// No line follows `stop`, because of the lock.
     pub(crate) fn log(&self, write: impl FnOnce(&WireTrace, &str) -> io::Result<bool>) -> bool {
         let state = self.shared.lock();
         let is_running = state.is_running[self.server] && state.incarnations[self.server] == self.incarnation;
-        if is_running {
-            self.shared.note_error(write(&self.shared.trace, &self.shared.names[self.server]));
-        }
-        is_running
+        is_running && self.shared.note_error(write(&self.shared.trace, &self.shared.names[self.server])) != Some(false)
     }
 }
 
@@ -203,8 +228,14 @@ fn share<C: Supported>(
     chaos: Option<(ChaosRun<C::NodeId>, Duration)>,
 ) -> Arc<Shared<C>> {
     let names: Vec<String> = cluster.servers.iter().map(ToString::to_string).collect();
-    let state =
-        State { faults: None, calls: 0, incarnations: vec![0; names.len()], is_running: vec![false; names.len()] };
+    let state = State {
+        faults: None,
+        calls: 0,
+        incarnations: vec![0; names.len()],
+        is_running: vec![false; names.len()],
+        has_power: vec![false; names.len()],
+        last_flushes: names.iter().map(|_| None).collect(),
+    };
     Arc::new(Shared { cluster, names, chaos, trace, state: Mutex::new(state) })
 }
 

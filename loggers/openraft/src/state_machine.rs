@@ -10,7 +10,7 @@ use std::io::Result;
 /// A state machine that logs each entry before it applies it.
 pub struct StateMachine<C: Supported, M> {
     node: Node<C>,
-    inner: M,
+    pub(crate) inner: M,
 }
 
 impl<C: Supported> Node<C> {
@@ -31,10 +31,7 @@ impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<
             let (index, command) = (entry.log_id.index, node.shared.cluster.translate_command(entry));
             // The header of the trace stands for the entry of `initialize`.
             if index > 0 {
-                node.log(|trace, name| match &node.shared.chaos {
-                    Some((run, _)) => run.applied(name, index, command.as_deref()),
-                    None => trace.applied(name, index, command.as_deref()),
-                });
+                node.log(|trace, name| trace.applied(name, index, command.as_deref()));
             }
         };
         self.inner.apply(entries.inspect_ok(log)).await
@@ -53,6 +50,7 @@ impl<C: Supported, M: RaftStateMachine<C>> RaftStateMachine<C> for StateMachine<
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<C>, data: M::SnapshotData) -> Result<()> {
+        self.node.wait_for_disk(self.node.announce_write()?).await?;
         self.inner.install_snapshot(meta, data).await
     }
 

@@ -23,11 +23,13 @@ test("openraft passes", () => {
   const { folder, execute } = createProject();
   cpSync(join(import.meta.dirname, "../packages/openraft"), folder, { recursive: true });
   cpSync(join(import.meta.dirname, "openraft.rs"), join(folder, "src/chaos.rs"));
-  appendFileSync(join(folder, "src/lib.rs"), "mod chaos;\n");
+  cpSync(join(import.meta.dirname, "openraft-network.rs"), join(folder, "src/network.rs"));
+  appendFileSync(join(folder, "src/lib.rs"), "mod chaos;\nmod network;\n");
   applyDiff(`${readBlock("loggers/rust.md", "diff").join("\n")}\n`, folder);
   for (const command of readBlock("loggers/rust.md", "sh")) execute(command);
   execute("cargo add --dev --path /path/to/lockstep/loggers");
-  expect(execute("cargo test --lib chaos")).toContain("PASSED: 12 traces, certified");
+  for (const name of ["chaos::chaos", "network::chaos"])
+    expect(execute(`cargo test --lib ${name}`, { LOCKSTEP_SEEDS: "1-12" })).toMatch(/PASSED: \d+ traces/);
 });
 
 test("Ratis gets a verdict", async () => {

@@ -23,7 +23,7 @@ export function withLoggers(source: string, goMod = "module cases\n\ngo 1.15\n")
   const folder = newFolder();
   cpSync(join(import.meta.dirname, source), folder, { recursive: true });
   for (const file of readdirSync(LOGGERS).filter((each) =>
-    /(?<!hashicorp)\.(go|rs|py|mjs|java)$/.test(each),
+    /(?<!hashicorp)\.(go|rs|hpp|py|mjs|java)$/.test(each),
   ))
     cpSync(join(LOGGERS, file), join(folder, file.endsWith(".go") ? "rafttrace" : "", file));
   writeFileSync(join(folder, "go.mod"), goMod);

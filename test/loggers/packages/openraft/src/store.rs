@@ -26,6 +26,10 @@ impl Store {
     fn lock(&self) -> MutexGuard<'_, Contents> {
         self.0.lock().unwrap()
     }
+    #[allow(dead_code)] // Only the chaos test reads the state.
+    pub fn list_commands(&self) -> Vec<String> {
+        self.lock().commands.clone()
+    }
     /// A new store with what is on disk. The state machine goes back to its snapshot.
     pub async fn reopen(&self) -> Store {
         let Contents { vote, log, purged, snapshot, .. } = self.lock().clone();

@@ -1,0 +1,590 @@
+// A chaos test: it runs your Raft under faults, and Lockstep checks its messages.
+//
+//   raft_chaos::test(raft_chaos::Options(raft_chaos::Links::unordered), [](raft_chaos::Run run) {
+//     while (auto step = run.next()) {
+//       if (step->kind == "start") cluster.start(step->server);  // from its old storage
+//       if (step->kind == "stop") cluster.stop(step->server);
+//       if (step->kind == "propose") cluster.propose(step->server, step->command);
+//       if (step->kind == "wait") std::this_thread::sleep_for(election_timeout / 10);
+//     }
+//   });
+//
+// Lockstep's docs/chaos.md has the rest. The plan is a child process, which chooses the faults and gives the
+// verdict. This file only carries the lines of loggers/chaos-protocol.md. It needs C++17, POSIX and -pthread.
+#ifndef LOCKSTEP_RAFT_CHAOS_HPP
+#define LOCKSTEP_RAFT_CHAOS_HPP
+
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <any>
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <exception>
+#include <filesystem>
+#include <functional>
+#include <future>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <tuple>
+#include <type_traits>
+#include <typeindex>
+#include <utility>
+#include <vector>
+
+extern char** environ;
+
+namespace raft_chaos {
+
+using Texts = std::vector<std::string>;
+
+/// The text of a JSON value, such as `Json::object({{"term", 3}, {"to", "n2"}})`. A vector gives a list.
+class Json {
+ public:
+  using Fields = std::vector<std::pair<std::string, Json>>;
+
+  Json(std::nullptr_t = nullptr) : text_("null") {}
+  template <class Number, std::enable_if_t<std::is_integral_v<Number>, int> = 0>
+  Json(Number value) : text_(std::is_same_v<Number, bool> ? (value ? "true" : "false") : std::to_string(value)) {}
+  Json(const char* value) : Json(std::string(value)) {}
+  /// A string must be UTF-8. Use `bytes` for any other.
+  Json(const std::string& value) : text_("\"") {
+    for (char letter : value) {
+      if (letter == '"' || letter == '\\') text_ += '\\';
+      text_ += static_cast<unsigned char>(letter) < 32 ? "\\u00" + to_hex(letter) : std::string(1, letter);
+    }
+    text_ += '"';
+  }
+  template <class Item>
+  Json(const std::vector<Item>& items) {
+    for (const auto& item : items) text_ += (text_.empty() ? "" : ",") + Json(item).text_;
+    text_ = "[" + text_ + "]";
+  }
+
+  static Json object(const Fields& fields) {
+    std::string text;
+    for (const auto& [name, value] : fields) text += (text.empty() ? "" : ",") + Json(name).text_ + ":" + value.text_;
+    return raw("{" + text + "}");
+  }
+
+  /// A command that is bytes. Equal commands must have equal bytes.
+  static Json bytes(const void* data, size_t size) {
+    std::string text;
+    for (size_t at = 0; at < size; at++) text += to_hex(static_cast<const char*>(data)[at]);
+    return text;
+  }
+
+  /// Takes the text that your own library has written.
+  static Json raw(std::string text) {
+    // JSON has line breaks and tabs only between its values.
+    std::replace_if(text.begin(), text.end(), [](char it) { return it == '\n' || it == '\r' || it == '\t'; }, ' ');
+    Json json;
+    json.text_ = std::move(text);
+    return json;
+  }
+
+  const std::string& text() const { return text_; }
+
+ private:
+  static std::string to_hex(char byte) { return {"0123456789abcdef"[byte >> 4 & 15], "0123456789abcdef"[byte & 15]}; }
+
+  std::string text_;
+};
+
+/// What the network may do to the messages between two servers.
+enum class Links {
+  /// They may be lost, late, repeated or overtaken.
+  unordered,
+  /// They may be lost or late, as when a TCP connection breaks or stalls.
+  ordered,
+};
+
+/// The options of a test. The plan checks them.
+struct Options {
+  explicit Options(Links kind) : links(kind) {}
+
+  Links links;
+  Texts names = {"n1", "n2", "n3", "n4", "n5"};
+  /// The seeds are 1 to this number. `LOCKSTEP_SEEDS=7` or `LOCKSTEP_SEEDS=1-500` replaces them.
+  std::optional<int> runs;
+  /// Plays so many runs at once, each in its own thread.
+  std::optional<int> together;
+  /// The further steps that the test can take: "compact", "read", "inspect", "members", "transfer" and "unplug".
+  Texts offers;
+  /// More fields for the header of each trace, such as `{{"firstIndex", 0}}`.
+  Json::Fields header;
+  /// More arguments for `lockstep check`, such as `{"--expect", "known.txt"}`.
+  Texts check;
+};
+
+/// What the test does next. A field that its kind lacks is empty.
+struct Step {
+  std::string kind, server, command, member;
+};
+
+/// An incarnation: a server between two restarts. A name stands for the current incarnation.
+struct Life {
+  Life(std::string name, std::optional<long> count = {}) : server(std::move(name)), starts(count) {}
+  Life(const char* name) : server(name) {}
+
+  std::string server;
+  std::optional<long> starts;
+};
+
+/// The error of `before_write`. Give it to `report` if your Raft does not handle it.
+struct WriteFailed : std::runtime_error {
+  explicit WriteFailed(const std::string& name)
+      : std::runtime_error("The chaos test has failed a write of " + name + "."), server(name) {}
+
+  std::string server;
+};
+
+namespace detail {
+
+using Guard = std::lock_guard<std::mutex>;
+
+/// A call gives up after so many waits. A longer one could block a step, and the plan's clock with it.
+constexpr int max_waits = 120;
+/// How long the runs may take to return after the plan has exited.
+constexpr std::chrono::seconds time_to_return(3);
+
+/// The three numbers of a server in the plan's state, and two values of the first.
+enum Field { asks, reachable, failing_write };
+constexpr long long unless_reply = 1, always = 2;
+
+/// The connection to the plan. It is a socket, because a write to a closed pipe would end the process.
+struct Pipe {
+  Pipe(int descriptor, bool joined) : socket(descriptor), is_joined(joined) { fcntl(socket, F_SETFD, FD_CLOEXEC); }
+  ~Pipe() { close(socket); }
+
+  /// A write fails only after the plan has exited, and its report then says why.
+  void tell(const std::string& line, bool is_urgent) {
+    output += line + "\n";
+    while (is_urgent && !output.empty()) {
+      ssize_t size = send(socket, output.data(), output.size(), MSG_NOSIGNAL);
+      if (size >= 0 || errno != EINTR) output.erase(0, size < 0 ? output.size() : static_cast<size_t>(size));
+    }
+  }
+
+  /// The fields of the reply. It has none after the plan has exited.
+  Texts ask(const std::string& question) {
+    tell(question, true);
+    Texts fields(1);
+    for (char buffer[4096];;) {
+      ssize_t size = recv(socket, buffer, sizeof buffer, 0);
+      if (size == 0 || (size < 0 && errno != EINTR)) return {};
+      for (ssize_t at = 0; at < size; at++) {
+        if (buffer[at] == '\n') return fields;
+        buffer[at] == '\t' ? void(fields.emplace_back()) : fields.back().push_back(buffer[at]);
+      }
+    }
+  }
+
+  const int socket;
+  const bool is_joined;
+  /// It guards the runs too.
+  std::mutex lock;
+  std::string output;
+  /// Counts the questions `runs`. A run of an earlier round writes nothing, because its seed may be played again.
+  long round = 0;
+};
+
+/// What the copies of a run share. The caller holds the lock of `pipe`.
+struct State {
+  struct Server {
+    long starts = 0;
+    /// The messages that it has received in this step, less those that it has sent.
+    long unanswered = 0;
+    /// Since its last message or its start.
+    long writes = 0;
+  };
+
+  State(std::shared_ptr<Pipe> to_plan, std::string of_seed, Texts with_names, Links kind)
+      : pipe(std::move(to_plan)), round(pipe->round), seed(std::move(of_seed)), names(std::move(with_names)), links(kind) {}
+
+  /// Gives the first `count` fields of the reply, and stores the others. An ended run has no reply.
+  Texts ask(const std::string& question, const std::string& fields, size_t count = 1) {
+    Texts reply;
+    if (pipe->round == round) reply = pipe->ask(question + "\t" + seed + (fields.empty() ? "" : "\t") + fields);
+    numbers.clear();
+    for (size_t at = count; at < reply.size(); at++) numbers.push_back(std::stoll(reply[at]));
+    reply.resize(count);
+    return reply;
+  }
+
+  void tell(const std::string& kind, const std::string& field) {
+    if (pipe->round == round) pipe->tell(kind + "\t" + seed + "\t" + field, pipe->is_joined || kind == "error");
+    else if (kind == "error") pipe->tell("error\t0\t" + field, true);
+  }
+
+  bool log(const Life& life, const std::string& event, const Json& json) {
+    size_t server = find(life.server);
+    Server& own = servers[server];
+    if (!is_current(life)) return false;
+    bool must_ask = event == "sent" && read(server, asks) >= (own.unanswered == 0 ? unless_reply : always);
+    if (event == "received") own.unanswered++;
+    if (event == "sent") own = {own.starts, std::max(0L, own.unanswered - 1), 0};
+    std::string line = Json::object({{"server", life.server}, {event, json}}).text();
+    if (must_ask || pipe->is_joined) return ask("send", line)[0] == "1";
+    tell("log", line);
+    return true;
+  }
+
+  /// The delay of each copy of the next message on a link.
+  std::vector<long long> take_fate(size_t sender, size_t receiver) {
+    if (!std::exchange(has_used_network, true)) tell("used", "network");
+    size_t link = sender * names.size() + receiver, first = 1 + 3 * names.size() + 6 * link + 2 * (turns[link]++ % 3);
+    std::vector<long long> delays;
+    for (size_t at = first; at < first + 2 && at < numbers.size(); at++)
+      if (numbers[at] >= 0) delays.push_back(numbers[at]);
+    return delays;
+  }
+
+  /// Puts a message on its way, and gives what is due. A call on an ordered link may not be late.
+  template <class Message>
+  std::vector<Message> arrive(size_t sender, size_t receiver, const Message& message, bool may_be_late) {
+    // Another sender's thread could overtake this one, so an ordered link has its own queue.
+    auto& queue = held[{typeid(Message), receiver, links == Links::ordered ? sender : names.size()}];
+    for (long long delay : take_fate(sender, receiver)) {
+      long long earliest = links == Links::ordered && !queue.empty() ? queue.rbegin()->first : 0;
+      queue.emplace(std::max(earliest, clock() + (may_be_late ? delay : 0)), message);
+    }
+    std::vector<Message> due;
+    for (; read(receiver, reachable) && !queue.empty() && queue.begin()->first <= clock(); queue.erase(queue.begin()))
+      due.push_back(std::any_cast<Message>(std::move(queue.begin()->second)));
+    return due;
+  }
+
+  void note_start(size_t server) {
+    servers[server] = {servers[server].starts + 1, 0, 0};
+    if (servers[server].starts > 1) log(names[server], "restarted", true);
+    // A restart breaks the connections.
+    for (auto& [key, queue] : held)
+      if (links == Links::ordered && std::get<1>(key) == server) queue.clear();
+  }
+
+  size_t find(const std::string& name) const {
+    auto found = std::find(names.begin(), names.end(), name);
+    if (found == names.end()) throw std::invalid_argument(name + " is not among the servers of this run");
+    return static_cast<size_t>(found - names.begin());
+  }
+
+  bool is_current(const Life& life) const { return !life.starts || life.starts == servers[find(life.server)].starts; }
+  long long clock() const { return numbers.empty() ? 0 : numbers[0]; }
+  long long read(size_t server, Field field) const { return numbers.empty() ? 0 : numbers[1 + 3 * server + field]; }
+
+  const std::shared_ptr<Pipe> pipe;
+  const long round;
+  const std::string seed;
+  const Texts names;
+  const Links links;
+  /// From the plan's last reply. Without them, no server is reachable.
+  std::vector<long long> numbers;
+  std::vector<Server> servers = std::vector<Server>(names.size());
+  /// For each link, how many messages it has had.
+  std::map<size_t, size_t> turns;
+  /// By the type of the messages, their receiver, and on ordered links their sender. Each has the time when it is due.
+  std::map<std::tuple<std::type_index, size_t, size_t>, std::multimap<long long, std::any>> held;
+  bool has_used_network = false, has_used_storage = false;
+};
+
+}  // namespace detail
+
+/// The logger of a run. A call for an incarnation that has ended logs nothing, and returns false.
+class Trace {
+ public:
+  explicit Trace(std::shared_ptr<detail::State> state) : state_(std::move(state)) {}
+
+  /// Logs a message before it leaves. If it returns false, drop the message.
+  [[nodiscard]] bool sent(const Life& server, const Json& message) const { return log(server, "sent", message); }
+
+  /// Logs a message before the Raft gets it.
+  bool received(const Life& server, const Json& message) const { return log(server, "received", message); }
+
+  /// Logs that the state machine gets the entry at this index. An empty entry has the command `nullptr`.
+  bool applied(const Life& server, unsigned long long index, const Json& command) const {
+    return log(server, "applied", Json::object({{"index", index}, {"command", command}}));
+  }
+
+  /// Logs a digest of the state machine after this index. Equal states need equal digests.
+  bool digest(const Life& server, unsigned long long index, const std::string& digest) const {
+    return log(server, "applied", Json::object({{"index", index}, {"stateDigest", digest}}));
+  }
+
+  /// The current incarnation of a server. Log with it if a thread or a call may outlive a restart.
+  Life life(const std::string& server) const {
+    detail::Guard guard(state_->pipe->lock);
+    return {server, state_->servers[state_->find(server)].starts};
+  }
+
+ private:
+  bool log(const Life& server, const std::string& event, const Json& json) const {
+    detail::Guard guard(state_->pipe->lock);
+    return state_->log(server, event, json);
+  }
+
+  std::shared_ptr<detail::State> state_;
+};
+
+/// One cluster under the faults of one seed. Its copies are the same run, and any thread may call them.
+class Run {
+ public:
+  explicit Run(const std::shared_ptr<detail::State>& state)
+      : seed(std::stol(state->seed)), servers(state->names), trace(state), state_(state) {}
+
+  long seed;
+  Texts servers;
+  /// Log the messages here. The run logs the restarts.
+  Trace trace;
+
+  /// The next step, or none after the last. Finish each before you ask for the next.
+  std::optional<Step> next() const {
+    detail::Guard guard(state_->pipe->lock);
+    Texts reply = state_->ask("next", "", 4);
+    if (reply[0].empty() || reply[0] == "end") return std::nullopt;
+    for (auto& server : state_->servers) server.unanswered = 0;
+    if (reply[0] == "start") state_->note_start(std::stoul(reply[1]));
+    auto name = [&](const std::string& place) { return place.empty() ? "" : servers[std::stoul(place)]; };
+    return Step{reply[0], name(reply[1]), reply[2], name(reply[3])};
+  }
+
+  /// What the receiver gets now: nothing, this message, or older ones too, also of other senders.
+  template <class Message>
+  std::vector<Message> arrivals(const std::string& sender, const std::string& receiver, const Message& message) const {
+    detail::Guard guard(state_->pipe->lock);
+    return state_->arrive(state_->find(sender), state_->find(receiver), message, true);
+  }
+
+  /// Makes a call that waits for its reply. It gives none if the call has failed.
+  /// `deliver` gives the request to the receiver, and returns a `std::optional` with the reply. It may run twice, or
+  /// after this call has failed, so let it capture by value. `wait` takes as long as the step "wait".
+  template <class Deliver>
+  auto call(const Life& sender, const std::string& receiver, Deliver deliver, const std::function<void()>& wait) const {
+    using Reply = decltype(deliver());
+    using Request = std::shared_ptr<std::function<std::any()>>;
+    Request own = std::make_shared<std::function<std::any()>>(std::move(deliver));
+    std::unique_lock<std::mutex> guard(state_->pipe->lock);
+    size_t from = state_->find(sender.server), to = state_->find(receiver);
+    auto requests = state_->arrive(from, to, own, state_->links == Links::unordered);
+    guard.unlock();
+    Reply reply;
+    for (const Request& request : requests)
+      watch([&] {
+        std::any answer = (*request)();
+        if (request == own) reply = std::any_cast<Reply>(std::move(answer));
+      });
+    if (reply && wait_for_reply(sender, to, wait)) return reply;
+    if (!reply) wait();
+    return Reply();
+  }
+
+  /// Call it before each write to the storage. It may throw `WriteFailed`, and stop the server there.
+  /// With `may_fail`, it may also fail only this write. Use that if your Raft handles such an error.
+  void before_write(const std::string& server, bool may_fail = false) const { announce_write(server, may_fail, false); }
+
+  /// The same for a write that may be slow. Let the returned number of waits pass before you write.
+  [[nodiscard]] int before_slow_write(const std::string& server, bool may_fail = false) const {
+    return announce_write(server, may_fail, true);
+  }
+
+  /// Says that the client of a proposal has been told of its success.
+  void answered(const std::string& command) const { tell("answered", Json::object({{"id", command}})); }
+
+  /// Gives the result of a read or an inspection: the applied commands of the proposals, in order.
+  void answered(const std::string& id, const Texts& state) const {
+    tell("answered", Json::object({{"id", id}, {"state", state}}));
+  }
+
+  /// Says that the client of a proposal has been told that it will never run.
+  void refused(const std::string& command) const { tell("answered", Json::object({{"id", command}, {"refused", true}})); }
+
+  /// Fails the test with an error of the Raft.
+  void report(const std::string& error) const { tell("error", error); }
+
+  /// The same for an exception. A `WriteFailed`, also a nested one, only stops its server.
+  void report(const std::exception_ptr& error) const {
+    try {
+      std::rethrow_exception(error);
+    } catch (const WriteFailed& failed) {
+      detail::Guard guard(state_->pipe->lock);
+      state_->ask("crash", std::to_string(state_->find(failed.server)));
+    } catch (const std::exception& other) {
+      auto* outer = dynamic_cast<const std::nested_exception*>(&other);
+      outer && outer->nested_ptr() ? report(outer->nested_ptr()) : report(other.what());
+    } catch (...) {
+      report("The Raft has thrown something that is not a std::exception.");
+    }
+  }
+
+  /// Runs a function, such as the body of a thread, and gives its exception to `report`.
+  template <class Function>
+  void watch(Function&& function) const {
+    try {
+      function();
+    } catch (...) {
+      report(std::current_exception());
+    }
+  }
+
+  /// The address for `join`. Ask for it in the step "start", and give it to the server's new process.
+  std::string address(const std::string& server) const {
+    detail::Guard guard(state_->pipe->lock);
+    return state_->ask("address", std::to_string(state_->find(server)))[0];
+  }
+
+ private:
+  void tell(const std::string& kind, const Json& json) const {
+    detail::Guard guard(state_->pipe->lock);
+    state_->tell(kind, json.text());
+  }
+
+  int announce_write(const std::string& name, bool may_fail, bool may_wait) const {
+    detail::Guard guard(state_->pipe->lock);
+    size_t server = state_->find(name);
+    if (!std::exchange(state_->has_used_storage, true)) state_->tell("used", "storage");
+    long long writes = ++state_->servers[server].writes, limit = state_->read(server, detail::failing_write);
+    if (limit == 0 || writes < limit) return 0;
+    std::string fields = std::to_string(server) + (may_fail ? "\t1" : "\t0") + (may_wait ? "\t1" : "\t0");
+    int waits = std::atoi(state_->ask("write", fields)[0].c_str());
+    if (waits < 0) throw WriteFailed(name);
+    return waits;
+  }
+
+  /// Whether the reply arrives. A lost one takes a wait too, so that a caller which retries lets time pass.
+  bool wait_for_reply(const Life& caller, size_t callee, const std::function<void()>& wait) const {
+    std::unique_lock<std::mutex> guard(state_->pipe->lock);
+    size_t server = state_->find(caller.server);
+    auto delays = state_->take_fate(callee, server);
+    long long due = state_->clock() + (delays.empty() || state_->links == Links::ordered ? 0 : delays[0]);
+    for (int waits = 0;; waits++) {
+      bool is_lost = delays.empty() || !state_->read(server, detail::reachable) || !state_->is_current(caller);
+      if (!is_lost && state_->clock() >= due) return true;
+      guard.unlock();
+      wait();
+      if (is_lost || waits + 1 == detail::max_waits) return false;
+      guard.lock();
+      // No step renews the state in a server's own process.
+      if (state_->pipe->is_joined) state_->ask("state", "");
+    }
+  }
+
+  std::shared_ptr<detail::State> state_;
+};
+
+/// Connects a server's own process to its run. It gives that run, and the name of the server.
+inline std::pair<Run, std::string> join(const std::string& address) {
+  auto pipe = std::make_shared<detail::Pipe>(socket(AF_INET, SOCK_STREAM, 0), true);
+  sockaddr_in plan{};
+  plan.sin_family = AF_INET;
+  plan.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  plan.sin_port = htons(static_cast<uint16_t>(std::atoi(address.c_str())));
+  int is_on = 1;
+  setsockopt(pipe->socket, IPPROTO_TCP, TCP_NODELAY, &is_on, sizeof is_on);
+  Texts reply;
+  if (connect(pipe->socket, reinterpret_cast<sockaddr*>(&plan), sizeof plan) == 0)
+    reply = pipe->ask("join\t" + address.substr(address.find(':') + 1));
+  if (reply.size() < 4) throw std::runtime_error("No server can join at " + address + ".");
+  Links links = reply[2] == "1" ? Links::ordered : Links::unordered;
+  auto state = std::make_shared<detail::State>(pipe, reply[0], Texts(reply.begin() + 3, reply.end()), links);
+  state->ask("state", "");
+  return {Run(state), state->names[std::stoul(reply[1])]};
+}
+
+namespace detail {
+
+inline std::string find_lockstep() {
+  if (const char* named = std::getenv("LOCKSTEP"); named && *named) return named;
+  for (auto folder = std::filesystem::current_path();; folder = folder.parent_path()) {
+    for (auto place : {"lockstep.mjs", ".github/lockstep/lockstep.mjs", "node_modules/lockstep-raft/dist/lockstep.mjs"})
+      if (std::filesystem::is_regular_file(folder / place)) return (folder / place).string();
+    if (folder == folder.parent_path())
+      throw std::runtime_error("lockstep.mjs was not found. Put it into your repository, or set LOCKSTEP to its path.");
+  }
+}
+
+/// The plan writes its report to our own errors. So it also appears after a failed `assert` has ended this process.
+inline std::pair<std::shared_ptr<Pipe>, pid_t> start_plan() {
+  Texts words = {"node", find_lockstep(), "chaos-plan"};
+  char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), nullptr};
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) != 0) throw std::runtime_error("The chaos test cannot open a socket.");
+  auto pipe = std::make_shared<Pipe>(ends[0], false);
+  Pipe other_end(ends[1], false);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  for (int stream : {STDIN_FILENO, STDOUT_FILENO}) posix_spawn_file_actions_adddup2(&actions, other_end.socket, stream);
+  pid_t plan = 0;
+  int error = posix_spawnp(&plan, "node", &actions, nullptr, arguments, environ);
+  posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) throw std::runtime_error("Lockstep needs Node.js on the PATH.");
+  return {pipe, plan};
+}
+
+/// Whether the plan exits with 0.
+inline bool wait_for_exit(pid_t plan, std::future<void> has_returned) {
+  int status = -1;
+  while (waitpid(plan, &status, 0) < 0 && errno == EINTR) continue;
+  // A step blocks the test's thread, and nothing can make that thread throw.
+  if (has_returned.wait_for(time_to_return) == std::future_status::timeout) std::_Exit(EXIT_FAILURE);
+  return status == 0;
+}
+
+inline Json describe(const Options& options) {
+  Json::Fields fields = {{"ordered", options.links == Links::ordered}, {"names", options.names}};
+  if (options.runs) fields.emplace_back("runs", *options.runs);
+  if (options.together) fields.emplace_back("together", *options.together);
+  if (!options.offers.empty()) fields.emplace_back("offers", options.offers);
+  if (!options.header.empty()) fields.emplace_back("header", Json::object(options.header));
+  if (!options.check.empty()) fields.emplace_back("check", options.check);
+  return Json::object(fields);
+}
+
+inline std::vector<Run> begin_round(const std::shared_ptr<Pipe>& pipe, const Options& options) {
+  Guard guard(pipe->lock);
+  pipe->round++;
+  Texts reply = pipe->ask("runs");
+  std::vector<Run> runs;
+  for (size_t at = 0; at + 1 < reply.size(); at += 2) {
+    Texts names(options.names.begin(), options.names.begin() + std::stol(reply[at + 1]));
+    runs.emplace_back(std::make_shared<State>(pipe, reply[at], names, options.links));
+  }
+  return runs;
+}
+
+}  // namespace detail
+
+/// Calls `play` for each seed, and prints the report to stderr. It throws a `std::runtime_error` unless all is well.
+inline void test(const Options& options, const std::function<void(Run)>& play) {
+  auto [pipe, plan] = detail::start_plan();
+  pipe->tell(detail::describe(options).text(), false);
+  std::promise<void> has_returned;
+  auto is_green = std::async(std::launch::async, detail::wait_for_exit, plan, has_returned.get_future());
+  auto play_one = [&](const Run& run) { run.watch([&] { play(run); }); };
+  for (std::vector<Run> runs; !(runs = detail::begin_round(pipe, options)).empty();) {
+    std::vector<std::thread> others;
+    for (size_t at = 1; at < runs.size(); at++) others.emplace_back(play_one, runs[at]);
+    play_one(runs[0]);
+    for (auto& other : others) other.join();
+  }
+  // Unlike `close`, this also works if a forked server still has the socket.
+  shutdown(pipe->socket, SHUT_WR);
+  has_returned.set_value();
+  if (!is_green.get()) throw std::runtime_error("The chaos test failed. Its report is in the output above.");
+}
+
+}  // namespace raft_chaos
+
+#endif
