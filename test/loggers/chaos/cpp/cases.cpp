@@ -160,7 +160,7 @@ void make_calls(const Run& run) {
     auto deliver = [counts, own = ++number] { return std::optional(own * 10 + ++(*counts)[own]); };
     int waits = 0;
     auto reply = run.call(run.trace.life("n1"), "n2", deliver, [&] { waits++, step ? wait() : void(); });
-    assert(!reply || *reply / 10 == number);
+    if (reply && *reply / 10 != number) puts("a foreign reply");
     puts(!reply ? "failed" : waits > 0 ? "late" : "answered");
     if (!step) break;
   }
@@ -185,6 +185,8 @@ int main(int, char** arguments) try {
   Options options(chosen == "ordered" ? Links::ordered : Links::unordered);
   options.offers = {"read", "inspect"};
   if (chosen == "together") options.together = 3;
+  // The first round is red, because no Raft runs. So it has all seeds.
+  if (chosen == "calls") options.together = 12;
   if (chosen == "wrong-option") options.offers = {"tea"};
   raft_chaos::test(options, [](Run run) {
     if (chosen == "calls") return make_calls(run);

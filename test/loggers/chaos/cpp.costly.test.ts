@@ -1,0 +1,49 @@
+/** The client of the chaos test in C++, with the small Raft of the folder `cpp`. */
+import { describe, expect, test } from "vitest";
+import { has } from "../wire/folder.ts";
+import { compileCases } from "./cases-program.ts";
+
+describe.skipIf(!has("g++"))("C++", () => {
+  const compile = "g++ -std=c++17 -Wall -Wextra -Werror -pthread cases.cpp -o cases";
+  const runCase = compileCases("cpp", ["raft_chaos.hpp"], compile);
+
+  test.for(["unordered", "ordered", "together", "processes"])("a correct Raft is green: %s", (name) => {
+    const { status, output } = runCase(name);
+    expect(status, output).toBe(0);
+    expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands, [1-9]\d* reads/s);
+    expect(output.includes("the links are ordered")).toBe(name === "ordered");
+  });
+
+  test.for([
+    ["forgets-its-vote", /VoteIsFree.*LOCKSTEP_SEEDS=\d+ /s],
+    ["reads-locally", /ReadIsFresh/],
+    ["process-exits", /the process of n\d ended before its step "stop"/],
+    ["wrong-option", /offers is \["tea"\]/],
+  ] as const)("%s is red", ([name, report]) => {
+    const { status, output } = runCase(name, { LOCKSTEP_SEEDS: "1-48" });
+    expect([status, output]).toEqual([1, expect.stringMatching(report)]);
+  });
+
+  test("a step that blocks ends the process with the report", () => {
+    const { status, output } = runCase("blocks", { LOCKSTEP_STEP_SECONDS: "1" });
+    expect([status, output]).toEqual([1, expect.stringContaining("seed 1 was blocked")]);
+  });
+
+  test("a call may fail, be late or be repeated, and gets only its own reply", () => {
+    const { output } = runCase("calls", { LOCKSTEP_SEEDS: "1-12" });
+    const words = ["answered", "failed", "late", "repeated", "a foreign reply"];
+    const lines = output.split("\n");
+    expect(words.filter((word) => lines.includes(word))).toEqual(words.slice(0, -1));
+  });
+
+  test.for(["play", "watched-thread", "deliver", "report"])("a planted crash is red: %s", (name) => {
+    const { status, output } = runCase(name);
+    expect([status, output]).toEqual([1, expect.stringMatching(/had an error:\s+planted crash/)]);
+  });
+
+  test.for(["thread", "assert"])("the report follows a crash that ends the process: %s", (name) => {
+    const { status, output } = runCase(name);
+    expect(status).not.toBe(0);
+    expect(output).toMatch(/planted crash.*The chaos test failed.*LOCKSTEP_SEEDS=1 /s);
+  });
+});

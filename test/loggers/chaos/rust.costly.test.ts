@@ -1,0 +1,62 @@
+/** The client of the chaos test in Rust, with the small Raft of the folder `rust`. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { has } from "../wire/folder.ts";
+import { compileCases } from "./cases-program.ts";
+
+describe.skipIf(!has("rustc"))("Rust", () => {
+  const loggers = ["raft_chaos.rs", "raft_trace.rs"];
+  const runCase = compileCases("rust", loggers, "rustc --edition 2021 --test cases.rs -o cases");
+
+  test.for(["unordered", "ordered", "together", "asks_first"])("a correct Raft is green: %s", (name) => {
+    const { status, output } = runCase(`--exact ${name}`);
+    expect(status, output).toBe(0);
+    expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands.*[1-9]\d* states/s);
+    expect(output.includes("the links are ordered")).toBe(name === "ordered");
+  });
+
+  test("another test of the process may panic", () => {
+    const { status, output } = runCase("neighbours --test-threads 2");
+    expect(status, output).toBe(0);
+    expect(output).toContain("2 passed");
+  });
+
+  test.for([
+    ["answers_early", /KeepsAnswer.*LOCKSTEP_SEEDS=\d+ /s],
+    ["wrong_option", /offers is \["tea"\]/],
+  ] as const)("%s is red", ([name, report]) => {
+    const { status, output } = runCase(`--exact ${name}`, { LOCKSTEP_SEEDS: "1-48" });
+    expect([status, output]).toEqual([101, expect.stringMatching(report)]);
+  });
+
+  test("a step that blocks ends the process with the report", () => {
+    const { status, output } = runCase("--exact blocks", { LOCKSTEP_STEP_SECONDS: "1" });
+    expect([status, output]).toEqual([101, expect.stringContaining("seed 1 was blocked")]);
+  });
+
+  test("the trace has the last line of each killed process", () => {
+    const { folder, output } = runCase("--exact processes", { LOCKSTEP_SEEDS: "1" });
+    const traces = join(folder, "traces", readdirSync(join(folder, "traces"))[0] ?? "");
+    const count = (file: string, word: string) =>
+      readFileSync(join(traces, file), "utf8").split(word).length - 1;
+
+    expect(output).not.toContain("had an error");
+    expect(count("seed-1.ndjson", '"sent"')).toBe(count("seed-1.steps", " start "));
+    expect(count("seed-1.ndjson", '"restarted"')).toBe(count("seed-1.steps", " start ") - 3);
+  });
+
+  test.for([
+    "in_play",
+    "caught_in_play",
+    "in_thread",
+    "in_named_thread",
+    "in_thread_of_several_runs",
+    "in_process",
+    "reported",
+    "reported_after_its_run",
+  ])("a planted crash is red: %s", (name) => {
+    const { status, output } = runCase(`--exact planted::${name}`);
+    expect([status, output]).toEqual([101, expect.stringMatching(/had an error:.*planted crash/s)]);
+  });
+});
