@@ -20,7 +20,10 @@ export function compileCases(source: string, loggers: readonly string[], compile
     cpSync(join(import.meta.dirname, source), join(root, source), { recursive: true });
     for (const file of loggers) cpSync(join(ROOT, "loggers", file), join(root, file));
     const [compiler = "", ...args] = compile.split(" ");
-    const { status, stderr } = spawnSync(compiler, args, { cwd: join(root, source), encoding: "utf8" });
+    const { status, stderr } = spawnSync(compiler, args, {
+      cwd: join(root, source),
+      encoding: "utf8",
+    });
     expect(status, stderr).toBe(0);
   }, 600_000);
   afterAll(() => rmSync(root, { recursive: true, force: true }));

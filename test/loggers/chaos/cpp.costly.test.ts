@@ -7,12 +7,15 @@ describe.skipIf(!has("g++"))("C++", () => {
   const compile = "g++ -std=c++17 -Wall -Wextra -Werror -pthread cases.cpp -o cases";
   const runCase = compileCases("cpp", ["raft_chaos.hpp"], compile);
 
-  test.for(["unordered", "ordered", "together", "processes"])("a correct Raft is green: %s", (name) => {
-    const { status, output } = runCase(name);
-    expect(status, output).toBe(0);
-    expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands, [1-9]\d* reads/s);
-    expect(output.includes("the links are ordered")).toBe(name === "ordered");
-  });
+  test.for(["unordered", "ordered", "together", "processes"])(
+    "a correct Raft is green: %s",
+    (name) => {
+      const { status, output } = runCase(name);
+      expect(status, output).toBe(0);
+      expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands, [1-9]\d* reads/s);
+      expect(output.includes("the links are ordered")).toBe(name === "ordered");
+    },
+  );
 
   test.for([
     ["forgets-its-vote", /VoteIsFree.*LOCKSTEP_SEEDS=\d+ /s],
@@ -36,10 +39,13 @@ describe.skipIf(!has("g++"))("C++", () => {
     expect(words.filter((word) => lines.includes(word))).toEqual(words.slice(0, -1));
   });
 
-  test.for(["play", "watched-thread", "deliver", "report"])("a planted crash is red: %s", (name) => {
-    const { status, output } = runCase(name);
-    expect([status, output]).toEqual([1, expect.stringMatching(/had an error:\s+planted crash/)]);
-  });
+  test.for(["play", "watched-thread", "deliver", "report"])(
+    "a planted crash is red: %s",
+    (name) => {
+      const { status, output } = runCase(name);
+      expect([status, output]).toEqual([1, expect.stringMatching(/had an error:\s+planted crash/)]);
+    },
+  );
 
   test.for(["thread", "assert"])("the report follows a crash that ends the process: %s", (name) => {
     const { status, output } = runCase(name);

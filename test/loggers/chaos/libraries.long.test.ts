@@ -29,7 +29,9 @@ test("openraft passes", () => {
   for (const command of readBlock("loggers/rust.md", "sh")) execute(command);
   execute("cargo add --dev --path /path/to/lockstep/loggers");
   for (const name of ["chaos::chaos", "network::chaos"])
-    expect(execute(`cargo test --lib ${name}`, { LOCKSTEP_SEEDS: "1-12" })).toMatch(/PASSED: \d+ traces/);
+    expect(execute(`cargo test --lib ${name}`, { LOCKSTEP_SEEDS: "1-12" })).toMatch(
+      /PASSED: \d+ traces/,
+    );
 });
 
 test("Ratis gets a verdict", async () => {

@@ -9,12 +9,15 @@ describe.skipIf(!has("rustc"))("Rust", () => {
   const loggers = ["raft_chaos.rs", "raft_trace.rs"];
   const runCase = compileCases("rust", loggers, "rustc --edition 2021 --test cases.rs -o cases");
 
-  test.for(["unordered", "ordered", "together", "asks_first"])("a correct Raft is green: %s", (name) => {
-    const { status, output } = runCase(`--exact ${name}`);
-    expect(status, output).toBe(0);
-    expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands.*[1-9]\d* states/s);
-    expect(output.includes("the links are ordered")).toBe(name === "ordered");
-  });
+  test.for(["unordered", "ordered", "together", "asks_first"])(
+    "a correct Raft is green: %s",
+    (name) => {
+      const { status, output } = runCase(`--exact ${name}`);
+      expect(status, output).toBe(0);
+      expect(output).toMatch(/PASSED: 3 traces.*[1-9]\d* acknowledged commands.*[1-9]\d* states/s);
+      expect(output.includes("the links are ordered")).toBe(name === "ordered");
+    },
+  );
 
   test("another test of the process may panic", () => {
     const { status, output } = runCase("neighbours --test-threads 2");
