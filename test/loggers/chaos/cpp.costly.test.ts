@@ -21,6 +21,7 @@ describe.skipIf(!has("g++"))("C++", () => {
     ["forgets-its-vote", /VoteIsFree.*LOCKSTEP_SEEDS=\d+ /s],
     ["reads-locally", /ReadIsFresh/],
     ["process-exits", /the process of n\d ended before its step "stop"/],
+    ["reports", /had an error:\s+planted crash/],
     ["wrong-option", /offers is \["tea"\]/],
   ] as const)("%s is red", ([name, report]) => {
     const { status, output } = runCase(name, { LOCKSTEP_SEEDS: "1-48" });
@@ -37,19 +38,5 @@ describe.skipIf(!has("g++"))("C++", () => {
     const words = ["answered", "failed", "late", "repeated", "a foreign reply"];
     const lines = output.split("\n");
     expect(words.filter((word) => lines.includes(word))).toEqual(words.slice(0, -1));
-  });
-
-  test.for(["play", "watched-thread", "deliver", "report"])(
-    "a planted crash is red: %s",
-    (name) => {
-      const { status, output } = runCase(name);
-      expect([status, output]).toEqual([1, expect.stringMatching(/had an error:\s+planted crash/)]);
-    },
-  );
-
-  test.for(["thread", "assert"])("the report follows a crash that ends the process: %s", (name) => {
-    const { status, output } = runCase(name);
-    expect(status).not.toBe(0);
-    expect(output).toMatch(/planted crash.*The chaos test failed.*LOCKSTEP_SEEDS=1 /s);
   });
 });

@@ -1,5 +1,5 @@
 /** The tests of docs/chaos-libraries.md, on the unchanged libraries. */
-import { appendFileSync, cpSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { buildRatis } from "../../peers/ratis-driver.ts";
@@ -19,7 +19,7 @@ test("hashicorp/raft gets a verdict, or panics after a failed write", () => {
   expect(output).toMatch(output.includes("panic: ") ? /panic: .*log not found/ : VERDICT);
 });
 
-test("openraft passes", () => {
+test("openraft passes, and an error in one of its tasks is red", () => {
   const { folder, execute } = createProject();
   cpSync(join(import.meta.dirname, "../packages/openraft"), folder, { recursive: true });
   cpSync(join(import.meta.dirname, "openraft.rs"), join(folder, "src/chaos.rs"));
@@ -32,6 +32,15 @@ test("openraft passes", () => {
     expect(execute(`cargo test --lib ${name}`, { LOCKSTEP_SEEDS: "1-12" })).toMatch(
       /PASSED: \d+ traces/,
     );
+
+  // The second error ends openraft's core without a panic.
+  const store = readFileSync(join(folder, "src/store.rs"), "utf8");
+  for (const crash of ['panic!("planted")', 'return Err(std::io::Error::other("planted"))']) {
+    const planted = `if id.index > 0 { ${crash} }\n$&`;
+    writeFileSync(join(folder, "src/store.rs"), store.replace("store.purged = Some(id);", planted));
+    const { output } = run("cargo test --lib chaos::chaos", folder, { LOCKSTEP_SEEDS: "1-12" });
+    expect(output).toMatch(/The chaos test failed.*had an error:.*planted/s);
+  }
 });
 
 test("Ratis gets a verdict", async () => {

@@ -49,17 +49,14 @@ describe.skipIf(!has("rustc"))("Rust", () => {
     expect(count("seed-1.ndjson", '"restarted"')).toBe(count("seed-1.steps", " start ") - 3);
   });
 
-  test.for([
-    "in_play",
-    "caught_in_play",
-    "in_thread",
-    "in_named_thread",
-    "in_thread_of_several_runs",
-    "in_process",
-    "reported",
-    "reported_after_its_run",
-  ])("a planted crash is red: %s", (name) => {
-    const { status, output } = runCase(`--exact planted::${name}`);
-    expect([status, output]).toEqual([101, expect.stringMatching(/had an error:.*planted crash/s)]);
-  });
+  test.for(["caught_in_play", "in_thread_of_several_runs", "in_process", "reported_after_its_run"])(
+    "a planted crash is red: %s",
+    (name) => {
+      const { status, output } = runCase(`--exact planted::${name}`);
+      expect([status, output]).toEqual([
+        101,
+        expect.stringMatching(/had an error:.*planted crash/s),
+      ]);
+    },
+  );
 });

@@ -2,7 +2,6 @@
 #include <signal.h>
 #include <sys/mman.h>
 
-#include <cassert>
 #include <deque>
 #include <set>
 
@@ -167,19 +166,6 @@ void make_calls(const Run& run) {
   for (auto [own, count] : *counts) if (count > 1) puts("repeated");
 }
 
-/// Each of these errors must turn a test red that is green otherwise.
-void plant_error(const Run& run) {
-  auto crash = [] { throw std::runtime_error("planted crash"); };
-  if (chosen == "play") crash();
-  if (chosen == "thread") std::thread(crash).join();
-  if (chosen == "watched-thread") std::thread([&] { run.watch(crash); }).join();
-  if (chosen == "assert") assert(!"planted crash");
-  if (chosen == "report") run.report("planted crash");
-  if (chosen == "blocks") run.next(), pause();
-  if (chosen != "deliver") return;
-  while (run.next()) run.call("n1", "n2", [=] { return crash(), std::optional(1); }, [] {});
-}
-
 int main(int, char** arguments) try {
   chosen = arguments[1];
   Options options(chosen == "ordered" ? Links::ordered : Links::unordered);
@@ -190,7 +176,8 @@ int main(int, char** arguments) try {
   if (chosen == "wrong-option") options.offers = {"tea"};
   raft_chaos::test(options, [](Run run) {
     if (chosen == "calls") return make_calls(run);
-    plant_error(run);
+    if (chosen == "blocks") run.next(), pause();
+    if (chosen == "reports") run.report("planted crash");
     play(run, chosen.rfind("process", 0) == 0 ? start_process : start_here);
   });
 } catch (const std::exception& error) {

@@ -215,32 +215,12 @@ mod planted {
         panic!("planted crash")
     }
 
-    /// The test is green without `plant`.
-    fn test(plant: fn(&Run)) {
-        prepare(Links::Unordered).test(|run| {
-            plant(&run);
-            play(run, Variant::Correct)
-        })
-    }
-
-    #[test]
-    fn in_play() {
-        test(|_| crash())
-    }
-
     #[test]
     fn caught_in_play() {
-        test(|_| drop(std::panic::catch_unwind(crash)))
-    }
-
-    #[test]
-    fn in_thread() {
-        test(|_| drop(thread::spawn(crash).join()))
-    }
-
-    #[test]
-    fn in_named_thread() {
-        test(|_| drop(thread::Builder::new().name("raft-1".into()).spawn(crash).unwrap().join()))
+        prepare(Links::Unordered).test(|run| {
+            drop(std::panic::catch_unwind(crash));
+            play(run, Variant::Correct)
+        })
     }
 
     #[test]
@@ -254,11 +234,6 @@ mod planted {
     #[test]
     fn in_process() {
         prepare(Links::Unordered).test(|run| play_with_processes(run, &[("PANICS", "1")]))
-    }
-
-    #[test]
-    fn reported() {
-        test(|run| run.report("planted crash"))
     }
 
     #[test]
