@@ -27,6 +27,7 @@ import { WireTrace } from "./raft-trace.mjs";
 /** @typedef {"compact" | "read" | "inspect" | "transfer" | "unplug"} Offered */
 /** @typedef {"start" | "stop" | "propose" | "wait" | "add" | "remove" | Offered} Kind */
 /** @typedef {{ ordered: boolean, runs?: number, together?: number, offers?: readonly (Offered | "members")[], names?: readonly Name[], header?: object, check?: readonly string[] }} Options */
+/** @typedef {{ mayFail?: boolean, wait?: () => unknown }} WriteOptions */
 
 /** The three numbers of a server in the plan's state. */
 const [ASKS, REACHABLE, WRITE] = [0, 1, 2];
@@ -63,11 +64,12 @@ export async function chaosTest(
 ) {
   const names = [...(options.names ?? ["n1", "n2", "n3", "n4", "n5"])].map(String);
   const firstLine = JSON.stringify({ ...options, names });
-  const plan = new Plan({ program: findLockstep() });
+  const program = findLockstep();
+  const plan = new Plan({ program });
   const restore = takeUncaught((error) => plan.report(0, error));
   try {
-    plan.tell(firstLine);
-    for (let fields = plan.ask("runs"); fields.length > 0; fields = plan.ask("runs")) {
+    plan.tell([firstLine]);
+    for (let fields = plan.ask(["runs"]); fields.length > 0; fields = plan.ask(["runs"])) {
       const runs = [];
       for (let at = 0; at < fields.length; at += 2) {
         const servers = names.slice(0, Number(fields[at + 1]));
@@ -80,6 +82,8 @@ export async function chaosTest(
     plan.close();
   }
   const { status, report } = await plan.exit;
+  if (report === "")
+    throw new Error(`${program} gave no report. It must be the lockstep.mjs of this release.`);
   if (status !== 0) throw new Error(report.trimEnd());
   console.log(report.trimEnd());
 }
@@ -88,7 +92,7 @@ export async function chaosTest(
 export function join(/** @type {string} */ address) {
   const [port, key = ""] = address.split(":");
   const plan = new Plan({ port: Number(port) });
-  const [seed, , ordered, ...servers] = plan.ask("join", key);
+  const [seed, , ordered, ...servers] = plan.ask(["join", key]);
   if (seed === undefined)
     throw new Error("The chaos test does not know this address. Ask for a new one at each start.");
   const run = new ChaosRun(plan, Number(seed), servers, ordered === "1");
@@ -105,7 +109,8 @@ export class ChaosRun {
   #plan;
   #isOrdered;
   #isOver = false;
-  /** Empty before the first step, and after the run. @type {readonly string[]} */
+  // Empty before the first step, and after the run.
+  /** @type {readonly string[]} */
   #state = [];
   /** By queue: each message that is on its way, and the time at which it is due. */
   #held = new Map();
@@ -194,10 +199,8 @@ export class ChaosRun {
    * With `mayFail`, it may also fail only this write. Use that if your Raft handles such an error.
    * With `wait`, some writes are slow: await the result. `wait` takes as long as the step "wait".
    */
-  beforeWrite(
-    /** @type {Who} */ server,
-    /** @type {{ mayFail?: boolean, wait?: () => unknown }} */ { mayFail = false, wait } = {},
-  ) {
+  beforeWrite(/** @type {Who} */ server, /** @type {WriteOptions} */ options = {}) {
+    const { mayFail = false, wait } = options;
     const [place, aim] = [this.#find(server), this.#readServer(server, WRITE)];
     this.#use("storage");
     const isDue = this.#count("writes", place, 1) >= aim && aim > 0;
@@ -242,13 +245,13 @@ export class ChaosRun {
 
   /** Only for this file. */
   _ask(/** @type {string} */ word, /** @type {readonly Name[]} */ fields = [], results = 1) {
-    const reply = this.#isOver ? [] : this.#plan.ask(word, this.seed, ...fields);
+    const reply = this.#isOver ? [] : this.#plan.ask([word, this.seed, ...fields]);
     this.#state = reply.slice(results);
     return reply.slice(0, results);
   }
 
   #tell(/** @type {string} */ word, /** @type {string} */ field) {
-    if (!this.#isOver) this.#plan.tell(word, this.seed, field);
+    if (!this.#isOver) this.#plan.tell([word, this.seed, field]);
     return !this.#isOver;
   }
 
@@ -448,13 +451,13 @@ class Plan {
     if (this.isJoined) relay.unref();
   }
 
-  tell(/** @type {readonly Name[]} */ ...fields) {
+  tell(/** @type {readonly Name[]} */ fields) {
     this.#buffer += `${fields.join("\t")}\n`;
     // The process may be killed at any time, so it waits until the plan has the line.
-    if (this.isJoined && fields.length > 2) this.ask("state", fields[1] ?? 0);
+    if (this.isJoined && fields.length > 2) this.ask(["state", fields[1] ?? 0]);
   }
 
-  ask(/** @type {readonly Name[]} */ ...fields) {
+  ask(/** @type {readonly Name[]} */ fields) {
     if (this.#hasExited) return [];
     this.#lines.postMessage(`${this.#buffer}${fields.join("\t")}\n`);
     this.#buffer = "";
@@ -471,7 +474,7 @@ class Plan {
       if (cause instanceof WriteFailed) return cause._crash();
       if (typeof cause === "object" && cause !== null && "cause" in cause) causes.add(cause.cause);
     }
-    this.tell("error", seed, JSON.stringify(inspect(error)));
+    this.tell(["error", seed, JSON.stringify(inspect(error))]);
   }
 
   close() {

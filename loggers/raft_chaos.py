@@ -81,8 +81,8 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
                 waves.play(play, [ChaosRun(plan, int(seed), list(names)[: int(size)], ordered) for seed, size in sizes])
         finally:
             report = waves.end()
-    if child.returncode != 0:
-        raise AssertionError(report)
+    if child.returncode != 0 or not report:
+        raise AssertionError(report or f"{child.args[1]} gave no report. It must be the lockstep.mjs of this release.")
     print(report, end="")
 
 

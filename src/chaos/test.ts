@@ -85,7 +85,7 @@ export class ChaosTest {
   /** Checks the open runs, and frees all that the test holds. */
   async end(): Promise<void> {
     const run = this.#runs.find(({ hasTakenAll }) => !hasTakenAll);
-    if (run !== undefined) this.#interrupt(run, `has ended ${locate(run)}, and so has the test.`);
+    if (run !== undefined) this.#noteDeath(run);
     this.#processes.close();
     await this.#endWave();
   }
@@ -123,6 +123,13 @@ export class ChaosTest {
     const files = runs.flatMap(({ recording }) => recording?.file ?? []);
     const red = files.length > 0 ? await this.check?.(files) : undefined;
     this.redSeed ??= red === undefined ? undefined : runs[files.indexOf(red)]?.seed;
+  }
+
+  /** The test's process has ended. Any of its runs may be the cause. */
+  #noteDeath(run: Run): void {
+    this.#noteProblems();
+    const text = `The test has ended while the run with seed ${run.seed} was ${locate(run)}.`;
+    this.problem ??= { text, seeds: this.#runs.map(({ seed }) => seed) };
   }
 
   #interrupt({ seed }: Run, text: string): void {

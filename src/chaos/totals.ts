@@ -35,6 +35,10 @@ export class Totals {
     this.#uses.storage ||= usesStorage;
   }
 
+  get usesNetwork(): boolean {
+    return this.#uses.network;
+  }
+
   /** Whether no further run could turn the test green. */
   get isHopeless(): boolean {
     if (!this.#uses.network) return this.runs >= RUNS_WITHOUT_NETWORK;

@@ -6,8 +6,12 @@ import { listNames } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Exchanges, Tenure, Watch } from "./watch.ts";
 
-/** In waits. A leader's pause between retries may have doubled for as long as the faults have lasted. */
+/** In waits. */
 const PATIENCE = 600;
+/** A leader may double its pause at each retry. The next pause is then as long as all before it. */
+const BACK_OFF = 1.25;
+/** So many equal tries are no accident. */
+const REPEATS = 3;
 /** A disk or a thread can hang for a moment. In simulated time, more waits stand for these seconds. */
 const PATIENT_SECONDS = 5;
 const SIMULATED_PATIENCE = 5 * PATIENCE;
@@ -46,8 +50,8 @@ export function judgeIdleness(
   const waits = cluster.now - since;
   const isHasty = waits < MIN_WAITS_PER_TERM * terms;
   if (isHasty && terms >= HASTY_TERMS) return STARVED;
-  if (waits < PATIENCE || (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS))
-    return undefined;
+  if (waits < Math.max(PATIENCE, BACK_OFF * since)) return undefined;
+  if (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS) return undefined;
 
   if (isHasty || watch.group.some((server) => server.isAwaited)) return STARVED;
   if (longestTenure === undefined) return judgeElections(watch, waits);
@@ -105,15 +109,17 @@ function judgeTenure(
 
 /** @param lately the time from which an exchange belongs to the end of the leader's tenure */
 function findFault(
-  { requestAt, snapshotAt, replyAt, rejectionAt, reach }: Exchanges,
+  { requestAt, snapshotAt, replyAt, rejectionAt, rejections, snapshots, reach }: Exchanges,
   lately: number,
   end: number,
   { entries }: Server,
 ): readonly [StallName, string] | undefined {
   if (requestAt < lately) return ["FollowerGetsEntries", "got none of the last ones"];
   if (replyAt < lately) return ["FollowerAnswers", "answered none of the last ones"];
-  if (snapshotAt >= lately) return ["SnapshotIsInstalled", "got a snapshot again and again"];
-  if (rejectionAt >= lately) return ["FollowerAcceptsEntries", "rejected them again and again"];
+  if (snapshotAt >= lately || snapshots >= REPEATS)
+    return ["SnapshotIsInstalled", "got a snapshot again and again"];
+  if (rejectionAt >= lately || rejections >= REPEATS)
+    return ["FollowerAcceptsEntries", "rejected them again and again"];
   if (reach < end && !entries.has(end))
     return ["FollowerGetsEntries", `answered them, and never got entry ${end}`];
   return undefined;

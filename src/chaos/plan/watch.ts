@@ -16,6 +16,11 @@ export interface Exchanges {
   snapshotAt: number;
   replyAt: number;
   rejectionAt: number;
+  /** Heartbeats may go on while the leader pauses between its tries. So those count apart. */
+  lastRequest: "heartbeat" | "entries" | "snapshot";
+  /** How many requests with entries it has rejected in a row, and how many snapshots it has got since any entries. */
+  rejections: number;
+  snapshots: number;
   /** The end of the longest request. */
   reach: number;
   /** Where its requests have begun. A new place shows that the leader's search or its repair moves on. */
@@ -80,6 +85,9 @@ export class Watch {
       snapshotAt: NEVER,
       replyAt: NEVER,
       rejectionAt: NEVER,
+      lastRequest: "heartbeat" as const,
+      rejections: 0,
+      snapshots: 0,
       reach: -1,
       places: new Set(),
     }));
@@ -99,6 +107,8 @@ export class Watch {
     const exchanges = this.exchangesOf(server);
     exchanges.replyAt = now;
     if (isRejection) exchanges.rejectionAt = now;
+    if (exchanges.lastRequest === "entries")
+      exchanges.rejections = isRejection ? exchanges.rejections + 1 : 0;
   }
 
   noteReceived(server: Server, message: Message): void {
@@ -109,8 +119,12 @@ export class Watch {
 
     const exchanges = this.exchangesOf(server);
     exchanges.requestAt = this.#cluster.now;
-    if (kind === "snapshot") exchanges.snapshotAt = this.#cluster.now;
-    if (kind === "snapshot" || entries.length > 0)
+    const request = kind === "snapshot" ? kind : entries.length > 0 ? "entries" : "heartbeat";
+    exchanges.lastRequest = request;
+    if (request === "snapshot") exchanges.snapshotAt = this.#cluster.now;
+    if (request !== "heartbeat")
+      exchanges.snapshots = kind === "snapshot" ? exchanges.snapshots + 1 : 0;
+    if (request !== "heartbeat")
       exchanges.reach = Math.max(exchanges.reach, index + entries.length);
     if (index >= this.backlog || exchanges.places.has(index)) return;
     exchanges.places.add(index);

@@ -14,8 +14,8 @@ export function describeEnding(
 ): { readonly isGreen: boolean; readonly before: string; readonly after: string } {
   const { problem, redSeed, totals, isOver } = test;
   // A red trace ends the test early, so it explains any lack of runs.
-  const lack =
-    redSeed === undefined ? (isOver ? totals.findLack(settings) : CLIENT_LEFT) : undefined;
+  const isExplained = redSeed !== undefined && totals.usesNetwork;
+  const lack = isExplained ? undefined : isOver ? totals.findLack(settings) : CLIENT_LEFT;
   const reason = problem?.text ?? lack;
   if (isAccepted && reason === undefined) {
     const notes = totals.listNotes(settings).map((note) => `chaos: ${note}\n`);

@@ -1,30 +1,29 @@
 // Chaos tests without a Raft. The argument names one. cases.py has the same.
-import { mkdtempSync } from "node:fs";
-import { ChaosRun, chaosTest } from "../../../loggers/raft-chaos.mjs";
+import { chaosTest } from "../../../loggers/raft-chaos.mjs";
+
+/** @typedef {import("../../../loggers/raft-chaos.mjs").ChaosRun} ChaosRun */
 
 /** @type {Record<string, (run: ChaosRun) => unknown>} */
 const PLAYS = {
   idle: (run) => [...run.steps()],
-  error(run) {
-    if (run.seed === 2) Promise.reject(new Error("division by zero"));
-    return [...run.steps()];
-  },
   early() {},
-  unplugged: commit,
-  stuck: (run) => (run.seed === 1 ? commit(run) : [...run.steps()]),
+  wraps(run) {
+    for (const _ of run.steps())
+      try {
+        run.beforeWrite("n1");
+      } catch (cause) {
+        run.report(new Error("no room", { cause }));
+      }
+  },
+  slip(run) {
+    for (const { kind, command } of run.steps()) if (kind === "propose") run.answered(command, []);
+  },
 };
-
-function commit(/** @type {ChaosRun} */ run) {
-  let number = 0;
-  for (const _ of run.steps()) run.trace.applied("n1", ++number, "c");
-}
 
 const seen = new Set();
 const note = (/** @type {string} */ name, isSeen = true) => isSeen && seen.add(name);
 
-async function countFaults(/** @type {number} */ seed, /** @type {boolean} */ ordered) {
-  const settings = { names: [1, 2, 3, 4, 5], ordered, offers: [], header: {}, runs: 1, check: [] };
-  const run = new ChaosRun(mkdtempSync("run-"), seed, settings);
+async function countFaults(/** @type {ChaosRun} */ run) {
   let [last, now, crashed] = [0, 0, false];
   for (const { kind, server } of run.steps()) {
     if (kind === "start" && server === "1") crashed = false;
@@ -41,7 +40,7 @@ async function countFaults(/** @type {number} */ seed, /** @type {boolean} */ or
     note("wrongReply", reply !== undefined && reply !== number);
     note(reply === undefined ? "lostCall" : waits > 0 ? "lateReply" : "reply");
     try {
-      run.beforeWrite(1);
+      await run.beforeWrite(1, { wait: () => note("slowWrite") });
       note("writeAfterCrash", crashed);
     } catch {
       crashed = true;
@@ -53,8 +52,8 @@ async function countFaults(/** @type {number} */ seed, /** @type {boolean} */ or
 
 const [, , name = ""] = process.argv;
 const play = PLAYS[name];
-if (play) await chaosTest({ ordered: false, runs: 5 }, play);
+if (play) await chaosTest({ ordered: false, together: 3 }, play);
 else {
-  for (let seed = 1; seed <= 6; seed++) await countFaults(seed, name === "ordered");
-  console.log([...seen].sort().join(" "));
+  const options = { ordered: name === "ordered", names: [1, 2, 3, 4, 5], together: 9 };
+  await chaosTest(options, countFaults).catch(() => console.log([...seen].sort().join(" ")));
 }
