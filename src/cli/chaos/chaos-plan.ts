@@ -12,6 +12,7 @@ import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../
 import { parseWords } from "../option-table.ts";
 import { parseDuration } from "../options.ts";
 import { respell } from "../spellings.ts";
+import { tuneV8 } from "../tune-v8.ts";
 import { describeEnding } from "./ending.ts";
 import { Waves } from "./waves.ts";
 
@@ -86,6 +87,7 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
   const traces = LOCKSTEP_TRACES || "traces";
   const given = parseCheckArguments([...respell(settings.check, checkCommand.options), traces]);
 
+  tuneV8();
   mkdirSync(traces, { recursive: true });
   const folder = keepWhole(mkdtempSync(resolve(traces, "chaos-")));
   const options = { ...given, paths: [folder] };
