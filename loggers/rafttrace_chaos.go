@@ -144,7 +144,7 @@ func newRun(f *faults) *ChaosRun {
 	run := &ChaosRun{Servers: append([]string{}, f.servers...), Network: NewNetwork(trace), Trace: trace, faults: f}
 	run.Seed, _ = strconv.Atoi(f.seed)
 	run.received, run.writes = map[string]int{}, map[string]int{}
-	run.Network.faults, trace.out = f, run.writeLine
+	run.Network.faults, run.Network.isOfChaos, trace.out = f, true, run.writeLine
 	return run
 }
 

@@ -45,6 +45,7 @@ type Network struct {
 	closed chan struct{}
 	// Nil unless Record has made it. The mutex of the trace guards its fields.
 	recording *recording
+	isOfChaos bool
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
@@ -67,7 +68,7 @@ type Node struct {
 	life    Life
 	// False while others only call it. The mutex of the network guards it.
 	hasStarted bool
-	// A line is written under the read lock, so none follows Stop.
+	// A message is logged under the read lock, so none follows Stop.
 	mutex     sync.RWMutex
 	isStopped bool
 }
@@ -283,12 +284,12 @@ func (node *Node) Wrap(peer interface{}, call Call) Call {
 
 // Applied logs that the state machine gets the command of the entry at this index.
 func (node *Node) Applied(index, command interface{}) {
-	node.log(func(trace *WireTrace) error { return trace.Applied(node.life, index, command) })
+	node.log("applied", func(trace *WireTrace) error { return trace.Applied(node.life, index, command) })
 }
 
 // Digest logs a digest of the state machine after this index. Equal states need equal digests.
 func (node *Node) Digest(index interface{}, digest string) {
-	node.log(func(trace *WireTrace) error { return trace.Digest(node.life, index, digest) })
+	node.log("applied", func(trace *WireTrace) error { return trace.Digest(node.life, index, digest) })
 }
 
 // ApplyChannel gives a channel for the Raft, of the same type as the one that the state machine reads. It logs
@@ -307,7 +308,7 @@ func (node *Node) ApplyChannel(channel interface{}) interface{} {
 			if message.FieldByName("CommandValid").Bool() {
 				node.Applied(message.FieldByName("CommandIndex").Interface(), message.FieldByName("Command").Interface())
 			}
-			if node.log(func(*WireTrace) error { return nil }) {
+			if !node.hasStopped() {
 				out.Send(message)
 			}
 		}
@@ -491,7 +492,7 @@ func (node *Node) logText(event, peer string, text jsonText) bool {
 	}
 	// To allocate under the lock of the trace would hold up all servers.
 	var life, value interface{} = node.life, text
-	return node.log(func(trace *WireTrace) error {
+	return node.log(event, func(trace *WireTrace) error {
 		return trace.log(life, event, func() (interface{}, error) {
 			if recording := node.network.recording; recording != nil && peer != node.life.server {
 				recording.last().join(node.life.server, peer)
@@ -502,14 +503,18 @@ func (node *Node) logText(event, peer string, text jsonText) bool {
 }
 
 // log says whether the line was written.
-func (node *Node) log(write func(*WireTrace) error) bool {
+func (node *Node) log(event string, write func(*WireTrace) error) bool {
 	node.mutex.RLock()
 	defer node.mutex.RUnlock()
-	if node.isStopped {
+	// While it shuts down, a server may still apply commands and take a snapshot. Its next incarnation would then
+	// seem to skip them. Outside a chaos test, a single voter could commit what the copy of its storage lacks.
+	if node.isStopped && !(event == "applied" && node.network.isOfChaos) {
 		return false
 	}
 	err := write(node.network.trace)
-	node.network.note(err)
+	if !node.isStopped {
+		node.network.note(err)
+	}
 	return err == nil
 }
 

@@ -1,5 +1,5 @@
 /** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -48,6 +48,16 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
     const { status, output } = runTest("TestCallsFollowThePlan");
     expect(output).toContain("--- PASS: TestCallsFollowThePlan");
     expect(status).toBe(0);
+  });
+
+  test("logs what a stopped server applies, until its restart", () => {
+    const traces = newFolder();
+    const { output } = runTest("TestAppliesWhileItStops", { LOCKSTEP_TRACES: traces });
+    const [folder = ""] = readdirSync(traces);
+    const trace = readFileSync(join(traces, folder, "seed-1.ndjson"), "utf8");
+    expect(trace).toContain("before the restart");
+    expect(trace).not.toContain("after the restart");
+    expect(output).not.toContain("had an error");
   });
 
   test("checks servers in other processes, which it kills", () => {

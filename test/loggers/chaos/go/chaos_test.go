@@ -131,6 +131,16 @@ func TestUnknownOffer(t *testing.T) {
 
 func TestTakesNoStep(t *testing.T) { chaos.Test(t, func(*rafttrace.ChaosRun) {}) }
 
+func TestAppliesWhileItStops(t *testing.T) {
+	rafttrace.Chaos{Links: rafttrace.Unordered, ElectionTimeout: timeout, Runs: 1}.Test(t, func(run *rafttrace.ChaosRun) {
+		node := run.Network.Start("n1")
+		run.Network.Stop("n1")
+		node.Applied(1, "before the restart")
+		run.Network.Start("n1")
+		node.Applied(2, "after the restart")
+	})
+}
+
 type ping struct{ Number int }
 
 // withoutVerdict is for a test that has no Raft.
