@@ -91,11 +91,15 @@ func (c Chaos) Test(test NetworkTest, play func(*ChaosRun)) {
 		test.Fatalf("rafttrace: %v", err)
 		return
 	}
+	hasPlayed := false
 	for runs := c.askRuns(p); len(runs) > 0; runs = c.askRuns(p) {
 		playTogether(test, runs, play)
+		hasPlayed = true
 	}
 	if err := p.finish(); err != nil {
 		test.Fatalf("The chaos test failed (%v). Its report is above.", err)
+	} else if !hasPlayed {
+		test.Fatalf("The chaos test got no run. Is %s the file lockstep.mjs?", findLockstep())
 	}
 }
 

@@ -1,5 +1,5 @@
 /** The client of the chaos test in Go. The folder go/ has the tests that this file runs. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -71,6 +71,14 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
   test("fails if a process ends by itself", () => {
     const { status, output } = runTest("TestProcesses", { PLANT: "process" });
     expect(output).toMatch(/the process of n\d ended before its step "stop"/);
+    expect(status).toBe(1);
+  });
+
+  test("fails if LOCKSTEP names a program that does nothing", () => {
+    const LOCKSTEP = join(newFolder(), "empty.mjs");
+    writeFileSync(LOCKSTEP, "");
+    const { status, output } = runTest("TestRaft", { LOCKSTEP });
+    expect(output).toContain("The chaos test got no run");
     expect(status).toBe(1);
   });
 
