@@ -51,6 +51,8 @@ export class Agenda {
   /** Whole snapshots, and the messages that only name a committed entry. */
   readonly snapshots: News[] = [];
   readonly commits: News[] = [];
+  /** The requests of any term whose leaderCommit is higher than all before. */
+  readonly risingCommits: Arrival[] = [];
   readonly inboxes = new Map<number, Inbox>();
   /** The terms of the inboxes, in ascending order. */
   terms: readonly number[] = [];
@@ -145,6 +147,8 @@ export class Agenda {
     if (kind !== "Entries") return;
     const end = this.#history.leaderships.get(term)?.last.upTo(endOf(message));
     if (end === undefined || (indexTerm === 0 && end.upTo(index).term > 0)) return;
+    if (message.leaderCommit > (this.risingCommits.at(-1)?.send.message.leaderCommit ?? 0))
+      this.risingCommits.push({ position, send });
     const { requests } = this.#open(term, position);
     const before = requests.at(-1)?.mostCommitted ?? send;
     const mostCommitted = before.message.leaderCommit >= message.leaderCommit ? before : send;

@@ -3,7 +3,7 @@
 import type { Send } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
-import { absorb } from "./follower.ts";
+import { absorb, learnFromEarlierLeader } from "./follower.ts";
 import { commitKnown, commitUnsent } from "./leader.ts";
 import { mayElect } from "./quorums.ts";
 import { restart } from "./restart.ts";
@@ -79,7 +79,7 @@ function learnInTerm(server: Server, index: number): boolean {
   if (leadership === undefined || state.lastLed?.term === state.term) absorb(server);
   if (index <= state.commitIndex) return true;
   if (leadership !== undefined && !tryToLead(server, leadership.base)) return false;
-  return state.role === "Leader" && commitKnown(server, index);
+  return (state.role === "Leader" ? commitKnown : learnFromEarlierLeader)(server, index);
 }
 
 function isOnlyVoter({ counting, id }: Server): boolean {

@@ -67,6 +67,24 @@ export function matchCommits(server: Server): void {
     }
 }
 
+/**
+ * Learns that an index is committed from a request of an earlier term, even one that it has
+ * rejected. openraft does that. It is safe for the entries that the present leader has too.
+ */
+export function learnFromEarlierLeader(server: Server, index: number): boolean {
+  const { state, agenda, now } = server;
+  if (index <= state.commitIndex) return true;
+  if (index > state.agreed) return false;
+  const end = firstPosition(agenda.risingCommits, ({ position }) => position > now);
+  const request = agenda.risingCommits
+    .slice(Math.max(0, end - RECENT_NEWS), end)
+    .find(({ send: { message } }) => message.term < state.term && message.leaderCommit >= index);
+  if (request === undefined) return false;
+  server.take("LearnCommit", [index], request.send);
+  state.commitIndex = index;
+  return true;
+}
+
 /** The latest of these that have arrived and bring something new, the highest first. */
 function usable({ now, state }: Server, list: readonly News[]): readonly News[] {
   const end = firstPosition(list, ({ position }) => position > now);

@@ -21,7 +21,7 @@ export function forgetLines(agenda: Agenda, count: number, state: State, kept: n
   agenda.decisions.forEach(promiseMost);
   state.decided = 0;
   state.acksSeen = 0;
-  for (const news of [agenda.snapshots, agenda.commits])
+  for (const news of [agenda.snapshots, agenda.commits, agenda.risingCommits])
     news.splice(0, news.findLastIndex(({ position }) => position <= now) - RECENT_NEWS);
   for (const [term, inbox] of agenda.inboxes) {
     if (term < state.shownTerm) agenda.inboxes.delete(term);
@@ -71,6 +71,7 @@ export function listSources(agenda: Agenda, state: State): readonly (Source | un
   }
   for (const { send } of [...agenda.snapshots, ...agenda.commits, ...state.waiting])
     sources.push(send);
+  for (const { send } of agenda.risingCommits) sources.push(send);
   for (const { requests, votes, acks } of agenda.inboxes.values()) {
     for (const { send, mostCommitted } of requests) sources.push(send, mostCommitted);
     for (const { send } of [...votes, ...acks]) sources.push(send);

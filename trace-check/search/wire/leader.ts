@@ -4,7 +4,7 @@ import { commitMost, tryToCommit } from "./commits.ts";
 import { endOf } from "./copies.ts";
 import type { Decision } from "./decisions.ts";
 import { tryToLead } from "./election.ts";
-import { absorb, matchCommits } from "./follower.ts";
+import { absorb, learnFromEarlierLeader, matchCommits } from "./follower.ts";
 import type { Leadership } from "./log-tree.ts";
 import { Entry } from "./log-tree.ts";
 import { isQuorum, mayFollow, needsOwnCommit, smallerQuorums } from "./quorums.ts";
@@ -67,7 +67,7 @@ export function commitKnown(server: Server, index: number): boolean {
     const { index: change } = state.log.configuration;
     if (change > state.commitIndex && change < index && tryToCommit(server, change)) continue;
     matchCommits(server);
-    return index <= state.commitIndex;
+    return learnFromEarlierLeader(server, index);
   }
   return true;
 }
@@ -123,7 +123,8 @@ function append(server: Server, entry: Entry, voters: Voters | undefined): strin
     // After the change, the configuration before the latest one commits nothing more.
     commitMost(server);
     matchCommits(server);
-    if (!tryToCommit(server, now.index)) return "LatestChangeIsCommitted";
+    if (!tryToCommit(server, now.index) && !learnFromEarlierLeader(server, now.index))
+      return "LatestChangeIsCommitted";
     const waits = needsOwnCommit(now, next) && !history.header.goesByApplied;
     if (waits && !tryToCommit(server, state.firstOwnIndex)) return "OwnTermIsCommitted";
     server.take("ChangeConfiguration", [next.voters, next.newVoters, next.middleSets ?? []]);
