@@ -583,6 +583,9 @@ inline void test(const Options& options, const std::function<void(Run)>& play) {
   shutdown(pipe->socket, SHUT_WR);
   has_returned.set_value();
   if (!is_green.get()) throw std::runtime_error("The chaos test failed. Its report is in the output above.");
+  // The first round has no run if the program was not the plan.
+  if (pipe->round == 1)
+    throw std::runtime_error(detail::find_lockstep() + " gave no run. It must be the lockstep.mjs of this release.");
 }
 
 }  // namespace raft_chaos

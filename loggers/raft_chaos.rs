@@ -122,6 +122,9 @@ impl<Name: Clone + Display, const TOGETHER: bool> ChaosTest<Name, TOGETHER> {
             play_round(runs);
         }
         match plan.finish() {
+            Ok(report) if report.is_empty() => {
+                panic!("{} gave no report. It must be the lockstep.mjs of this release.", find_lockstep().display())
+            }
             // `cargo test` would hide a `print!` of a test that passes.
             Ok(report) => drop(io::stdout().write_all(report.as_bytes())),
             Err(report) => panic!("{report}"),

@@ -1,4 +1,5 @@
 /** The client of the chaos test in C++, with the small Raft of the folder `cpp`. */
+import { devNull } from "node:os";
 import { describe, expect, test } from "vitest";
 import { has } from "../wire/folder.ts";
 import { compileCases } from "./cases-program.ts";
@@ -26,6 +27,11 @@ describe.skipIf(!has("g++"))("C++", () => {
   ] as const)("%s is red", ([name, report]) => {
     const { status, output } = runCase(name, { LOCKSTEP_SEEDS: "1-48" });
     expect([status, output]).toEqual([1, expect.stringMatching(report)]);
+  });
+
+  test("a program that only exits with 0 gives no pass", () => {
+    const { status, output } = runCase("unordered", { LOCKSTEP: devNull });
+    expect([status, output]).toEqual([1, expect.stringContaining("must be the lockstep.mjs")]);
   });
 
   test("a step that blocks ends the process with the report", () => {

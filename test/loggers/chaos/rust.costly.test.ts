@@ -1,5 +1,6 @@
 /** The client of the chaos test in Rust, with the small Raft of the folder `rust`. */
 import { readdirSync, readFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { has } from "../wire/folder.ts";
@@ -31,6 +32,11 @@ describe.skipIf(!has("rustc"))("Rust", () => {
   ] as const)("%s is red", ([name, report]) => {
     const { status, output } = runCase(`--exact ${name}`, { LOCKSTEP_SEEDS: "1-48" });
     expect([status, output]).toEqual([101, expect.stringMatching(report)]);
+  });
+
+  test("a program that only exits with 0 gives no pass", () => {
+    const { status, output } = runCase("--exact unordered", { LOCKSTEP: devNull });
+    expect([status, output]).toEqual([101, expect.stringContaining("must be the lockstep.mjs")]);
   });
 
   test("a step that blocks ends the process with the report", () => {
