@@ -1,13 +1,21 @@
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -17,10 +25,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Wraps the transport of Raft servers that run in one JVM. It logs their messages for {@code lockstep
@@ -38,72 +49,83 @@ import java.util.function.Function;
  *
  * A request may be delivered twice, or long after its call has failed. So do not change it afterwards.
  * The seed chooses the faults. Threads choose the order of messages, so a run does not repeat.
- * Copy this file and RaftTrace.java; they need nothing but Java 11.
+ * Copy this file and RaftTrace.java. They need Java 11, and Node.js for the plan in lockstep.mjs.
  */
 public final class FaultyNetwork implements AutoCloseable {
-  /** In election timeouts. Many bugs need a message that outlives a whole term. */
-  private static final int LONGEST_DELAY = 4;
+  /** How many waits a call may take. A wait is a tenth of an election timeout. */
+  private static final int LONGEST_CALL = 120;
 
   private final RaftTrace.Wire wire;
-  private final long timeout;
-  /** Null unless a chaos test has made the network. */
-  private final Director director;
-  private final SplittableRandom phases;
-  private final SplittableRandom fates;
-  private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(FaultyNetwork::daemon);
+  private final long waitNanos;
+  private final boolean isOrdered;
+  /** Gets the errors of the servers in a chaos test. Null in any other test. */
+  private final Consumer<Throwable> report;
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(FaultyNetwork::daemon);
   /** A handler may block, so each delivery has its own thread. */
   private final ExecutorService deliveries = Executors.newCachedThreadPool(FaultyNetwork::daemon);
+  private final AtomicLong lastId = new AtomicLong();
 
+  private volatile Faults faults;
+  private long seed;
   private final Map<String, Endpoint> endpoints = new HashMap<>();
-  private final Map<String, Long> counts = new TreeMap<>();
-  /** Pairs of a sender and a receiver. */
-  private final Set<List<String>> cutLinks = new HashSet<>();
+  /** The late copies of messages, by the time of the plan's clock at which they are due. */
+  private final TreeMap<Long, List<Runnable>> late = new TreeMap<>();
   /** By sender and receiver: the last delivery on an ordered link. */
   private final Map<List<String>, CompletableFuture<Void>> lastDeliveries = new HashMap<>();
-  /** The chance of each fault, for each message of this phase. */
-  private double faultRate;
-  /** The last server that sent entries or a heartbeat. */
-  private String leader;
-  private long lastId;
   private boolean isHealed;
   private boolean isClosed;
-  /** The first error of the logger. It may happen in a thread that the user does not see. */
-  private RuntimeException loggerError;
+  /** The first error of the logger or the plan. It may happen in a thread that the user does not see. */
+  private IOException failure;
 
-  /** @param electionTimeoutMs the longest election timeout of the servers; all faults scale with it */
+  /**
+   * Starts the plan, which chooses the faults. It finds lockstep.mjs as {@link RaftTrace#check} does.
+   *
+   * @param electionTimeoutMs the longest election timeout of the servers; all faults scale with it
+   */
   public FaultyNetwork(RaftTrace.Wire wire, long seed, long electionTimeoutMs) {
-    this(wire, seed, electionTimeoutMs, null);
-    after(2 * timeout, this::nextPhase);
+    this(wire, null, electionTimeoutMs, false, null);
+    this.seed = seed;
+    faults = startPlan(wire.servers());
+    eachWait(this::takeWait);
   }
 
-  FaultyNetwork(RaftTrace.Wire wire, long seed, long electionTimeoutMs, Director director) {
-    if (electionTimeoutMs < 1) throw new IllegalArgumentException("The election timeout must be at least 1 ms, not " + electionTimeoutMs + ".");
+  /** The network of a chaos test, which calls {@link #followPlan} after each step. */
+  FaultyNetwork(RaftTrace.Wire wire, Faults faults, long electionTimeoutMs, boolean isOrdered, Consumer<Throwable> report) {
+    waitNanos = toWaitNanos(electionTimeoutMs);
     this.wire = wire;
-    timeout = electionTimeoutMs;
-    phases = new SplittableRandom(seed);
-    fates = phases.split();
-    this.director = director;
+    this.faults = faults;
+    this.isOrdered = isOrdered;
+    this.report = report;
   }
 
-  /** Chooses the faults in place of the network. The chaos test is one. */
-  interface Director {
-    boolean isOrdered();
+  static long toWaitNanos(long electionTimeoutMs) {
+    if (electionTimeoutMs < 1) throw new IllegalArgumentException("The election timeout must be at least 1 ms, not " + electionTimeoutMs + ".");
+    return TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 10;
+  }
 
-    /** Gets each message before it is logged. Returns false if its sender has crashed. */
-    boolean noteSent(String server, Map<String, Object> message);
+  private Faults startPlan(List<String> names) {
+    try {
+      Plan plan = Plan.start(Map.of("ordered", false, "onlyNetwork", Math.floorMod(seed, Integer.MAX_VALUE), "names", names));
+      String[] run = plan.ask("runs");
+      Faults started = run == null ? null : new Faults(plan, Integer.parseInt(run[0]), names);
+      if (started != null && started.next() != null) return started;
+      throw new IOException("The plan of the faults has not started.\n" + plan.finish());
+    } catch (IOException error) {
+      throw new UncheckedIOException(error.getMessage(), error);
+    }
+  }
 
-    void noteApplied(long index);
-
-    /** Gets what a server has thrown when it was called. */
-    void noteError(String server, RuntimeException error);
-
-    /** For each copy of a message that arrives: after how many tenths of an election timeout. */
-    List<Integer> chooseDelays(String from, String to);
+  private synchronized void takeWait() {
+    if (isClosed || failure != null) return;
+    if (faults.next() == null) failure = new IOException("The plan of the faults has ended too early.\n" + faults.plan.finish());
+    followPlan();
   }
 
   /** Connects a server. Call it at each start, after the old server has stopped. It logs the restart. */
   public synchronized Endpoint start(Object server) {
     String name = String.valueOf(server);
+    if (report != null) faults.indexOf(name);
+    else if (!isClosed && !faults.names.contains(name)) addToPlan(name);
     Endpoint old = endpoints.get(name);
     if (old != null) old.stop();
     Endpoint endpoint = new Endpoint(name, old == null ? wire.life(name) : wire.restarted(name));
@@ -111,16 +133,18 @@ public final class FaultyNetwork implements AutoCloseable {
     return endpoint;
   }
 
-  /** Ends the faults, so that a test can expect progress. Delayed messages still arrive. */
-  public synchronized void heal() {
-    isHealed = true;
-    faultRate = 0;
-    cutLinks.clear();
+  /** A plan has fixed servers. So a new server needs a new plan, whose clock begins again. */
+  private void addToPlan(String name) {
+    Faults old = faults;
+    faults = startPlan(Stream.concat(old.names.stream(), Stream.of(name)).collect(Collectors.toList()));
+    old.plan.finish();
+    release(late);
   }
 
-  /** How many messages were carried, lost, repeated, delayed and cut off, and how many splits there were. */
-  public synchronized Map<String, Long> counts() {
-    return new TreeMap<>(counts);
+  /** Ends the faults, so that a test can expect progress. Delayed messages still arrive. */
+  public synchronized void heal() {
+    if (report != null) throw new IllegalStateException("A chaos test heals its network itself.");
+    isHealed = true;
   }
 
   /** Drops all messages, and closes the trace. It throws if a message could not be logged. */
@@ -128,11 +152,37 @@ public final class FaultyNetwork implements AutoCloseable {
   public synchronized void close() throws IOException {
     isClosed = true;
     // Threads of the Raft may outlive a run. Their errors must not fail the next one.
-    if (director != null) endpoints.values().forEach(Endpoint::stop);
-    clock.shutdownNow();
+    endpoints.values().forEach(Endpoint::stop);
+    timer.shutdownNow();
     deliveries.shutdown();
+    if (report == null) faults.plan.finish();
     wire.close();
-    if (loggerError != null) throw new IOException("The trace is not whole: " + loggerError.getMessage(), loggerError);
+    if (failure != null) throw new IOException(failure.getMessage(), failure.getCause());
+  }
+
+  /** Delivers the copies that are due, and ends the calls of each server that the plan has stopped. */
+  synchronized void followPlan() {
+    release(late.headMap(faults.clock(), true));
+    for (Endpoint endpoint : endpoints.values()) if (!faults.isReachable(endpoint.server)) endpoint.endCalls();
+  }
+
+  private void release(Map<Long, List<Runnable>> due) {
+    due.values().forEach(copies -> copies.forEach(this::execute));
+    due.clear();
+  }
+
+  /**
+   * Waits for the handlers that still run in a stopped server. They could write to the storage of its next
+   * incarnation, or call that one. A handler may also wait for ever, so it gets only the time of a call.
+   */
+  synchronized void awaitHandlers(String server) throws InterruptedException {
+    Endpoint old = endpoints.get(server);
+    long end = System.nanoTime() + LONGEST_CALL * waitNanos;
+    while (old != null && old.handlers > 0 && end - System.nanoTime() > 0) TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+  }
+
+  void eachWait(Runnable task) {
+    timer.scheduleWithFixedDelay(task, waitNanos, waitNanos, TimeUnit.NANOSECONDS);
   }
 
   /** One server's end of the network, until it stops. */
@@ -140,6 +190,9 @@ public final class FaultyNetwork implements AutoCloseable {
     private final String server;
     private final RaftTrace.Wire.Life life;
     private volatile boolean isStopped, isCutOff;
+    /** The calls that it waits for, and how many of its handlers run. The network's lock guards both. */
+    private final Set<CompletableFuture<?>> calls = new HashSet<>();
+    private int handlers;
 
     private Endpoint(String server, RaftTrace.Wire.Life life) {
       this.server = server;
@@ -148,17 +201,19 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Cuts the server off, as in a crash. Its threads may go on, but nobody hears them. */
     public void stop() {
-      isStopped = isCutOff = true;
+      isStopped = true;
+      cutOff();
     }
 
     /** Cuts off a server that shuts down in order. It may still apply commands, and keep them in a snapshot. */
     void cutOff() {
       isCutOff = true;
+      endCalls();
     }
 
     /** Logs a command that the state machine gets, in the same form as in its entry. */
     public void applied(long index, Object command) {
-      if (logUnless(isStopped, () -> life.applied(index, command)) && director != null) director.noteApplied(index);
+      logUnless(isStopped, () -> life.applied(index, command));
     }
 
     /** Logs a digest of the state machine after this index. Equal states need equal digests. */
@@ -180,9 +235,12 @@ public final class FaultyNetwork implements AutoCloseable {
     /** The same, and {@code describe} turns the reply into what is logged, such as a map. */
     public <R> R call(Object to, Object request, Callable<R> deliver, Function<R, ?> describe) throws IOException {
       CompletableFuture<Map.Entry<R, Object>> first = new CompletableFuture<>();
-      exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
       try {
-        Map.Entry<R, Object> reply = first.get((2 * LONGEST_DELAY + 2) * timeout, TimeUnit.MILLISECONDS);
+        synchronized (FaultyNetwork.this) {
+          exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
+          calls.add(first);
+        }
+        Map.Entry<R, Object> reply = first.get(LONGEST_CALL * waitNanos, TimeUnit.NANOSECONDS);
         // Logged only here, because a reply that comes after the call has failed never reaches the Raft.
         if (log(() -> life.received(reply.getValue()))) return reply.getKey();
         throw new IOException(server + " has stopped.");
@@ -191,8 +249,12 @@ public final class FaultyNetwork implements AutoCloseable {
         throw new InterruptedIOException(server + " no longer waits for " + to + ".");
       } catch (ExecutionException failed) {
         throw failed.getCause() instanceof IOException ? (IOException) failed.getCause() : new IOException(failed.getCause());
-      } catch (TimeoutException late) {
+      } catch (TimeoutException tooLate) {
         throw new IOException("No reply from " + to + ".");
+      } finally {
+        synchronized (FaultyNetwork.this) {
+          calls.remove(first);
+        }
       }
     }
 
@@ -206,43 +268,79 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Sends a message one way, for a Raft whose replies are messages of their own. It adds no id. */
     public void send(Object to, Object message, Runnable deliver) {
-      post(String.valueOf(to), message, Map.of(), () -> {}, (receiver, logged) -> {
+      post(String.valueOf(to), message, Map.of(), false, () -> {}, (receiver, logged) -> {
         if (receiver.log(() -> receiver.life.received(logged))) deliver.run();
       });
     }
 
     private <R> void exchange(
         Object to, Object request, Callable<R> deliver, Function<R, ?> describe, BiConsumer<R, Object> onReply, Consumer<Exception> onError) {
-      long id = nextId();
+      long id = lastId.incrementAndGet();
       Runnable giveUp = () -> onError.accept(new IOException("No reply from " + to + "."));
-      post(String.valueOf(to), request, Map.of("id", id), giveUp, (receiver, logged) -> {
+      post(String.valueOf(to), request, Map.of("id", id), false, giveUp, (receiver, logged) -> {
         try {
           if (!receiver.log(() -> receiver.life.received(logged))) throw new IOException(to + " has stopped.");
+          // As when a connection breaks: the caller goes on while a slow handler still runs.
+          boolean isReplyLost = takeLoss(receiver.server, server);
+          if (isReplyLost) afterWait(giveUp);
           R reply = deliver.call();
           if (reply == null) throw new IOException("No reply from " + to + ".");
           boolean isPreVote = Boolean.TRUE.equals(logged.get("preVote"));
           Map<String, Object> marks = isPreVote ? Map.of("id", id, "preVote", true) : Map.of("id", id);
-          receiver.post(server, describe.apply(reply), marks, giveUp, (caller, loggedReply) -> onReply.accept(reply, loggedReply));
+          receiver.post(server, describe.apply(reply), marks, isReplyLost, giveUp, (caller, loggedReply) -> onReply.accept(reply, loggedReply));
         } catch (Exception error) {
-          if (director != null && error instanceof RuntimeException && !receiver.isCutOff) {
-            director.noteError(receiver.server, (RuntimeException) error);
-          }
+          if (report != null && isBug(error)) receiver.fail(error);
           onError.accept(error);
         }
       });
     }
 
     /** Logs a message as sent, and carries it. {@code arrive} gets the receiver, and the fields to log there. */
-    private void post(String to, Object message, Map<String, Object> marks, Runnable giveUp, BiConsumer<Endpoint, Map<String, Object>> arrive) {
+    private void post(String to, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
+        BiConsumer<Endpoint, Map<String, Object>> arrive) {
       Map<String, Object> fields = new TreeMap<>();
-      boolean isSent = log(() -> {
-        fields.putAll(marks.containsKey("id") ? RaftTrace.to(to, message, marks.get("id")) : RaftTrace.to(to, message));
-        fields.putAll(marks);
-        fields.put("from", server);
-        return (director == null || director.noteSent(server, fields)) && life.sent(fields);
-      });
-      if (!isSent) giveUp.run();
-      else carry(server, to, fields, giveUp, receiver -> arrive.accept(receiver, fields));
+      // Under one lock, so that an ordered link has the order of the trace.
+      synchronized (FaultyNetwork.this) {
+        boolean isSent = log(() -> {
+          fields.putAll(marks.containsKey("id") ? RaftTrace.to(to, message, marks.get("id")) : RaftTrace.to(to, message));
+          fields.putAll(marks);
+          fields.put("from", server);
+          return life.sent(fields);
+        });
+        if (isSent && report == null) faults.tell("log", "{\"server\":" + RaftTrace.toJson(server) + ",\"sent\":" + RaftTrace.toJson(fields) + "}");
+        if (isSent && !isLost) carry(server, to, giveUp, receiver -> arrive.accept(receiver, fields));
+        else afterWait(giveUp);
+      }
+    }
+
+    /** Runs a handler of this server. Returns false if nothing can reach the server. */
+    private boolean handle(Consumer<Endpoint> handler) {
+      synchronized (FaultyNetwork.this) {
+        if (!faults.isReachable(server)) return false;
+        handlers++;
+      }
+      try {
+        handler.accept(this);
+      } catch (RuntimeException | Error error) {
+        if (report == null) throw error;
+        fail(error);
+      } finally {
+        synchronized (FaultyNetwork.this) {
+          if (--handlers == 0) FaultyNetwork.this.notifyAll();
+        }
+      }
+      return true;
+    }
+
+    /** A server that is stopping may reject a call in any way. */
+    private void fail(Throwable error) {
+      if (!isCutOff && faults.isReachable(server)) report.accept(error);
+    }
+
+    private void endCalls() {
+      synchronized (FaultyNetwork.this) {
+        calls.forEach(call -> call.completeExceptionally(new IOException(server + " has stopped.")));
+      }
     }
 
     private boolean log(BooleanSupplier write) {
@@ -253,123 +351,285 @@ public final class FaultyNetwork implements AutoCloseable {
       try {
         return !isSilent && write.getAsBoolean();
       } catch (RuntimeException error) {
-        remember(error);
+        synchronized (FaultyNetwork.this) {
+          if (failure == null) failure = new IOException("The trace is not whole: " + error.getMessage(), error);
+        }
         throw error;
       }
     }
   }
 
-  /** Chooses the fate of one message. {@code giveUp} runs if a caller should stop waiting for it. */
-  private synchronized void carry(String from, String to, Map<String, Object> fields, Runnable giveUp, Consumer<Endpoint> arrive) {
-    if (fields.keySet().stream().anyMatch("entries"::equalsIgnoreCase)) leader = from;
-    Runnable delivery = () -> {
-      Endpoint receiver = endpointOf(to);
-      if (receiver == null) giveUp.run();
-      else arrive.accept(receiver);
-    };
-    count("messages");
-    if (director != null) {
-      carryAsDirected(from, to, giveUp, delivery);
-      return;
-    }
-    boolean isCut = cutLinks.contains(List.of(from, to));
-    if (isCut) count("cut off");
-    if (isCut || happens("lost")) {
-      after(fates.nextLong(timeout / 2 + 1), giveUp);
-      return;
-    }
-    if (happens("repeated")) after(longDelay(), delivery);
-    if (happens("delayed")) {
-      after(longDelay(), delivery);
-      if (fates.nextBoolean()) after(fates.nextLong(timeout / 2 + 1), giveUp);
-    } else after(fates.nextLong(timeout / 20 + 1), delivery);
+  /** A checked exception rejects a call. But a library may wrap its own failed assertion in one. */
+  private static boolean isBug(Throwable error) {
+    Throwable root = error;
+    for (int depth = 0; depth < 100 && root.getCause() != null; depth++) root = root.getCause();
+    return error instanceof RuntimeException || root instanceof RuntimeException || root instanceof Error || root instanceof Faults.Crash;
   }
 
-  private void carryAsDirected(String from, String to, Runnable giveUp, Runnable delivery) {
-    List<Integer> delays = isClosed ? List.of() : director.chooseDelays(from, to);
-    if (delays.isEmpty()) after(timeout / 10, giveUp);
-    else if (director.isOrdered()) deliverInOrder(List.of(from, to), delivery);
+  private synchronized boolean takeLoss(String from, String to) {
+    return !isHealed && faults.takeLoss(from, to);
+  }
+
+  /** Gives a message its fate. {@code giveUp} runs if a caller should stop waiting for it. */
+  private void carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
+    int[] delays = !faults.names.contains(to) && report == null ? new int[0] : isHealed ? new int[] {0} : faults.takeDelays(from, to);
+    // A broken connection loses what it has carried for the old incarnation.
+    Endpoint connected = endpoints.get(to);
+    Runnable delivery = () -> {
+      Endpoint receiver = isOrdered ? connected : findEndpoint(to);
+      if (receiver == null || !receiver.handle(arrive)) afterWait(giveUp);
+    };
+    if (delays.length == 0) afterWait(giveUp);
+    else if (isOrdered) deliverInOrder(List.of(from, to), delivery);
     else {
-      for (int delay : delays) after(delay * timeout / 10, delivery);
-      if (delays.get(0) > 5 && fates.nextBoolean()) after(timeout / 2, giveUp);
+      for (int delay : delays) {
+        if (delay == 0) execute(delivery);
+        else late.computeIfAbsent(faults.clock() + delay, due -> new ArrayList<>()).add(delivery);
+      }
     }
   }
 
   private void deliverInOrder(List<String> link, Runnable delivery) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    CompletableFuture<Void> previous = lastDeliveries.put(link, done);
-    Runnable task = () -> {
-      try {
-        delivery.run();
-      } finally {
-        done.complete(null);
-      }
-    };
-    if (previous == null) after(0, task);
-    else previous.thenRun(() -> after(0, task));
+    CompletableFuture<Void> previous = lastDeliveries.getOrDefault(link, CompletableFuture.completedFuture(null));
+    lastDeliveries.put(link, previous.thenRunAsync(delivery, this::execute));
   }
 
-  private long longDelay() {
-    return fates.nextLong(fates.nextBoolean() ? timeout : LONGEST_DELAY * timeout);
+  private synchronized void execute(Runnable task) {
+    if (!isClosed) deliveries.execute(task);
   }
 
-  private boolean happens(String fault) {
-    boolean happens = fates.nextDouble() < faultRate;
-    if (happens) count(fault);
-    return happens;
+  /** Without this pause, a caller that retries at once would take a whole core. */
+  private synchronized void afterWait(Runnable giveUp) {
+    if (isClosed) giveUp.run();
+    else timer.schedule(giveUp, waitNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Calm phases let the cluster commit something that the next faults can put at risk. */
-  private synchronized void nextPhase() {
-    if (isHealed) return;
-    cutLinks.clear();
-    faultRate = new double[] {0, 0.02, 0.05, 0.15}[phases.nextInt(4)];
-    if (phases.nextBoolean()) split();
-    after(timeout + phases.nextLong(3 * timeout), this::nextPhase);
-  }
-
-  /** Cuts off up to half of the servers, often with the leader, and sometimes in one direction only. */
-  private void split() {
-    List<String> servers = new ArrayList<>(wire.servers());
-    if (servers.size() < 2) return;
-    for (int last = servers.size() - 1; last > 0; last--) Collections.swap(servers, last, phases.nextInt(last + 1));
-    if (phases.nextInt(3) > 0 && leader != null) Collections.swap(servers, 0, servers.indexOf(leader));
-    int size = 1 + phases.nextInt(servers.size() / 2);
-    int direction = phases.nextInt(6);
-    for (String inside : servers.subList(0, size)) {
-      for (String outside : servers.subList(size, servers.size())) {
-        if (direction != 0) cutLinks.add(List.of(inside, outside));
-        if (direction != 1) cutLinks.add(List.of(outside, inside));
-      }
-    }
-    count("splits");
-  }
-
-  private synchronized void after(long delayMs, Runnable task) {
-    if (isClosed) return;
-    if (delayMs == 0) deliveries.execute(task);
-    else clock.schedule(() -> after(0, task), delayMs, TimeUnit.MILLISECONDS);
-  }
-
-  private synchronized Endpoint endpointOf(String server) {
+  private synchronized Endpoint findEndpoint(String server) {
     return endpoints.get(server);
   }
 
-  private synchronized long nextId() {
-    return ++lastId;
-  }
-
-  private synchronized void remember(RuntimeException error) {
-    if (loggerError == null) loggerError = error;
-  }
-
-  private void count(String what) {
-    counts.merge(what, 1L, Long::sum);
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "FaultyNetwork");
+  static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "Lockstep");
     thread.setDaemon(true);
     return thread;
+  }
+
+  /** The lines to and from the plan, as in chaos-protocol.md. Its lock also guards the {@link Faults} of its runs. */
+  static final class Plan {
+    private final BufferedReader replies;
+    private final Writer lines;
+    /** All that the plan has printed for the user. It is complete when the plan has exited. */
+    final CompletableFuture<String> report = new CompletableFuture<>();
+    /** Null if another process has started the plan. */
+    Process process;
+
+    Plan(InputStream input, OutputStream output) {
+      replies = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
+      lines = new BufferedWriter(new OutputStreamWriter(output, StandardCharsets.UTF_8));
+    }
+
+    static Plan start(Map<String, ?> options) throws IOException {
+      String json = RaftTrace.toJson(options);
+      Process process = new ProcessBuilder("node", RaftTrace.findLockstep(), "chaos-plan").start();
+      Plan plan = new Plan(process.getInputStream(), process.getOutputStream());
+      plan.process = process;
+      daemon(() -> {
+        try {
+          plan.report.complete(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException error) {
+          plan.report.complete("The report cannot be read: " + error);
+        }
+      }).start();
+      plan.tell(json);
+      return plan;
+    }
+
+    /** The line waits in a buffer for the next question, unless this process may be killed. */
+    synchronized void tell(String line) {
+      try {
+        lines.write(line + "\n");
+        if (process == null) lines.flush();
+      } catch (IOException hasExited) {
+        // The next question finds that out.
+      }
+    }
+
+    /** The fields of the reply. Null if the plan has exited. */
+    synchronized String[] ask(String question) {
+      try {
+        lines.write(question + "\n");
+        lines.flush();
+        String reply = replies.readLine();
+        return reply == null ? null : reply.isEmpty() ? new String[0] : reply.split("\t", -1);
+      } catch (IOException hasExited) {
+        return null;
+      }
+    }
+
+    /** Closes the input, and gives the report. */
+    String finish() {
+      synchronized (this) {
+        try {
+          lines.close();
+        } catch (IOException hasExited) {
+          // The report says why.
+        }
+      }
+      process.onExit().join();
+      return report.join();
+    }
+  }
+
+  /** The state of one run, as the plan has last sent it. */
+  static final class Faults {
+    /** A failed write. It is checked, but the chaos test must learn that a handler has not survived it. */
+    interface Crash {}
+
+    private static final int ASKS = 0, REACHABLE = 1, WRITE = 2;
+
+    final Plan plan;
+    final int seed;
+    final List<String> names;
+    private long[] state;
+    /** By link: how many messages it has carried. */
+    private final int[] turns;
+    /** By server: the received messages that it may still answer, and its writes since its last message. */
+    private final int[] unanswered, writes;
+    private final Set<String> used = new HashSet<>();
+    private boolean hasEnded;
+
+    Faults(Plan plan, int seed, List<String> names) {
+      this.plan = plan;
+      this.seed = seed;
+      this.names = names;
+      state = new long[1 + 3 * names.size() + 6 * names.size() * names.size()];
+      turns = new int[names.size() * names.size()];
+      unanswered = new int[names.size()];
+      writes = new int[names.size()];
+    }
+
+    int indexOf(Object server) {
+      int index = names.indexOf(String.valueOf(server));
+      if (index >= 0) return index;
+      throw new IllegalArgumentException(server + " is not among the servers of this run, " + names + ". See the option names.");
+    }
+
+    /** Stores the state of the reply, and gives the fields before it. Null if the run has ended. */
+    String[] ask(String kind, Object... fields) {
+      synchronized (plan) {
+        String[] reply = hasEnded ? null : plan.ask(kind + "\t" + seed + Stream.of(fields).map(field -> "\t" + field).collect(Collectors.joining()));
+        if (reply == null) {
+          hasEnded = true;
+          return null;
+        }
+        int start = reply.length - state.length;
+        state = Arrays.stream(reply, start, reply.length).mapToLong(Long::parseLong).toArray();
+        return Arrays.copyOf(reply, start);
+      }
+    }
+
+    /** Returns false if the run has ended. */
+    boolean tell(String kind, String text) {
+      synchronized (plan) {
+        if (!hasEnded) plan.tell(kind + "\t" + seed + "\t" + text);
+        return !hasEnded;
+      }
+    }
+
+    /** After this, the run writes no line, because its seed may be played again. */
+    void end() {
+      synchronized (plan) {
+        hasEnded = true;
+      }
+    }
+
+    /** The seed for the line of an error, which may come after the run has ended. */
+    int findSeed() {
+      synchronized (plan) {
+        return hasEnded ? 0 : seed;
+      }
+    }
+
+    /** The four fields of the next step. Null if the run has ended. */
+    String[] next() {
+      synchronized (plan) {
+        Arrays.fill(unanswered, 0);
+        String[] step = ask("next");
+        if (step != null && step[0].equals("start")) writes[Integer.parseInt(step[1])] = 0;
+        return step;
+      }
+    }
+
+    /** Logs a line of the trace. Returns false if its message must be dropped. */
+    boolean log(String name, String event, String line) {
+      int server = indexOf(name);
+      synchronized (plan) {
+        boolean mustAsk = plan.process == null;
+        if (event.equals("received")) unanswered[server]++;
+        if (event.equals("sent")) {
+          boolean mayBeReply = unanswered[server] > 0;
+          if (mayBeReply) unanswered[server]--;
+          writes[server] = 0;
+          mustAsk |= read(server, ASKS) == 2 || read(server, ASKS) == 1 && !mayBeReply;
+        }
+        if (!mustAsk) return tell("log", line);
+        String[] reply = ask("send", line);
+        return reply != null && reply[0].equals("1");
+      }
+    }
+
+    /** The number of waits before a write, or -1 if it fails. */
+    int takeWrite(int server, boolean mayFail) {
+      synchronized (plan) {
+        noteUse("storage");
+        writes[server]++;
+        if (read(server, WRITE) == 0 || writes[server] < read(server, WRITE)) return 0;
+        String[] reply = ask("write", server, mayFail ? 1 : 0, 1);
+        return reply == null ? 0 : Integer.parseInt(reply[0]);
+      }
+    }
+
+    /** Takes the next fate of a link: the delay of each copy that arrives. */
+    int[] takeDelays(String from, String to) {
+      int link = indexOf(from) * names.size() + indexOf(to);
+      synchronized (plan) {
+        noteUse("network");
+        int[] delays = readDelays(link);
+        turns[link] = (turns[link] + 1) % 3;
+        return delays;
+      }
+    }
+
+    /** Takes the next fate of a link only if that is a loss. */
+    boolean takeLoss(String from, String to) {
+      synchronized (plan) {
+        return readDelays(indexOf(from) * names.size() + indexOf(to)).length == 0 && takeDelays(from, to).length == 0;
+      }
+    }
+
+    long clock() {
+      synchronized (plan) {
+        return state[0];
+      }
+    }
+
+    boolean isReachable(String server) {
+      synchronized (plan) {
+        return !hasEnded && read(indexOf(server), REACHABLE) == 1;
+      }
+    }
+
+    private int[] readDelays(int link) {
+      int start = 1 + 3 * names.size() + 6 * link + 2 * turns[link];
+      return Arrays.stream(state, start, start + 2).filter(delay -> delay >= 0).mapToInt(Math::toIntExact).toArray();
+    }
+
+    private long read(int server, int field) {
+      return state[1 + 3 * server + field];
+    }
+
+    private void noteUse(String part) {
+      if (used.add(part)) tell("used", part);
+    }
   }
 }

@@ -142,6 +142,18 @@ public final class RaftTrace implements AutoCloseable {
     }
   }
 
+  /** Has no file, and only turns values into JSON. */
+  private RaftTrace() {
+    file = null;
+    path = null;
+    header = Map.of();
+    servers = List.of();
+  }
+
+  static String toJson(Object value) {
+    return new RaftTrace().json(value);
+  }
+
   /** Opens a new file for one cluster of the current test, as {@link Wire#record} does. */
   public static RaftTrace record(Collection<?> voters) {
     return record(voters, Map.of());
@@ -583,6 +595,8 @@ public final class RaftTrace implements AutoCloseable {
    */
   public static final class Wire implements AutoCloseable {
     private final RaftTrace trace;
+    /** Null if the lines go to a file. */
+    private final Sink sink;
     private final Map<String, Life> lives = new LinkedHashMap<>();
     private boolean isClosed;
     /** The size of the file before a forced step, or 0. */
@@ -597,7 +611,19 @@ public final class RaftTrace implements AutoCloseable {
     public Wire(String path, List<?> servers, String execution, Map<String, ?> more) throws IOException {
       List<String> names = names(servers);
       trace = new RaftTrace("lockstep-raft-wire", path, names, execution, more);
+      sink = null;
       for (String name : names) lives.put(name, new Life(name, 0));
+    }
+
+    /** Takes the lines in place of a file, as the plan of a chaos test does. */
+    interface Sink {
+      /** Returns false if the line is not logged. `event` is its one field, such as "sent". */
+      boolean take(String server, String event, String line);
+    }
+
+    Wire(Sink sink) {
+      trace = new RaftTrace();
+      this.sink = sink;
     }
 
     /**
@@ -719,7 +745,7 @@ public final class RaftTrace implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
       isClosed = true;
-      trace.close();
+      if (sink == null) trace.close();
     }
 
     /**
@@ -768,17 +794,18 @@ public final class RaftTrace implements AutoCloseable {
             writeLine(field, text(String.valueOf(error.getMessage())));
             throw error;
           }
-          writeLine(field, value);
-          return true;
+          return writeLine(field, value);
         }
       }
 
       /** A write that fails has used up its seq, so the check sees the gap. */
-      private void writeLine(String field, String json) {
-        if (pausedAt > 0) return;
-        String line = "{\"server\":" + text(server) + ",\"seq\":" + ++seq + ",\"" + field + "\":" + json + "}\n";
+      private boolean writeLine(String field, String json) {
+        if (pausedAt > 0) return true;
+        String line = "{\"server\":" + text(server) + ",\"seq\":" + ++seq + ",\"" + field + "\":" + json + "}";
+        if (sink != null) return sink.take(server, field, line);
         try {
-          trace.append(line);
+          trace.append(line + "\n");
+          return true;
         } catch (IOException error) {
           throw new UncheckedIOException(error);
         }

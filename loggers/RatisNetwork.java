@@ -1,5 +1,10 @@
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -30,6 +35,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.util.function.CheckedFunction;
 
 /**
  * Runs the servers of one Apache Ratis group in one JVM, without sockets, on a {@link FaultyNetwork}.
@@ -112,6 +119,8 @@ public final class RatisNetwork implements AutoCloseable {
     RaftServer server = machine.getServer().join();
     if (!(server.getServerRpc() instanceof ServerRpc)) return;
     ServerRpc rpc = (ServerRpc) server.getServerRpc();
+    // A server also starts each older group that it finds in its storage.
+    if (!rpc.carries(machine.getGroupId())) return;
     LogEntryProto entry = transaction.getLogEntry();
     // A change of the voters is logged as its whole entry, because no message may have it.
     for (LogEntryProto empty : rpc.listEmptyBefore(entry.getIndex()))
@@ -119,7 +128,38 @@ public final class RatisNetwork implements AutoCloseable {
     rpc.endpoint().applied(entry.getIndex(), command(entry));
   }
 
-  /** The faults: to end them, or to count them. */
+  /**
+   * Closes a server as a loss of power would: its log loses the entries that Ratis has not flushed. For that,
+   * let {@code flush} of your state machine call {@code beforeWrite}, which fails from this step on.
+   */
+  public void unplug(RaftServer server) throws IOException {
+    RaftServer.Division division = server.getDivision(groupId);
+    server.close();
+    long flushed = division.getRaftLog().getFlushIndex();
+    Path folder = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    // Ratis flushes a segment before it opens the next one.
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(folder, "log_inprogress_*")) {
+      for (Path segment : open) cutAfter(flushed, segment);
+    }
+  }
+
+  /** A segment has a header of 8 bytes. Each entry has its size before it, and a checksum of 4 bytes after it. */
+  private static void cutAfter(long index, Path segment) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    CodedInputStream input = CodedInputStream.newInstance(bytes);
+    input.skipRawBytes(Math.min(8, bytes.length));
+    int end = input.getTotalBytesRead();
+    // Ratis fills the rest of the file with zeros.
+    while (end < bytes.length && bytes[end] != 0 && LogEntryProto.parseFrom(input.readByteArray()).getIndex() <= index) {
+      input.skipRawBytes(4);
+      end = input.getTotalBytesRead();
+    }
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      file.truncate(end);
+    }
+  }
+
+  /** The network that makes the faults. A test can end them there. */
   public FaultyNetwork faults() {
     return network;
   }
@@ -152,9 +192,23 @@ public final class RatisNetwork implements AutoCloseable {
     return server;
   }
 
+  /** Calls a handler. Ratis answers an error in one of its own threads by closing the server, and only logs it. */
+  private <R> R handle(String id, CheckedFunction<RaftServer, R, IOException> handler) throws IOException {
+    RaftServer server = server(id);
+    try {
+      return handler.apply(server);
+    } catch (IOException | RuntimeException error) {
+      if (server.getDivision(groupId).getInfo().isAlive()) throw error;
+      if (((ServerRpc) server.getServerRpc()).isRemoved) throw new IOException(id + " was removed, and has shut down.");
+      throw new IllegalStateException(id + " has shut itself down. The log of Ratis has the error.", error);
+    }
+  }
+
   private final class ServerRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final RaftServer self;
     private FaultyNetwork.Endpoint endpoint;
+    /** Whether it has a reason to shut itself down: a leader has told it to, or it has removed itself. */
+    private volatile boolean isRemoved;
 
     ServerRpc(RaftServer self) {
       // The trace would lack the snapshots, so the check would accuse a correct follower.
@@ -163,6 +217,10 @@ public final class RatisNetwork implements AutoCloseable {
             + RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY + " to true.");
       }
       this.self = self;
+    }
+
+    boolean carries(RaftGroupId group) {
+      return groupId.equals(group);
     }
 
     /** A server has no id yet when it creates its RPC, and it may apply entries before it starts that. */
@@ -213,14 +271,19 @@ public final class RatisNetwork implements AutoCloseable {
           "preVote", request.getPreVote(),
           "lastLogIndex", request.hasCandidateLastEntry() ? request.getCandidateLastEntry().getIndex() : -1,
           "lastLogTerm", request.getCandidateLastEntry().getTerm());
-      return endpoint().call(to, logged, () -> server(to).requestVote(request),
+      RequestVoteReplyProto vote = endpoint().call(to, logged, () -> handle(to, server -> server.requestVote(request)),
           reply -> Map.of("type", "RequestVoteResponse", "term", reply.getTerm(), "voteGranted", reply.getServerReply().getSuccess()));
+      if (vote.getShouldShutdown()) isRemoved = true;
+      return vote;
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
       String to = receiver(request.getServerRequest());
       TermIndexProto previous = previousOf(request);
+      for (LogEntryProto entry : request.getEntriesList()) {
+        if (entry.hasConfigurationEntry() && !ids(entry.getConfigurationEntry().getPeersList()).contains(self.getId().toString())) isRemoved = true;
+      }
       Map<String, Object> logged = Map.of(
           "type", "AppendEntriesRequest",
           "term", request.getLeaderTerm(),
@@ -228,7 +291,7 @@ public final class RatisNetwork implements AutoCloseable {
           "prevLogTerm", previous.getTerm(),
           "entries", request.getEntriesList().stream().map(RatisNetwork::entry).collect(Collectors.toList()),
           "leaderCommit", request.getLeaderCommit());
-      return endpoint().call(to, logged, () -> server(to).appendEntries(request),
+      return endpoint().call(to, logged, () -> handle(to, server -> server.appendEntries(request)),
           reply -> Map.of("type", "AppendEntriesResponse", "term", reply.getTerm(), "success", reply.getServerReply().getSuccess()));
     }
 
@@ -244,7 +307,7 @@ public final class RatisNetwork implements AutoCloseable {
           "lastIncludedIndex", last.getIndex(),
           "lastIncludedTerm", last.getTerm(),
           "done", request.getSnapshotChunk().getDone());
-      return endpoint().call(to, logged, () -> server(to).installSnapshot(request),
+      return endpoint().call(to, logged, () -> handle(to, server -> server.installSnapshot(request)),
           reply -> Map.of("type", "InstallSnapshotResponse", "term", reply.getTerm(), "success", reply.getServerReply().getSuccess(),
               "result", reply.getResult().name()));
     }
@@ -252,11 +315,11 @@ public final class RatisNetwork implements AutoCloseable {
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) throws IOException {
       String to = receiver(request.getServerRequest());
-      return endpoint().call(to, Map.of("type", "TimeoutNowRequest"), () -> server(to).startLeaderElection(request),
+      return endpoint().call(to, Map.of("type", "TimeoutNowRequest"), () -> handle(to, server -> server.startLeaderElection(request)),
           reply -> Map.of("type", "TimeoutNowResponse"));
     }
 
-    /** Reads are not checked in a wire trace, so a follower's read gets no faults. */
+    /** A wire trace has no message for a follower's read, so it gets no faults. */
     @Override
     public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto request) throws IOException {
       return server(receiver(request.getServerRequest())).readIndexAsync(request);

@@ -53,7 +53,8 @@ async function javaFiles(folder: string): Promise<string[]> {
 /** Runs a class of the build, and returns what it prints. */
 export async function runJava(classPath: string, cwd: string, ...args: string[]): Promise<string> {
   const flags = [...QUICK_START, "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"];
-  return (await execute("java", [...flags, "-cp", classPath, ...args], { cwd })).stdout;
+  const env = { ...process.env, LOCKSTEP: resolve(LOGGERS, "../dist/lockstep.mjs") };
+  return (await execute("java", [...flags, "-cp", classPath, ...args], { cwd, env })).stdout;
 }
 
 /** Writes traces into `out`, and returns how often each thing happened. */

@@ -1,7 +1,7 @@
 /** Fresh runs of Apache Ratis. They need Maven. */
 
 import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -67,7 +67,6 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
 
   test("a leader that is alone needs no assumption for its entries without a command", async () => {
     const out = newFolder();
-    copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
     expect(await runJava(await buildCorrected(), out, "SoleVoter", "LISTENER")).toMatch(
       /^lockstep check: .*PASSED(?!.*assumed)/s,
     );
@@ -75,7 +74,6 @@ describe.skipIf(lacksMaven)("Apache Ratis, built with Maven", { timeout: 3_600_0
 
   test("with changing voters, a leader that removes its last follower needs no assumption", async () => {
     const out = newFolder();
-    copyFileSync("dist/lockstep.mjs", join(out, "lockstep.mjs"));
     const output = await runJava(await buildCorrected(), out, "SoleVoter", "FOLLOWER");
     expect(output).toMatch(/^lockstep check: .*PASSED(?!.*assumed)/s);
   });

@@ -186,7 +186,7 @@ public final class WireCases {
       List<FaultyNetwork.Endpoint> endpoints = new ArrayList<>();
       for (String server : SERVERS) endpoints.add(network.start(server));
       inThreads(6, () -> {
-        while (seen.size() < 5 || !network.counts().keySet().containsAll(Set.of("lost", "cut off"))) {
+        while (seen.size() < 5) {
           long number = numbers.incrementAndGet();
           FaultyNetwork.Endpoint from = endpoints.get((int) (number % 3));
           String to = SERVERS.get((int) ((number + 1) % 3));

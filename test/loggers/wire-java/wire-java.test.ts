@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../trace-check/index.ts";
 import { lockstepAgain } from "../../cli/program.ts";
-import { readDocument } from "../../docs/documents.ts";
+import { ROOT, readDocument } from "../../docs/documents.ts";
 import { breaksNoRule } from "../../trace-check/assuming.ts";
 
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
@@ -59,6 +59,7 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
     ] as const) {
       const { status, stderr } = spawnSync(program, args, {
         cwd: home,
+        env: { ...process.env, LOCKSTEP: join(ROOT, "dist", "lockstep.mjs") },
         encoding: "utf8",
         timeout: 100_000,
       });

@@ -1,8 +1,10 @@
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -14,18 +16,19 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.SizeInBytes;
 
-/** The chaos test of docs/chaos-libraries.md. */
+/** The chaos test of docs/chaos-libraries.md. Its arguments go to the check, such as `--expect known.txt`. */
 public final class RatisChaos {
   /** A removed server shuts itself down, and may then block a call for ever. */
   static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
+  private static final long REQUEST_TIMEOUT_MS = 1000;
 
   public static void main(String[] args) throws Exception {
     var storage = Files.createTempDirectory("ratis");
     int status = 0;
     try {
-      test(storage);
+      test(storage, args);
     } catch (AssertionError error) {
-      error.printStackTrace(System.out);
+      System.out.println(error.getMessage());
       status = 1;
     }
     FileUtils.deleteFully(storage);
@@ -33,11 +36,10 @@ public final class RatisChaos {
     System.exit(status);
   }
 
-  /** With the defaults, a short test would never send a snapshot. */
-  static RaftProperties withSmallLogs() {
+  /** With the defaults, a short test would never send a snapshot, and a read may be stale. */
+  static RaftProperties createProperties() {
     var properties = new RaftProperties();
-    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 16);
+    RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(512));
@@ -45,41 +47,60 @@ public final class RatisChaos {
     return properties;
   }
 
-  static void propose(RaftServer server, RaftGroup group, String command) {
-    CLIENTS.submit(() -> server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-        .setClientId(ClientId.randomId()).setServerId(server.getId()).setGroupId(group.getGroupId())
-        .setMessage(Message.valueOf(command)).setType(RaftClientRequest.writeRequestType()).build()));
+  /** Gives a server the request of a step, and reports the reply. */
+  static CompletableFuture<?> ask(RaftChaos.Run run, RaftServer server, RaftGroup group, RaftChaos.Step step) throws IOException {
+    ClientId client = ClientId.randomId();
+    RaftGroupId id = group.getGroupId();
+    var request = RaftClientRequest.newBuilder().setClientId(client).setServerId(server.getId()).setGroupId(id)
+        .setMessage(Message.valueOf(step.command));
+    switch (step.kind) {
+      case "propose":
+        return server.submitClientRequestAsync(request.setType(RaftClientRequest.writeRequestType()).build()).thenAccept(reply -> {
+          if (reply.isSuccess()) run.answered(step.command);
+          // A NotLeaderException says less: a leader that steps down gives it for entries that may still commit.
+          if (reply.getLeaderNotReadyException() != null || reply.getLeaderSteppingDownException() != null) run.refused(step.command);
+        });
+      case "read":
+      case "inspect":
+        request.setType(step.kind.equals("read") ? RaftClientRequest.readRequestType() : RaftClientRequest.staleReadRequestType(0));
+        return server.submitClientRequestAsync(request.build()).thenAccept(reply -> {
+          if (reply.isSuccess()) run.answered(step.command, reply.getMessage().getContent().toStringUtf8().lines().collect(Collectors.toList()));
+        });
+      case "compact":
+        return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), id, 0, REQUEST_TIMEOUT_MS, 1));
+      case "transfer":
+        return server.transferLeadershipAsync(
+            new TransferLeadershipRequest(client, server.getId(), id, 0, RaftPeerId.valueOf(step.member), REQUEST_TIMEOUT_MS));
+      default:
+        var peer = group.getPeer(RaftPeerId.valueOf(step.member));
+        var voters = new ArrayList<>(server.getDivision(id).getRaftConf().getCurrentPeers());
+        voters.remove(peer);
+        if (step.kind.equals("add")) voters.add(peer);
+        return server.setConfigurationAsync(new SetConfigurationRequest(client, server.getId(), id, 0, voters));
+    }
   }
 
-  static void setVoter(RaftServer server, RaftGroup group, String member, boolean votes) {
-    CLIENTS.submit(() -> {
-      var peer = group.getPeer(RaftPeerId.valueOf(member));
-      var voters = new ArrayList<>(server.getDivision(group.getGroupId()).getRaftConf().getCurrentPeers());
-      voters.remove(peer);
-      if (votes) voters.add(peer);
-      return server.setConfigurationAsync(new SetConfigurationRequest(ClientId.randomId(), server.getId(), group.getGroupId(), 0, voters));
-    });
-  }
-
-  static void test(Path storage) throws Exception {
-new RaftChaos(RaftChaos.Links.UNORDERED, 300).offers("members").test(run -> {
+  static void test(Path storage, String... arguments) throws Exception {
+var chaos = new RaftChaos(RaftChaos.Links.UNORDERED, 300).together(3).check(arguments);
+chaos.offers("read", "inspect", "compact", "members", "transfer", "unplug").test(run -> {
   var peers = run.servers.stream().map(id -> RaftPeer.newBuilder().setId(id).build());
   var group = RaftGroup.valueOf(RaftGroupId.randomId(), peers.collect(Collectors.toList()));
-  var properties = withSmallLogs();
+  var properties = createProperties();
+  var folder = Files.createTempDirectory(storage, "run");
   var servers = new HashMap<String, RaftServer>();
   try (var network = new RatisNetwork(properties, group, run.network)) {
     for (var step : run.steps()) {
+      var server = servers.get(step.server);
       if (step.kind.equals("start")) {
         var own = new RaftProperties(properties);
-        RaftServerConfigKeys.setStorageDir(own, List.of(storage.resolve(run.seed + step.server).toFile()));
+        RaftServerConfigKeys.setStorageDir(own, List.of(folder.resolve(step.server).toFile()));
         servers.put(step.server, RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(step.server)).setGroup(group)
-            .setOption(StartupOption.RECOVER).setProperties(own).setStateMachine(new Counter()).build());
+            .setOption(StartupOption.RECOVER).setProperties(own).setStateMachine(new CommandList(run)).build());
         servers.get(step.server).start();
-      }
-      if (step.kind.equals("stop")) servers.get(step.server).close();
-      if (step.kind.equals("propose")) propose(servers.get(step.server), group, step.command);
-      if (!step.member.isEmpty()) setVoter(servers.get(step.server), group, step.member, step.kind.equals("add"));
-      if (step.kind.equals("wait")) Thread.sleep(30);
+      } else if (step.kind.equals("stop")) server.close();
+      else if (step.kind.equals("unplug")) network.unplug(server);
+      else if (step.kind.equals("wait")) Thread.sleep(30);
+      else CLIENTS.submit(() -> ask(run, server, group, step));
     }
   }
 });
