@@ -105,7 +105,7 @@ public final class FaultyNetwork implements AutoCloseable {
 
   private Faults startPlan(List<String> names) {
     try {
-      Plan plan = Plan.start(Map.of("ordered", false, "onlyNetwork", Math.floorMod(seed, Integer.MAX_VALUE), "names", names));
+      Plan plan = Plan.start(Map.of("ordered", false, "onlyNetwork", seed % Integer.MAX_VALUE, "names", names));
       String[] run = plan.ask("runs");
       Faults started = run == null ? null : new Faults(plan, Integer.parseInt(run[0]), names);
       if (started != null && started.next() != null) return started;

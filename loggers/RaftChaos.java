@@ -263,9 +263,8 @@ public final class RaftChaos {
       return () -> Stream.generate(this::next).takeWhile(Objects::nonNull).iterator();
     }
 
-    /** In the step "start": the text that the server's new process gives to {@link RaftChaos#join}. It logs the restart. */
+    /** In the step "start": the text that the server's new process gives to {@link RaftChaos#join}. */
     public String address(Object server) throws IOException {
-      network.start(server);
       String[] reply = faults.ask("address", faults.indexOf(server));
       if (reply == null) throw new IOException("The run has ended.");
       return reply[0];

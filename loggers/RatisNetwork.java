@@ -128,14 +128,11 @@ public final class RatisNetwork implements AutoCloseable {
     rpc.endpoint().applied(entry.getIndex(), command(entry));
   }
 
-  /**
-   * Closes a server as a loss of power would: its log loses the entries that Ratis has not flushed. For that,
-   * let {@code flush} of your state machine call {@code beforeWrite}, which fails from this step on.
-   */
+  /** Closes a server as a loss of power would: its log loses the entries that Ratis has not flushed by now. */
   public void unplug(RaftServer server) throws IOException {
     RaftServer.Division division = server.getDivision(groupId);
-    server.close();
     long flushed = division.getRaftLog().getFlushIndex();
+    server.close();
     Path folder = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
     // Ratis flushes a segment before it opens the next one.
     try (DirectoryStream<Path> open = Files.newDirectoryStream(folder, "log_inprogress_*")) {
