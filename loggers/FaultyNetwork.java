@@ -277,7 +277,7 @@ public final class FaultyNetwork implements AutoCloseable {
         Object to, Object request, Callable<R> deliver, Function<R, ?> describe, BiConsumer<R, Object> onReply, Consumer<Exception> onError) {
       long id = lastId.incrementAndGet();
       Runnable giveUp = () -> onError.accept(new IOException("No reply from " + to + "."));
-      post(String.valueOf(to), request, Map.of("id", id), false, giveUp, (receiver, logged) -> {
+      boolean isLate = post(String.valueOf(to), request, Map.of("id", id), false, giveUp, (receiver, logged) -> {
         try {
           if (!receiver.log(() -> receiver.life.received(logged))) throw new IOException(to + " has stopped.");
           // As when a connection breaks: the caller goes on while a slow handler still runs.
@@ -293,10 +293,15 @@ public final class FaultyNetwork implements AutoCloseable {
           onError.accept(error);
         }
       });
+      // A caller that waited for its late request would never overtake it.
+      if (isLate) afterWait(giveUp);
     }
 
-    /** Logs a message as sent, and carries it. {@code arrive} gets the receiver, and the fields to log there. */
-    private void post(String to, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
+    /**
+     * Logs a message as sent, and carries it. {@code arrive} gets the receiver, and the fields to log there.
+     * Returns whether it is late.
+     */
+    private boolean post(String to, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
         BiConsumer<Endpoint, Map<String, Object>> arrive) {
       Map<String, Object> fields = new TreeMap<>();
       // Under one lock, so that an ordered link has the order of the trace.
@@ -308,8 +313,9 @@ public final class FaultyNetwork implements AutoCloseable {
           return life.sent(fields);
         });
         if (isSent && report == null) faults.tell("log", "{\"server\":" + RaftTrace.toJson(server) + ",\"sent\":" + RaftTrace.toJson(fields) + "}");
-        if (isSent && !isLost) carry(server, to, giveUp, receiver -> arrive.accept(receiver, fields));
-        else afterWait(giveUp);
+        if (isSent && !isLost) return carry(server, to, giveUp, receiver -> arrive.accept(receiver, fields));
+        afterWait(giveUp);
+        return false;
       }
     }
 
@@ -370,8 +376,8 @@ public final class FaultyNetwork implements AutoCloseable {
     return !isHealed && faults.takeLoss(from, to);
   }
 
-  /** Gives a message its fate. {@code giveUp} runs if a caller should stop waiting for it. */
-  private void carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
+  /** Gives a message its fate, and returns whether it is late. {@code giveUp} runs if a caller should stop waiting for it. */
+  private boolean carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
     int[] delays = !faults.names.contains(to) && report == null ? new int[0] : isHealed ? new int[] {0} : faults.takeDelays(from, to);
     // A broken connection loses what it has carried for the old incarnation.
     Endpoint connected = endpoints.get(to);
@@ -387,6 +393,7 @@ public final class FaultyNetwork implements AutoCloseable {
         else late.computeIfAbsent(faults.clock() + delay, due -> new ArrayList<>()).add(delivery);
       }
     }
+    return !isOrdered && delays.length > 0 && delays[0] > 0;
   }
 
   private void deliverInOrder(List<String> link, Runnable delivery) {

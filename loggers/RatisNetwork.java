@@ -195,8 +195,10 @@ public final class RatisNetwork implements AutoCloseable {
     try {
       return handler.apply(server);
     } catch (IOException | RuntimeException error) {
-      if (server.getDivision(groupId).getInfo().isAlive()) throw error;
-      if (((ServerRpc) server.getServerRpc()).isRemoved) throw new IOException(id + " was removed, and has shut down.");
+      RaftServer.Division division = server.getDivision(groupId);
+      if (division.getInfo().isAlive()) throw error;
+      boolean isMember = division.getRaftConf().getPeer(server.getId()) != null;
+      if (!isMember || ((ServerRpc) server.getServerRpc()).isRemoved) throw new IOException(id + " was removed, and has shut down.");
       throw new IllegalStateException(id + " has shut itself down. The log of Ratis has the error.", error);
     }
   }
@@ -204,7 +206,7 @@ public final class RatisNetwork implements AutoCloseable {
   private final class ServerRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     private final RaftServer self;
     private FaultyNetwork.Endpoint endpoint;
-    /** Whether it has a reason to shut itself down: a leader has told it to, or it has removed itself. */
+    /** Whether a leader has told it to shut down, or it has removed itself. Its configuration may still have it. */
     private volatile boolean isRemoved;
 
     ServerRpc(RaftServer self) {
