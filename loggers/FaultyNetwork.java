@@ -421,7 +421,7 @@ public final class FaultyNetwork implements AutoCloseable {
     return thread;
   }
 
-  /** The lines to and from the plan, as in chaos-protocol.md. Its lock also guards the {@link Faults} of its runs. */
+  /** The lines to and from the plan, as in chaos-protocol.md. */
   static final class Plan {
     private final BufferedReader replies;
     private final Writer lines;
@@ -452,8 +452,9 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     /** The line waits in a buffer for the next question, unless this process may be killed. */
-    synchronized void tell(String line) {
+    void tell(String line) {
       try {
+        // One call, because the writer has its own lock. So a line does not wait for the reply to another run.
         lines.write(line + "\n");
         if (process == null) lines.flush();
       } catch (IOException hasExited) {
@@ -475,12 +476,10 @@ public final class FaultyNetwork implements AutoCloseable {
 
     /** Closes the input, and gives the report. */
     String finish() {
-      synchronized (this) {
-        try {
-          lines.close();
-        } catch (IOException hasExited) {
-          // The report says why.
-        }
+      try {
+        lines.close();
+      } catch (IOException hasExited) {
+        // The report says why.
       }
       process.onExit().join();
       return report.join();
@@ -522,108 +521,86 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     /** Stores the state of the reply, and gives the fields before it. Null if the run has ended. */
-    String[] ask(String kind, Object... fields) {
-      synchronized (plan) {
-        String[] reply = hasEnded ? null : plan.ask(kind + "\t" + seed + Stream.of(fields).map(field -> "\t" + field).collect(Collectors.joining()));
-        if (reply == null) {
-          hasEnded = true;
-          return null;
-        }
-        int start = reply.length - state.length;
-        state = Arrays.stream(reply, start, reply.length).mapToLong(Long::parseLong).toArray();
-        return Arrays.copyOf(reply, start);
+    synchronized String[] ask(String kind, Object... fields) {
+      String[] reply = hasEnded ? null : plan.ask(kind + "\t" + seed + Stream.of(fields).map(field -> "\t" + field).collect(Collectors.joining()));
+      if (reply == null) {
+        hasEnded = true;
+        return null;
       }
+      int start = reply.length - state.length;
+      state = Arrays.stream(reply, start, reply.length).mapToLong(Long::parseLong).toArray();
+      return Arrays.copyOf(reply, start);
     }
 
     /** Returns false if the run has ended. */
-    boolean tell(String kind, String text) {
-      synchronized (plan) {
-        if (!hasEnded) plan.tell(kind + "\t" + seed + "\t" + text);
-        return !hasEnded;
-      }
+    synchronized boolean tell(String kind, String text) {
+      if (!hasEnded) plan.tell(kind + "\t" + seed + "\t" + text);
+      return !hasEnded;
     }
 
     /** After this, the run writes no line, because its seed may be played again. */
-    void end() {
-      synchronized (plan) {
-        hasEnded = true;
-      }
+    synchronized void end() {
+      hasEnded = true;
     }
 
     /** The seed for the line of an error, which may come after the run has ended. */
-    int findSeed() {
-      synchronized (plan) {
-        return hasEnded ? 0 : seed;
-      }
+    synchronized int findSeed() {
+      return hasEnded ? 0 : seed;
     }
 
     /** The four fields of the next step. Null if the run has ended. */
-    String[] next() {
-      synchronized (plan) {
-        Arrays.fill(unanswered, 0);
-        String[] step = ask("next");
-        if (step != null && step[0].equals("start")) writes[Integer.parseInt(step[1])] = 0;
-        return step;
-      }
+    synchronized String[] next() {
+      Arrays.fill(unanswered, 0);
+      String[] step = ask("next");
+      if (step != null && step[0].equals("start")) writes[Integer.parseInt(step[1])] = 0;
+      return step;
     }
 
     /** Logs a line of the trace. Returns false if its message must be dropped. */
-    boolean log(String name, String event, String line) {
+    synchronized boolean log(String name, String event, String line) {
       int server = indexOf(name);
-      synchronized (plan) {
-        boolean mustAsk = plan.process == null;
-        if (event.equals("received")) unanswered[server]++;
-        if (event.equals("sent")) {
-          boolean mayBeReply = unanswered[server] > 0;
-          if (mayBeReply) unanswered[server]--;
-          writes[server] = 0;
-          mustAsk |= read(server, ASKS) == 2 || read(server, ASKS) == 1 && !mayBeReply;
-        }
-        if (!mustAsk) return tell("log", line);
-        String[] reply = ask("send", line);
-        return reply != null && reply[0].equals("1");
+      boolean mustAsk = plan.process == null;
+      if (event.equals("received")) unanswered[server]++;
+      if (event.equals("sent")) {
+        boolean mayBeReply = unanswered[server] > 0;
+        if (mayBeReply) unanswered[server]--;
+        writes[server] = 0;
+        mustAsk |= read(server, ASKS) == 2 || read(server, ASKS) == 1 && !mayBeReply;
       }
+      if (!mustAsk) return tell("log", line);
+      String[] reply = ask("send", line);
+      return reply != null && reply[0].equals("1");
     }
 
     /** The number of waits before a write, or -1 if it fails. */
-    int takeWrite(int server, boolean mayFail) {
-      synchronized (plan) {
-        noteUse("storage");
-        writes[server]++;
-        if (read(server, WRITE) == 0 || writes[server] < read(server, WRITE)) return 0;
-        String[] reply = ask("write", server, mayFail ? 1 : 0, 1);
-        return reply == null ? 0 : Integer.parseInt(reply[0]);
-      }
+    synchronized int takeWrite(int server, boolean mayFail) {
+      noteUse("storage");
+      writes[server]++;
+      if (read(server, WRITE) == 0 || writes[server] < read(server, WRITE)) return 0;
+      String[] reply = ask("write", server, mayFail ? 1 : 0, 1);
+      return reply == null ? 0 : Integer.parseInt(reply[0]);
     }
 
     /** Takes the next fate of a link: the delay of each copy that arrives. */
-    int[] takeDelays(String from, String to) {
+    synchronized int[] takeDelays(String from, String to) {
       int link = indexOf(from) * names.size() + indexOf(to);
-      synchronized (plan) {
-        noteUse("network");
-        int[] delays = readDelays(link);
-        turns[link] = (turns[link] + 1) % 3;
-        return delays;
-      }
+      noteUse("network");
+      int[] delays = readDelays(link);
+      turns[link] = (turns[link] + 1) % 3;
+      return delays;
     }
 
     /** Takes the next fate of a link only if that is a loss. */
-    boolean takeLoss(String from, String to) {
-      synchronized (plan) {
-        return readDelays(indexOf(from) * names.size() + indexOf(to)).length == 0 && takeDelays(from, to).length == 0;
-      }
+    synchronized boolean takeLoss(String from, String to) {
+      return readDelays(indexOf(from) * names.size() + indexOf(to)).length == 0 && takeDelays(from, to).length == 0;
     }
 
-    long clock() {
-      synchronized (plan) {
-        return state[0];
-      }
+    synchronized long clock() {
+      return state[0];
     }
 
-    boolean isReachable(String server) {
-      synchronized (plan) {
-        return !hasEnded && read(indexOf(server), REACHABLE) == 1;
-      }
+    synchronized boolean isReachable(String server) {
+      return !hasEnded && read(indexOf(server), REACHABLE) == 1;
     }
 
     private int[] readDelays(int link) {

@@ -242,9 +242,7 @@ public final class RaftChaos {
 
     /** Fails the test with an error that you have caught. A WriteFailed only stops its server. */
     public void report(Throwable error) {
-      synchronized (faults.plan) {
-        RaftChaos.report(faults.plan, faults.findSeed(), error);
-      }
+      RaftChaos.report(faults.plan, faults.findSeed(), error);
     }
   }
 

@@ -197,7 +197,8 @@ public final class RatisNetwork implements AutoCloseable {
     } catch (IOException | RuntimeException error) {
       RaftServer.Division division = server.getDivision(groupId);
       if (division.getInfo().isAlive()) throw error;
-      boolean isMember = division.getRaftConf().getPeer(server.getId()) != null;
+      // Ratis also shuts down a candidate that is only among the old voters of a joint phase.
+      boolean isMember = division.getRaftConf().getCurrentPeers().contains(division.getPeer());
       if (!isMember || ((ServerRpc) server.getServerRpc()).isRemoved) throw new IOException(id + " was removed, and has shut down.");
       throw new IllegalStateException(id + " has shut itself down. The log of Ratis has the error.", error);
     }

@@ -81,7 +81,7 @@ public final class RatisChaos {
   }
 
   static void test(Path storage, String... arguments) throws Exception {
-var chaos = new RaftChaos(RaftChaos.Links.UNORDERED, 300).together(6).check(arguments);
+var chaos = new RaftChaos(RaftChaos.Links.UNORDERED, 300).together(3).check(arguments);
 chaos.offers("read", "inspect", "compact", "members", "transfer", "unplug").test(run -> {
   var peers = run.servers.stream().map(id -> RaftPeer.newBuilder().setId(id).build());
   var group = RaftGroup.valueOf(RaftGroupId.randomId(), peers.collect(Collectors.toList()));

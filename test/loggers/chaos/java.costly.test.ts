@@ -1,0 +1,70 @@
+/** The chaos test in Java, on a small Raft. errors/java.ts has the planted crashes. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ROOT } from "../../docs/documents.ts";
+import { has, newFolder, run } from "../wire/folder.ts";
+
+const SOURCES = join(import.meta.dirname, "java");
+const CLIENT = ["RaftTrace.java", "FaultyNetwork.java", "RaftChaos.java"];
+
+describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 600_000 }, () => {
+  let classes = "";
+
+  /** Runs a class with its argument, such as "ChaosCases correct". */
+  const play = (program: string, env: NodeJS.ProcessEnv = {}) =>
+    run(`java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${program}`, newFolder(), {
+      CLASSPATH: classes,
+      LOCKSTEP_SEEDS: "1",
+      // A very busy machine must not look like a step that blocks.
+      LOCKSTEP_STEP_SECONDS: "500",
+      ...env,
+    });
+
+  beforeAll(() => {
+    classes = mkdtempSync(join(tmpdir(), "lockstep-chaos-java-"));
+    const files = [
+      ...CLIENT.map((file) => join(ROOT, "loggers", file)),
+      ...readdirSync(SOURCES).map((file) => join(SOURCES, file)),
+    ];
+    const flags = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-d", classes];
+    const { status, stderr } = spawnSync("javac", [...flags, ...files], { encoding: "utf8" });
+    expect(status, stderr).toBe(0);
+  }, 600_000);
+  afterAll(() => rmSync(classes, { recursive: true, force: true }));
+
+  test.for([
+    ["ChaosCases ordered", "1"],
+    ["ChaosCases together", "1-3"],
+    ["ProcessCases correct", "1"],
+  ] as const)("%s is green, with answers and reads", ([program, LOCKSTEP_SEEDS]) => {
+    const { status, output } = play(program, { LOCKSTEP_SEEDS });
+    expect(status, output).toBe(0);
+    expect(output).toMatch(/PASSED.*clients saw [1-9]\d* acknowledged commands?, [1-9]\d* reads?/s);
+  });
+
+  test("a handler that outlives its server accuses nobody, and ends before the next start", () => {
+    const { status, output } = play("ChaosCases outlives");
+    expect(status, output).toBe(0);
+    expect(output).toContain("a handler has outlived its server");
+  });
+
+  test.for([
+    ["staleRead", /FAILED.*ReadIsFresh/s],
+    ["wrongRefusal", /FAILED.*RefusedNeverRuns/s],
+    ["leavesEarly", /has not taken all steps/],
+    ["wrongOffer", /offers is .*fly/],
+  ] as const)("%s is red", ([name, report]) => {
+    const { status, output } = play(`ChaosCases ${name}`, { LOCKSTEP_SEEDS: "1-48" });
+    expect(output).toMatch(report);
+    expect(status).toBe(1);
+  });
+
+  test("a step that blocks fails the test with its name", () => {
+    const { status, output } = play("ChaosCases blocks", { LOCKSTEP_STEP_SECONDS: "1" });
+    expect(output).toMatch(/AssertionError.*was blocked (in the step "start n1"|before its first)/s);
+    expect(status).toBe(1);
+  });
+});
