@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -367,9 +368,12 @@ public final class FaultyNetwork implements AutoCloseable {
 
   /** A checked exception rejects a call. But a library may wrap its own failed assertion in one. */
   private static boolean isBug(Throwable error) {
-    Throwable root = error;
-    for (int depth = 0; depth < 100 && root.getCause() != null; depth++) root = root.getCause();
-    return error instanceof RuntimeException || root instanceof RuntimeException || root instanceof Error || root instanceof Faults.Crash;
+    Throwable cause = error;
+    for (int depth = 0; depth < 100 && cause != null; depth++, cause = cause.getCause()) {
+      boolean isOnlyWrapper = depth > 0 && (cause instanceof CompletionException || cause instanceof UncheckedIOException);
+      if (cause instanceof RuntimeException && !isOnlyWrapper || cause instanceof Error || cause instanceof Faults.Crash) return true;
+    }
+    return false;
   }
 
   private synchronized boolean takeLoss(String from, String to) {

@@ -126,7 +126,7 @@ public final class ChaosCases {
         break;
       case "wrapped":
         call(() -> {
-          throw new IOException(new IllegalStateException("planted crash"));
+          throw new IOException(new IllegalStateException("planted crash", new Throwable("another thread")));
         });
         break;
       case "assertion":
