@@ -62,9 +62,9 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
     expect(status).toBe(1);
   });
 
-  test("a step that blocks fails the test with its name", () => {
-    const { status, output } = play("ChaosCases blocks", { LOCKSTEP_STEP_SECONDS: "1" });
-    expect(output).toMatch(/AssertionError.*was blocked (in the step "start n1"|before its first)/s);
+  test("an uncaught error in the process of a server is red", () => {
+    const { status, output } = play("ProcessCases crash");
+    expect(output).toMatch(/had an error.*planted crash/s);
     expect(status).toBe(1);
   });
 });

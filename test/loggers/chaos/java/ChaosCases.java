@@ -1,22 +1,17 @@
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A chaos test of SmallRaft. Its argument names a case: a bug of the Raft, or the place of a planted crash. */
+/** A chaos test of SmallRaft. Its argument names a case: a bug of the Raft or of the test, or an option. */
 public final class ChaosCases {
   private static String name;
 
   private final RaftChaos.Run run;
   private final Map<String, SmallRaft> servers = new ConcurrentHashMap<>();
   private final Map<String, SmallRaft.Storage> disks = new ConcurrentHashMap<>();
-  private final Map<String, FaultyNetwork.Endpoint> endpoints = new HashMap<>();
   private final Idleness deliveries;
   /** By server: the end of its incarnation, until a handler waits for that. */
   private final Map<String, CompletableFuture<Void>> unclaimedStops = new ConcurrentHashMap<>();
@@ -31,6 +26,7 @@ public final class ChaosCases {
     try {
       chaos.offers("read", name.equals("wrongOffer") ? "fly" : "inspect", "unplug").test(run -> new ChaosCases(run).play());
     } finally {
+      // The test would hang here if the plan outlived it.
       for (ProcessHandle child : (Iterable<ProcessHandle>) ProcessHandle.current().children()::iterator) child.onExit().join();
     }
   }
@@ -48,7 +44,6 @@ public final class ChaosCases {
         stops.get(step.server).complete(null);
       } else if (step.kind.equals("wait")) {
         if (name.equals("leavesEarly")) return;
-        plantCrash();
         for (SmallRaft server : servers.values()) server.take("wait", "", null);
         deliveries.await();
       } else servers.get(step.server).take(step.kind, step.command, null);
@@ -56,10 +51,8 @@ public final class ChaosCases {
   }
 
   private void start(String server) {
-    if (name.equals("blocks")) new CompletableFuture<Void>().join();
     if (lateHandlers.computeIfAbsent(server, key -> new AtomicInteger()).get() > 0) throw new AssertionError("An old handler still runs.");
     FaultyNetwork.Endpoint endpoint = run.network.start(server);
-    endpoints.put(server, endpoint);
     stops.put(server, new CompletableFuture<>());
     if (name.equals("outlives")) unclaimedStops.put(server, stops.get(server));
     SmallRaft.Host host = new SmallRaft.Host() {
@@ -96,61 +89,5 @@ public final class ChaosCases {
     lateHandlers.get(server).decrementAndGet();
     System.out.println("a handler has outlived its server");
     throw new IllegalStateException("The server is closed.");
-  }
-
-  private static <R> R crash() {
-    throw new IllegalStateException("planted crash");
-  }
-
-  /** In each wait, because the network may lose the message. */
-  private void plantCrash() throws InterruptedException {
-    switch (name) {
-      case "play":
-        crash();
-        break;
-      case "thread":
-        Thread thread = new Thread(ChaosCases::crash);
-        thread.start();
-        thread.join();
-        break;
-      case "report":
-        ExecutorService executor = Executors.newSingleThreadExecutor();
-        CompletableFuture.runAsync(ChaosCases::crash, executor).whenComplete((nothing, error) -> run.report(error)).exceptionally(error -> null).join();
-        executor.shutdown();
-        break;
-      case "send":
-        endpoints.get("n1").send("n2", createPreVote(), ChaosCases::crash);
-        break;
-      case "call":
-        call(ChaosCases::crash);
-        break;
-      case "wrapped":
-        call(() -> {
-          throw new IOException(new IllegalStateException("planted crash", new Throwable("another thread")));
-        });
-        break;
-      case "assertion":
-        call(() -> {
-          throw new AssertionError("planted crash");
-        });
-        break;
-      case "callback":
-        Map<String, Object> reply = Map.of("type", "RequestVoteResponse", "term", 0, "voteGranted", false);
-        endpoints.get("n1").callAsync("n2", createPreVote(), () -> reply, same -> same, same -> crash());
-        break;
-      default:
-    }
-  }
-
-  private void call(Callable<Object> deliver) {
-    try {
-      endpoints.get("n1").call("n2", createPreVote(), deliver);
-    } catch (IOException noReply) {
-      // A Raft takes this for a lost message.
-    }
-  }
-
-  private static Map<String, Object> createPreVote() {
-    return Map.of("type", "RequestVoteRequest", "preVote", true, "term", 1, "lastLogIndex", 0, "lastLogTerm", 0);
   }
 }
