@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,6 +66,9 @@ public final class FaultyNetwork implements AutoCloseable {
   /** A handler may block, so each delivery has its own thread. */
   private final ExecutorService deliveries = Executors.newCachedThreadPool(FaultyNetwork::daemon);
   private final AtomicLong lastId = new AtomicLong();
+
+  /** A library's wrapper may know whether a thread belongs to the server with this name. */
+  volatile BiPredicate<Thread, String> isThreadOf = (thread, server) -> false;
 
   private volatile Faults faults;
   private long seed;
@@ -180,6 +184,11 @@ public final class FaultyNetwork implements AutoCloseable {
     Endpoint old = endpoints.get(server);
     long end = System.nanoTime() + LONGEST_CALL * waitNanos;
     while (old != null && old.handlers > 0 && end - System.nanoTime() > 0) TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+  }
+
+  /** A server that has crashed or is stopping may end its threads in any way. */
+  boolean isOfStoppedServer(Thread thread) {
+    return faults.names.stream().anyMatch(server -> isThreadOf.test(thread, server) && faults.hasStopped(server));
   }
 
   void eachWait(Runnable task) {
@@ -506,6 +515,8 @@ public final class FaultyNetwork implements AutoCloseable {
     /** By server: the received messages that it may still answer, and its writes since its last message. */
     private final int[] unanswered, writes;
     private final Set<String> used = new HashSet<>();
+    /** The server whose step "start" the test is in, or -1. */
+    private int starting = -1;
     private boolean hasEnded;
 
     Faults(Plan plan, int seed, List<String> names) {
@@ -556,7 +567,8 @@ public final class FaultyNetwork implements AutoCloseable {
     synchronized String[] next() {
       Arrays.fill(unanswered, 0);
       String[] step = ask("next");
-      if (step != null && step[0].equals("start")) writes[Integer.parseInt(step[1])] = 0;
+      starting = step != null && step[0].equals("start") ? Integer.parseInt(step[1]) : -1;
+      if (starting >= 0) writes[starting] = 0;
       return step;
     }
 
@@ -605,6 +617,10 @@ public final class FaultyNetwork implements AutoCloseable {
 
     synchronized boolean isReachable(String server) {
       return !hasEnded && read(indexOf(server), REACHABLE) == 1;
+    }
+
+    synchronized boolean hasStopped(String server) {
+      return !isReachable(server) && indexOf(server) != starting;
     }
 
     private int[] readDelays(int link) {

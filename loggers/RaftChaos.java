@@ -139,15 +139,18 @@ public final class RaftChaos {
 
   /** Returns when all runs have ended, or when the plan has exited. */
   private void playTogether(FaultyNetwork.Plan plan, String[] batch, Play play, List<Thread> threads) throws InterruptedException {
-    // Runs may share a pool of threads, so a thread does not tell its run.
-    int seed = batch.length == 2 ? Integer.parseInt(batch[0]) : 0;
-    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> report(plan, seed, error));
+    List<Run> runs = new ArrayList<>();
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (int place = 0; place < batch.length; place += 2) {
       List<String> servers = names.subList(0, Integer.parseInt(batch[place + 1]));
       Run run = new Run(new FaultyNetwork.Faults(plan, Integer.parseInt(batch[place]), servers), timeout, isOrdered);
+      runs.add(run);
       ends.add(CompletableFuture.runAsync(() -> run.play(play), task -> threads.add(FaultyNetwork.daemon(task))));
     }
+    // Runs may share a pool of threads, so a thread does not tell its run.
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+      if (runs.stream().noneMatch(run -> run.network.isOfStoppedServer(thread))) report(plan, 0, error);
+    });
     threads.forEach(Thread::start);
     try {
       CompletableFuture.anyOf(CompletableFuture.allOf(ends.toArray(new CompletableFuture<?>[0])), plan.report).get();

@@ -93,6 +93,7 @@ public final class RatisNetwork implements AutoCloseable {
   public RatisNetwork(RaftProperties properties, RaftGroup group, FaultyNetwork network) {
     this.network = network;
     groupId = group.getGroupId();
+    network.isThreadOf = (thread, server) -> thread.getName().startsWith(server + "@" + group.getGroupId());
     RaftConfigKeys.Rpc.setType(properties, new Type());
     properties.set(KEY, key);
     OPEN.put(key, this);

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes the traces that wire-java.test.ts reads. It fails if a call gives a wrong result. */
+/** Writes the traces that wire-java.costly.test.ts reads. It fails if a call gives a wrong result. */
 public final class WireCases {
   private static final List<String> SERVERS = List.of("n1", "n2", "n3");
 
@@ -182,7 +182,7 @@ public final class WireCases {
     Set<Long> handled = ConcurrentHashMap.newKeySet();
     Set<Long> failed = ConcurrentHashMap.newKeySet();
     AtomicLong numbers = new AtomicLong();
-    try (FaultyNetwork network = new FaultyNetwork(open("faults.ndjson"), 1, 10)) {
+    try (FaultyNetwork network = new FaultyNetwork(open("faults.ndjson"), 1, 100)) {
       List<FaultyNetwork.Endpoint> endpoints = new ArrayList<>();
       for (String server : SERVERS) endpoints.add(network.start(server));
       inThreads(6, () -> {

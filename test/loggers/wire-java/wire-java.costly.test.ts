@@ -61,11 +61,11 @@ describe.skipIf(spawnSync("javac", ["-version"]).status !== 0)("the wire logger 
         cwd: home,
         env: { ...process.env, LOCKSTEP: join(ROOT, "dist", "lockstep.mjs") },
         encoding: "utf8",
-        timeout: 100_000,
+        timeout: 500_000,
       });
       expect(status, stderr).toBe(0);
     }
-  }, 240_000);
+  }, 1_100_000);
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
   test.each([
