@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,13 +19,17 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -56,6 +59,8 @@ import java.util.stream.Stream;
 public final class FaultyNetwork implements AutoCloseable {
   /** How many waits a call may take. A wait is a tenth of an election timeout. */
   private static final int LONGEST_CALL = 120;
+  /** On a busy machine, a Raft that retries in new threads would otherwise queue messages without end. */
+  private static final int LONGEST_QUEUE_SECONDS = 2;
 
   private final RaftTrace.Wire wire;
   private final long waitNanos;
@@ -120,10 +125,14 @@ public final class FaultyNetwork implements AutoCloseable {
     }
   }
 
-  private synchronized void takeWait() {
-    if (isClosed || failure != null) return;
-    if (faults.next() == null) failure = new IOException("The plan of the faults has ended too early.\n" + faults.plan.finish());
-    followPlan();
+  private void takeWait() {
+    Faults asked = faults;
+    boolean hasEnded = asked.next() == null;
+    synchronized (this) {
+      if (isClosed || failure != null || asked != faults) return;
+      if (hasEnded) failure = new IOException("The plan of the faults has ended too early.\n" + asked.plan.finish());
+      followPlan();
+    }
   }
 
   /** Connects a server. Call it at each start, after the old server has stopped. It logs the restart. */
@@ -200,8 +209,11 @@ public final class FaultyNetwork implements AutoCloseable {
     private final String server;
     private final RaftTrace.Wire.Life life;
     private volatile boolean isStopped, isCutOff;
-    /** The calls that it waits for, and how many of its handlers run. The network's lock guards both. */
-    private final Set<CompletableFuture<?>> calls = new HashSet<>();
+    /** Held from the line of a message until its link has it, so that an ordered link has the order of the trace. */
+    private final Lock sending = new ReentrantLock(true);
+    /** The calls that it waits for. */
+    private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
+    /** How many of its handlers run. The network's lock guards it. */
     private int handlers;
 
     private Endpoint(String server, RaftTrace.Wire.Life life) {
@@ -245,11 +257,9 @@ public final class FaultyNetwork implements AutoCloseable {
     /** The same, and {@code describe} turns the reply into what is logged, such as a map. */
     public <R> R call(Object to, Object request, Callable<R> deliver, Function<R, ?> describe) throws IOException {
       CompletableFuture<Map.Entry<R, Object>> first = new CompletableFuture<>();
+      calls.add(first);
       try {
-        synchronized (FaultyNetwork.this) {
-          exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
-          calls.add(first);
-        }
+        exchange(to, request, deliver, describe, (reply, logged) -> first.complete(Map.entry(reply, logged)), first::completeExceptionally);
         Map.Entry<R, Object> reply = first.get(LONGEST_CALL * waitNanos, TimeUnit.NANOSECONDS);
         // Logged only here, because a reply that comes after the call has failed never reaches the Raft.
         if (log(() -> life.received(reply.getValue()))) return reply.getKey();
@@ -262,9 +272,7 @@ public final class FaultyNetwork implements AutoCloseable {
       } catch (TimeoutException tooLate) {
         throw new IOException("No reply from " + to + ".");
       } finally {
-        synchronized (FaultyNetwork.this) {
-          calls.remove(first);
-        }
+        calls.remove(first);
       }
     }
 
@@ -314,9 +322,9 @@ public final class FaultyNetwork implements AutoCloseable {
     private boolean post(String to, Object message, Map<String, Object> marks, boolean isLost, Runnable giveUp,
         BiConsumer<Endpoint, Map<String, Object>> arrive) {
       Map<String, Object> fields = new TreeMap<>();
-      // Under one lock, so that an ordered link has the order of the trace.
-      synchronized (FaultyNetwork.this) {
-        boolean isSent = log(() -> {
+      boolean hasTurn = awaitTurn();
+      try {
+        boolean isSent = hasTurn && log(() -> {
           fields.putAll(marks.containsKey("id") ? RaftTrace.to(to, message, marks.get("id")) : RaftTrace.to(to, message));
           fields.putAll(marks);
           fields.put("from", server);
@@ -326,6 +334,21 @@ public final class FaultyNetwork implements AutoCloseable {
         if (isSent && !isLost) return carry(server, to, giveUp, receiver -> arrive.accept(receiver, fields));
         afterWait(giveUp);
         return false;
+      } finally {
+        if (hasTurn) sending.unlock();
+      }
+    }
+
+    /** Returns false if the message is dropped, as from a full buffer. */
+    private boolean awaitTurn() {
+      boolean wasInterrupted = Thread.interrupted();
+      try {
+        return sending.tryLock(LONGEST_QUEUE_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException interrupted) {
+        wasInterrupted = true;
+        return false;
+      } finally {
+        if (wasInterrupted) Thread.currentThread().interrupt();
       }
     }
 
@@ -354,9 +377,7 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     private void endCalls() {
-      synchronized (FaultyNetwork.this) {
-        calls.forEach(call -> call.completeExceptionally(new IOException(server + " has stopped.")));
-      }
+      calls.forEach(call -> call.completeExceptionally(new IOException(server + " has stopped.")));
     }
 
     private boolean log(BooleanSupplier write) {
@@ -390,7 +411,7 @@ public final class FaultyNetwork implements AutoCloseable {
   }
 
   /** Gives a message its fate, and returns whether it is late. {@code giveUp} runs if a caller should stop waiting for it. */
-  private boolean carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
+  private synchronized boolean carry(String from, String to, Runnable giveUp, Consumer<Endpoint> arrive) {
     int[] delays = !faults.names.contains(to) && report == null ? new int[0] : isHealed ? new int[] {0} : faults.takeDelays(from, to);
     // A broken connection loses what it has carried for the old incarnation.
     Endpoint connected = endpoints.get(to);
@@ -509,22 +530,23 @@ public final class FaultyNetwork implements AutoCloseable {
     final Plan plan;
     final int seed;
     final List<String> names;
-    private long[] state;
-    /** By link: how many messages it has carried. */
-    private final int[] turns;
+    /** It is read without the lock, which a question holds until its reply. */
+    private volatile long[] state;
+    /** By link: the place of its next fate. */
+    private final AtomicIntegerArray turns;
     /** By server: the received messages that it may still answer, and its writes since its last message. */
     private final int[] unanswered, writes;
-    private final Set<String> used = new HashSet<>();
+    private final Set<String> used = ConcurrentHashMap.newKeySet();
     /** The server whose step "start" the test is in, or -1. */
     private int starting = -1;
-    private boolean hasEnded;
+    private volatile boolean hasEnded;
 
     Faults(Plan plan, int seed, List<String> names) {
       this.plan = plan;
       this.seed = seed;
       this.names = names;
       state = new long[1 + 3 * names.size() + 6 * names.size() * names.size()];
-      turns = new int[names.size() * names.size()];
+      turns = new AtomicIntegerArray(names.size() * names.size());
       unanswered = new int[names.size()];
       writes = new int[names.size()];
     }
@@ -598,24 +620,23 @@ public final class FaultyNetwork implements AutoCloseable {
     }
 
     /** Takes the next fate of a link: the delay of each copy that arrives. */
-    synchronized int[] takeDelays(String from, String to) {
-      int link = indexOf(from) * names.size() + indexOf(to);
+    int[] takeDelays(String from, String to) {
       noteUse("network");
-      int[] delays = readDelays(link);
-      turns[link] = (turns[link] + 1) % 3;
-      return delays;
+      int link = findLink(from, to);
+      return readDelays(link, turns.getAndUpdate(link, turn -> (turn + 1) % 3));
     }
 
     /** Takes the next fate of a link only if that is a loss. */
-    synchronized boolean takeLoss(String from, String to) {
-      return readDelays(indexOf(from) * names.size() + indexOf(to)).length == 0 && takeDelays(from, to).length == 0;
+    boolean takeLoss(String from, String to) {
+      int link = findLink(from, to), turn = turns.get(link);
+      return readDelays(link, turn).length == 0 && turns.compareAndSet(link, turn, (turn + 1) % 3);
     }
 
-    synchronized long clock() {
+    long clock() {
       return state[0];
     }
 
-    synchronized boolean isReachable(String server) {
+    boolean isReachable(String server) {
       return !hasEnded && read(indexOf(server), REACHABLE) == 1;
     }
 
@@ -623,8 +644,12 @@ public final class FaultyNetwork implements AutoCloseable {
       return !isReachable(server) && indexOf(server) != starting;
     }
 
-    private int[] readDelays(int link) {
-      int start = 1 + 3 * names.size() + 6 * link + 2 * turns[link];
+    private int findLink(String from, String to) {
+      return indexOf(from) * names.size() + indexOf(to);
+    }
+
+    private int[] readDelays(int link, int turn) {
+      int start = 1 + 3 * names.size() + 6 * link + 2 * turn;
       return Arrays.stream(state, start, start + 2).filter(delay -> delay >= 0).mapToInt(Math::toIntExact).toArray();
     }
 

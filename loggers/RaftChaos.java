@@ -128,6 +128,7 @@ public final class RaftChaos {
       }
       String report = plan.finish();
       if (plan.process.exitValue() != 0) throw new AssertionError(report);
+      if (report.isBlank()) throw new AssertionError("The plan has given no report. Is " + RaftTrace.findLockstep() + " Lockstep's lockstep.mjs?");
       System.out.print(report);
     } finally {
       Thread.setDefaultUncaughtExceptionHandler(handler);
