@@ -45,7 +45,8 @@ public final class WireCases {
     threads();
     incarnations();
     errors();
-    faults();
+    // A seed may lack a kind of fault.
+    for (long seed = 2; !faults(seed); seed++) Files.delete(Path.of("faults.ndjson"));
     stoppedServers();
   }
 
@@ -176,17 +177,17 @@ public final class WireCases {
     throw new AssertionError("no error: " + text);
   }
 
-  /** Calls until each kind of fault has reached a handler or a caller. */
-  static void faults() throws Exception {
+  /** Calls until each kind of fault has reached a handler or a caller. Returns false if some calls are not enough. */
+  static boolean faults(long seed) throws Exception {
     Set<String> seen = ConcurrentHashMap.newKeySet();
     Set<Long> handled = ConcurrentHashMap.newKeySet();
     Set<Long> failed = ConcurrentHashMap.newKeySet();
     AtomicLong numbers = new AtomicLong();
-    try (FaultyNetwork network = new FaultyNetwork(open("faults.ndjson"), 1, 100)) {
+    try (FaultyNetwork network = new FaultyNetwork(open("faults.ndjson"), seed, 100)) {
       List<FaultyNetwork.Endpoint> endpoints = new ArrayList<>();
       for (String server : SERVERS) endpoints.add(network.start(server));
       inThreads(6, () -> {
-        while (seen.size() < 5) {
+        while (seen.size() < 5 && numbers.get() < 3000) {
           long number = numbers.incrementAndGet();
           FaultyNetwork.Endpoint from = endpoints.get((int) (number % 3));
           String to = SERVERS.get((int) ((number + 1) % 3));
@@ -212,6 +213,7 @@ public final class WireCases {
       });
     }
     Files.writeString(Path.of("failed-calls.json"), failed.toString());
+    return seen.size() == 5;
   }
 
   /** A handler of the old incarnation ends after the restart. Its reply must not count. */
