@@ -53,7 +53,7 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
 
   test.for([
     ["staleRead", /FAILED.*ReadIsFresh/s],
-    ["wrongRefusal", /FAILED.*RefusedNeverRuns/s],
+    ["wrongRejection", /FAILED.*RefusedNeverRuns/s],
     ["leavesEarly", /has not taken all steps/],
     ["wrongOffer", /offers is .*fly/],
   ] as const)("%s is red", ([name, report]) => {

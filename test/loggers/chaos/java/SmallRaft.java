@@ -81,7 +81,7 @@ final class SmallRaft {
     else if (isLeader) {
       append(isRead ? null : command);
       answers.put(state.log.size(), isRead ? () -> run.answered(command, commands) : () -> run.answered(command));
-      if (!isRead && bug.equals("wrongRefusal")) {
+      if (!isRead && bug.equals("wrongRejection")) {
         answers.remove(state.log.size());
         run.refused(command);
       }
