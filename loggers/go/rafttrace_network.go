@@ -30,6 +30,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -46,6 +47,7 @@ type Network struct {
 	// Nil unless Record has made it. The mutex of the trace guards its fields.
 	recording *recording
 	isOfChaos bool
+	queued    int32 // requests that wait for their line
 
 	mutex   sync.Mutex
 	nodes   map[string]*Node
@@ -347,7 +349,7 @@ type outcome struct {
 func (node *Node) exchange(peer string, request encoded, args, reply interface{}, deliver deliverer) error {
 	n, from, id := node.network, node.life.server, node.network.nextID()
 	text := n.textOf(request, from, peer, id)
-	if !node.logText("sent", peer, text) {
+	if !node.logRequest(peer, text) {
 		// A stopped server may retry in a loop.
 		time.Sleep(10 * time.Millisecond)
 		return errNoReply
@@ -386,6 +388,19 @@ func (node *Node) exchange(peer string, request encoded, args, reply interface{}
 	}
 	reflect.ValueOf(reply).Elem().Set(result.reply.Elem())
 	return nil
+}
+
+// On a starved machine, a Raft's timers can make requests faster than the plan of a chaos test takes them. Each
+// step would then wait behind a growing queue. So further requests are lost, as at a full socket.
+const longestQueue = 32
+
+func (node *Node) logRequest(peer string, text jsonText) bool {
+	n := node.network
+	defer atomic.AddInt32(&n.queued, -1)
+	if atomic.AddInt32(&n.queued, 1) > longestQueue && n.isOfChaos {
+		return false
+	}
+	return node.logText("sent", peer, text)
 }
 
 // textOf writes a message once for both its ends, and names these. Otherwise the check would take a field
