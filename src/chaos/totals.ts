@@ -19,7 +19,7 @@ export class Totals {
   #recovered = 0;
   readonly #seeds = new Set<number>();
   /** The seeds with a run that has recovered or stalled. */
-  readonly #judged = new Set<number>();
+  readonly #checked = new Set<number>();
   readonly #answers = { propose: 0, read: 0, inspect: 0 };
   readonly #uses = { network: false, storage: false };
 
@@ -28,7 +28,7 @@ export class Totals {
     this.starved += Number(plan.setback === STARVED);
     this.#recovered += Number(plan.hasRecovered);
     this.#seeds.add(seed);
-    if (plan.hasRecovered || typeof plan.setback === "object") this.#judged.add(seed);
+    if (plan.hasRecovered || typeof plan.setback === "object") this.#checked.add(seed);
     for (const kind of ["propose", "read", "inspect"] as const)
       this.#answers[kind] += answers[kind];
     this.#uses.network ||= plan.usesNetwork;
@@ -42,18 +42,18 @@ export class Totals {
   /** Whether no further run could turn the test green. */
   get isHopeless(): boolean {
     if (!this.#uses.network) return this.runs >= RUNS_WITHOUT_NETWORK;
-    return this.#judged.size === 0 && this.runs >= HOPELESS_RUNS;
+    return this.#checked.size === 0 && this.runs >= HOPELESS_RUNS;
   }
 
   /** Why a pass would say too little. Undefined if it would not. */
   findLack({ offers }: Settings): string | undefined {
     if (!this.#uses.network)
       return "No message has met the network's faults. Pass each one through run.arrivals or run.call.";
-    if (2 * this.#judged.size < this.#seeds.size)
-      return `Too few runs could be judged: ${this.#judged.size} of ${counted(this.#seeds.size, "seed")}. ${BUSY_ADVICE}`;
-    const size = this.#findUnjudgedSize();
+    if (2 * this.#checked.size < this.#seeds.size)
+      return `Too few runs could be checked for progress: ${this.#checked.size} of ${counted(this.#seeds.size, "seed")}. ${BUSY_ADVICE}`;
+    const size = this.#findUncheckedSize();
     if (size !== undefined)
-      return `Too few runs could be judged: none with ${size} servers. ${BUSY_ADVICE}`;
+      return `Too few runs could be checked for progress: none with ${size} servers. ${BUSY_ADVICE}`;
     if (offers.includes("inspect") && this.#answers.inspect === 0)
       return 'The test offers "inspect", and has answered none. Call run.answered(command, state) in that step.';
     return undefined;
@@ -83,8 +83,8 @@ export class Totals {
   }
 
   /** Some bugs need four or five servers. */
-  #findUnjudgedSize(): number | undefined {
-    const judged = new Set([...this.#judged].map(countServers));
-    return [...this.#seeds].map(countServers).find((size) => !judged.has(size));
+  #findUncheckedSize(): number | undefined {
+    const checked = new Set([...this.#checked].map(countServers));
+    return [...this.#seeds].map(countServers).find((size) => !checked.has(size));
   }
 }

@@ -37,7 +37,7 @@ test.for([
   ["a time", 1, [20, undefined, 600], [1, 600]],
   ["a time from a seed on", 1, [20, "101", 10], [101, 110]],
 ] as const)("%s", ([, seconds, budget, ends]) => {
-  const played = listSeeds(seconds, ...budget);
+  const played = listSeeds(seconds, budget[0], budget[1], budget[2]);
   expect([played[0], played.at(-1)]).toEqual(ends);
 });
 

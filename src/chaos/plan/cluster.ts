@@ -25,8 +25,8 @@ export interface Step {
 /** It goes on when the test has finished the step that it has given. */
 export type Steps<Result = void> = Generator<Step, Result>;
 
-/** A story steers the elections while it lasts. */
-export interface Story {
+/** A scenario steers the elections while it lasts. */
+export interface Scenario {
   /** Only this server's campaigns are heard. */
   favourite?: Server | undefined;
   /** Called at a new leader's first request, before that request meets the network. */
@@ -58,7 +58,7 @@ export class Cluster {
   /** How many commands, and how many reads, the leader gets before its next waits. */
   burst = 0;
   readBurst = 0;
-  story: Story | undefined;
+  scenario: Scenario | undefined;
   #requests = 0;
 
   constructor(seed: number, settings: Settings, note: (text: string) => void) {

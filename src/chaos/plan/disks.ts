@@ -57,14 +57,14 @@ export class Disks {
   }
 
   #chooseAim(server: Server): Aim {
-    const { chance, rates, network, story } = this.#cluster;
+    const { chance, rates, network, scenario } = this.#cluster;
     if (server.hasCrashed) return { write: 1, fault: "failure" };
     if (!server.isReachable || server.isUnplugged || !network.isFaulty) return NO_AIM;
 
     // The first write may store a term, or begin the truncation. Nothing is torn before a second.
     if (happens(chance, rates.tear) && this.#hasConflict(server))
       return { write: chance.pick([2, 2, 2, 3]), fault: "tear" };
-    if (story !== undefined) return NO_AIM;
+    if (scenario !== undefined) return NO_AIM;
     if (happens(chance, rates.failedWrite)) return { write: 1, fault: "failure" };
     if (happens(chance, LATER_WRITE_FACTOR * rates.failedWrite))
       return { write: chance.pick([2, 2, 3]), fault: "failure" };

@@ -12,11 +12,11 @@ const ASKS = { never: 0, unlessReply: 1, always: 2 } as const;
 
 /** A server asks only if its next message may be dropped, or may begin a fault. */
 export function chooseAsking(cluster: Cluster, server: Server): number {
-  const { rates, story, network, settings, now } = cluster;
+  const { rates, scenario, network, settings, now } = cluster;
   const mayBeDropped = server.hasFailedWrite || now < server.silentUntil;
   if (mayBeDropped || server.hasCrashed || server.isUnplugged) return ASKS.always;
 
-  const isAiming = story ? story.favourite !== undefined : rates.ambush + rates.contest > 0;
+  const isAiming = scenario ? scenario.favourite !== undefined : rates.ambush + rates.contest > 0;
   const isSpared = rates.sparesLeader || !network.isFaulty || settings.isOnlyNetwork;
   if (!isAiming || isSpared || server.role === "leader") return ASKS.never;
   return server.role === "candidate" ? ASKS.always : ASKS.unlessReply;
@@ -25,7 +25,8 @@ export function chooseAsking(cluster: Cluster, server: Server): number {
 /** Whether a message that its sender has asked about must be dropped, and stay out of the trace. */
 export function shouldDrop(cluster: Cluster, server: Server, message: Message): boolean {
   if (message.isRejection) return shouldDropRejection(cluster, server);
-  const isUnheard = message.kind === "campaign" && (cluster.story?.favourite ?? server) !== server;
+  const isUnheard =
+    message.kind === "campaign" && (cluster.scenario?.favourite ?? server) !== server;
   return server.hasCrashed || isUnheard;
 }
 
@@ -54,14 +55,14 @@ function greetLeader(cluster: Cluster, server: Server, term: number): void {
   if (server !== cluster.leader) cluster.previousLeader = cluster.leader;
   cluster.leader = server;
   cluster.leaderTerm = term;
-  cluster.readBurst = cluster.story ? 0 : READS_OF_NEW_LEADER;
-  cluster.story?.onLeader?.();
+  cluster.readBurst = cluster.scenario ? 0 : READS_OF_NEW_LEADER;
+  cluster.scenario?.onLeader?.();
   if (mayAim(cluster, cluster.rates.ambush)) ambush(cluster, server);
 }
 
 function mayAim(cluster: Cluster, rate: number): boolean {
-  const { network, story, rates, chance, servers } = cluster;
-  const isFree = network.isFaulty && story === undefined && !rates.sparesLeader;
+  const { network, scenario, rates, chance, servers } = cluster;
+  const isFree = network.isFaulty && scenario === undefined && !rates.sparesLeader;
   return isFree && servers.length > 1 && happens(chance, rate);
 }
 

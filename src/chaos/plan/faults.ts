@@ -1,7 +1,7 @@
-/** The first part of a run: phases with one fault each, small faults between them, and stories. */
+/** The first part of a run: phases with one fault each, small faults between them, and scenarios. */
 import type { Cluster, Steps } from "./cluster.ts";
 import { happens } from "./rates.ts";
-import { tellStory } from "./stories.ts";
+import { playScenario } from "./scenarios.ts";
 import { FAULTY_WAITS, waitBusily } from "./traffic.ts";
 
 type Fault = (cluster: Cluster) => Steps | undefined;
@@ -45,7 +45,7 @@ export function* makeFaults(cluster: Cluster): Steps {
   const { random, rates, servers } = cluster;
   while (cluster.now < FAULTY_WAITS) {
     if (cluster.now < cluster.phaseEnd) yield* waitBusily(cluster);
-    else if (!rates.sparesLeader && happens(random, rates.story)) yield* tellStory(cluster);
+    else if (!rates.sparesLeader && happens(random, rates.scenario)) yield* playScenario(cluster);
     else {
       yield* cluster.start(servers.filter(() => happens(random, START_RATE)));
       yield* beginPhase(cluster, rates.sparesLeader ? FAULTS_OF_FOLLOWERS : ALL_FAULTS);

@@ -27,8 +27,8 @@ export interface Rates {
   readonly tear: number;
   /** Of a loss of power in place of an orderly stop. */
   readonly unplug: number;
-  /** Of a story in place of a phase. Single faults almost never add up to one. */
-  readonly story: number;
+  /** Of a scenario in place of a phase. Single faults almost never add up to one. */
+  readonly scenario: number;
 }
 
 /** Draws the rates of one run. */
@@ -47,7 +47,7 @@ export function chooseRates(random: Random, isOrdered: boolean): Rates {
     slowWrite: random.pick([0, 2, 10]),
     tear: random.pick([0, 80]),
     unplug: random.pick([30, 90]),
-    story: random.pick([0, 25, 60]),
+    scenario: random.pick([0, 25, 60]),
   };
 }
 

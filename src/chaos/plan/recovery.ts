@@ -4,7 +4,7 @@ import { listNames } from "./network.ts";
 import { chooseMinority, listMembers } from "./quorums.ts";
 import { happens } from "./rates.ts";
 import type { Server } from "./server.ts";
-import { judgeIdleness, STARVED, type Stall } from "./stalls.ts";
+import { diagnoseIdleness, STARVED, type Stall } from "./stalls.ts";
 import { Watch } from "./watch.ts";
 
 /** A new leader's empty entry may be the first, so only the second shows that commands commit. */
@@ -111,7 +111,7 @@ export class Recovery {
     const watch = new Watch(cluster, group, this.#readSeconds);
     this.watch = watch;
     for (let waits = 0, behind = listBehind(); behind !== null; waits++, behind = listBehind()) {
-      const setback = judgeIdleness(cluster, watch, behind);
+      const setback = diagnoseIdleness(cluster, watch, behind);
       if (setback !== undefined) return setback;
 
       if (REVIVALS.includes(waits)) yield* this.#revive(watch, waits);

@@ -41,7 +41,7 @@ export const STARVED = "starved";
  *
  * @param behind the servers that must still catch up. Empty if the group must commit.
  */
-export function judgeIdleness(
+export function diagnoseIdleness(
   cluster: Cluster,
   watch: Watch,
   behind: readonly Server[],
@@ -54,16 +54,16 @@ export function judgeIdleness(
   if (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS) return undefined;
 
   if (isHasty || watch.group.some((server) => server.isAwaited)) return STARVED;
-  if (longestTenure === undefined) return judgeElections(watch, waits);
-  if (!isSteady(longestTenure)) return judgeSilence(cluster, watch, longestTenure);
-  return judgeTenure(cluster, watch, longestTenure, behind);
+  if (longestTenure === undefined) return diagnoseElections(watch, waits);
+  if (!isSteady(longestTenure)) return diagnoseSilence(cluster, watch, longestTenure);
+  return diagnoseTenure(cluster, watch, longestTenure, behind);
 }
 
 function isSteady({ since, until, requests }: Tenure): boolean {
   return until - since >= STEADY_WAITS && requests >= STEADY_REQUESTS;
 }
 
-function judgeElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {
+function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {
   const { campaigns, promptCampaigns, lastCandidate } = idleness;
   if (campaigns > 0 && promptCampaigns < PROMPT_CAMPAIGNS) return STARVED;
   const evidence =
@@ -75,14 +75,14 @@ function judgeElections({ idleness, group }: Watch, waits: number): Stall | type
 }
 
 /** A leader has fallen silent, and nobody has tried to replace it. */
-function judgeSilence({ now }: Cluster, watch: Watch, tenure: Tenure): Stall | typeof STARVED {
+function diagnoseSilence({ now }: Cluster, watch: Watch, tenure: Tenure): Stall | typeof STARVED {
   const silence = now - tenure.until;
   if (watch.idleness.campaigns > 0 || silence < STEADY_WAITS) return STARVED;
   const text = `${tenure.leader.name} sent no request for ${counted(silence, "wait")}, and nobody campaigned`;
   return { name: "MajorityElects", server: tenure.leader, text };
 }
 
-function judgeTenure(
+function diagnoseTenure(
   cluster: Cluster,
   watch: Watch,
   { leader, term, requests, until }: Tenure,

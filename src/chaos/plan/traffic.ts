@@ -12,8 +12,8 @@ const TRANSFER_RATE = 1;
 
 /** One wait, after the steps that chance puts before it. */
 export function* waitBusily(cluster: Cluster): Steps {
-  // A story needs its servers and its logs as it has arranged them.
-  if (cluster.story === undefined) {
+  // A scenario needs its servers and its logs as it has arranged them.
+  if (cluster.scenario === undefined) {
     yield* bounceVoters(cluster);
     yield* disturbRoles(cluster);
     if (happens(cluster.random, cluster.rates.propose))
@@ -38,7 +38,7 @@ function* takeOffers(cluster: Cluster): Steps {
   if (happens(random, rates.offer) && cluster.isOffered("compact") && server.runs)
     yield { kind: "compact", server };
   if (happens(random, rates.offer)) yield* cluster.ask("inspect", random.pick(cluster.servers));
-  if (cluster.story !== undefined || !happens(random, rates.offer)) return;
+  if (cluster.scenario !== undefined || !happens(random, rates.offer)) return;
   // The previous leader may not know yet that it is deposed.
   yield* cluster.ask("read", happens(random, 30) ? cluster.previousLeader : cluster.chooseServer());
 }

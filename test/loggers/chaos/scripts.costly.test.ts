@@ -12,7 +12,7 @@ import { createFolder, EXAMPLES, edit } from "./project.ts";
 /** Real timers starve on a busy machine. The test must then say so, and accuse nobody. */
 function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void {
   expect(output).toMatch(/PASSED: \d+ traces?, certified/);
-  if (status !== 0) expect(output).toContain("Too few runs could be judged");
+  if (status !== 0) expect(output).toContain("Too few runs could be checked for progress");
 }
 
 test("the test of ci.md has at most 25 lines, and passes by the page's commands", () => {

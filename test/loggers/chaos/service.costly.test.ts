@@ -28,7 +28,7 @@ test.for([
   ["readBeforeFirstCommit", "ReadIsFresh"],
   ["answerBeforeCommit", "KeepsAnswer|ReadIsFresh"],
   ["answerForReplacedEntry", "KeepsAnswer|ReadIsFresh"],
-  ["refusesAtLostLeadership", "RefusedNeverRuns"],
+  ["rejectsAtLostLeadership", "RefusedNeverRuns"],
   ["snapshotNotLoaded", "OneHistory"],
   ["snapshotNotLoadedAtRestart", "OneHistory"],
   ["logIsNotFlushed", "KeepsPromise"],
@@ -71,7 +71,7 @@ test("a quorum that the header declares decides how many servers may be absent",
 
 test("a starved run accuses nobody, is played again, and gives no pass", () => {
   const { status, output, folder } = play("busyMachine", "1");
-  expect(output).toContain("Too few runs could be judged: 0 of 1 seed.");
+  expect(output).toContain("Too few runs could be checked for progress: 0 of 1 seed.");
   expect([status, output]).toEqual([1, expect.not.stringContaining("FAILED")]);
   const [kept = ""] = readdirSync(join(folder, "traces"));
   expect(readdirSync(join(folder, "traces", kept))).toContain("seed-1-again.ndjson");

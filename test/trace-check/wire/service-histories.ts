@@ -5,10 +5,14 @@ import { readDocument } from "../../docs/documents.ts";
 /** A correct beginning, so that the trace has something to check. */
 const OPENING = readDocument("docs/examples/wire-votes-twice.ndjson").split("\n").slice(0, 4);
 
-/** Such as "propose c1", "answered c1", "answered r1 [c1 c2]" or "refused c1". */
+/** Such as "propose c1", "answered c1" or "answered r1 [c1 c2]". */
 export function parseLine(text: string) {
-  const [, kind = "", id = "", state] = /^(\w+) (\w+)(?: \[(.*)\])?$/.exec(text) ?? [];
-  return { kind, id, state: state?.split(" ").filter(Boolean) };
+  const [, word = "", id = "", state] = /^(\w+) (\w+)(?: \[(.*)\])?$/.exec(text) ?? [];
+  return {
+    kind: word === "rejected" ? "refused" : word,
+    id,
+    state: state?.split(" ").filter(Boolean),
+  };
 }
 
 /** The result for a trace with these lines `chaos`. */

@@ -46,9 +46,9 @@ test.for([
     "OneHistory",
   ],
   [
-    "a command is refused",
-    "propose c1, refused c1, inspect i1, answered i1 []",
-    "propose c1, refused c1, inspect i1, answered i1 [c1]",
+    "a command is rejected",
+    "propose c1, rejected c1, inspect i1, answered i1 []",
+    "propose c1, rejected c1, inspect i1, answered i1 [c1]",
     "RefusedNeverRuns",
   ],
 ])("%s", async ([, safe = "", unsafe = "", rule]) => {
@@ -60,7 +60,7 @@ test.for([
   [[{ answered: "c1" }], "no earlier line of this file asks for c1"],
   [[{ propose: "c1" }, { propose: "c1" }], "c1 is asked twice"],
   [[{ read: "r1" }, { answered: "r1" }], "the answer does not fit r1"],
-  [[{ stalled: "Somehow", text: "" }], "it is no request, answer, refusal or stall"],
+  [[{ stalled: "Somehow", text: "" }], "it is no request, answer, rejection or stall"],
 ] as const)("%j gets no verdict", async ([lines, problem]) => {
   const { rows } = await checkLines(lines);
   expect(rows).toMatchObject([

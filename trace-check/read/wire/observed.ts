@@ -22,7 +22,7 @@ export type RequestKind = (typeof REQUESTS)[number];
 export type Observation =
   | { readonly is: "request"; readonly id: string; readonly kind: RequestKind }
   | { readonly is: "answer"; readonly id: string; readonly state: readonly string[] | undefined }
-  | { readonly is: "refusal"; readonly id: string }
+  | { readonly is: "rejection"; readonly id: string }
   | { readonly is: "stall"; readonly name: StallName; readonly text: string };
 
 /** @throws FormatError */
@@ -31,7 +31,7 @@ export function readObservation(value: unknown): Observation {
   const { answered, state, refused, stalled, text } = fields;
   const kind = REQUESTS.find((it) => typeof fields[it] === "string");
   if (kind !== undefined) return { is: "request", id: fields[kind] as string, kind };
-  if (typeof refused === "string") return { is: "refusal", id: refused };
+  if (typeof refused === "string") return { is: "rejection", id: refused };
 
   const isState = Array.isArray(state) && state.every((it) => typeof it === "string");
   if (typeof answered === "string" && (isState || state === undefined))
@@ -40,7 +40,7 @@ export function readObservation(value: unknown): Observation {
   if (name !== undefined && typeof text === "string") return { is: "stall", name, text };
   throw new FormatError(
     "chaos",
-    "it is no request, answer, refusal or stall of a chaos test",
+    "it is no request, answer, rejection or stall of a chaos test",
     "Write it as docs/wire.md shows. If the field is your own, add --read line.ignore=chaos",
   );
 }

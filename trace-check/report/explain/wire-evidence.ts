@@ -18,7 +18,8 @@ import { actionOf } from "../../violations/wire/checker.ts";
 import { isPositiveReply } from "../../violations/wire/collect-replies.ts";
 import type { Facts } from "../../violations/wire/facts.ts";
 import type { WireFinding } from "../../violations/wire/findings.ts";
-import { ALL_WIRE_RULES, type WireRule } from "../../violations/wire/rules.ts";
+import type { WireRule } from "../../violations/wire/rule.ts";
+import { ALL_WIRE_RULES } from "../../violations/wire/rules.ts";
 import { CLIENT_HARMS, STALL_RULES } from "../../violations/wire/service-rules.ts";
 import { messageText } from "./calls/call-text.ts";
 import { baseExplanation, type Explanation } from "./explain.ts";
@@ -126,7 +127,7 @@ function eventText(event: WireEvent): string {
 
 function describeObservation(server: string, it: Observation): string {
   if (it.is === "stall") return `the test gave up on ${server}`;
-  if (it.is === "refusal") return `${server} refused ${it.id}`;
+  if (it.is === "rejection") return `${server} rejected ${it.id}`;
   if (it.is === "request") return `a client asked ${server} to ${it.kind}: ${it.id}`;
   if (it.state === undefined) return `${server} acknowledged ${it.id}`;
   const last = it.state.length === 0 ? "" : `, the last of them ${it.state.at(-1)}`;

@@ -1,16 +1,6 @@
 /** The rules of spec/Wire.tla, in words, and the values that each reads. */
-import type { Reader } from "../../verdict/doubt.ts";
+import type { WireRule } from "./rule.ts";
 import { CLIENT_HARMS, STALL_RULES } from "./service-rules.ts";
-
-export interface WireRule extends Reader {
-  /** The section of the Raft paper. */
-  readonly section: string;
-  readonly sentence: string;
-  /** What a correct server does. */
-  readonly instead: string;
-  /** How a correct server looks as if it broke the rule. */
-  readonly hint?: string;
-}
 
 const MEMBERS =
   'Name the first voters in the header ("voters"), and give each entry that changes them a "configuration". ' +

@@ -1,6 +1,6 @@
 /** What a chaos test demands of the service, in words. spec/ServiceHistory.tla has the rules for clients. */
 import type { StallName } from "../../read/wire/observed.ts";
-import type { WireRule } from "./rules.ts";
+import type { WireRule } from "./rule.ts";
 
 const STATE =
   "A state must be the list of the applied commands of the steps, as texts. Leave out empty entries, and entries of your own.";
@@ -26,8 +26,8 @@ export const CLIENT_HARMS = {
   RefusedNeverRuns: {
     reads: [],
     section: "8",
-    sentence: "A refused command must never run.",
-    instead: "It should refuse only a command that it has not appended.",
+    sentence: "A rejected command must never run.",
+    instead: "It should reject only a command that it has not appended.",
     hint: "After a timeout or a lost leadership, a command may still run. Report nothing for it.",
   },
   ReadIsFresh: {

@@ -48,7 +48,7 @@ class History {
     this.#events.push({ request, isAnswer: false });
   }
 
-  refuse(id: string, at: At): void {
+  reject(id: string, at: At): void {
     this.#find(id).refused ??= at;
   }
 
@@ -90,7 +90,7 @@ class History {
         this.#loseAnswer(write, request, shownBy);
       if (request.kind === "read" && seen && reachOf(seen) > (request.length ?? Infinity))
         this.#missAnswer(request as Answered, seen);
-      this.#checkRefusal(request, shownBy);
+      this.#checkRejection(request, shownBy);
     }
   }
 
@@ -127,7 +127,7 @@ class History {
     this.#add("ReadIsFresh", read.answered, [earlier.answered, read.asked], `${shows}. ${lack}`);
   }
 
-  #checkRefusal(
+  #checkRejection(
     { id, server, asked, refused, answered }: Request,
     shownBy: Answered | undefined,
   ): void {
@@ -137,7 +137,7 @@ class History {
       "RefusedNeverRuns",
       refused,
       [asked, ran],
-      `${server} refused ${id}, and yet it has run`,
+      `${server} rejected ${id}, and yet it has run`,
     );
   }
 
@@ -182,7 +182,7 @@ export class Service {
     this.#histories.set(file, history);
     if (it.is === "request") history.ask(it.id, it.kind, event);
     else if (it.is === "answer") history.answer(it.id, it.state, at);
-    else if (it.is === "refusal") history.refuse(it.id, at);
+    else if (it.is === "rejection") history.reject(it.id, at);
     else {
       const evidence = Object.values(this.#lastMessages.get(server) ?? {});
       this.#findings.add({

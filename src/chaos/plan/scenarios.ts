@@ -1,8 +1,8 @@
 /**
- * A story is a row of faults, each of which waits for the effect of the one before. It aims at a kind
+ * A scenario is a row of faults, each of which waits for the effect of the one before. It aims at a kind
  * of situation. Each begins with a leader that is cut off, takes commands, and is deposed.
  */
-import type { Cluster, Steps, Story } from "./cluster.ts";
+import type { Cluster, Scenario, Steps } from "./cluster.ts";
 import { happens } from "./rates.ts";
 import type { Server } from "./server.ts";
 import { FAULTY_WAITS, waitBusily } from "./traffic.ts";
@@ -14,23 +14,23 @@ const REPAIR = 14;
 /** In waits: long enough for one commit. */
 const COMMIT = 5;
 
-/** Tells one story, and leaves the network whole. */
-export function* tellStory(cluster: Cluster): Steps {
+/** Plays one scenario, and leaves the network whole. */
+export function* playScenario(cluster: Cluster): Steps {
   const { network, servers, random, rates } = cluster;
-  const story: Story = {};
-  cluster.story = story;
+  const scenario: Scenario = {};
+  cluster.scenario = scenario;
   network.heal();
   yield* cluster.start(servers);
   yield* waitFor(cluster, REPAIR);
 
   // Only with five servers can a majority replace entries that a follower has acknowledged.
-  if (servers.length === 5 && happens(random, 70)) yield* replyToNextReign(cluster, story);
+  if (servers.length === 5 && happens(random, 70)) yield* replyToNextReign(cluster, scenario);
   else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
   else yield* readFromDeposed(cluster, [cluster.leader]);
 
   network.release();
   network.heal();
-  cluster.story = undefined;
+  cluster.scenario = undefined;
 }
 
 /** A deposed leader gets a read after its successor has committed. It must not serve that alone. */
@@ -63,7 +63,7 @@ function* replaceAfterSearch(cluster: Cluster): Steps {
  * A follower's replies wait until their receiver leads again. By then, other entries stand at the
  * indexes that they acknowledge. With one real acknowledgement, they would look like a majority.
  */
-function* replyToNextReign(cluster: Cluster, story: Story): Steps {
+function* replyToNextReign(cluster: Cluster, scenario: Scenario): Steps {
   const { network, random, leader: old } = cluster;
   const friend = random.pick(cluster.others(old));
   network.hold(friend, old);
@@ -76,8 +76,8 @@ function* replyToNextReign(cluster: Cluster, story: Story): Steps {
   yield* waitFor(cluster, REPAIR);
   const helper = random.pick(cluster.others(old, friend, successor));
   network.split([successor]);
-  story.favourite = old;
-  story.onLeader = () => {
+  scenario.favourite = old;
+  scenario.onLeader = () => {
     network.split([old, helper]);
     network.release();
     cluster.burst = 1;
