@@ -68,6 +68,7 @@ const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
     /^(test\/)?loggers\//,
     /\b(Refused|Life|refuse|_?refusing|refuseOtherType|_refuse_other_type)\b/g,
   ],
+  [/^docs\/chaos/, /\brun\.Refused\b/g],
   [/^docs\/examples\/alerts/, /LockstepRefusesClients/g],
 ];
 

@@ -250,13 +250,17 @@ export class Losses {
   }
 
   #compare(server: Server, message: Message, logEnd: LogEnd): void {
+    const { omitted, numbering } = this.#reader;
+    const hasPromisedAfter = (position: number) =>
+      listEarlierPromises(server, message, logEnd).some(([, it]) => it > position);
+    // In a log that counts from 0, the index 0 with a term may be all that the server has promised.
+    const isFirstEntry = () =>
+      numbering.positions > 0 && logEnd.indexTerm > 0 && !hasPromisedAfter(numbering.positions);
     // Some programs say 0 for a log that a snapshot has emptied.
-    if (logEnd.index <= 0 && server.hasSnapshot) {
-      const hasPromised = listEarlierPromises(server, message, logEnd).some(([, it]) => it > 0);
-      if (hasPromised) this.#reader.excuses.add("zeroLogEnd");
+    if (logEnd.index <= 0 && server.hasSnapshot && !isFirstEntry()) {
+      if (hasPromisedAfter(0)) this.#reader.excuses.add("zeroLogEnd");
       return;
     }
-    const { omitted, numbering } = this.#reader;
     const end = omitted.roundUp(logEnd.index) + numbering.positions;
 
     if (server.isPastHole && hasLookedAtLog(server, message, logEnd)) {

@@ -1,6 +1,6 @@
 /** The first part of a run: phases with one fault each, small faults between them, and scenarios. */
 import type { Cluster, Steps } from "./cluster.ts";
-import { happens } from "./rates.ts";
+import { chooseRates, happens } from "./rates.ts";
 import { playScenario } from "./scenarios.ts";
 import { FAULTY_WAITS, waitBusily } from "./traffic.ts";
 
@@ -57,7 +57,11 @@ export function* makeFaults(cluster: Cluster): Steps {
 export function* disturbNetwork(cluster: Cluster): Steps {
   for (const server of cluster.servers) server.runs = true;
   for (;;) {
-    if (cluster.now >= cluster.phaseEnd) yield* beginPhase(cluster, NETWORK_FAULTS);
+    if (cluster.now >= cluster.phaseEnd) {
+      // Such a test has only one seed, so each phase needs its own mix.
+      cluster.network.rates = chooseRates(cluster.random, cluster.settings.isOrdered);
+      yield* beginPhase(cluster, NETWORK_FAULTS);
+    }
     yield* cluster.wait();
   }
 }

@@ -29,12 +29,14 @@ export class Network {
   isFaulty = true;
   /** How far the clock is ahead of the waits. */
   skipped = 0;
+  rates: Rates;
   readonly #options: NetworkOptions;
   #cut = new Set<number>();
   #held: number | undefined;
 
   constructor(options: NetworkOptions) {
     this.#options = options;
+    this.rates = options.rates;
   }
 
   /** Cuts the links between this side and the others. All other links heal. */
@@ -82,7 +84,8 @@ export class Network {
   }
 
   #drawFate(sender: Server, receiver: Server): string {
-    const { random, rates, isOrdered } = this.#options;
+    const { random, isOrdered } = this.#options;
+    const { rates } = this;
     const link = toLink([sender, receiver]);
     if (!sender.runs || sender.hasCrashed || !receiver.isReachable || this.#cut.has(link))
       return LOST;
