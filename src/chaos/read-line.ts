@@ -62,7 +62,9 @@ export class LineReader {
 }
 
 function readMessage(fields: Fields): Message {
-  const kind = fields.preVote === true ? "preVote" : (KINDS[fields.type as MessageKind] ?? "other");
+  const plain = KINDS[fields.type as MessageKind] ?? "other";
+  const ofPreVote = plain === "vote" ? "preVoteReply" : "preVote";
+  const kind = fields.preVote === true ? ofPreVote : plain;
   return {
     kind,
     term: toNumber(fields.term),

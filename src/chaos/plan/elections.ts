@@ -41,7 +41,7 @@ export function shouldDropRejection({ now }: Cluster, server: Server): boolean {
 /** Takes a message before it meets the network. */
 export function followSender(cluster: Cluster, server: Server, message: Message): void {
   const { kind, term } = message;
-  if (kind === "other" || kind === "preVote") return;
+  if (kind === "other" || kind === "preVote" || kind === "preVoteReply") return;
 
   const isNewCandidate = cluster.servers.every((other) => term > other.term);
   server.role = isLeaders(message) ? "leader" : kind === "campaign" ? "candidate" : "follower";

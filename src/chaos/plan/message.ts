@@ -12,8 +12,16 @@ export interface Entry {
 }
 
 export interface Message {
-  /** `vote` is the reply to a campaign. `preVote` is a request or a reply, whose term nobody is in. */
-  readonly kind: "campaign" | "vote" | "preVote" | "entries" | "snapshot" | "reply" | "other";
+  /** `vote` is the reply to a campaign. Nobody is in the term of a pre-vote, and some Rafts give its reply the same type. */
+  readonly kind:
+    | "campaign"
+    | "vote"
+    | "preVote"
+    | "preVoteReply"
+    | "entries"
+    | "snapshot"
+    | "reply"
+    | "other";
   readonly term: number;
   /** The index and the term before the entries, or those of a snapshot's last entry. */
   readonly index: number;

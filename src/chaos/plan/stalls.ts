@@ -65,7 +65,8 @@ function isSteady({ since, until, requests }: Tenure): boolean {
 
 function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {
   const { campaigns, promptCampaigns, lastCandidate } = idleness;
-  if (campaigns > 0 && promptCampaigns < PROMPT_CAMPAIGNS) return STARVED;
+  const isPrompt = promptCampaigns >= Math.max(PROMPT_CAMPAIGNS, campaigns / 2);
+  if (campaigns > 0 && !isPrompt) return STARVED;
   const evidence =
     campaigns === 0
       ? `Nobody campaigned in ${counted(waits, "wait")}`

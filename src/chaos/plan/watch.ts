@@ -7,8 +7,8 @@ import type { Cluster } from "./cluster.ts";
 import { isLeaders, type Message } from "./message.ts";
 import { NEVER, type Server } from "./server.ts";
 
-/** In waits. An election whose replies come so soon was not overtaken by a timeout. */
-const PROMPT = 3;
+/** In waits. A candidate that is silent for so long after its last reply has had the time to read it. */
+const QUIET = 3;
 
 /** What one server has last got from a leader, and when it has last answered. */
 export interface Exchanges {
@@ -36,6 +36,13 @@ export interface Tenure {
   requests: number;
 }
 
+/** The requests for votes that one server has sent without a pause, and their replies. */
+interface Campaign {
+  lastAt: number;
+  requests: number;
+  replies: number;
+}
+
 /** What has happened since the last progress. */
 export interface Idleness {
   readonly since: number;
@@ -44,7 +51,7 @@ export interface Idleness {
   longestTenure: Tenure | undefined;
   terms: number;
   campaigns: number;
-  /** Campaigns that each other server of the group has answered at once. */
+  /** Campaigns that each other server of the group has answered well before the next began. */
   promptCampaigns: number;
   lastCandidate: Server | undefined;
 }
@@ -57,7 +64,7 @@ export class Watch {
   readonly #cluster: Cluster;
   readonly #readSeconds: () => number;
   readonly #exchanges = new Map<Server, Exchanges>();
-  readonly #campaigns = new Map<Server, { at: number; replies: number }>();
+  readonly #campaigns = new Map<Server, Campaign>();
   #tenure: Tenure | undefined;
   #term = 0;
 
@@ -114,7 +121,7 @@ export class Watch {
   noteReceived(server: Server, message: Message): void {
     if (!this.group.includes(server)) return;
     const { kind, index, entries } = message;
-    if (kind === "vote" || kind === "preVote") this.#noteVote(server);
+    if (kind === "vote" || kind === "preVote" || kind === "preVoteReply") this.#noteVote(server);
     if (!isLeaders(message)) return;
 
     const exchanges = this.exchangesOf(server);
@@ -144,17 +151,30 @@ export class Watch {
   }
 
   #noteCampaign(server: Server): void {
-    const { now } = this.#cluster;
-    if (now - (this.#campaigns.get(server)?.at ?? NEVER) <= PROMPT) return;
-    this.#campaigns.set(server, { at: now, replies: 0 });
+    const { now, servers } = this.#cluster;
+    const last = this.#campaigns.get(server);
+    if (last !== undefined && now - last.lastAt < QUIET) {
+      last.lastAt = now;
+      last.requests++;
+      this.idleness.campaigns ||= 1;
+      return;
+    }
+
+    // A pre-vote and a vote are two rounds. With more, the server's timer has outrun the test's waits.
+    const rounds = Math.ceil((last?.requests ?? 0) / (servers.length - 1));
+    if (last !== undefined && rounds <= 2 && last.replies >= rounds * (this.group.length - 1))
+      this.idleness.promptCampaigns++;
+    this.#campaigns.set(server, { lastAt: now, requests: 1, replies: 0 });
     this.idleness.campaigns++;
     this.idleness.lastCandidate = server;
   }
 
   #noteVote(server: Server): void {
     const campaign = this.#campaigns.get(server);
-    if (campaign === undefined || this.#cluster.now - campaign.at > PROMPT) return;
-    if (++campaign.replies === this.group.length - 1) this.idleness.promptCampaigns++;
+    // A reply after a pause may have come after the candidate's timeout.
+    if (campaign === undefined || this.#cluster.now - campaign.lastAt >= QUIET) return;
+    campaign.lastAt = this.#cluster.now;
+    campaign.replies++;
   }
 
   #beginIdleness(): Idleness {
