@@ -15,7 +15,7 @@
 //
 // Copy this file beside the logger; it needs nothing else but Node.js.
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, writeSync } from "node:fs";
 import { dirname, join as joinPath } from "node:path";
 import { inspect } from "node:util";
 import { runInThisContext } from "node:vm";
@@ -34,6 +34,8 @@ const [ASKS, REACHABLE, WRITE] = [0, 1, 2];
 const LONGEST_CALL = 120;
 /** A test may replace the timers later. */
 const REAL_IMMEDIATE = setImmediate;
+// Jest gives a test only a copy of `process`.
+const /** @type {NodeJS.Process} */ REAL_PROCESS = runInThisContext("process");
 
 /** The error of `beforeWrite`. If nothing handles it, its server has crashed. */
 export class WriteFailed extends Error {
@@ -67,6 +69,12 @@ export async function chaosTest(
   const program = findLockstep();
   const plan = new Plan({ program });
   const restore = takeUncaught((error) => plan.report(0, error));
+  // Otherwise a Raft that calls process.exit(0) would pass.
+  const failAtExit = () => {
+    writeSync(2, "The chaos test failed.\nThe process has ended before the last run.\n");
+    REAL_PROCESS.exitCode ||= 1;
+  };
+  REAL_PROCESS.on("exit", failAtExit);
   try {
     plan.tell([firstLine]);
     for (let fields = plan.ask(["runs"]); fields.length > 0; fields = plan.ask(["runs"])) {
@@ -78,6 +86,7 @@ export async function chaosTest(
       await Promise.race([Promise.all(runs.map((run) => run._play(play))), plan.exit]);
     }
   } finally {
+    REAL_PROCESS.off("exit", failAtExit);
     restore();
     plan.close();
   }
@@ -485,8 +494,7 @@ class Plan {
 
 /** A test runner's own listener would fail the test for a WriteFailed. Returns how to undo this. */
 function takeUncaught(/** @type {(error: unknown) => void} */ listener) {
-  // Jest gives a test only a copy of `process`.
-  const /** @type {import("node:events").EventEmitter} */ real = runInThisContext("process");
+  const /** @type {import("node:events").EventEmitter} */ real = REAL_PROCESS;
   const restores = ["uncaughtException", "unhandledRejection"].map((event) => {
     const others = real.rawListeners(event);
     real.removeAllListeners(event).on(event, listener);

@@ -87,7 +87,10 @@ def chaos_test(play, *, ordered, names=("n1", "n2", "n3", "n4", "n5"), **options
 
 
 def join(address):
-    """The run, for a server in a process of its own. `address` is from run.address(server)."""
+    """The run, for a server in a process of its own. `address` is from run.address(server).
+
+    Call it first, before the server reads its storage. With asyncio, call it inside the event loop.
+    """
     port, _, key = address.partition(":")
     link = socket.create_connection(("127.0.0.1", int(port)))
     link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -97,6 +100,10 @@ def join(address):
     run = ChaosRun(plan, int(fields[0]), fields[3:], fields[2] == "1")
     run._ask("state")
     threading.excepthook = lambda ended: run.report(ended.exc_value)
+    with contextlib.suppress(RuntimeError):
+        loop = asyncio.get_running_loop()
+        # The process will be killed, so a failed task cannot wait for the end.
+        _watch_tasks(loop, run.report, lambda task: loop.call_later(0.01, _report_unseen, task, run.report))
     return run
 
 
@@ -150,18 +157,32 @@ class ChaosRun:
         own, reply = [deliver], None
         for each in self._arrive("calls", sender, receiver, own):
             try:
-                answer = each[0]()
+                answer = _require_plain(each[0](), "call_async")
                 reply = answer if each is own else reply
             except Exception as error:
                 self.report(error)
-        with self._lock:
-            times = [] if reply is None else self._take_fate("calls", receiver, sender)
-        if not times:
-            wait()
-            return None
-        for _ in range(min(times[0] - self._read(0), _LONGEST_CALL)):
-            if self._read(0) < times[0] and self._read_server(sender, _REACHABLE):
-                wait()
+        reply, waits = self._return(sender, receiver, reply)
+        for _ in waits:
+            _require_plain(wait(), "call_async")
+        return reply
+
+    async def call_async(self, sender, receiver, deliver, wait):
+        """The same as `call`, for asyncio. deliver() and wait() each return something to await."""
+
+        async def attempt(each):
+            try:
+                return await each[0]()
+            except Exception as error:
+                self.report(error)
+
+        own = [deliver]
+        due = self._arrive("calls", sender, receiver, own)
+        # A request goes on if its caller is cancelled.
+        replies = await asyncio.shield(asyncio.gather(*map(attempt, due)))
+        reply = next((answer for each, answer in zip(due, replies) if each is own), None)
+        reply, waits = self._return(sender, receiver, reply)
+        for _ in waits:
+            await wait()
         return reply
 
     def before_write(self, server, may_fail=False, wait=None):
@@ -170,19 +191,13 @@ class ChaosRun:
         With may_fail, it may also fail only this write. Use that if your Raft handles such an error.
         With wait, some writes are slow. wait() takes as long as the step "wait".
         """
-        with self._lock:
-            place = self._find(server)
-            self._use("storage")
-            self._writes[place] += 1
-            is_due = 0 < self._read_server(server, _WRITE) <= self._writes[place]
-            result = is_due and self._ask("write", place, int(may_fail), int(wait is not None))
-        waits = int(result[0]) if result else 0
-        for _ in range(waits):
-            wait()
-        if waits < 0:
-            error = WriteFailed(f"The chaos test has failed a write of {server}.")
-            error.server, error._run = server, self
-            raise error
+        for _ in range(self._begin_write(server, may_fail, wait is not None)):
+            _require_plain(wait(), "before_write_async")
+
+    async def before_write_async(self, server, wait, may_fail=False):
+        """The same as `before_write`, for asyncio. wait() returns something to await."""
+        for _ in range(self._begin_write(server, may_fail, True)):
+            await wait()
 
     def report(self, error):
         """Fails the test with an error that you have caught. A WriteFailed only stops its server."""
@@ -197,11 +212,34 @@ class ChaosRun:
             playing = play(self)
             if inspect.isawaitable(playing):
                 _run_tasks(playing, self.report)
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             self.report(error)
         finally:
             with self._lock:
                 self._state, self._is_over = [], True
+
+    def _return(self, caller, callee, reply):
+        """The reply, or None if it is lost. And one item for each wait before the caller knows."""
+        with self._lock:
+            times = [] if reply is None else self._take_fate("calls", callee, caller)
+        if not times:
+            return None, range(1)
+        waits = range(min(times[0] - self._read(0), _LONGEST_CALL))
+        return reply, (each for each in waits if self._read(0) < times[0] and self._read_server(caller, _REACHABLE))
+
+    def _begin_write(self, server, may_fail, may_wait):
+        """The number of waits before the write."""
+        with self._lock:
+            place = self._find(server)
+            self._use("storage")
+            self._writes[place] += 1
+            is_due = 0 < self._read_server(server, _WRITE) <= self._writes[place]
+            result = is_due and self._ask("write", place, int(may_fail), int(may_wait))
+        if result != ["-1"]:
+            return int(result[0]) if result else 0
+        error = WriteFailed(f"The chaos test has failed a write of {server}.")
+        error.server, error._run = server, self
+        raise error
 
     def _start(self, place):
         if place in self._started:
@@ -404,22 +442,28 @@ class _Waves:
 
 
 def _run_tasks(playing, report):
-    """asyncio itself reports the error of a task only when it frees the task, and never after a `cancel`."""
-    failed = []
+    async def finish():
+        _watch_tasks(asyncio.get_running_loop(), report, failed.append)
+        await playing
 
-    def report_unseen(task):
-        if task._log_traceback:
-            report(task.exception())
+    failed = []
+    asyncio.run(finish())
+    for task in failed:
+        _report_unseen(task, report)
+
+
+def _watch_tasks(loop, report, on_failure):
+    """asyncio itself reports the error of a task only when it frees the task, and never after a `cancel`."""
 
     def note_end(task):
         if task._exception is not None:
-            failed.append(task)
+            on_failure(task)
             if _find_failed_write(task._exception):
                 report(task._exception)
 
     class Task(asyncio.Task):
         def cancel(self, *given, **named):
-            report_unseen(self)
+            _report_unseen(self, report)
             return super().cancel(*given, **named)
 
     def create_task(loop, coroutine, **named):
@@ -427,15 +471,19 @@ def _run_tasks(playing, report):
         task.add_done_callback(note_end)
         return task
 
-    async def finish():
-        loop = asyncio.get_running_loop()
-        loop.set_task_factory(create_task)
-        loop.set_exception_handler(lambda _, context: "exception" in context and report(context["exception"]))
-        await playing
+    loop.set_task_factory(create_task)
+    loop.set_exception_handler(lambda _, context: "exception" in context and report(context["exception"]))
 
-    asyncio.run(finish())
-    for task in failed:
-        report_unseen(task)
+
+def _report_unseen(task, report):
+    if task._log_traceback:
+        report(task.exception())
+
+
+def _require_plain(result, other):
+    if inspect.isawaitable(result):
+        raise TypeError(f"This function returns something to await. Write `await run.{other}(...)`.")
+    return result
 
 
 def _find_failed_write(error):

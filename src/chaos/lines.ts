@@ -1,7 +1,7 @@
 /** Answers the lines that are about one run. loggers/chaos-protocol.md describes each. */
 import { shouldDropRejection } from "./plan/elections.ts";
 import type { Server } from "./plan/server.ts";
-import type { Run } from "./run.ts";
+import { MISTAKE, type Run } from "./run.ts";
 import { ClientMistake } from "./settings.ts";
 
 /** Gives the fields before the state. */
@@ -65,7 +65,7 @@ export function orFail<Result>(run: Run, action: () => Result): Result | undefin
     return action();
   } catch (error) {
     if (!(error instanceof ClientMistake)) throw error;
-    run.fail(`has a mistake in its test. ${error.message}`);
+    run.fail(`${MISTAKE} ${error.message}`);
     return undefined;
   }
 }

@@ -26,7 +26,7 @@ export class Processes {
     if (!this.#listener.listening) await once(this.#listener.listen(0, "127.0.0.1"), "listening");
     const key = randomUUID();
     this.#seats.set(server, { run, server, starts: server.starts, key });
-    server.isAwaited = true;
+    server.awaitedSince = process.uptime();
     return `${(this.#listener.address() as AddressInfo).port}:${key}`;
   }
 
@@ -61,7 +61,9 @@ export class Processes {
   }
 
   #admit(socket: Socket, key: string | undefined): Seat | undefined {
-    const seat = [...this.#seats.values()].find((it) => it.key === key && it.server.isAwaited);
+    const seat = [...this.#seats.values()].find(
+      (it) => it.key === key && it.server.awaitedSince !== undefined,
+    );
     if (seat === undefined) return void socket.destroy();
 
     const { run, server } = seat;

@@ -50,8 +50,8 @@ export class LineReader {
       const line = this.#interpreter.readLine(logged) as Fields;
       return {
         isRestart: line.restarted === true,
-        sent: listObjects(line.sent).map(readMessage),
-        received: listObjects(line.received).map(readMessage),
+        sent: listObjects(line.sent).map((it) => readMessage(it, it.to)),
+        received: listObjects(line.received).map((it) => readMessage(it, it.from)),
         applied: listObjects(line.applied).map(({ index }) => toNumber(index)),
       };
     } catch (error) {
@@ -61,12 +61,13 @@ export class LineReader {
   }
 }
 
-function readMessage(fields: Fields): Message {
+function readMessage(fields: Fields, peer: unknown): Message {
   const plain = KINDS[fields.type as MessageKind] ?? "other";
   const ofPreVote = plain === "vote" ? "preVoteReply" : "preVote";
   const kind = fields.preVote === true ? ofPreVote : plain;
   return {
     kind,
+    peer: String(peer),
     term: toNumber(fields.term),
     index: toNumber(fields.prevLogIndex ?? fields.lastIncludedIndex),
     indexTerm: toNumber(fields.prevLogTerm ?? fields.lastIncludedTerm),

@@ -1,6 +1,7 @@
 /** One run: it gives the client's lines to the plan, and writes them into the trace. */
 import type { RequestKind } from "../../trace-check/index.ts";
 import { isObject } from "../support/unknown.ts";
+import { Crossings } from "./crossings.ts";
 import type { Step } from "./plan/cluster.ts";
 import { shouldDrop } from "./plan/elections.ts";
 import { Plan } from "./plan/plan.ts";
@@ -10,6 +11,9 @@ import { type Events, LineReader } from "./read-line.ts";
 import { Recording } from "./recording.ts";
 import { ClientMistake, type Settings } from "./settings.ts";
 import { StoppedServers } from "./stopped.ts";
+
+/** A process may take so long to start on a busy machine. */
+const JOIN_SECONDS = 60;
 
 export interface RunOptions {
   readonly id: number;
@@ -37,10 +41,12 @@ export class Run {
   readonly answers = { propose: 0, read: 0, inspect: 0 };
   readonly #reader: LineReader;
   readonly #requests = new Map<string, { kind: RequestKind; server: Server }>();
+  readonly #crossings = new Crossings();
   readonly #stopped = new StoppedServers();
   /** The servers that have stopped, and whose next incarnation has no line `restarted` yet. */
   readonly #ended = new Set<Server>();
   #hasLoggedStall = false;
+  #hasApplied = false;
 
   constructor({ id, seed, settings, mapping, stem }: RunOptions) {
     const note = (text: string) => this.recording?.note(text);
@@ -64,9 +70,11 @@ export class Run {
 
   /** Ends the test's step, and gives the next. Undefined after the last. */
   next(): Step | undefined {
+    this.#requireJoined();
     const step = this.plan.next();
     this.step = step;
     this.hasTakenAll = step === undefined;
+    if (step === undefined || this.plan.setback !== undefined) this.#requireCuts();
     this.#logStall();
     if (step?.server === undefined) return step;
 
@@ -106,6 +114,8 @@ export class Run {
     for (const message of events.received) this.plan.noteReceived(server, message);
     for (const message of events.sent) this.plan.noteSent(server, message);
     for (const index of events.applied) this.plan.noteApplied(server, index);
+    this.#followCuts(server, events);
+    this.#hasApplied ||= events.applied.length > 0;
     return true;
   }
 
@@ -127,11 +137,13 @@ export class Run {
     const answer = refused ? { refused: id } : { answered: id, ...(isList && { state }) };
     this.recording?.add(server.name, { chaos: answer });
     if (!refused) this.answers[kind]++;
+    if (kind === "inspect" && isList) this.plan.noteState(server, state);
   }
 
   /** A server's process has connected. Its logger knows nothing of earlier incarnations. */
   join(server: Server): void {
-    server.isAwaited = false;
+    server.awaitedSince = undefined;
+    this.plan.noteJoined();
     if (this.#ended.delete(server)) this.recording?.add(server.name, { restarted: true });
   }
 
@@ -158,15 +170,48 @@ export class Run {
     }
   }
 
+  #requireJoined(): void {
+    const isLate = ({ isAwaited, awaitedSince = 0 }: Server) =>
+      isAwaited && process.uptime() - awaitedSince > JOIN_SECONDS;
+    const late = this.servers.find(isLate);
+    if (late !== undefined)
+      this.fail(
+        `had an error: the process of ${late.name} has not joined in ${JOIN_SECONDS} seconds.`,
+      );
+  }
+
+  #followCuts(server: Server, { sent, received }: Events): void {
+    const { network } = this.plan.cluster;
+    for (const message of [...sent, ...received]) {
+      const peer = this.servers.find(({ name }) => name === message.peer);
+      if (peer === undefined) continue;
+      if (sent.includes(message)) this.#crossings.noteSent(network, server, peer, message);
+      else this.#crossings.noteReceived(peer, server, message);
+    }
+  }
+
+  #requireCuts(): void {
+    if (!this.plan.usesNetwork || !this.#crossings.areUsual) return;
+    this.problem ??= `${MISTAKE} Messages have arrived over cut links. Deliver only what run.arrivals returns.`;
+  }
+
   #logStall(): void {
     const { setback } = this.plan;
     if (setback === undefined || setback === STARVED || this.#hasLoggedStall) return;
     this.#hasLoggedStall = true;
+    if (!this.#hasApplied && this.plan.cluster.logs.showsCommit) {
+      this.problem ??= `${MISTAKE} It logs no applied command. Give each to run.trace.applied.`;
+    }
+    // A mistake of the test may be the cause.
+    if (this.problem !== undefined) return;
     this.recording?.add(setback.server.name, {
       chaos: { stalled: setback.name, text: setback.text },
     });
   }
 }
+
+/** It follows "The run with seed 7". */
+export const MISTAKE = "has a mistake in its test.";
 
 const HOW_TO_ANSWER =
   "Answer a proposal with its step's command. Answer a read or an inspection with its step's command, and the list of the applied commands as texts.";

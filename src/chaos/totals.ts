@@ -1,5 +1,6 @@
 /** What all runs of a test have shown together, and whether that is enough for a pass. */
 import { counted } from "../support/counted.ts";
+import { someOf } from "../support/text.ts";
 import { countServers } from "./plan/cluster.ts";
 import { STARVED } from "./plan/stalls.ts";
 import type { Run } from "./run.ts";
@@ -10,12 +11,16 @@ const RUNS_WITHOUT_NETWORK = 3;
 /** After so many starved runs with no other, more runs would starve too. */
 const HOPELESS_RUNS = 12;
 
+/** With so many acknowledged commands, some read must have succeeded too. */
+const MANY_ANSWERS = 50;
+
 const BUSY_ADVICE =
-  "In the others, the leaders kept changing. Choose a longer election timeout, or play fewer runs together. If the machine is idle, your Raft cannot keep a leader.";
+  "In the others, no leader lasted. Choose a longer election timeout, or play fewer runs together. If the machine is idle, your Raft cannot elect or keep one.";
 
 export class Totals {
   runs = 0;
-  starved = 0;
+  /** The seed of each starved run. */
+  readonly #starved: number[] = [];
   #recovered = 0;
   readonly #seeds = new Set<number>();
   /** The seeds with a run that has recovered or stalled. */
@@ -25,7 +30,7 @@ export class Totals {
 
   add({ seed, plan, answers, usesStorage }: Run): void {
     this.runs++;
-    this.starved += Number(plan.setback === STARVED);
+    if (plan.setback === STARVED) this.#starved.push(seed);
     this.#recovered += Number(plan.hasRecovered);
     this.#seeds.add(seed);
     if (plan.hasRecovered || typeof plan.setback === "object") this.#checked.add(seed);
@@ -56,27 +61,37 @@ export class Totals {
       return `Too few runs could be checked for progress: none with ${size} servers. ${BUSY_ADVICE}`;
     if (offers.includes("inspect") && this.#answers.inspect === 0)
       return 'The test offers "inspect", and has answered none. Call run.answered(command, state) in that step.';
+    // A test that reports no answers at all still takes the step "read" for its messages.
+    if (
+      offers.includes("read") &&
+      this.#answers.propose >= MANY_ANSWERS &&
+      this.#answers.read === 0
+    )
+      return 'The test offers "read", and has answered none. Call run.answered(command, state) when a read succeeds.';
     return undefined;
   }
 
   /** What a pass has seen, and what it has not. */
   listNotes({ isOrdered }: Settings): readonly string[] {
     const { propose, read, inspect } = this.#answers;
-    const starved = this.starved === 0 ? "" : `, and ${this.starved} starved`;
+    const starved = this.#starved;
     const seen = [
       counted(propose, "acknowledged command"),
       counted(read, "read"),
       counted(inspect, "state"),
     ];
     return [
-      `in ${this.#recovered} of ${counted(this.runs, "run")}, a majority committed and each member caught up${starved}`,
+      `in ${this.#recovered} of ${counted(this.runs, "run")}, a majority committed and each member caught up`,
+      starved.length > 0 &&
+        `${counted(starved.length, "run")} starved, with the seeds ${someOf([...new Set(starved)].map(String))}`,
       propose + read + inspect > 0 && `clients saw ${seen.join(", ")}`,
       propose === 0 &&
         "not checked: that an acknowledged command stays. Report each with run.answered",
       propose > 0 &&
         read + inspect === 0 &&
         'not checked: that an acknowledged command stays. Offer "inspect"',
-      read === 0 && 'not checked: that a read is fresh. Offer "read", and report each result',
+      read === 0 &&
+        'not checked: that a read is fresh. Offer "read", and report each result with run.answered',
       isOrdered && "no message was repeated or overtaken, because the links are ordered",
       !this.#uses.storage && "no write could fail, because the test announces none",
     ].filter((note) => note !== false);

@@ -7,7 +7,7 @@ import { Watch } from "../../src/chaos/plan/watch.ts";
 import { readSettings } from "../../src/chaos/settings.ts";
 
 const EMPTY = { term: 1, index: 0, indexTerm: 0, entries: [], commit: 0, isRejection: false };
-const toMessage = (kind: Message["kind"]): Message => ({ ...EMPTY, kind });
+const toMessage = (kind: Message["kind"]): Message => ({ ...EMPTY, kind, peer: "" });
 
 /** One of three servers asks for pre-votes at a steady pace, and never leads. Times are in waits. */
 function diagnose(pace: number, latency: number) {

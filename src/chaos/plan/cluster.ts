@@ -59,7 +59,10 @@ export class Cluster {
   burst = 0;
   readBurst = 0;
   scenario: Scenario | undefined;
-  #requests = 0;
+  /** Whether the next new leader, and the next new candidate, is cut off. Only then must a server ask. */
+  readonly aims = { ambush: false, contest: false };
+  /** How many requests the clients have made. The id of each ends in its number. */
+  requests = 0;
 
   constructor(seed: number, settings: Settings, note: (text: string) => void) {
     const { names, isOrdered, isOnlyNetwork } = settings;
@@ -102,7 +105,7 @@ export class Cluster {
   /** Gives a server a request of a client, if it runs, and if the test can take that step. */
   *ask(kind: keyof typeof ID_PREFIXES, server: Server): Steps {
     if (!server.runs || (kind !== "propose" && !this.isOffered(kind))) return;
-    yield { kind, server, command: `${ID_PREFIXES[kind]}${++this.#requests}` };
+    yield { kind, server, command: `${ID_PREFIXES[kind]}${++this.requests}` };
   }
 
   *wait(): Steps {

@@ -16,10 +16,16 @@ export function chooseAsking(cluster: Cluster, server: Server): number {
   const mayBeDropped = server.hasFailedWrite || now < server.silentUntil;
   if (mayBeDropped || server.hasCrashed || server.isUnplugged) return ASKS.always;
 
-  const isAiming = scenario ? scenario.favourite !== undefined : rates.ambush + rates.contest > 0;
   const isSpared = rates.sparesLeader || !network.isFaulty || settings.isOnlyNetwork;
-  if (!isAiming || isSpared || server.role === "leader") return ASKS.never;
-  return server.role === "candidate" ? ASKS.always : ASKS.unlessReply;
+  if (isSpared || server.role === "leader") return ASKS.never;
+  const { ambush, contest } = cluster.aims;
+  const isAtLeader = scenario ? scenario.favourite !== undefined : ambush;
+  if (server.role === "candidate" && isAtLeader) return ASKS.always;
+  const isAtCandidate = scenario ? isAtLeader : contest;
+  // A candidate receives votes, so its next campaign would look like a reply.
+  if (isAtCandidate) return server.role === "candidate" ? ASKS.always : ASKS.unlessReply;
+  // A whole election may fall between two steps.
+  return isAtLeader ? ASKS.unlessReply : ASKS.never;
 }
 
 /** Whether a message that its sender has asked about must be dropped, and stay out of the trace. */
@@ -48,7 +54,7 @@ export function followSender(cluster: Cluster, server: Server, message: Message)
   if (term > server.term) Object.assign(server, { term, hasNewTerm: true });
 
   if (kind === "entries" && term > cluster.leaderTerm) greetLeader(cluster, server, term);
-  else if (isNewCandidate && mayAim(cluster, cluster.rates.contest)) contest(cluster, server);
+  else if (isNewCandidate && takeAim(cluster, "contest")) contest(cluster, server);
 }
 
 function greetLeader(cluster: Cluster, server: Server, term: number): void {
@@ -57,13 +63,16 @@ function greetLeader(cluster: Cluster, server: Server, term: number): void {
   cluster.leaderTerm = term;
   cluster.readBurst = cluster.scenario ? 0 : READS_OF_NEW_LEADER;
   cluster.scenario?.onLeader?.();
-  if (mayAim(cluster, cluster.rates.ambush)) ambush(cluster, server);
+  if (takeAim(cluster, "ambush")) ambush(cluster, server);
 }
 
-function mayAim(cluster: Cluster, rate: number): boolean {
-  const { network, scenario, rates, chance, servers } = cluster;
-  const isFree = network.isFaulty && scenario === undefined && !rates.sparesLeader;
-  return isFree && servers.length > 1 && happens(chance, rate);
+/** Whether this fault is due now. It also draws whether it is due the next time. */
+function takeAim(cluster: Cluster, fault: keyof Cluster["aims"]): boolean {
+  const { network, scenario, rates, chance, servers, aims } = cluster;
+  if (!network.isFaulty || scenario !== undefined || rates.sparesLeader) return false;
+  const isDue = aims[fault];
+  aims[fault] = happens(chance, rates[fault]);
+  return isDue && servers.length > 1;
 }
 
 /** The candidate reaches one voter, and a rival may ask that voter in the same term. */

@@ -22,6 +22,8 @@ export interface Message {
     | "snapshot"
     | "reply"
     | "other";
+  /** The name of its other end. */
+  readonly peer: string;
   readonly term: number;
   /** The index and the term before the entries, or those of a snapshot's last entry. */
   readonly index: number;

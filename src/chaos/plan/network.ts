@@ -54,6 +54,10 @@ export class Network {
     this.split([]);
   }
 
+  isCut(sender: Server, receiver: Server): boolean {
+    return this.#cut.has(toLink([sender, receiver]));
+  }
+
   /** Mends one direction of one link. */
   connect(sender: Server, receiver: Server): void {
     if (this.#cut.delete(toLink([sender, receiver])))

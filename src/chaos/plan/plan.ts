@@ -76,6 +76,16 @@ export class Plan {
     server.applied = Math.max(server.applied, index);
   }
 
+  /** Takes the state that an inspection has shown. */
+  noteState(server: Server, state: readonly string[]): void {
+    server.shown = state.reduce((newest, id) => Math.max(newest, Number(id.slice(1)) || 0), 0);
+  }
+
+  /** The time in which a process starts is no stall. */
+  noteJoined(): void {
+    this.#recovery.watch?.noteProgress();
+  }
+
   *#play(): Steps {
     const { cluster } = this;
     yield* cluster.start(cluster.servers);
@@ -89,12 +99,12 @@ export class Plan {
     yield* cluster.stop(cluster.servers);
   }
 
-  /** The last states show whether each acknowledged command has stayed. */
+  /** A last read must show each acknowledged command. */
   *#readAll(): Steps {
     const { cluster } = this;
-    yield* cluster.ask("read", cluster.leader);
     for (const server of cluster.servers) yield* cluster.ask("inspect", server);
-    if (!cluster.isOffered("read") && !cluster.isOffered("inspect")) return;
+    if (!cluster.isOffered("read")) return;
+    yield* cluster.ask("read", cluster.leader);
     for (let left = LAST_READS; left > 0; left--) yield* cluster.wait();
   }
 }

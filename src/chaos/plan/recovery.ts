@@ -25,6 +25,8 @@ export class Recovery {
   readonly #readSeconds: () => number;
   /** The index that each member must apply, while the members catch up. */
   #goal = Number.NEGATIVE_INFINITY;
+  /** A state with a later command shows whether all that were acknowledged before it have stayed. */
+  #faultyRequests = 0;
 
   constructor(cluster: Cluster, readSeconds: () => number) {
     this.#cluster = cluster;
@@ -37,6 +39,7 @@ export class Recovery {
     cluster.network.isFaulty = false;
     cluster.network.release();
     cluster.note("end the faults");
+    this.#faultyRequests = cluster.requests;
 
     // The voters are known only after a commit. And a witness has no entries to give to a new leader.
     const mustSettle = cluster.isOffered("members") || cluster.settings.witnesses.length > 0;
@@ -95,10 +98,10 @@ export class Recovery {
 
     const { changes } = cluster.logs;
     this.#goal = findHighestApplied(members);
+    const showsOld = ({ shown = Infinity }: Server) => shown <= this.#faultyRequests;
+    const isBehind = (it: Server) => it.applied < this.#goal || showsOld(it);
     const setback = yield* this.#persist(members, () => {
-      const behind = members.filter(
-        (it) => it.applied < this.#goal && !witnesses.includes(it.name),
-      );
+      const behind = members.filter((it) => isBehind(it) && !witnesses.includes(it.name));
       return behind.length > 0 ? behind : null;
     });
     this.#goal = Number.NEGATIVE_INFINITY;
@@ -111,12 +114,14 @@ export class Recovery {
     const watch = new Watch(cluster, group, this.#readSeconds);
     this.watch = watch;
     for (let waits = 0, behind = listBehind(); behind !== null; waits++, behind = listBehind()) {
-      const setback = diagnoseIdleness(cluster, watch, behind);
+      const setback = diagnoseIdleness(cluster, watch, behind, this.#goal);
       if (setback !== undefined) return setback;
 
       if (REVIVALS.includes(waits)) yield* this.#revive(watch, waits);
-      for (const server of this.#chooseProposers(group, waits))
-        yield* cluster.ask("propose", server);
+      const proposers = this.#chooseProposers(group, waits);
+      for (const server of proposers) yield* cluster.ask("propose", server);
+      for (const server of proposers.length > 0 ? behind : [])
+        yield* cluster.ask("inspect", server);
       yield* cluster.wait();
     }
     return undefined;

@@ -18,8 +18,8 @@ export class Server {
   hasCrashed = false;
   /** Its power is off, so what it still sends, applies or answers has not happened. */
   isUnplugged = false;
-  /** The test has asked for its address, and its process has not yet joined. */
-  isAwaited = false;
+  /** When the test has asked for its address, in seconds, until its process has joined. */
+  awaitedSince: number | undefined;
   /** By the plan's latest request, which the Raft may have rejected. */
   isRemoved = false;
   wasRemoved = false;
@@ -32,6 +32,8 @@ export class Server {
   role: "follower" | "candidate" | "leader" = "follower";
   /** The last index that this incarnation has applied. */
   applied = -1;
+  /** The number of the newest command in its last inspected state. Undefined if none was answered. */
+  shown: number | undefined;
   /** By index: the terms of the entries that it has sent or received. */
   readonly entries = new Map<number, number>();
 
@@ -43,6 +45,10 @@ export class Server {
   constructor(name: string, number: number) {
     this.name = name;
     this.number = number;
+  }
+
+  get isAwaited(): boolean {
+    return this.runs && this.awaitedSince !== undefined;
   }
 
   /** Whether a message can reach it. */

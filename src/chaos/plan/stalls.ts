@@ -26,6 +26,9 @@ const MIN_WAITS_PER_TERM = 3;
 /** After so many terms, their pace is known. */
 const HASTY_TERMS = 60;
 
+/** So many further entries cannot all be empty ones, or too new for an inspection. */
+const AHEAD = 20;
+
 export interface Stall {
   readonly name: StallName;
   readonly server: Server;
@@ -40,12 +43,15 @@ export const STARVED = "starved";
  * Undefined while it is too early to say.
  *
  * @param behind the servers that must still catch up. Empty if the group must commit.
+ * @param goal the index that those must apply
  */
 export function diagnoseIdleness(
   cluster: Cluster,
   watch: Watch,
   behind: readonly Server[],
+  goal = 0,
 ): Stall | typeof STARVED | undefined {
+  if (watch.group.some((server) => server.isAwaited)) return undefined;
   const { since, terms, longestTenure } = watch.idleness;
   const waits = cluster.now - since;
   const isHasty = waits < MIN_WAITS_PER_TERM * terms;
@@ -53,10 +59,18 @@ export function diagnoseIdleness(
   if (waits < Math.max(PATIENCE, BACK_OFF * since)) return undefined;
   if (waits < SIMULATED_PATIENCE && watch.idleSeconds < PATIENT_SECONDS) return undefined;
 
-  if (isHasty || watch.group.some((server) => server.isAwaited)) return STARVED;
+  const [first] = behind;
+  if (first !== undefined && behind.every(({ applied }) => applied >= goal + AHEAD))
+    return describeOldState(first);
+  if (isHasty) return STARVED;
   if (longestTenure === undefined) return diagnoseElections(watch, waits);
   if (!isSteady(longestTenure)) return diagnoseSilence(cluster, watch, longestTenure);
   return diagnoseTenure(cluster, watch, longestTenure, behind);
+}
+
+function describeOldState(server: Server): Stall {
+  const text = `${server.name} has applied up to index ${server.applied}. Its state shows no command that was proposed after the faults`;
+  return { name: "StateShowsCommands", server, text };
 }
 
 function isSteady({ since, until, requests }: Tenure): boolean {
@@ -65,6 +79,11 @@ function isSteady({ since, until, requests }: Tenure): boolean {
 
 function diagnoseElections({ idleness, group }: Watch, waits: number): Stall | typeof STARVED {
   const { campaigns, promptCampaigns, lastCandidate } = idleness;
+  const deaf = group.find((it) => (idleness.unanswered.get(it) ?? 0) >= STEADY_REQUESTS);
+  if (deaf !== undefined && campaigns >= PROMPT_CAMPAIGNS) {
+    const text = `${listNames(group)} could reach each other, and elected no leader. ${deaf.name} got ${counted(idleness.unanswered.get(deaf) ?? 0, "request")} for a vote, and sent nothing`;
+    return { name: "MajorityElects", server: deaf, text };
+  }
   const isPrompt = promptCampaigns >= Math.max(PROMPT_CAMPAIGNS, campaigns / 2);
   if (campaigns > 0 && !isPrompt) return STARVED;
   const evidence =

@@ -54,6 +54,8 @@ export interface Idleness {
   /** Campaigns that each other server of the group has answered well before the next began. */
   promptCampaigns: number;
   lastCandidate: Server | undefined;
+  /** By server: the requests for a vote that it has got. It is -Infinity once it has sent anything. */
+  readonly unanswered: Map<Server, number>;
 }
 
 export class Watch {
@@ -104,6 +106,7 @@ export class Watch {
     if (!this.group.includes(server)) return;
     const { kind, term, isRejection } = message;
     const { now } = this.#cluster;
+    this.idleness.unanswered.set(server, NEVER);
     if (kind === "campaign" && term > this.#term) {
       this.#term = term;
       this.idleness.terms++;
@@ -122,6 +125,9 @@ export class Watch {
     if (!this.group.includes(server)) return;
     const { kind, index, entries } = message;
     if (kind === "vote" || kind === "preVote" || kind === "preVoteReply") this.#noteVote(server);
+    const { unanswered } = this.idleness;
+    if (kind === "campaign" || kind === "preVote")
+      unanswered.set(server, (unanswered.get(server) ?? 0) + 1);
     if (!isLeaders(message)) return;
 
     const exchanges = this.exchangesOf(server);
@@ -186,6 +192,7 @@ export class Watch {
       campaigns: 0,
       promptCampaigns: 0,
       lastCandidate: undefined,
+      unanswered: new Map(),
     };
   }
 }

@@ -68,7 +68,9 @@ function textTo(write: Write, { style, isVerbose }: ReportContext): Report {
   return {
     finish: (result) => {
       const report = textReport(addSteps(result), style, isVerbose);
-      const situations = isOfChaosTest(result) ? describeSituations(result) : "";
+      // They say what a pass is worth. Before a failure, they would only push it off the screen.
+      const isWanted = isVerbose || !hasFailures(result);
+      const situations = isWanted && isOfChaosTest(result) ? describeSituations(result) : "";
       // A pass begins with its verdict, and a failure ends with it.
       write(hasFailures(result) ? situations + report : report + situations);
     },

@@ -11,24 +11,31 @@ import { newFolder } from "../wire/folder.ts";
 
 const VOTES_TWICE = readDocument("docs/examples/wire-votes-twice.ndjson");
 
-async function checkWithSteps(firstLine: string): Promise<string> {
+async function checkWithSteps(firstLine: string, ...options: string[]): Promise<string> {
   const folder = newFolder();
   const size = VOTES_TWICE.indexOf('{"server":"n2","restarted"');
   const steps = [`${size} stop n2`, `${size} propose c1 at n1`, `${size} start n2`, "9999 stop n1"];
   writeFileSync(join(folder, "seed-1.ndjson"), VOTES_TWICE);
   writeFileSync(join(folder, "seed-1.steps"), [firstLine, ...steps].join("\n"));
-  return (await lockstepAgain(["check", folder])).stdout;
+  return (await lockstepAgain(["check", folder, ...options])).stdout;
 }
 
 test("the steps stand between the messages, as chaos.md shows", async () => {
   const report = await checkWithSteps("lockstep chaos steps");
   expect(report).toContain(`${readBlock("docs/chaos.md", "text").join("\n")}\n  instead`);
+  expect(report).not.toContain("hard situations");
+});
+
+test("--verbose counts the hard situations of a failure", async () => {
+  const report = await checkWithSteps("lockstep chaos steps", "--verbose");
   expect(report).toContain("        1  a server votes, restarts, and is asked by a rival\n");
   expect(report).toContain("    never  a leader replaces entries\n");
 });
 
 test("another file with that name changes nothing", async () => {
-  expect(await checkWithSteps("my own notes")).not.toMatch(/\[chaos\]|hard situations/);
+  expect(await checkWithSteps("my own notes", "--verbose")).not.toMatch(
+    /\[chaos\]|hard situations/,
+  );
 });
 
 test("chaos.md explains each situation", () => {

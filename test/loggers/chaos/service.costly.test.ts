@@ -45,6 +45,16 @@ test.for([
   expect(status).toBe(1);
 });
 
+test.for([
+  ["stateIsFull", /\(StateShowsCommands\)/],
+  ["hangsInElection", /\(MajorityElects\).* requests for a vote, and sent nothing/s],
+  ["ignoresArrivals", /mistake in its test\. Messages have arrived over cut links/],
+  ["logsNoApplied", /mistake in its test\. It logs no applied command/],
+] as const)("%s is red without reads", ([bug, text]) => {
+  const { status, output } = play(bug, "1-24", { offers: ["inspect"] });
+  expect([status, output]).toEqual([1, expect.stringMatching(text)]);
+});
+
 test("the first red run ends the test, and `check` gives its verdict again", async () => {
   const { output, folder } = play("needsAllCopies", "2-24");
   expect(output).toContain("To repeat it, put LOCKSTEP_SEEDS=2 before your test's command.");

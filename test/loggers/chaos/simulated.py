@@ -17,7 +17,8 @@ def play(run):
         if BUG == "ownNames":
             message = {OWN_NAMES.get(name, name): value for name, value in message.items()}
         if run.trace.sent(message["from"], message):
-            flying.extend(run.arrivals(message["from"], message["to"], message))
+            arrivals = run.arrivals(message["from"], message["to"], message)
+            flying.extend([message] if BUG == "ignoresArrivals" else arrivals)
 
     def deliver(message):
         if message["to"] in servers and run.trace.received(message["to"], message):
@@ -34,7 +35,7 @@ def play(run):
     random.seed(run.seed)
     servers, disks, flying, now = {}, collections.defaultdict(dict), collections.deque(), 0
     calls = {name: getattr(run, name) for name in ("answered", "refused", "before_write")}
-    host = types.SimpleNamespace(send=send, applied=run.trace.applied, **calls)
+    host = types.SimpleNamespace(send=send, applied=(lambda *_: None) if BUG == "logsNoApplied" else run.trace.applied, **calls)
     for kind, me, command, member in run.steps():
         if kind == "start":
             servers[me] = Server(me, run.servers, disks[me], host, now, BUG)

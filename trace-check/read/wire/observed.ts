@@ -13,6 +13,7 @@ export const STALLS = [
   "FollowerAcceptsEntries",
   "SnapshotIsInstalled",
   "FollowerApplies",
+  "StateShowsCommands",
 ] as const;
 
 export type StallName = (typeof STALLS)[number];

@@ -93,6 +93,7 @@ const OF_RULE: Readonly<Record<string, string>> = {
   FollowerAnswers: "stalled: it did not answer its leader",
   FollowerAcceptsEntries: "stalled: it kept rejecting entries",
   SnapshotIsInstalled: "stalled: it got no further than a snapshot",
+  StateShowsCommands: "stalled: its state lacks the new commands",
   FollowerApplies: "stalled: it did not apply its entries",
 
   // Clients.

@@ -43,6 +43,7 @@ export const CLIENT_HARMS = {
 /** The plan has found these in the messages, so a doubt about any name of a message covers them. */
 const reads = ["message", "term", "sentLog", "acknowledgements", "appliedIndex"] as const;
 const WAIT = "A step wait must last a tenth of an election timeout.";
+const PROPOSE = "The test must give the command of each step propose to its server.";
 const APPLIED = "Each server must log each command that it applies.";
 
 export const STALL_RULES = {
@@ -59,7 +60,7 @@ export const STALL_RULES = {
     section: "5.3",
     sentence: "A leader that reaches a majority must commit new commands.",
     instead: "It should commit an entry of its term as soon as a majority has stored it.",
-    hint: APPLIED,
+    hint: `${PROPOSE} ${APPLIED}`,
   },
   FollowerGetsEntries: {
     reads,
@@ -93,6 +94,13 @@ export const STALL_RULES = {
     sentence: "A member must apply the committed entries that it has.",
     instead: "It should follow the leader's commit index, and apply each entry up to there.",
     hint: APPLIED,
+  },
+  StateShowsCommands: {
+    reads,
+    section: "5.3",
+    sentence: "The state of a server must show the commands that it applies.",
+    instead: "Its state machine should execute each applied command.",
+    hint: `${PROPOSE} ${STATE}`,
   },
 } as const satisfies Record<StallName, WireRule>;
 

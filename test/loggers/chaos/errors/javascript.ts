@@ -46,6 +46,7 @@ const SLEEPS = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
 export const JAVASCRIPT: readonly ErrorRow[] = [
   ...listRows(NODE),
   ...listRows(VITEST),
+  { ...toRow("an exit with 0", "process.exit(0);", NODE), says: /ended before the last run/ },
   {
     ...toRow("a step that blocks", "run.steps().next(); await new Promise(() => {});", NODE),
     ...BLOCKED,

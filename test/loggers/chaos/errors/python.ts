@@ -24,6 +24,8 @@ const PLACES = {
   "a thread": IN_THREAD,
   "a called server": `def play(run):
     for _ in run.steps(): run.call("n1", "n2", crash, lambda: None)`,
+  "a called server of asyncio": `async def play(run):
+    for _ in run.steps(): await run.call_async("n1", "n2", crash_later, lambda: asyncio.sleep(0))`,
   "an executor, reported": `def play(run):
     run.report(concurrent.futures.ThreadPoolExecutor().submit(crash).exception()), finish(run)`,
   "a task that the test keeps": `async def play(run):
@@ -53,6 +55,17 @@ function toRow(name: string, play: string, runner: keyof typeof RUNNERS, options
   return { name: `Python, ${runner}: ${name}`, files, commands: [command] };
 }
 
+const WRONG_CALL = `async def play(run):
+    for _ in run.steps(): run.call("n1", "n2", crash_later, lambda: None)`;
+
+const TASK_IN_PROCESS = `async def crash(): raise RuntimeError("the planted bug")
+async def main():
+    raft_chaos.join(sys.argv[1])
+    task = asyncio.create_task(crash())
+    while not task.done(): await asyncio.sleep(0)
+    await asyncio.sleep(0), await asyncio.sleep(0.02)
+asyncio.run(main())`;
+
 const BLOCKS = `def play(run):
     for step in run.steps():
         if step.server == "n2": threading.Event().wait()`;
@@ -65,7 +78,7 @@ const BLOCKED = {
 const inProcess = (code: string) => `def play(run):
     for step in run.steps():
         if step[:2] == ("start", "n1"):
-            code = "import raft_chaos, sys; run = raft_chaos.join(sys.argv[1]); ${code}"
+            code = """import asyncio, raft_chaos, sys\n${code}"""
             subprocess.run([sys.executable, "-c", code, run.address("n1")])`;
 
 export const PYTHON: readonly ErrorRow[] = [
@@ -74,6 +87,12 @@ export const PYTHON: readonly ErrorRow[] = [
     toRow(place, play, "unittest"),
   ]),
   toRow("a thread", IN_THREAD, "no runner"),
+  { ...toRow("an exit with 0", "def play(run): sys.exit(0)", "no runner"), says: /SystemExit: 0/ },
+  {
+    ...toRow("an async call without await", WRONG_CALL, "no runner"),
+    says: /Write `await run.call_async/,
+  },
+  toRow("a task of a process", inProcess(TASK_IN_PROCESS), "no runner"),
   {
     ...toRow("a thread, with two runs together", IN_THREAD, "pytest", ", together=2"),
     env: { LOCKSTEP_SEEDS: "1-2" },
@@ -85,7 +104,11 @@ export const PYTHON: readonly ErrorRow[] = [
     env: { ...BLOCKED.env, LOCKSTEP_SEEDS: "1-2" },
   },
   {
-    ...toRow("a process that ends by itself", inProcess("sys.exit(1)"), "no runner"),
+    ...toRow(
+      "a process that ends by itself",
+      inProcess("raft_chaos.join(sys.argv[1])"),
+      "no runner",
+    ),
     says: /the process of n1 ended before its step "stop"/,
   },
 ];
