@@ -121,6 +121,12 @@ public final class RaftChaos {
     FaultyNetwork.Plan plan = FaultyNetwork.Plan.start(options);
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     List<Thread> threads = new ArrayList<>();
+    // Otherwise a Raft that calls System.exit(0) would pass.
+    Thread atExit = new Thread(() -> {
+      System.err.println("The chaos test failed.\nThe process has ended before the last run.");
+      Runtime.getRuntime().halt(1);
+    });
+    Runtime.getRuntime().addShutdownHook(atExit);
     try {
       for (String[] batch = plan.ask("runs"); batch != null && batch.length > 0; batch = plan.ask("runs")) {
         threads.clear();
@@ -131,6 +137,7 @@ public final class RaftChaos {
       if (report.isBlank()) throw new AssertionError("The plan has given no report. Is " + RaftTrace.findLockstep() + " Lockstep's lockstep.mjs?");
       System.out.print(report);
     } finally {
+      Runtime.getRuntime().removeShutdownHook(atExit);
       Thread.setDefaultUncaughtExceptionHandler(handler);
       // The runner may have interrupted the test, or a step may still block.
       plan.process.destroy();

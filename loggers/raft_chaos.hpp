@@ -568,6 +568,12 @@ inline std::vector<Run> begin_round(const std::shared_ptr<Pipe>& pipe, const Opt
 
 /// Calls `play` for each seed, and prints the report to stderr. It throws a `std::runtime_error` unless all is well.
 inline void test(const Options& options, const std::function<void(Run)>& play) {
+  // Otherwise a Raft that calls exit(0) would pass. A forked server may end as it likes.
+  static pid_t testing = 0;
+  [[maybe_unused]] static const int at_exit = std::atexit([] { testing == getpid() ? _exit(1) : void(); });
+  testing = getpid();
+  const std::shared_ptr<void> at_return(nullptr, [](void*) { testing = 0; });
+
   auto [pipe, plan] = detail::start_plan();
   pipe->tell(detail::describe(options).text(), false);
   std::promise<void> has_returned;

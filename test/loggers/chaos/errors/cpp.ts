@@ -6,6 +6,7 @@ const PLACES = {
   "a called server": `while (run.next()) run.call("n1", "n2", [] { return crash(), std::optional(1); }, [] {})`,
   "a watched task": "std::async(std::launch::async, [&] { run.watch(crash); }).wait()",
   "a thread": "std::thread(crash).join()",
+  "an exit with 0": "std::exit(0)",
   "an assert": `assert(!"the planted bug")`,
 };
 
@@ -43,5 +44,6 @@ export const CPP: readonly ErrorRow[] = [
   toRow("a called server", "main"),
   toRow("a watched task", "main"),
   { ...toRow("a thread", "main"), ...ENDS_THE_PROCESS },
+  { ...toRow("an exit with 0", "main"), says: /The chaos test failed\./ },
   { ...toRow("an assert", "main"), ...ENDS_THE_PROCESS },
 ];

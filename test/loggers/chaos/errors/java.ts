@@ -67,6 +67,7 @@ function toRow(name: string, code: string, together = 1): ErrorRow {
 
 export const JAVA: readonly ErrorRow[] = [
   ...Object.entries(PLACES).map(([place, code]) => toRow(place, code)),
+  { ...toRow("an exit with 0", "System.exit(0);"), says: /ended before the last run/ },
   toRow("a thread, with two runs together", IN_THREAD, 2),
   {
     ...toRow("a step that blocks", "new CompletableFuture<Void>().join();"),
