@@ -93,8 +93,8 @@ export class Network {
     const link = toLink([sender, receiver]);
     if (!sender.runs || sender.hasCrashed || !receiver.isReachable || this.#cut.has(link))
       return LOST;
-    if (sender === receiver || !this.isFaulty) return AT_ONCE;
     if (link === this.#held) return `\t${HELD}\t${NO_COPY}`;
+    if (sender === receiver || !this.isFaulty) return AT_ONCE;
     if (happens(random, rates.loss)) return LOST;
 
     const delay = happens(random, rates.late) ? random.pick(DELAYS) : 0;

@@ -26,7 +26,7 @@ export function* playScenario(cluster: Cluster): Steps {
   // Only with five servers can a majority replace entries that a follower has acknowledged.
   if (servers.length === 5 && happens(random, 70)) yield* replyToNextReign(cluster, scenario);
   else if (rates.tear > 0) yield* replaceAfterSearch(cluster);
-  else yield* readFromDeposed(cluster, [cluster.leader]);
+  else yield* readFromDeposed(cluster);
 
   network.release();
   network.heal();
@@ -34,12 +34,12 @@ export function* playScenario(cluster: Cluster): Steps {
 }
 
 /** A deposed leader gets a read after its successor has committed. It must not serve that alone. */
-function* readFromDeposed(cluster: Cluster, side: readonly Server[], commands = 1): Steps {
+function* readFromDeposed(cluster: Cluster): Steps {
   const old = cluster.leader;
-  cluster.network.split(side);
+  cluster.network.split([old]);
   cluster.burst = cluster.random.between(2, 4);
   yield* waitFor(cluster, ELECTION, () => cluster.leader !== old);
-  cluster.burst = commands;
+  cluster.burst = 1;
   yield* waitFor(cluster, COMMIT);
   yield* cluster.ask("read", old);
   yield* waitFor(cluster, 1);
@@ -51,7 +51,7 @@ function* readFromDeposed(cluster: Cluster, side: readonly Server[], commands = 
  */
 function* replaceAfterSearch(cluster: Cluster): Steps {
   const old = cluster.leader;
-  yield* readFromDeposed(cluster, [old]);
+  yield* readFromDeposed(cluster);
   const term = cluster.leaderTerm;
   yield* cluster.restart([...new Set([old, cluster.leader])]);
   yield* waitFor(cluster, ELECTION, () => cluster.leaderTerm > term);
@@ -64,16 +64,27 @@ function* replaceAfterSearch(cluster: Cluster): Steps {
  * indexes that they acknowledge. With one real acknowledgement, they would look like a majority.
  */
 function* replyToNextReign(cluster: Cluster, scenario: Scenario): Steps {
-  const { network, random, leader: old } = cluster;
+  const { network, random, servers } = cluster;
+  yield* waitFor(cluster, ELECTION, () => servers.every((it) => isUpToDate(cluster, it)));
+  const old = cluster.leader;
   const friend = random.pick(cluster.others(old));
   network.hold(friend, old);
-  // The successor's log must stay shorter than what the friend has acknowledged.
-  yield* readFromDeposed(cluster, [old, friend], random.below(2));
+  network.split([old, friend]);
+  cluster.burst = 4;
+  yield* waitFor(cluster, ELECTION, () => ![old, friend].includes(cluster.leader));
   const successor = cluster.leader;
   if (successor === old || successor === friend) return;
 
+  // One entry replaces the old ones, and keeps the log shorter than what the friend has acknowledged.
+  cluster.burst = 0;
+  yield* waitFor(cluster, COMMIT, () => hasAppended(cluster));
+  if (!hasAppended(cluster)) cluster.burst = 1;
+  yield* waitFor(cluster, COMMIT);
+  yield* cluster.ask("read", old);
   network.heal();
-  yield* waitFor(cluster, REPAIR);
+  yield* waitFor(cluster, ELECTION, () => isUpToDate(cluster, old));
+  yield* waitFor(cluster, COMMIT);
+
   const helper = random.pick(cluster.others(old, friend, successor));
   network.split([successor]);
   scenario.favourite = old;
@@ -83,7 +94,17 @@ function* replyToNextReign(cluster: Cluster, scenario: Scenario): Steps {
     cluster.burst = 1;
   };
   yield* waitFor(cluster, ELECTION, () => cluster.leader === old);
-  yield* waitFor(cluster, 2 * COMMIT);
+  yield* waitFor(cluster, REPAIR);
+}
+
+/** Whether a server has got the last entry that the leader has sent. */
+function isUpToDate({ leader, logs }: Cluster, server: Server): boolean {
+  return server.entries.get(logs.lastIndex) === leader.entries.get(logs.lastIndex);
+}
+
+/** Whether the leader has sent an entry of its own term. */
+function hasAppended({ leader, leaderTerm, logs }: Cluster): boolean {
+  return leader.entries.get(logs.lastIndex) === leaderTerm;
 }
 
 function* waitFor(cluster: Cluster, waits: number, isDone = () => false): Steps {
