@@ -43,6 +43,8 @@ const START_RATE = 80;
 /** Makes faults for 40 election timeouts. */
 export function* makeFaults(cluster: Cluster): Steps {
   const { random, rates, servers } = cluster;
+  // The longest scenario needs five servers, and succeeds most often while the logs are short.
+  if (servers.length === 5 && !rates.sparesLeader) yield* playScenario(cluster);
   while (cluster.now < FAULTY_WAITS) {
     if (cluster.now < cluster.phaseEnd) yield* waitBusily(cluster);
     else if (!rates.sparesLeader && happens(random, rates.scenario)) yield* playScenario(cluster);
