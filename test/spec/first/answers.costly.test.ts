@@ -288,3 +288,13 @@ test("harm without an early sign is found, shrunk, and the same each time", asyn
   expect(second.models.at(-1).counterexample).toEqual(counterexample);
   expect(second.random).toEqual(first.random);
 });
+
+test("harm that needs a leader without its empty entry is found", async () => {
+  // The first leader restarts, and votes for its rival. With a longer log, it would reject the rival.
+  const forgetsOwnVote = "![s] = IF votedFor[s] = s THEN Nil ELSE RecoveredVotedFor(s)]";
+  editSpec({ RaftSnapshots: [swap("![s] = RecoveredVotedFor(s)]", forgetsOwnVote)] });
+
+  const { stdout } = await runFirst("", RANDOM_STEPS);
+
+  expect(stdout).toMatch(/^UNSAFE .*one term is won twice/m);
+});

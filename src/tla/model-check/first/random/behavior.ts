@@ -172,9 +172,10 @@ export class Behavior implements Past {
     const earlier = this.#inFlight.filter(
       ({ sender }) => sender !== cause && sender?.server === server,
     );
+    const keeps = mix.leftOutReactions;
     let count = 0;
     while (count < MAX_REACTIONS && !random.happens(mix.hesitates)) {
-      if (this.#take({ kind: "react", server, choice: random.next() }) === null) break;
+      if (this.#take({ kind: "react", server, keeps, choice: random.next() }) === null) break;
       count++;
     }
     if (count === 0) return;

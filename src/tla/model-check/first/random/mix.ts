@@ -1,6 +1,6 @@
 /**
  * What one behavior consists of. Each leaves out some kinds of initiative, so that the others happen
- * often enough to build on each other.
+ * often enough to build on each other. Some also leave out kinds of reaction.
  */
 import type { Random } from "../../../../support/random.ts";
 
@@ -31,6 +31,17 @@ const INITIATIVES = [
 
 const OF_EXTENSIONS: readonly Initiative[] = ["change", "toggle", "compact", "read", "handover"];
 
+/**
+ * The kinds of reaction that a behavior may leave out, each with the share of behaviors that do, in
+ * a thousand. A kind is the variable that it changes, so it also covers a user's own reactions.
+ */
+const REACTIONS = [
+  // A leader that appends its empty entry at once has a better log than its rivals.
+  ["log", 700],
+  ["commitIndex", 150],
+  ["lastApplied", 300],
+] as const;
+
 /** The rates are in a thousand. */
 export interface Mix {
   /** One that stands there twice is drawn twice as often. */
@@ -45,6 +56,8 @@ export interface Mix {
   readonly persists: number;
   /** Whether each server compacts as much as it may. */
   readonly isEager: boolean;
+  /** The variables that no reaction changes. */
+  readonly leftOutReactions: readonly string[];
 }
 
 export function drawMix(random: Random, hasExtensions: boolean): Mix {
@@ -64,5 +77,12 @@ export function drawMix(random: Random, hasExtensions: boolean): Mix {
     cutsShort: random.pick([1000, 1000, 500]),
     persists: random.pick([0, 300, 600]),
     isEager: hasExtensions && random.happens(400),
+    leftOutReactions: [],
   };
+}
+
+/** The same mix without some kinds of reaction. */
+export function leaveOutReactions(mix: Mix, random: Random): Mix {
+  const leftOut = REACTIONS.filter(([, share]) => random.happens(share));
+  return { ...mix, leftOutReactions: leftOut.map(([variable]) => variable) };
 }

@@ -37,6 +37,8 @@ export interface Move {
   readonly choice: number;
   /** For a surprise: the variables that it changes. */
   readonly effect?: string;
+  /** For a reaction: the variables that it must not change, unless it also changes a role. */
+  readonly keeps?: readonly string[];
 }
 
 /** A message, and the move that has sent it. Null if it was sent before the behavior began. */
@@ -85,6 +87,13 @@ export function describeEffect(spec: CompiledSpec, before: State, after: State):
   return spec.variables.filter((name) => name !== "randomMove" && differs(name)).join();
 }
 
+/** An edit may let a new leader append in the step of its election. That step must stay possible. */
+function fitsMove(spec: CompiledSpec, before: State, after: State, move: Move): boolean {
+  if (move.effect !== undefined) return describeEffect(spec, before, after) === move.effect;
+  const differs = (name: string) => !equal(before[name] as Value, after[name] as Value);
+  return !move.keeps?.some(differs) || differs("role");
+}
+
 /** Null if the move is not enabled. */
 export function takeMove(
   spec: CompiledSpec,
@@ -92,10 +101,7 @@ export function takeMove(
   move: Move,
   successors = listSuccessors(spec, state, move),
 ): Step | null {
-  const possible =
-    move.effect === undefined
-      ? successors
-      : successors.filter((next) => describeEffect(spec, state, next) === move.effect);
+  const possible = successors.filter((next) => fitsMove(spec, state, next, move));
   const next = possible.at(move.choice % Math.max(1, possible.length));
   if (next === undefined) return null;
   const [before, after] = [state.messages as Value, next.messages as Value];

@@ -8,7 +8,7 @@ import type { Value } from "../../../engine/values.ts";
 import { HARM } from "../properties.ts";
 import { Behavior, type Past } from "./behavior.ts";
 import type { LoadedCluster } from "./cluster.ts";
-import { drawMix } from "./mix.ts";
+import { drawMix, leaveOutReactions } from "./mix.ts";
 
 export interface Roamed {
   readonly behaviors: number;
@@ -30,6 +30,9 @@ const SAMPLE = 100;
 /** An edit may leave no move enabled. A behavior uses up at least so many steps of the bound. */
 const LEAST_COST = 20;
 
+/** Most harm needs every kind of reaction. So this share of the steps comes first, and has all. */
+const SHARE_WITH_ALL_REACTIONS = 0.75;
+
 /** The invariants and the properties of steps, in one form. */
 export function listProperties(spec: CompiledSpec): StepPredicate[] {
   const invariants = spec.invariants.map((each) => ({
@@ -42,7 +45,8 @@ export function listProperties(spec: CompiledSpec): StepPredicate[] {
 /** The same cluster, origins and bound give the same result. */
 export function roam(cluster: LoadedCluster, origins: readonly State[], bound: number): Roamed {
   const search = new Search(cluster, origins);
-  while (search.cost < bound && !search.hasFoundHarm) search.addBehavior();
+  while (search.cost < bound && !search.hasFoundHarm)
+    search.addBehavior({ hasAllReactions: search.cost < bound * SHARE_WITH_ALL_REACTIONS });
   return search;
 }
 
@@ -67,14 +71,16 @@ class Search implements Roamed {
   }
 
   /** Half of the behaviors go on from an early sign, once there is one. */
-  addBehavior(): void {
+  addBehavior({ hasAllReactions }: { hasAllReactions: boolean }): void {
     const { spec, hasExtensions } = this.#cluster;
     const random = this.#random;
     const continues = this.#signs.size > 0 && random.happens(500);
     const past = continues
       ? random.pick(random.pick([...this.#signs.values()]).sample)
       : { origin: random.pick(this.#origins), steps: [], delayed: [] };
-    const behavior = new Behavior(spec, past, drawMix(random, hasExtensions), random);
+    const drawn = drawMix(random, hasExtensions);
+    const mix = hasAllReactions ? drawn : leaveOutReactions(drawn, random);
+    const behavior = new Behavior(spec, past, mix, random);
     const isShort = continues || Cardinality(past.origin.messages as Value) > 0;
     const broken = new Set<string>();
     try {
