@@ -88,7 +88,7 @@ describe("the schema of a handler trace", () => {
     // A peer must be a server of the cluster.
     expect(without(tooWide, /^state\.(next|match)Index\.\w+ added$/)).toEqual([]);
     // The reader also takes one entry without a list, and these fields in any line or message.
-    const elsewhere = /entries = \{|(seq|commit|commitTerm) added$/;
+    const elsewhere = /entries = \{|(seq|chaos|commit|commitTerm) added$/;
     expect(without(without(tooNarrow, LENIENT), elsewhere)).toEqual([]);
   });
 

@@ -16,9 +16,9 @@ import { tuneV8 } from "../tune-v8.ts";
 import { describeEnding } from "./ending.ts";
 import { Waves } from "./waves.ts";
 
-const HELP = `Chooses the faults of a chaos test, writes its traces, and gives its verdict. The test starts this
-command itself, and talks to it through its input and its output. docs/chaos.md explains the test, and
-loggers/chaos-protocol.md has the lines.
+const HELP = `Chooses the faults of a chaos test, writes its traces, and gives its verdict. The test starts
+this command itself, and talks to it through its input and its output. docs/chaos.md explains the
+test, and loggers/chaos-protocol.md has the lines.
 
 Usage: lockstep chaos-plan
 
@@ -26,9 +26,11 @@ Examples:
   lockstep trace-logger python-chaos --out raft_chaos.py
   lockstep trace-logger javascript-chaos --out raft-chaos.mjs
 
-The report goes to standard error.
+The report goes to standard error. In place of --json, give the test's option "check" the arguments
+--report json=FILE.
 
-Exit codes: 0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is malformed.
+Exit codes: 0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is
+malformed.
 `;
 
 /** A library may take many seconds to shut down on a busy machine. */

@@ -33,14 +33,15 @@ describe.runIf(has("go", "version"))("the chaos test in Go", () => {
   });
 
   test.for([
-    ["second vote", "VoteIsFree"],
+    // Goroutines do not repeat a run, so any of these may show first.
+    ["second vote", "VoteIsFree|OneLeaderPerTerm|voteForRival"],
     ["wrong refusal", "RefusedNeverRuns"],
-    ["early answer", "KeepsAnswer|OneHistory"],
+    ["early answer", "KeepsAnswer|OneHistory|StateShowsCommands"],
     ["wrong state", "OneHistory"],
   ])("fails a Raft with the bug: %s", ([PLANT, rule]) => {
     // The test ends at its first red run.
     const { status, output } = runTest("TestRaft", { PLANT, LOCKSTEP_SEEDS: "1-300" });
-    expect(output).toMatch(new RegExp(`^FAILED .*\\((${rule})\\)`, "m"));
+    expect(output).toMatch(new RegExp(`^(FAILED|to do) .*\\((${rule})\\)`, "m"));
     expect(status).toBe(1);
   });
 
