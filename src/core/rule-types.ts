@@ -1,6 +1,6 @@
 /**
  * What each rule says, and what breaks without it. An editor shows this where a rule is used.
- * `npm run renew` writes this file: edit `spec/rules.json` instead. `rules.ts` has the code.
+ * `npm run renew` writes this file: edit `spec/data/rules.json` instead. `rules.ts` has the code.
  *
  * Some rules get an argument that only their forgotten form reads. `Server` is a type parameter,
  * because a server has its rules: `server.ts` joins the two.

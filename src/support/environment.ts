@@ -32,7 +32,7 @@ export function packageFolder(): string {
   return folder;
 }
 
-/** The text of one of the package's files. The path has slashes, as in `spec/rules.json`. */
+/** The text of one of the package's files. The path has slashes, as in `spec/data/rules.json`. */
 export function readPackageFile(path: string): string {
   if (SINGLE_FILE !== null) return packedText(SINGLE_FILE, path);
   return readFileSync(join(packageFolder(), path), "utf8");

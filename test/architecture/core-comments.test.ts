@@ -13,7 +13,9 @@ interface Rule {
   readonly lost: string | null;
 }
 
-const RULES: readonly Rule[] = JSON.parse(readFileSync(`${ROOT}/spec/rules.json`, "utf8")).rules;
+const RULES: readonly Rule[] = JSON.parse(
+  readFileSync(`${ROOT}/spec/data/rules.json`, "utf8"),
+).rules;
 const BY_PREDICATE = new Map(
   RULES.map((rule) => [rule.name.charAt(0).toLowerCase() + rule.name.slice(1), rule]),
 );
@@ -37,7 +39,7 @@ function harmOf({ lost, kind }: Rule): string {
   return kind === "liveness" ? "That is safe, but stops progress." : "That alone is safe.";
 }
 
-test("wherever a rule is used, an editor shows its words from spec/rules.json", () => {
+test("wherever a rule is used, an editor shows its words from spec/data/rules.json", () => {
   const uses = files
     .flatMap((file) => file.getDescendantsOfKind(SyntaxKind.PropertyAccessExpression))
     .filter((access) => /(^|\.)rules$/.test(access.getExpression().getText()));
@@ -50,7 +52,7 @@ test("wherever a rule is used, an editor shows its words from spec/rules.json", 
   }
 });
 
-test("the code of each rule stands under its sentence from spec/rules.json", () => {
+test("the code of each rule stands under its sentence from spec/data/rules.json", () => {
   const sentences = project
     .getSourceFileOrThrow("rules.ts")
     .getDescendantsOfKind(SyntaxKind.PropertyAssignment)

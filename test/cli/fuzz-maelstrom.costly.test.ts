@@ -136,11 +136,13 @@ describe.skipIf(process.platform === "win32")("a node in sh", () => {
     const { exitCode, stdout } = await fuzzScript(`${INIT_OK}; ${campaign}; ${lead}`);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/IsMajority.*may have misread a field.*timeline .*wire.ndjson --open/s);
-    expect(stdout).not.toMatch(/or logged|header|spec\/Wire.tla/);
+    expect(stdout).not.toMatch(/or logged|header|spec\/checker\/Wire.tla/);
     expect(stdout).toMatch(/^(.*\(NeverExits\)|FAILED {2})/);
 
     const verbose = await fuzzScript(`${INIT_OK}; ${campaign}; ${lead}`, "--verbose");
-    expect(verbose.stdout).toMatch(/may have misread a field.*spec\/Wire.tla, IsMajority/s);
+    expect(verbose.stdout).toMatch(
+      /may have misread a field.*spec\/checker\/Wire.tla, IsMajority/s,
+    );
   });
 
   test("fails by its messages only when --mapping confirms their names", async () => {

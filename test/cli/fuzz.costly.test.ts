@@ -154,7 +154,7 @@ describe("lockstep fuzz", () => {
     const { exitCode, stdout } = await fuzz("--list-rules", "--json");
     expect(exitCode).toBe(0);
     const { rules } = JSON.parse(stdout);
-    const words = JSON.parse(await readFile(join(ROOT, "spec", "rules.json"), "utf8"));
+    const words = JSON.parse(await readFile(join(ROOT, "spec/data/rules.json"), "utf8"));
     expect(rules.length).toBe(words.rules.length);
     expect(rules[0]).toMatchObject({ name: "TermIsLarger", kind: "liveness", section: "5.1" });
   });

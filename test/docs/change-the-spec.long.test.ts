@@ -10,7 +10,7 @@ test("a safe idea is proved, and a mistake in it is not", { timeout: 3_600_000 }
 
   expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 1, 0, 0, 0]);
   expect(results[3]?.stdout).not.toContain("left out");
-  const model = await clone.lockstep("model spec/MCSpec.cfg --engine compiled");
+  const model = await clone.lockstep("model spec/MCRaft.cfg --engine compiled");
   expect(model.exitCode).toBe(0);
 
   clone.edit("src/core/replication.ts", "termAt(prevLogIndex) : 0", "termAt(prevLogIndex) : 1");

@@ -28,7 +28,7 @@ export const PAGES: readonly string[] = [
   "spec/MODELS.md",
   "spec/TRACE.md",
   "spec/CLAIMS.md",
-  "spec/REDUCTION.md",
+  "spec/extensions/REDUCTION.md",
   ...["core", "trace", "tla", "prove", "fuzz", "teach", "server", "cli", "support"].map(
     (folder) => `src/${folder}/README.md`,
   ),

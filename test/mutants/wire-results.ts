@@ -20,7 +20,7 @@ interface RuleRow {
 }
 
 export const SAFETY_RULES: readonly Bug[] = (
-  JSON.parse(readSource("spec/rules.json")).rules as readonly RuleRow[]
+  JSON.parse(readSource("spec/data/rules.json")).rules as readonly RuleRow[]
 ).flatMap(({ name, forgotten, lost }) => (lost === null ? [] : { name, does: forgotten }));
 
 export const SAFETY_DEFECTS = DEFECTS.filter(({ kind }) => kind === "safety");

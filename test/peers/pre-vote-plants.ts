@@ -1,4 +1,4 @@
-/** Each rule of spec/RaftPreVote.tla that etcd's raft has, broken in a copy of it. */
+/** Each rule of spec/extensions/RaftPreVote.tla that etcd's raft has, broken in a copy of it. */
 import type { Patch } from "./go-driver.ts";
 import { after, before } from "./plants.ts";
 

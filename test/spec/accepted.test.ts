@@ -1,9 +1,10 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
 import { describeUnprovedSpec } from "../../src/tla/engine/unproved.ts";
+import { specFile, specFolders } from "../../src/tla/setup/spec-folders.ts";
 import { findSpecEdits } from "../../tools/spec-generator/targets.ts";
 
 const { folder, remove } = makeScratchFolder("lockstep-edits-");
@@ -12,7 +13,10 @@ beforeAll(() => cpSync("spec", folder, { recursive: true, filter }));
 afterAll(remove);
 
 function edit(module: string, find: string | RegExp, replacement: string): void {
-  const file = join(folder, module.endsWith(".cfg") ? module : `${module}.tla`);
+  const file = specFile(
+    module.endsWith(".cfg") ? module : `${basename(module)}.tla`,
+    specFolders(folder),
+  );
   const before = readFileSync(file, "utf8");
   expect(before).toMatch(find);
   writeFileSync(file, before.replace(find, replacement));

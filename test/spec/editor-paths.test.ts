@@ -25,3 +25,9 @@ test.each([...new Set(FILES.map(dirname))])("each module in %s finds its imports
 
   expect(missing).toEqual([]);
 });
+
+test("a reader finds basic Raft among at most 32 files", () => {
+  const files = readdirSync("spec", { withFileTypes: true }).filter((each) => each.isFile());
+
+  expect(files.length).toBeLessThanOrEqual(32);
+});

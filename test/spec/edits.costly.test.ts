@@ -325,7 +325,7 @@ describe("lockstep model", () => {
     const { code, stdout } = await check("spec/models/Mine.cfg");
     expect(stdout).toMatch(/Mine: a part of the spec was not checked.*\n +Next .* RestrictedNext/);
     expect(code).toBe(1);
-    originals.set(join(home, "accepted.json"), read("accepted.json"));
+    originals.set(join(home, "data/accepted.json"), read("accepted.json"));
     expect((await run("--accept", home)).stdout).toContain(
       "Accepted: Next of Raft.tla. Safety is proved",
     );

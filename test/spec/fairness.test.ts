@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../src/support/environment.ts";
 
-const TEXT = readFileSync(join(packageFolder(), "spec", "RaftLiveness.tla"), "utf8");
+const TEXT = readFileSync(join(packageFolder(), "spec/extensions/RaftLiveness.tla"), "utf8");
 
 /** What the pattern finds in the definition: from its name up to the next empty line. */
 function named(definition: string, pattern: RegExp): string[] {

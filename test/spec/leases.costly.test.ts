@@ -10,7 +10,7 @@ import { readDocument } from "../docs/documents.ts";
 import { sampled } from "../sample.ts";
 
 const [, section = ""] =
-  /^\(\* Rules\.(.*?)^-{9}/ms.exec(readDocument("spec/RaftLeases.tla")) ?? [];
+  /^\(\* Rules\.(.*?)^-{9}/ms.exec(readDocument("spec/extensions/RaftLeases.tla")) ?? [];
 const RULES: string[] = section.match(/^\w+/gm) ?? [];
 const spec = await readTree("MCLeases", specFolders());
 

@@ -9,10 +9,12 @@ import { specFolders } from "../../src/tla/setup/spec-folders.ts";
 import { readDocument } from "../docs/documents.ts";
 import { sampled } from "../sample.ts";
 
-const RULES = ["spec/RaftPreVote.tla", "spec/models/MCPreVoteCalm.tla"].flatMap((file) => {
-  const [, section = ""] = /^\(\* Rules\b(.*?)^-{9}/ms.exec(readDocument(file)) ?? [];
-  return section.match(/^\w+/gm) ?? [];
-});
+const RULES = ["spec/extensions/RaftPreVote.tla", "spec/models/MCPreVoteCalm.tla"].flatMap(
+  (file) => {
+    const [, section = ""] = /^\(\* Rules\b(.*?)^-{9}/ms.exec(readDocument(file)) ?? [];
+    return section.match(/^\w+/gm) ?? [];
+  },
+);
 const MODELS = readManifest().filter(({ name }) => name.startsWith("PreVoteWithout"));
 
 test("each rule has a model, and a row in the manual", () => {

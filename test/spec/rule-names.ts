@@ -5,7 +5,7 @@ import { specFile } from "../../src/tla/setup/spec-folders.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
-/** What spec/rules.json says of a rule. */
+/** What spec/data/rules.json says of a rule. */
 export interface RuleDescription {
   /** As in spec/Raft.tla. */
   readonly name: string;
@@ -27,7 +27,7 @@ export interface RuleDescription {
 }
 
 export function readRules(): readonly RuleDescription[] {
-  const { rules }: { rules: RuleDescription[] } = JSON.parse(read("spec/rules.json"));
+  const { rules }: { rules: RuleDescription[] } = JSON.parse(read("spec/data/rules.json"));
   return rules;
 }
 
@@ -36,7 +36,7 @@ export const REDUNDANT_RULES = readRules().flatMap((rule) => (rule.isRedundant ?
 
 /** What a test says if no run shows that another rule is forgotten. */
 export const IS_IT_REDUNDANT =
-  'No run differs without this rule. If none can, give its row in spec/rules.json "isRedundant": true.';
+  'No run differs without this rule. If none can, give its row in spec/data/rules.json "isRedundant": true.';
 
 /** The operators of the sections "Rules" of spec/Raft.tla and the modules on top, in order. */
 export function rulesOfSpec(): readonly string[] {

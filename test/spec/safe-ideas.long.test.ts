@@ -25,7 +25,7 @@ test.each(Object.entries(SAFE_IDEAS))("%s", SLOW, async (_, idea) => {
   expect(await expectExit(fuzz, 0)).toMatch(/model --accept spec\n$/);
   expect(reviewEdits(locate("spec")).uncovered.length > 0).toBe(idea.needsTrust);
   // The guide accepts the edit before it proves the code. Here that leaves out the spec's proofs.
-  edit("spec/accepted.json", /[\s\S]+/, acceptEdits(locate("spec")).text);
+  edit("spec/data/accepted.json", /[\s\S]+/, acceptEdits(locate("spec")).text);
   await expectExit(prove, 0);
 
   edit(...idea.mistake);

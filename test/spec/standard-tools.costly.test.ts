@@ -11,7 +11,7 @@ import { warmSanyOf } from "../tla/parser/against-sany.ts";
 
 const README = readFileSync(join(ROOT, "spec", "README.md"), "utf8");
 const OF_FIRST = README.match(/^java .* MCFirst\w*$/gm) ?? [];
-const OF_SPEC = "java -cp tla2tools.jar tlc2.TLC MCSpec";
+const [OF_SPEC = ""] = README.match(/^java .* MCRaft$/m) ?? [];
 
 function makeFolder(): string {
   const { folder, remove } = makeScratchFolder("lockstep-test-");
@@ -79,7 +79,14 @@ test.each([
   const folder = copySpec();
   const file = join(folder, "Raft.tla");
   writeFileSync(file, readFileSync(file, "utf8").replace(right, wrong));
-  expect(await runJava(OF_SPEC, folder)).toContain("Invariant TypeInvariant is violated");
+  writeFileSync(
+    join(folder, "Typed.tla"),
+    "---- MODULE Typed ----\nEXTENDS MCRaft, RaftTyping\n====",
+  );
+  const config = readFileSync(join(folder, "MCRaft.cfg"), "utf8");
+  writeFileSync(join(folder, "Typed.cfg"), config.replace("INVARIANTS", "$& TypeInvariant"));
+  const output = await runJava(OF_SPEC.replace("MCRaft", "Typed"), folder);
+  expect(output).toContain("Invariant TypeInvariant is violated");
 });
 
 test.each([

@@ -121,11 +121,11 @@ test.for([
   });
 });
 
-test("with TypeInvariant, the model Plain of npm start checks all that MCSpec does", () => {
-  const [spec, plain] = ["MCSpec.cfg", "MCPlain.cfg"].map((file) => {
+test("the model Plain of npm start checks all that MCRaft does", () => {
+  const [spec, plain] = ["MCRaft.cfg", "MCPlain.cfg"].map((file) => {
     const { invariants, properties } = parseConfiguration(read(file));
     return [...invariants, ...properties];
   });
 
-  expect(spec?.filter((name) => !plain?.includes(name))).toEqual(["TypeInvariant"]);
+  expect(spec?.filter((name) => !plain?.includes(name))).toEqual([]);
 });

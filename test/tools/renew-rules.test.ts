@@ -13,17 +13,17 @@ function readExample(language: string): string {
 
 /** Reads the clone as if it had the example, with these fields changed. */
 function addExample(fields: object = {}) {
-  const { rules } = JSON.parse(read("spec/rules.json"));
+  const { rules } = JSON.parse(read("spec/data/rules.json"));
   const row = { ...JSON.parse(readExample("json")), ...fields };
   const module = "spec/RaftSnapshots.tla";
   const edited: Record<string, string> = {
-    "spec/rules.json": JSON.stringify({ rules: [...rules, row] }),
+    "spec/data/rules.json": JSON.stringify({ rules: [...rules, row] }),
     [module]: read(module).replace(/\(\* Rules .*?(?=\n-----)/s, `$&\n${readExample("tla")}\n`),
   };
   return (file: string) => edited[file] ?? read(file);
 }
 
-test("what is derived from spec/rules.json is up to date", () => {
+test("what is derived from spec/data/rules.json is up to date", () => {
   expect([...findStaleRuleFiles(read).keys()], "run npm run renew").toEqual([]);
 });
 

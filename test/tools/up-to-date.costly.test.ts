@@ -25,11 +25,11 @@ test("a copy with new times and other line ends is not built again", async () =>
 test.each([
   "spec/Raft.tla",
   "spec/RaftProperties.tla",
-  "spec/SafeRaft.tla",
-  "spec/SafeClients.tla",
+  "spec/checker/SafeRaft.tla",
+  "spec/checker/SafeClients.tla",
   "spec/traces/SafeSteps.cfg",
-  "spec/accepted.json",
-  "spec/certifying.json",
+  "spec/data/accepted.json",
+  "spec/data/certifying.json",
   "src/tla/parser/tokens.ts",
   "src/tla/engine/generated/safe-steps.ts",
 ])("the compiled spec is out of date after a change of %s", async (path) => {
@@ -120,7 +120,7 @@ test("an edit that has no value is bad input", async () => {
 });
 
 test("an edited trace spec certifies only after --trust", async () => {
-  for (const file of ["accepted", "certifying"]) edit(`spec/${file}.json`, /$/, "\n");
+  for (const file of ["accepted", "certifying"]) edit(`spec/data/${file}.json`, /$/, "\n");
   edit("spec/traces/TraceRaft.tla", /^={4,}/m, "Added == TRUE\n$&");
   expect(await lockstep("model --accept spec")).toMatchObject({
     exitCode: 1,

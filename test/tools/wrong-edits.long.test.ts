@@ -56,7 +56,7 @@ const EDITS: readonly WrongEdit[] = [
   },
   {
     name: "SafeRaft allows no vote",
-    change: ["spec/SafeRaft.tla", "== votedFor[s] = Nil", "== votedFor[s] # Nil"],
+    change: ["spec/checker/SafeRaft.tla", "== votedFor[s] = Nil", "== votedFor[s] # Nil"],
     direct: {
       "check docs/examples/one-write.ndjson": /FAILED|UNCERTIFIED/,
     },

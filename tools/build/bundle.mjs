@@ -26,6 +26,9 @@ const COMMANDS = {
 const PACKED = {
   "": /^package\.json$/,
   spec: /\.(tla|cfg|json)$/,
+  "spec/extensions": /\.tla$/,
+  "spec/checker": /\.tla$/,
+  "spec/data": /\.json$/,
   "spec/traces": /\.(tla|cfg)$/,
   "spec/generated": /\.(tla|cfg)$/,
   "spec/models": /\.(tla|cfg|json)$/,

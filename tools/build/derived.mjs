@@ -50,9 +50,9 @@ export const PRODUCTS = {
     folders: [],
     files: [
       "tools/build/compile-spec.mjs",
-      "spec/accepted.json",
-      "spec/certifying.json",
-      "spec/copies.json",
+      "spec/data/accepted.json",
+      "spec/data/certifying.json",
+      "spec/data/copies.json",
     ],
     mayRead: ["src", "tools", "spec"],
     writes: /\/generated[/.]|^spec\/trace\.schema\.json$/,

@@ -184,7 +184,7 @@ export function readSources() {
     counterexamples[name.replace(".ndjson", "")] = read("spec", "counterexamples", name);
   }
   // These fields are for the code that the build writes.
-  const { rules } = JSON.parse(read("spec", "rules.json"), (key, value) =>
+  const { rules } = JSON.parse(read("spec/data/rules.json"), (key, value) =>
     key === "signature" || key === "without" ? undefined : value,
   );
   const { version } = JSON.parse(read("package.json"));
@@ -223,7 +223,7 @@ function readWords() {
     .filter((name) => /^Raft\w*\.tla$/.test(name))
     .sort()
     .map((name) => [`spec/${name}`, read("spec", name).replaceAll(/^[^A-Z\n].*/gm, "")]);
-  return { ...Object.fromEntries(modules), "spec/rules.json": read("spec", "rules.json") };
+  return { ...Object.fromEntries(modules), "spec/data/rules.json": read("spec/data/rules.json") };
 }
 
 /** The counterexamples repeat a few fields. So the script has each once, and joins them again. */

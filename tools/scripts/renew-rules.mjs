@@ -1,4 +1,4 @@
-// The files that are derived from spec/rules.json: the rules' types, their forgotten forms, and the
+// The files that are derived from spec/data/rules.json: the rules' types, their forgotten forms, and the
 // model of a rule that has `modelLike`. It needs no Java and no build, because both read these files.
 // @ts-check
 
@@ -46,7 +46,7 @@ const END_OF_MODULE = `${"=".repeat(77)}\n`;
  */
 export function findStaleRuleFiles(read) {
   /** @type {Rule[]} */
-  const rules = JSON.parse(read("spec/rules.json")).rules.map(checkRow);
+  const rules = JSON.parse(read("spec/data/rules.json")).rules.map(checkRow);
   const files = new Map();
   const interfaces = [];
   for (const [module, { type, forgotten, section }] of Object.entries(MODULES)) {
@@ -144,7 +144,7 @@ function formatTypesHeader(rules, read) {
   });
   return `/**
  * What each rule says, and what breaks without it. An editor shows this where a rule is used.
- * \`npm run renew\` writes this file: edit \`spec/rules.json\` instead. \`rules.ts\` has the code.
+ * \`npm run renew\` writes this file: edit \`spec/data/rules.json\` instead. \`rules.ts\` has the code.
  *
  * Some rules get an argument that only their forgotten form reads. \`Server\` is a type parameter,
  * because a server has its rules: \`server.ts\` joins the two.
@@ -178,7 +178,7 @@ function addModel(rule, files, read) {
       .replace(/^CONSTANTS\n( .*\n)*/m, `$&  ${rule.name} <- Forgotten${rule.name}\n`),
   );
   const frame = `(${"*".repeat(75)})`;
-  const comment = "Written by `npm run renew` from spec/rules.json.".padEnd(71);
+  const comment = "Written by `npm run renew` from spec/data/rules.json.".padEnd(71);
   files.set(
     `spec/models/forgotten/${module}.tla`,
     `---- MODULE ${module} ----\n${frame}\n(* ${comment} *)\n${frame}\n` +

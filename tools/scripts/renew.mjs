@@ -36,10 +36,11 @@ say("All is renewed, and these tests pass. Read `git diff`: changed outputs were
 if (changed.some((file) => /^spec\/Raft(Snapshots)?\.tla$/.test(file)))
   say("Also read docs/book/summary.md. It says in words what you have changed in the spec.");
 // `model --accept` has said this too, but only once and long ago.
-for (const module of ["spec/Raft", "spec/RaftMembership"]) {
-  if (!changed.includes(`${module}.tla`) || changed.includes(`${module}Reduced.tla`)) continue;
+for (const module of ["Raft", "RaftMembership"]) {
+  const reduced = `spec/extensions/${module}Reduced.tla`;
+  if (!changed.includes(`spec/${module}.tla`) || changed.includes(reduced)) continue;
   say(
-    `NOT CHECKED: ${module}Reduced.tla is unchanged. Its models, also those of liveness, may ignore ` +
+    `NOT CHECKED: ${reduced} is unchanged. Its models, also those of liveness, may ignore ` +
       "your edit. See docs/change-the-spec.md#actions-with-a-copy.",
   );
 }
@@ -69,14 +70,14 @@ function writeRuleFiles() {
     for (const [file, text] of findStaleRuleFiles(read)) writeFileSync(file, text);
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
-    stop(2, `spec/rules.json: ${message}\nSee docs/change-the-spec.md#the-table-of-rules.`);
+    stop(2, `spec/data/rules.json: ${message}\nSee docs/change-the-spec.md#the-table-of-rules.`);
   }
 }
 
 /** @param {import("./renewal-plan.mjs").Step} step */
 function countModels(step) {
   const digestSpec = () => {
-    const files = listChanges().filter((file) => /^spec\/(?!rules\.json|.*\.md$)/.test(file));
+    const files = listChanges().filter((file) => /^spec\/(?!data\/rules\.json|.*\.md$)/.test(file));
     const parts = [askGit("rev-parse", `${base}:spec`), files, files.map(read)];
     return createHash("sha256").update(parts.join()).digest("hex");
   };

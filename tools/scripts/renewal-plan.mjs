@@ -14,7 +14,7 @@ const WRITERS =
 
 /** Nearly every folder depends on these files, so their change needs all quick tests. */
 const CENTRAL =
-  /^src\/(core\/.*|[^/]+)\.ts$|^[^/]+\.(json|ts)$|^spec\/(Raft|rules\.json|models\/|traces\/|counterexamples\/)/;
+  /^src\/(core\/.*|[^/]+)\.ts$|^[^/]+\.(json|ts)$|^spec\/(Raft|extensions\/|checker\/Raft|data\/rules\.json|models\/|traces\/|counterexamples\/)/;
 
 /** The tests of the files that `test/` does not mirror, by the start of their paths. */
 export const TESTS_ELSEWHERE = {
@@ -74,13 +74,13 @@ const STEPS = [
   },
   {
     does: "prove the core",
-    after: /^src\/core\/.*\.ts$|^spec\/(Raft|proofs\/Code)\w*\.tla$/,
+    after: /^src\/core\/.*\.ts$|^spec\/(Raft|extensions\/Raft|proofs\/Code)\w*\.tla$/,
     run: `${LOCKSTEP} prove Code --record`,
     stdio: ["ignore", "pipe", "inherit"],
   },
   {
     does: "check the small models, and write their counts and counterexamples",
-    after: /^spec\/(\w+|models\/.*)\.(tla|cfg)$/,
+    after: /^spec\/(\w+|(extensions|checker|models)\/.*)\.(tla|cfg)$/,
     countsModels: true,
     run: `${VITEST} spec/counterexamples --passWithNoTests -u`,
     env: { LOCKSTEP_MEASURE: "1" },
@@ -164,7 +164,10 @@ function findTests(file, all) {
   const [, tests] = Object.entries(TESTS_ELSEWHERE).find(([start]) => file.startsWith(start)) ?? [];
   if (tests !== undefined) return tests.split(" ").map((test) => `test/${test}`);
   if (file.endsWith(".md")) return ["test/docs/readme", "test/docs/words"];
-  if (CENTRAL.test(file) || /\/generated|^docs\/scripts\/|^spec\/(accepted|certifying)/.test(file))
+  if (
+    CENTRAL.test(file) ||
+    /\/generated|^docs\/scripts\/|^spec\/data\/(accepted|certifying)/.test(file)
+  )
     return [];
   for (let folder = posix.dirname(path); folder !== "."; folder = posix.dirname(folder))
     if (all.some((test) => test.startsWith(`${folder}/`))) return [`test/${folder}/`];

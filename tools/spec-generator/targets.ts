@@ -184,7 +184,7 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
     return [
       ...files,
       {
-        module: "spec/certifying.json",
+        module: "spec/data/certifying.json",
         file: "src/tla/engine/generated/edits.ts",
         text: editsText(edits),
       },
@@ -283,7 +283,7 @@ async function compileIn(
       text: engineText(await read("SafeShapes"), SAFE_STEPS, ofSafeSteps, folder),
     },
     {
-      module: "spec/SafeClients.tla",
+      module: "spec/checker/SafeClients.tla",
       file: `src/tla/engine/generated/${SAFE_CLIENTS.name}.ts`,
       text: engineText(clients, SAFE_CLIENTS, parseConfiguration(""), folder),
     },

@@ -1,11 +1,11 @@
 /**
- * The rules of spec/RaftPreVote.tla that the lines of one server can show. Pre-votes promise nothing
+ * The rules of spec/extensions/RaftPreVote.tla that the lines of one server can show. Pre-votes promise nothing
  * about safety, so a trace only gets a note. The fuzzer fails a Raft that has offered to keep them.
  */
 
 import type { Call, HandlerHeader, PreVote } from "../read/handlers/call.ts";
 
-/** Each name is that of a definition in spec/RaftPreVote.tla. */
+/** Each name is that of a definition in spec/extensions/RaftPreVote.tla. */
 export const PRE_VOTE_RULES = {
   HandleQuestion: "A pre-vote must change neither the term nor the vote of its receiver.",
   LogCouldWin: "A server must compare the logs before it grants a pre-vote, as for a vote.",

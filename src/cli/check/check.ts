@@ -58,7 +58,7 @@ const SMALL_BYTES = 32 * 1024;
 
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
 
-const HELP = `Compares recorded executions with the specification. spec/SafeRaft.tla must allow a handler trace,
+const HELP = `Compares recorded executions with the specification. spec/checker/SafeRaft.tla must allow a handler trace,
 a wire trace, or a trace of etcd's raft. In a step trace, every event must be a step of
 spec/Raft.tla or of its extensions.
 

@@ -16,7 +16,7 @@ export interface RuleInfo {
 export function readRules(): readonly RuleInfo[] {
   // The file is part of the package. A test compares it with the rules of the core.
   const { rules }: { readonly rules: readonly RuleInfo[] } = JSON.parse(
-    readPackageFile("spec/rules.json"),
+    readPackageFile("spec/data/rules.json"),
   );
   return rules.filter(({ name }) => RULE_NAMES.includes(name));
 }

@@ -13,7 +13,7 @@ import { prove } from "../../prove/prover/prove.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { ParseError } from "../../tla/compiler/sany.ts";
-import { ACCEPTED_FILE, acceptEdits, findHome } from "../../tla/edits/accepted.ts";
+import { ACCEPTED_FILE, acceptEdits, findHome, locateTable } from "../../tla/edits/accepted.ts";
 import { CERTIFYING_FILE } from "../../tla/edits/checker-parts.ts";
 import { findUneditedCopies } from "../../tla/edits/find-edits.ts";
 import type { Unit } from "../../tla/edits/outline.ts";
@@ -65,7 +65,8 @@ async function proveAndAccept(
   const edits = acceptEdits(home);
   // No checker is built from a copy of spec/, and its models need no trust. An old one lacks the file.
   const hasChecker = home === realpathSync(join(packageFolder(), "spec"));
-  const review = hasChecker || existsSync(join(home, CERTIFYING_FILE)) ? reviewEdits(home) : null;
+  const review =
+    hasChecker || existsSync(locateTable(home, CERTIFYING_FILE)) ? reviewEdits(home) : null;
   const certifies = review !== null && (trusts || review.uncovered.length === 0);
   if (hasChecker && review !== null && !certifies) {
     io.stdout(describeUncovered(review));
@@ -80,8 +81,9 @@ async function proveAndAccept(
 
   // This compares with accepted.json, so it comes before that is written.
   const copies = describeUneditedCopies(home, edits.edited);
-  writeOut(join(home, ACCEPTED_FILE), edits.text, "edit a copy of the folder");
-  if (certifies) writeOut(join(home, CERTIFYING_FILE), review.text, "edit a copy of the folder");
+  writeOut(locateTable(home, ACCEPTED_FILE), edits.text, "edit a copy of the folder");
+  if (certifies)
+    writeOut(locateTable(home, CERTIFYING_FILE), review.text, "edit a copy of the folder");
 
   const trusted = certifies ? review.uncoveredUnits.map(nameUnit) : [];
   const others = edits.edited.map(nameUnit).filter((name) => !trusted.includes(name));

@@ -1,7 +1,7 @@
 /** Decides which edits of the checker a proof can cover. Any other edit needs `--trust`. */
 import { join } from "node:path";
 import { describeTraceSpecs } from "../../tla/compiler/describe-trace-specs.ts";
-import { type Accepted, readDigests } from "../../tla/edits/accepted.ts";
+import { type Accepted, locateTable, readDigests } from "../../tla/edits/accepted.ts";
 import {
   CERTIFYING_FILE,
   compareParts,
@@ -115,7 +115,7 @@ class Narrowing {
   constructor(home: string) {
     this.#modules = readCheckerModules(specFolders(home));
     this.#uses = new Uses(this.#modules);
-    this.#before = readDigests(join(home, CERTIFYING_FILE));
+    this.#before = readDigests(locateTable(home, CERTIFYING_FILE));
   }
 
   addsTypes(unit: Unit): boolean {

@@ -1,4 +1,4 @@
-/** The model Plain with `TypeInvariant`. It then checks all that MCSpec does, in half the states. */
+/** The model Plain with `TypeInvariant`. It checks all that MCRaft.cfg does, in half the states. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reconfigure } from "../../tla/model-check/first/properties.ts";

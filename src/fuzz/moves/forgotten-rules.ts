@@ -7,7 +7,7 @@ const adopted = new WeakSet<PlacedConfiguration>();
 /** The rules whose forgotten form is not just true or false. */
 type Computed = { [N in RuleName]: (typeof RULE)[N]["without"] extends null ? N : never }[RuleName];
 
-/** Their forgotten forms. `spec/rules.json` has the same in TLA+, as `without`. */
+/** Their forgotten forms. `spec/data/rules.json` has the same in TLA+, as `without`. */
 const forgotten: Pick<Rules, Uncapitalize<Computed>> = {
   // Terms, §5.1
   /** A server keeps its role in a larger term. */

@@ -4,12 +4,13 @@ import { type Copy, readHome } from "../edits/accepted.ts";
 import type { Token } from "../edits/outline.ts";
 import { Uses } from "../edits/uses.ts";
 import { type ModuleText, readModules } from "../setup/read-modules.ts";
-import { specFolders } from "../setup/spec-folders.ts";
+import { specFolders, writtenFolders } from "../setup/spec-folders.ts";
 import { Draft } from "./draft.ts";
 
 /** The names of those modules. The models and the proofs get no lines. */
 export function listDerivedModules(home: string): string[] {
-  const ofRaft = readdirSync(home).flatMap((name) => /^Raft\w+(?=\.tla$)/.exec(name) ?? []);
+  const names = writtenFolders(home).flatMap((folder) => readdirSync(folder));
+  const ofRaft = names.sort().flatMap((name) => /^Raft\w+(?=\.tla$)/.exec(name) ?? []);
   return [...ofRaft, "TraceRaft"];
 }
 

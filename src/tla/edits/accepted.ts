@@ -5,7 +5,7 @@ import { packageFolder } from "../../support/environment.ts";
 import { decodeText } from "../../support/typed-text.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { readModules } from "../setup/read-modules.ts";
-import { specFolders } from "../setup/spec-folders.ts";
+import { findFile, specFolders, writtenFolders } from "../setup/spec-folders.ts";
 import type { Unit } from "./outline.ts";
 import { type Modules, Uses } from "./uses.ts";
 
@@ -20,13 +20,19 @@ const FIELDS = ["lists", "groups", "restates", "reduces", "leavesOut"] as const;
 /** What a definition says again in its own words. docs/change-the-spec.md explains the fields. */
 export type Copy = Partial<Readonly<Record<(typeof FIELDS)[number], readonly string[]>>>;
 
+/** The path of a table, such as copies.json, in a folder like `spec/`. It may be missing. */
+export function locateTable(home: string, name: string): string {
+  return findFile(name, specFolders(home)) ?? join(home, "data", name);
+}
+
 /** The folder like `spec/` that a module's file belongs to. Undefined for a file elsewhere. */
 export function findHome(file: string): string | undefined {
   if (!existsSync(file)) return undefined;
   const folder = realpathSync(dirname(file));
   return [folder, dirname(folder), dirname(dirname(folder))].find(
     (each) =>
-      [COPIES_FILE, "Raft.tla"].every((name) => existsSync(join(each, name))) &&
+      existsSync(join(each, "Raft.tla")) &&
+      existsSync(locateTable(each, COPIES_FILE)) &&
       specFolders(each).includes(folder),
   );
 }
@@ -42,7 +48,7 @@ export function readHome(modules: Modules) {
   return {
     home,
     accepted: readAccepted(home),
-    copies: readTable<Copy>(join(home, COPIES_FILE), isNames),
+    copies: readTable<Copy>(locateTable(home, COPIES_FILE), isNames),
   };
 }
 
@@ -53,7 +59,7 @@ export function isAccepted({ module, name, digest, isDerived }: Unit, accepted: 
 
 /** @throws RefusedError if accepted.json is missing or damaged */
 export function readAccepted(home: string): Accepted {
-  return readDigests(join(home, ACCEPTED_FILE));
+  return readDigests(locateTable(home, ACCEPTED_FILE));
 }
 
 /** @throws RefusedError unless the file is a table of digests */
@@ -80,28 +86,29 @@ function readTable<Row>(
 }
 
 /**
- * The next text of accepted.json, and what differs from its present one. It has the modules at the
- * top of the folder that a model, a proof or a trace spec uses.
+ * The next text of accepted.json, and what differs from its present one. It has the modules of
+ * the specification that a model, a proof or a trace spec uses.
  *
  * @throws RefusedError for a new definition that nothing uses. It would never be reported again.
  */
 export function acceptEdits(home: string) {
   const folders = specFolders(home);
+  const written = writtenFolders(home);
   const files = folders
-    .slice(1)
+    .filter((folder) => !written.includes(folder))
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   // Only the models at the top of the folder use RaftTyping.
   const roots = [...files, join(home, "RaftTyping.tla")]
     .filter((file) => file.endsWith(".tla") && existsSync(file))
-    // These extend the models at the top, whose edits are no edits of the specification.
+    // These extend the first models, which may use a new definition that nothing else checks.
     .filter((file) => !basename(file).startsWith("MCRandomCalm"));
   const modules = new Map(
     roots.flatMap((file) => [...readModules(basename(file, ".tla"), folders)]),
   );
   const uses = new Uses(modules);
   const units = uses.units
-    .filter(({ module }) => dirname(modules.get(module)?.file ?? "") === folders[0])
-    .filter(({ isDerived }) => !isDerived)
+    .filter(({ module }) => written.includes(dirname(modules.get(module)?.file ?? "")))
+    .filter(({ module, isDerived }) => !isDerived && !module.startsWith("MC"))
     .sort((a, b) => (`${a.module} ${a.name}` < `${b.module} ${b.name}` ? -1 : 1));
   const before = readAccepted(home);
   const edited = units.filter((unit) => !isAccepted(unit, before));

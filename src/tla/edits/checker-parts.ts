@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { tokensOf } from "../setup/configuration-tokens.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFile, specFolders } from "../setup/spec-folders.ts";
-import { type Accepted, readDigests } from "./accepted.ts";
+import { type Accepted, locateTable, readDigests } from "./accepted.ts";
 import { digestWords, outlineModule, type Unit } from "./outline.ts";
 
 export const CERTIFYING_FILE = "certifying.json";
@@ -75,7 +75,7 @@ export function tabulateParts(parts: readonly Part[]): Accepted {
 
 /** @throws RefusedError if certifying.json is missing or damaged */
 export function compareParts(home: string, parts: readonly Part[]) {
-  const before = readDigests(join(home, CERTIFYING_FILE));
+  const before = readDigests(locateTable(home, CERTIFYING_FILE));
   const now = tabulateParts(parts);
 
   const changed = parts.filter(({ file, name }) => before[file]?.[name] !== now[file]?.[name]);

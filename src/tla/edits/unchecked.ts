@@ -6,15 +6,17 @@
  */
 
 import { realpathSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, relative } from "node:path";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { RefusedError } from "../engine/errors.ts";
+import { writtenFolders } from "../setup/spec-folders.ts";
 import {
   ACCEPTED_FILE,
   COPIES_FILE,
   type Copy,
   findHome,
   isAccepted,
+  locateTable,
   readHome,
 } from "./accepted.ts";
 import {
@@ -271,7 +273,7 @@ class Comparison {
     const { home, accepted } = this.#files;
     const file = this.#check.modules.get(module)?.file ?? "";
     const digests = accepted[module];
-    if (findHome(file) === home && realpathSync(dirname(file)) === home) {
+    if (findHome(file) === home && writtenFolders(home).includes(realpathSync(dirname(file)))) {
       // A new module belongs to the spec if one of the spec's modules imports it.
       const imports = (name: string) =>
         [...this.#uses.scope(name).values()].some((each) => each.module === module);
@@ -334,7 +336,7 @@ class Comparison {
           if (taken.has(action) || excused.has(action) || missing.has(action)) continue;
           const text =
             `${showUnit(action)} is an action of ${relation.name}, but ${this.#check.subject} leaves it out. ` +
-            `Add it to ${showUnit(copy)}, or name it in ${showPath(join(this.#files.home, COPIES_FILE))}.`;
+            `Add it to ${showUnit(copy)}, or name it in ${showPath(locateTable(this.#files.home, COPIES_FILE))}.`;
           missing.set(action, { copy, text });
         }
       }

@@ -1,25 +1,32 @@
 /** Where the modules of the specification are. A file's name is unique in all of `spec/`. */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join, normalize, sep } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 
-const FOLDERS = ["", "traces", "generated", "proofs", "models", "models/forgotten"];
+/** These have the specification itself. The others have what checks it, or is derived from it. */
+const WRITTEN = ["", "extensions", "checker"];
 
-/** The folders with modules: the library path for SANY and TLC. */
+const FOLDERS = [...WRITTEN, "traces", "generated", "proofs", "models", "models/forgotten", "data"];
+
+/** The folders with modules, and with the tables about them: the library path for SANY and TLC. */
 export function specFolders(root = join(packageFolder(), "spec")): readonly string[] {
   return FOLDERS.map((folder) => join(root, folder)).filter((folder) => existsSync(folder));
 }
 
+/** The folders whose modules, but for the models, are the specification itself. */
+export function writtenFolders(root: string): readonly string[] {
+  return WRITTEN.map((folder) => join(root, folder)).filter((folder) => existsSync(folder));
+}
+
 /**
- * The other folders of a copy of `spec/`, if this is its folder of proofs or of models. Their
- * modules count as beside a file, so an edit of the copy is not ignored.
+ * The other folders of a copy of `spec/`, if this is one of its folders. Their modules count as
+ * beside a file, so an edit of the copy is not ignored.
  */
 export function foldersAround(folder: string): readonly string[] {
   const real = realpathSync(folder);
-  const inner = ["proofs", "models", join("models", "forgotten")].find((each) =>
-    real.endsWith(`${sep}${each}`),
-  );
-  return inner === undefined ? [] : specFolders(real.slice(0, -inner.length));
+  const inner = FOLDERS.find((each) => each !== "" && real.endsWith(`${sep}${normalize(each)}`));
+  if (inner !== undefined) return specFolders(real.slice(0, -inner.length));
+  return existsSync(join(real, "Raft.tla")) ? specFolders(real) : [];
 }
 
 /** The path of a file in the first of the folders that has it. */

@@ -51,7 +51,7 @@ export async function play(name: string, script: string, rules = raftRules): Pro
 /** Repeats the commands without a rule. Prints the first difference, the end, and the verdict. */
 async function playWithout(rule: string, setup: string, played: readonly Played[]) {
   const rules = forgetRule(rule);
-  if (rules === null) throw new Error(`there is no rule ${rule}; spec/rules.json lists them`);
+  if (rules === null) throw new Error(`there is no rule ${rule}; spec/data/rules.json lists them`);
   const stage = new Stage(setup, rules);
   let difference: readonly string[] = [];
   for (const [command, before] of played) {

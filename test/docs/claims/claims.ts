@@ -27,9 +27,9 @@ export interface Claim {
   readonly outside?: string;
 }
 
-/** The claims of spec/claims.json, in their order. */
+/** The claims of spec/data/claims.json, in their order. */
 export function readClaims(): readonly Claim[] {
-  const text = readFileSync(resolve(ROOT, "spec/claims.json"), "utf8");
+  const text = readFileSync(resolve(ROOT, "spec/data/claims.json"), "utf8");
   const { claims }: { claims: Claim[] } = JSON.parse(text);
   return claims;
 }

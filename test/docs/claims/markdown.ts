@@ -9,7 +9,7 @@ const PAGE = resolve(import.meta.dirname, "../../../spec/CLAIMS.md");
 
 /** The marks between which the table stands, the first of which names its source. */
 const BEGIN =
-  "<!-- claims: written by UPDATE_README=1, from spec/claims.json and the tags @claim -->";
+  "<!-- claims: written by UPDATE_README=1, from spec/data/claims.json and the tags @claim -->";
 const END = "<!-- end of claims -->";
 
 /** The claims as a table. Code and tests are named without links: the package has neither. */
@@ -18,7 +18,7 @@ export function claimsTable(rows: readonly Row[]): string {
     "| claim | § | in the specification | theorem, model or measurement | in the code | shown by |",
     "|---|---|---|---|---|---|",
     ...rows.map(({ claim, spec, code, tests }) => {
-      const operators = spec.map(({ operator, module }) => `[\`${operator}\`](${module}.tla)`);
+      const operators = spec.map(({ operator, module }) => `[\`${operator}\`](${module})`);
       const cells = [
         claim.claim,
         claim.section,

@@ -1,11 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
+import { specFile, writtenFolders } from "../../../src/tla/setup/spec-folders.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");
 
 /**
- * The operators of the specification, each with the module that defines it first: a module that
- * others extend comes before those.
+ * The operators of the specification, each with the file that defines it first, from `spec/`. A
+ * module that others extend comes before those.
  */
 export function readOperators(): ReadonlyMap<string, string> {
   const operators = new Map<string, string>();
@@ -13,15 +14,16 @@ export function readOperators(): ReadonlyMap<string, string> {
     for (const [, name = ""] of moduleText(module).matchAll(
       /^([A-Za-z]\w*)(?:\([^)]*\))?\s*==/gm,
     )) {
-      if (!operators.has(name)) operators.set(name, module);
+      if (!operators.has(name)) operators.set(name, locate(module));
     }
   }
   return operators;
 }
 
 function modulesInOrder(): readonly string[] {
-  const modules = readdirSync(SPEC)
-    .filter((name) => name.endsWith(".tla"))
+  const modules = writtenFolders(SPEC)
+    .flatMap((folder) => readdirSync(folder))
+    .filter((name) => /^(?!MC).*\.tla$/.test(name))
     .map((name) => name.replace(/\.tla$/, ""))
     // The invariant check has properties of the same names, about logged values. No claim is about
     // those.
@@ -38,7 +40,11 @@ function modulesInOrder(): readonly string[] {
   return ordered;
 }
 
+function locate(module: string): string {
+  return relative(SPEC, specFile(`${module}.tla`)).replaceAll("\\", "/");
+}
+
 function moduleText(module: string): string {
-  const text = readFileSync(resolve(SPEC, `${module}.tla`), "utf8");
+  const text = readFileSync(specFile(`${module}.tla`), "utf8");
   return text.replaceAll(/\(\*[\s\S]*?\*\)/g, "").replaceAll(/\\\*.*$/gm, "");
 }

@@ -64,7 +64,7 @@ describe.each(CASES)("a Raft that %s", (flaw, name, moves) => {
 });
 
 test("each rule has the name of a definition of the specification", () => {
-  const spec = readFileSync("spec/RaftPreVote.tla", "utf8");
+  const spec = readFileSync("spec/extensions/RaftPreVote.tla", "utf8");
   for (const rule of Object.keys(PRE_VOTE_RULES)) expect(spec).toContain(`\n${rule}(s`);
 });
 

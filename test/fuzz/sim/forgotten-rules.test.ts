@@ -29,9 +29,9 @@ const CAUGHT_BY_INVARIANTS: readonly (readonly [rule: string, moves: number])[] 
 const SLOW = ["PreviousTermMatches", "CommitIndexWithin", "LastTermsDiffer", "HasCommittedInTerm"];
 
 describe("the rules that can be forgotten", () => {
-  it("are those of spec/rules.json, in its order", () => {
+  it("are those of spec/data/rules.json, in its order", () => {
     const document: unknown = JSON.parse(
-      readFileSync(new URL("../../../spec/rules.json", import.meta.url), "utf8"),
+      readFileSync(new URL("../../../spec/data/rules.json", import.meta.url), "utf8"),
     );
     const { rules } = document as { readonly rules: readonly { readonly name: string }[] };
     expect(RULE_NAMES).toEqual(rules.map(({ name }) => name));

@@ -30,7 +30,7 @@ test.each([
   ["with other members", "/\\ next = ConfigurationOf(s)", "ChangesFollowRules"],
   ["during a change", "/\\ LatestChangeIsCommitted(s)", "ViewTypes"],
 ])("an entry for addresses %s is not proved safe", LONG, async (_, guard, lemma) => {
-  const twin = await treeWithout("RaftCompleteProof.tla", "RaftAddresses.tla", guard);
+  const twin = await treeWithout("RaftCompleteProof.tla", "extensions/RaftAddresses.tla", guard);
   const only = new RegExp(`^${lemma}:ClientRequest`);
   const { notProved } = await prove(twin, { ...Z3, only, attempts: 1 });
   expect(notProved).toMatchObject([{ lemma }]);

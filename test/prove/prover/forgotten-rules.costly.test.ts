@@ -63,7 +63,7 @@ const CASES = Object.entries(LOST).flatMap(([proof, rules]) =>
 );
 
 test("every safety rule has its obligation here", () => {
-  const text = readFileSync(new URL("../../../spec/rules.json", import.meta.url), "utf8");
+  const text = readFileSync(new URL("../../../spec/data/rules.json", import.meta.url), "utf8");
   const { rules }: { rules: { name: string; kind: string }[] } = JSON.parse(text);
   const safety = rules.filter(({ kind }) => kind === "safety").map(({ name }) => name);
   expect(CASES.map(({ rule }) => rule)).toEqual(expect.arrayContaining(safety));

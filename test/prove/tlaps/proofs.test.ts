@@ -4,7 +4,7 @@ import { LOST } from "./proofs.setup.ts";
 
 test("each safety rule of Raft.tla has a step that needs it", () => {
   const rules: { name: string; kind: string; module?: string }[] = JSON.parse(
-    readFileSync("spec/rules.json", "utf8"),
+    readFileSync("spec/data/rules.json", "utf8"),
   ).rules;
   const safety = rules.filter(
     ({ kind, module = "Raft" }) => kind === "safety" && module === "Raft",

@@ -40,7 +40,7 @@ describe.skipIf(CHROMIUM === null)(
       expect(await page.locator(".position").innerText()).toMatch(/step (\d+) of \1/);
       await input.setInputFiles(valid);
       await page.locator(".banner").getByText("every one a step of the spec").waitFor();
-      await input.setInputFiles(join(SPEC, "rules.json"));
+      await input.setInputFiles(join(SPEC, "data/rules.json"));
       await page
         .locator(".banner.note")
         .getByText(/rules\.json:1/)

@@ -31,7 +31,7 @@ Own == Init /\\ [][${next}]_vars
 });
 
 test("a variant of our module is still told of an action that it leaves out", () => {
-  const ours = readFileSync("spec/RaftPreVote.tla", "utf8");
+  const ours = readFileSync("spec/extensions/RaftPreVote.tla", "utf8");
   const variant = ours.replaceAll(/\bRestart\(/g, "Timeout(");
   const { warnings } = check("RaftPreVote", variant, "PreVoteSpec");
   expect(warnings.join()).toContain("Restart");

@@ -1,5 +1,5 @@
 /**
- * TLC evaluates spec/Outcome.tla on random traces. The invariant check must fail the same first
+ * TLC evaluates spec/checker/Outcome.tla on random traces. The invariant check must fail the same first
  * line.
  */
 import { copyFile, writeFile } from "node:fs/promises";
@@ -107,7 +107,7 @@ function byChecker(trace: readonly ModuleLine[]): { first: number; property: str
   return { first: 0, property: checker.end({ isWaived: true })?.property ?? null };
 }
 
-test("the invariant check gives the verdicts of spec/Outcome.tla", {
+test("the invariant check gives the verdicts of spec/checker/Outcome.tla", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(SEED_OFFSET + seed + 1));

@@ -1,4 +1,4 @@
-/** Short traces in the form of spec/Outcome.tla. Most choices are right, and a few are random. */
+/** Short traces in the form of spec/checker/Outcome.tla. Most choices are right, and a few are random. */
 import { randomFrom } from "../damage/correct-runs.ts";
 
 interface Entry {

@@ -113,7 +113,7 @@ test("a narrow terminal changes no document", async () => {
 });
 
 test("each rule has words for the first line of a failure", () => {
-  const ofSpec: { name: string }[] = JSON.parse(readFileSync("spec/rules.json", "utf8")).rules;
+  const ofSpec: { name: string }[] = JSON.parse(readFileSync("spec/data/rules.json", "utf8")).rules;
   const others = { ...SAFE_RULES, ...CLIENT_RULES, ...WIRE_RULES, ...OUTCOME_PROPERTIES };
   const step = { action: "Timeout", state: null, received: null };
   const names = [...ofSpec.map(({ name }) => name), ...Object.keys(others)];

@@ -1,5 +1,5 @@
 /**
- * TLC evaluates spec/Wire.tla on the twins, and in the long run on damaged copies. The checker must find
+ * TLC evaluates spec/checker/Wire.tla on the twins, and in the long run on damaged copies. The checker must find
  * the same rules false.
  */
 
@@ -157,7 +157,7 @@ async function byChecker(lines: readonly Line[]): Promise<string[] | null> {
   }
 }
 
-test("the wire checker gives the verdicts of spec/Wire.tla", {
+test("the wire checker gives the verdicts of spec/checker/Wire.tla", {
   timeout: 3_600_000,
 }, async () => {
   // Reading drops the commands of witnesses, so the module knows nothing of them.

@@ -1,4 +1,4 @@
-/** TLC evaluates spec/ServiceHistory.tla on random histories. The checker must find the same rules false. */
+/** TLC evaluates spec/checker/ServiceHistory.tla on random histories. The checker must find the same rules false. */
 import { copyFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -64,7 +64,7 @@ async function listBrokenByTlc(histories: readonly (readonly string[])[]): Promi
   return sets.map(([, names]) => JSON.parse(`[${names}]`).sort());
 }
 
-test("the checker gives the verdicts of spec/ServiceHistory.tla", async () => {
+test("the checker gives the verdicts of spec/checker/ServiceHistory.tla", async () => {
   const histories = Array.from({ length: HISTORIES }, (_, seed) => drawHistory(new Random(seed)));
   const byTlc = await listBrokenByTlc(histories);
   for (const [position, history] of histories.entries()) {

@@ -1,4 +1,4 @@
-/** The meanings of the names in a divergence. Those of the rules are in spec/rules.json. */
+/** The meanings of the names in a divergence. Those of the rules are in spec/data/rules.json. */
 import { ACTION_WORDS, ACTIONS } from "../../../src/trace/protocol/index.ts";
 import { OUTCOME_PROPERTIES } from "../../violations/invariants/violation.ts";
 import { DESCRIBED_RULES } from "./rules/index.ts";
@@ -91,7 +91,7 @@ function meaningOf(name: string, { section, sentence }: Meaning): readonly [stri
   return [name, { section, sentence }];
 }
 
-/** The meanings of all names, except the rules of spec/rules.json. */
+/** The meanings of all names, except the rules of spec/data/rules.json. */
 export const MEANINGS: readonly (readonly [string, Meaning])[] = [
   ...Object.entries(DESCRIBED_RULES).map(([name, rule]) => meaningOf(name, rule)),
   ...Object.entries({ ...PROPERTIES, ...OUTCOMES }).map(([name, [section = "", sentence = ""]]) =>

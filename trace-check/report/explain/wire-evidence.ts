@@ -278,7 +278,7 @@ export function explainFinding(
 
 function locateRule(rule: string): string | null {
   if (rule in STALL_RULES) return null;
-  return `${rule in CLIENT_HARMS ? "spec/ServiceHistory.tla" : "spec/Wire.tla"}, ${rule}`;
+  return `${rule in CLIENT_HARMS ? "spec/checker/ServiceHistory.tla" : "spec/checker/Wire.tla"}, ${rule}`;
 }
 
 /** By the format's name of a field: the program's. */

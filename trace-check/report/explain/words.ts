@@ -6,15 +6,15 @@ import { MEANINGS, type Words } from "./meanings.ts";
 const MODULES = [...Object.keys(MODULE), "RaftProperties"].map((module) => `${module}.tla`);
 
 /**
- * Reads the meanings of actions, properties, guards and rules. The rules come from spec/rules.json,
+ * Reads the meanings of actions, properties, guards and rules. The rules come from spec/data/rules.json,
  * and the locations from the modules of the spec.
  */
 export function readWords(): Words {
-  const { rules } = JSON.parse(readPackageFile("spec/rules.json"));
+  const { rules } = JSON.parse(readPackageFile("spec/data/rules.json"));
   const words = new Map(MEANINGS);
   for (const { name, section, sentence, forgotten } of rules) {
     if (!name || section === undefined || !sentence || !forgotten)
-      throw new TypeError(`the rule ${name} of spec/rules.json is not complete`);
+      throw new TypeError(`the rule ${name} of spec/data/rules.json is not complete`);
     words.set(name, { section, sentence, forgotten });
   }
   for (const module of MODULES) {

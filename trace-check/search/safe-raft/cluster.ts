@@ -202,7 +202,7 @@ export class Server extends ServerView {
   }
 
   /**
-   * Takes a step: an action of spec/SafeRaft.tla or spec/traces/SafeSteps.tla. Returns the message
+   * Takes a step: an action of spec/checker/SafeRaft.tla or spec/traces/SafeSteps.tla. Returns the message
    * that it sends. For an action that sends none the result is null, despite its type.
    *
    * @throws LineFails if the step is not enabled
@@ -371,7 +371,7 @@ export class Cluster {
     if (this.spec.begin(start, hasBegun, this.#isStartFixed)) return;
     throw new FormatError(
       "initial",
-      "no execution of Raft leads to these initial states (IsStart in spec/SafeRaft.tla)",
+      "no execution of Raft leads to these initial states (IsStart in spec/checker/SafeRaft.tla)",
       "Log the states of all servers before the first election, or trace them from their first start",
     );
   }

@@ -1,6 +1,6 @@
 /**
  * The invariant check. It compares the logged values with each other, by the properties of
- * spec/Outcome.tla. It knows no rule of Raft and nothing of the mapping to SafeRaft. So it finds
+ * spec/checker/Outcome.tla. It knows no rule of Raft and nothing of the mapping to SafeRaft. So it finds
  * only harm that has already happened. No option turns it off.
  */
 

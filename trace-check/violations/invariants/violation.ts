@@ -1,4 +1,4 @@
-/** What the invariant check reports. The properties are those of spec/Outcome.tla. */
+/** What the invariant check reports. The properties are those of spec/checker/Outcome.tla. */
 import { contrast } from "../../../src/support/contrast.ts";
 import type { Call } from "../../read/handlers/call.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Compares what a server has received with what its peer has sent: "The two ends of a message" in
- * spec/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the
+ * spec/checker/Wire.tla. The two may use different ids for a request, so no id of one is looked up at the
  * other.
  */
 

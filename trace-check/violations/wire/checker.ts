@@ -1,5 +1,5 @@
 /**
- * Checks a Raft from its messages alone, by the rules of spec/Wire.tla.
+ * Checks a Raft from its messages alone, by the rules of spec/checker/Wire.tla.
  *
  * Threads may put any delay between a decision and its `sent`, and between a `received` and its
  * handler. So the checker orders two decisions only by their terms, or by the lines of one server.

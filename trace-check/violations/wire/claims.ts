@@ -20,7 +20,7 @@ const isSame = (one: LogPoint, other: LogPoint | undefined) =>
 
 /**
  * Whether a ballot shows that lastLogIndex is an index, and not the next one: `ClaimsAreExact` of
- * spec/Wire.tla. Call it before a leader's own commits are added to its promises.
+ * spec/checker/Wire.tla. Call it before a leader's own commits are added to its promises.
  */
 export function meansIndexes({ facts: { servers, logs, leaders } }: Ended): boolean {
   for (const server of servers.values()) {
@@ -91,7 +91,7 @@ export function checkClaims(ended: Ended, server: WireServer, isExact: boolean):
   }
 }
 
-/** `KeepsConflictingTail` of spec/Wire.tla. */
+/** `KeepsConflictingTail` of spec/checker/Wire.tla. */
 function requireDiscardedTail(
   { facts }: Ended,
   { name, installations }: WireServer,

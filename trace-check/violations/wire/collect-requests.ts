@@ -186,7 +186,7 @@ function hear(server: WireServer, message: LoggedMessage, request: WireRequest):
   // beyond it.
   const tenure = server.tenure(request.term);
   tenure.compared = Math.max(tenure.compared, request.index + request.count);
-  // `HasHeard` of spec/Wire.tla: only such a request can end a promise of this server.
+  // `HasHeard` of spec/checker/Wire.tla: only such a request can end a promise of this server.
   const showsLog = request.indexTerm > 0 || request.count > 0 || request.kind === "snapshot";
   const mustReject = request.term < (server.shown?.term ?? 0);
   if (showsLog && !mustReject) tenure.heard ??= request.at;

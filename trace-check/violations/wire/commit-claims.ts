@@ -31,7 +31,7 @@ export function highestClaim(
 }
 
 /**
- * `Believed` of spec/Wire.tla: the highest entry of its log that the leader has taken for committed,
+ * `Believed` of spec/checker/Wire.tla: the highest entry of its log that the leader has taken for committed,
  * rightly or not. Its loss is harm. A server that has gone on to a later term may have read the
  * index there. So its claim is about the old log only if acknowledgements back it.
  */
@@ -39,7 +39,7 @@ export function highestBelief(facts: Facts, tenure: Tenure): Claim | undefined {
   return highestClaim(facts, tenure, (at) => tenure.strayed.has(at));
 }
 
-/** `Standing` of spec/Wire.tla: the highest belief that is not refuted, and so accuses others. */
+/** `Standing` of spec/checker/Wire.tla: the highest belief that is not refuted, and so accuses others. */
 export function highestStandingClaim(facts: Facts, tenure: Tenure): Claim | undefined {
   return highestClaim(facts, tenure, (at) => tenure.strayed.has(at) || tenure.refuted.has(at));
 }

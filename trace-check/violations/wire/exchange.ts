@@ -71,7 +71,7 @@ export class LineOrder {
 
 type First = Pick<LoggedMessage, "type" | "from"> & { readonly isSent: boolean };
 
-/** `FollowsItsSend` of spec/Wire.tla. */
+/** `FollowsItsSend` of spec/checker/Wire.tla. */
 function isSameReply(sent: LoggedMessage, received: LoggedMessage): boolean {
   if (!sent.type.endsWith("Response") || !received.type.endsWith("Response")) return false;
   if (sent.from !== received.from || sent.to !== received.to) return false;

@@ -58,7 +58,7 @@ export function checkAcknowledgements(
   checkWithoutIds(ended, server);
 }
 
-/** `AcknowledgesUnheld` of spec/Wire.tla. Without an id, only its matchIndex says what a reply accepts. */
+/** `AcknowledgesUnheld` of spec/checker/Wire.tla. Without an id, only its matchIndex says what a reply accepts. */
 function checkWithoutIds(ended: Ended, server: WireServer): void {
   const { facts, members, start } = ended;
   if (facts.header.isByHandler || facts.findings.hasBrokenLog) return;

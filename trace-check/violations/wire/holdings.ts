@@ -1,6 +1,6 @@
 /**
  * The entries that one server may have at each of its lines: "What a server may have" in
- * spec/Wire.tla.
+ * spec/checker/Wire.tla.
  */
 
 import { byKey, firstPosition, obtain } from "../../../src/support/collections.ts";

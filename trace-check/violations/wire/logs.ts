@@ -1,5 +1,5 @@
 /**
- * The leaders' logs, as far as messages show them: `Log` of spec/Wire.tla.
+ * The leaders' logs, as far as messages show them: `Log` of spec/checker/Wire.tla.
  *
  * One leader writes all entries of a term, in one stretch, behind one entry of an earlier term. So
  * the terms form a tree, and a log is a path in it. No log is kept entry by entry.

@@ -1,5 +1,5 @@
 /**
- * `LosesCommitted` of spec/Wire.tla: a pre-vote or a rejection shows that a server has lost a
+ * `LosesCommitted` of spec/checker/Wire.tla: a pre-vote or a rejection shows that a server has lost a
  * committed entry which it has acknowledged. No leader can have told it to remove such an entry.
  */
 

@@ -1,4 +1,4 @@
-/** The voters at each place in a log, and their quorums: "Voters" in spec/Wire.tla. */
+/** The voters at each place in a log, and their quorums: "Voters" in spec/checker/Wire.tla. */
 
 import { byKey, firstPosition } from "../../../src/support/collections.ts";
 import type { Facts } from "./facts.ts";
@@ -142,7 +142,7 @@ export class Members {
     return this.#phases.get(term)?.before ?? this.at(this.#findElectedEnd(term));
   }
 
-  /** `ElectedWith` of spec/Wire.tla. */
+  /** `ElectedWith` of spec/checker/Wire.tla. */
   #findElectedEnd(term: number): LogPoint | undefined {
     const end = this.#logs.endOf(term);
     const leader = this.#facts.leaders.get(term)?.server;
@@ -219,7 +219,7 @@ export class Members {
   }
 }
 
-/** The most voters among which one may commit without a message: `Loners` of spec/Wire.tla. */
+/** The most voters among which one may commit without a message: `Loners` of spec/checker/Wire.tla. */
 function maxVotersToActAlone(commitQuorum: number | null, mayRemove: boolean): number {
   if (commitQuorum === 1) return Number.POSITIVE_INFINITY;
   // One of two voters may remove the other, in an entry that it never sends.

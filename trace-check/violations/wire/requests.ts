@@ -1,4 +1,4 @@
-/** Finds the requests that a reply may answer: `Answers` of spec/Wire.tla. */
+/** Finds the requests that a reply may answer: `Answers` of spec/checker/Wire.tla. */
 import { FormatError } from "../../../src/trace/error.ts";
 import { Recent } from "../../kernel/recent.ts";
 import { toKey } from "../../kernel/same-message.ts";

@@ -1,4 +1,4 @@
-/** The rules of spec/Wire.tla, in words, and the values that each reads. */
+/** The rules of spec/checker/Wire.tla, in words, and the values that each reads. */
 import type { WireRule } from "./rule.ts";
 import { CLIENT_HARMS, STALL_RULES } from "./service-rules.ts";
 

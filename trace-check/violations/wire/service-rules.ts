@@ -1,4 +1,4 @@
-/** What a chaos test demands of the service, in words. spec/ServiceHistory.tla has the rules for clients. */
+/** What a chaos test demands of the service, in words. spec/checker/ServiceHistory.tla has the rules for clients. */
 import type { StallName } from "../../read/wire/observed.ts";
 import type { WireRule } from "./rule.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Checks what the clients of a chaos test have seen, by spec/ServiceHistory.tla. The state machine is
+ * Checks what the clients of a chaos test have seen, by spec/checker/ServiceHistory.tla. The state machine is
  * the list of its commands, and each command is unique. So each state shows their order, and no
  * search is needed. A command may run twice, because the network may repeat a forwarded one.
  */

@@ -1,5 +1,5 @@
 /**
- * What a message of an unknown type may say about commits: `MayTell` of spec/Wire.tla. No name of a
+ * What a message of an unknown type may say about commits: `MayTell` of spec/checker/Wire.tla. No name of a
  * field shows what it means, so only the sender's own lines limit that.
  */
 

@@ -15,7 +15,7 @@ export interface Sources {
   readonly version: string;
 }
 
-/** A rule as spec/rules.json has it. */
+/** A rule as spec/data/rules.json has it. */
 export interface RuleWords {
   readonly name: RuleName;
   readonly kind: "safety" | "liveness" | "cost";

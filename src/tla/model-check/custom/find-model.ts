@@ -5,9 +5,10 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
 import { keepWhole } from "../../../support/keep-whole.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
+import { COPIES_FILE } from "../../edits/accepted.ts";
 import { RefusedError } from "../../engine/errors.ts";
 import { requireUtf8 } from "../../setup/read-modules.ts";
-import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
+import { findFile, foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { describeMissingModule, ignoredText } from "./ignored-text.ts";
 import { unpackModules } from "./jar-modules.ts";
 import { requireCurrentSafeRaft } from "./safe-raft.ts";
@@ -96,7 +97,7 @@ export function findCustomModel(
 /** The folders of a whole copy of `spec/`. Another project may also have a folder `models`. */
 function copyAround(folder: string): readonly string[] {
   const around = foldersAround(folder);
-  return around.length >= specFolders().length ? around : [];
+  return findFile(COPIES_FILE, around) === undefined ? [] : around;
 }
 
 function readJar(jar: string): string {

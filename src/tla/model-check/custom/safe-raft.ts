@@ -20,7 +20,7 @@ export function requireCurrentSafeRaft({ model, folder, libraries }: CustomModel
   if (asked === undefined) return;
   // The user's own copy counts. `--export` writes one.
   const file = readModules(model.module, [folder, ...libraries]).get("SafeRaft")?.file;
-  if (file === undefined || dirname(file) !== join(packageFolder(), "spec")) return;
+  if (file === undefined || dirname(file) !== join(packageFolder(), "spec", "checker")) return;
   throw new RefusedError(
     `A comment asks for SafeRaft ${asked}, but Lockstep has only the current text, with more steps. Remove the comment to check that. Or put the SafeRaft.tla of that release beside your module.`,
   );

@@ -1,4 +1,4 @@
-/** Whole servers meet the bound of spec/RaftRoundTrip.tla. docs/measurements.md states these bounds. */
+/** Whole servers meet the bound of spec/extensions/RaftRoundTrip.tla. docs/measurements.md states these bounds. */
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { estimateBytes } from "../../../../src/server/host/compaction.ts";
 import { COMMAND, MINORITIES, type Scenario, SMALL_LIMITS } from "./scenario.ts";

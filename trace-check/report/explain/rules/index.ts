@@ -4,7 +4,7 @@ import { RAFT_RULES } from "./raft-rules.ts";
 import type { DescribedRule, Rule } from "./rule.ts";
 import { CLIENT_RULES, SAFE_RULES } from "./safe-rules.ts";
 
-/** The rules whose sentences are not in spec/rules.json. */
+/** The rules whose sentences are not in spec/data/rules.json. */
 export const DESCRIBED_RULES: Readonly<Record<string, DescribedRule>> = {
   ...GUARDS,
   ...SAFE_RULES,

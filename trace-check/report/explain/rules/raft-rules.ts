@@ -1,4 +1,4 @@
-/** The rules of Raft.tla and of the modules on top. Their sentences are in spec/rules.json. */
+/** The rules of Raft.tla and of the modules on top. Their sentences are in spec/data/rules.json. */
 import { RULE, RULES, type RuleName } from "../../../../src/trace/protocol/index.ts";
 import * as facts from "../facts.ts";
 import { COMMITS_ITSELF, OTHER_CHANGES, type Rule, type SafeDesign } from "./rule.ts";

@@ -24,7 +24,7 @@ export interface Rule {
   readonly hints?: readonly string[];
 }
 
-/** A rule that spec/rules.json does not have, with its section of the paper and its sentence. */
+/** A rule that spec/data/rules.json does not have, with its section of the paper and its sentence. */
 export interface DescribedRule extends Rule {
   readonly section: string;
   readonly sentence: string;

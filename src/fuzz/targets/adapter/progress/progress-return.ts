@@ -11,7 +11,7 @@ import type { Phase } from "./phase.ts";
 import { canDoWithout } from "./quorums.ts";
 import { awaitSteadyLeader } from "./steady-leader.ts";
 
-/** The property of spec/RaftPreVote.tla. */
+/** The property of spec/extensions/RaftPreVote.tla. */
 export const NEW_TERMS_HAVE_CAUSE = "NewTermsHaveCause";
 
 /** In election timeouts: how long the server is cut off, and how long only its pre-votes get through. */

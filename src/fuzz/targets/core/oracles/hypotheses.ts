@@ -1,6 +1,6 @@
 /**
  * The theorem of availability has hypotheses about a server's own steps: number 4 of
- * `spec/RaftAvailability.tla`, and a part of number 5. The core must keep them in every call, also
+ * `spec/extensions/RaftAvailability.tla`, and a part of number 5. The core must keep them in every call, also
  * under faults. A violation has the name of the operator there.
  */
 import type { Message, Server, ServerId } from "../../../../core/index.ts";

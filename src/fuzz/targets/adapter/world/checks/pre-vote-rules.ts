@@ -116,7 +116,7 @@ export class PreVoteRules {
     return broken
       .filter(({ rule }) => offers[OF_A_STICKY_LEADER.includes(rule) ? "stickyLeader" : "preVotes"])
       .map(({ rule, text }) => {
-        const advice = `${PRE_VOTE_RULES[rule]} (${rule} in spec/RaftPreVote.tla)`;
+        const advice = `${PRE_VOTE_RULES[rule]} (${rule} in spec/extensions/RaftPreVote.tla)`;
         const violation = { property: rule, explanation: text, advice };
         const isSendersTerm = host.state.term === sendersTerm && / to term /.test(text);
         return rule === "HandleQuestion" && isSendersTerm

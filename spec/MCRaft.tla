@@ -1,7 +1,12 @@
 ------------------------------- MODULE MCRaft -------------------------------
 (***************************************************************************)
-(* What every model of Raft for TLC shares: the bounds that make it        *)
-(* finite.                                                                 *)
+(* The bounds that make Raft finite for TLC.  Most models extend this      *)
+(* module.  With MCRaft.cfg it is a model itself:                          *)
+(*                                                                         *)
+(*     java -cp tla2tools.jar tlc2.TLC MCRaft                              *)
+(*                                                                         *)
+(* That tries every order of steps of Spec, with two servers and one term. *)
+(* It grows fast with more.  To test an edit, use MCFirst.                 *)
 (***************************************************************************)
 EXTENDS RaftProperties, TLC
 
