@@ -117,6 +117,11 @@ export class Actions {
     return this.write(passed, carried.context, extent, then);
   }
 
+  /** The variables of a formula that is only a variable, or nested tuples of them. Otherwise null. */
+  variablesIn({ expression, context }: Formula): readonly string[] | null {
+    return this.#assignments.variablesIn(expression, context)?.map((each) => each.variable) ?? null;
+  }
+
   #let(expression: LetExpression, context: Context, extent: Extent, then: Then): string {
     const { preparations, inner } = bindDefinitions(this.#writer, expression, context, "states");
     const body = this.write(expression.body, inner, extent, then);
@@ -340,7 +345,7 @@ export class Actions {
         const written = this.#writer.output.block(within);
         const elements = this.#elements(domain, expression, context);
         return (
-          this.#writer.sites?.writeLoop(name, elements, written) ??
+          this.#writer.sites?.writeLoop(name, domain, elements, written) ??
           `for (const ${name} of ${elements}) {\n${indent(written)}\n}`
         );
       };

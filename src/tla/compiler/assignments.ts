@@ -180,7 +180,7 @@ export class Assignments {
    */
   unchanged(operand: Argument, context: Context, then: Then): string {
     // An initial predicate has no next state, and nothing is assigned under a prime.
-    const found = context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
+    const found = context.isInitial || context.isPrimed ? null : this.variablesIn(operand, context);
     if (found === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
     const variables = found.map(({ variable }) => variable);
     for (const variable of variables) this.#conjuncts.register(operand, variable, "variable");
@@ -262,7 +262,7 @@ export class Assignments {
   }
 
   /** The variables in a tuple, through definitions. Null if it has anything but variables. */
-  #variables(
+  variablesIn(
     argument: Argument,
     context: Context,
   ): readonly (Formula & { variable: string })[] | null {
@@ -270,14 +270,14 @@ export class Assignments {
     const variable = this.#assignedVariable(argument, { ...context, isPrimed: true });
     if (variable !== null) return [{ variable, expression: argument, context }];
     const named = substitutionOf(argument, context);
-    if (named !== null) return this.#variables(named.expression, named.context);
+    if (named !== null) return this.variablesIn(named.expression, named.context);
     if (argument.kind !== "apply") return null;
     const { operands } = argument;
     if (formOf(argument) === "tuple") {
-      const parts = operands.map((operand) => this.#variables(operand, context));
+      const parts = operands.map((operand) => this.variablesIn(operand, context));
       return parts.every((part) => part !== null) ? parts.flat() : null;
     }
     const body = this.#bodyOf(argument, context);
-    return body === null ? null : this.#variables(body.expression, body.context);
+    return body === null ? null : this.variablesIn(body.expression, body.context);
   }
 }

@@ -18,6 +18,8 @@ export interface Code {
   readonly position?: string;
   /** In cached code: the variable or its element, if the code only reads that. */
   readonly path?: Path;
+  /** The same, if the code is the DOMAIN of that. */
+  readonly domainOf?: Path;
 }
 
 /** A variable, or an element of one. */
@@ -26,6 +28,8 @@ export interface Path {
   /** The variable's position among the variables. */
   readonly variable: number;
   readonly keys: readonly Code[];
+  /** The name of a change, if the variable is read as it is after that: see changes.ts. */
+  readonly change?: string;
 }
 
 /** JavaScript that may take time or fail, unless `isAtomic` is true. */

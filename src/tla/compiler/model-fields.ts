@@ -66,6 +66,7 @@ export class ModelFields {
     const assumed = analysis.spec.assumptions.map((expression) => ({ expression, context: TOP }));
     const isCached = this.#expressions.sites !== null;
     const live = properties.filter(({ behavior }) => behavior.temporal.length > 0);
+    const viewed = view === null ? null : this.#actions.variablesIn(this.formula(view));
     return {
       init: specified === null || isCached ? "null" : this.#init(specified),
       next: specified === null ? "null" : this.#next(specified),
@@ -79,6 +80,7 @@ export class ModelFields {
       actionConstraints: list(configuration.actionConstraints.map(ofStepByName)),
       symmetry: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
       view: view === null ? "null" : this.#output.arrow(["now"], () => this.#value(view)),
+      ...(viewed !== null && { viewed: JSON.stringify(viewed) }),
       checkDeadlock: String(configuration.checkDeadlock),
       assumptions: list([
         ...assumed.map((formula) => this.#predicate([], formula)),

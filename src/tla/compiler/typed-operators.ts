@@ -2,7 +2,7 @@
  * Typing rules for operators: the type of the result, and simpler code for operands of known types.
  */
 import type { Code } from "./code.ts";
-import { variableInBothStates } from "./paths.ts";
+import { askMembership, askSize, variableInBothStates } from "./paths.ts";
 import { isAllServers } from "./shapes.ts";
 import { join, kindOf, partOf, primitiveOf, type Type } from "./types.ts";
 
@@ -30,6 +30,11 @@ const RULES: Readonly<Record<string, Rule>> = {
   greater: comparison(">"),
   greaterOrEqual: comparison(">="),
   // Sets.
+  DOMAIN: ({ path }) => (path === undefined ? null : { domainOf: path }),
+  Cardinality: (a) => {
+    const js = askSize(a);
+    return js === null ? null : { js };
+  },
   BOOLEAN: () => set("boolean"),
   STRING: () => set("string"),
   Nat: () => set("number"),
@@ -85,6 +90,8 @@ export function equality(a: Code, b: Code): string {
 
 /** x \in set. */
 export function membership(element: Code, set: Code): string {
+  const asked = askMembership(element, set);
+  if (asked !== null) return asked;
   if (set.js === "R.Nat" && areNumbers(element)) return `(${element.js} >= 0)`;
   return kindOf(set.type) === "set"
     ? `${set.js}.has(${element.js})`

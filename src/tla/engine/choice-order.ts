@@ -1,5 +1,5 @@
 /** Whether TLC's order of two values is certain. Only then is it known which one CHOOSE takes. */
-import { equal } from "./compare.ts";
+import { equal, isSameDomain } from "./compare.ts";
 import { FunctionValue, ModelValue, SetValue, type Value } from "./values.ts";
 
 /**
@@ -26,7 +26,7 @@ export function isOrderCertain(a: Value, b: Value): boolean {
   }
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   // `compare` orders different domains by their keys or kinds, which need not be TLC's order.
-  if (a.domain !== b.domain) return false;
+  if (!isSameDomain(a.domain, b.domain)) return false;
   // The first difference decides. Only in a sequence is it known which of several TLC meets first.
   if (a.domain.kind === "tuple") {
     let i = 0;

@@ -1,7 +1,15 @@
 /** Equality, and TLC's order of values. Like TLC, both throw for values of different kinds. */
-import { type EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
+import { EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
 import { show } from "./show.ts";
-import { FunctionValue, forced, LazyFunction, ModelValue, SetValue, type Value } from "./values.ts";
+import {
+  type Domain,
+  FunctionValue,
+  forced,
+  LazyFunction,
+  ModelValue,
+  SetValue,
+  type Value,
+} from "./values.ts";
 
 /** The kind of a value in TLC's messages. */
 export function kindOf(value: Value): string {
@@ -63,9 +71,27 @@ function differFromModelValue(a: Value, b: Value): false {
   return false;
 }
 
+/** Whether two domains have the same keys. It never throws. */
+export function isSameDomain(a: Domain, b: Domain): boolean {
+  if (a === b) return true;
+  return a.era !== b.era && a.kind === "function" && b.kind === "function" && hasKeys(a, b.keys());
+}
+
+/** Whether a domain has exactly these sorted keys. It never throws. */
+export function hasKeys(domain: Domain, keys: readonly Value[]): boolean {
+  if (domain.size !== keys.length) return false;
+  try {
+    return keys.every((key, position) => equal(key, domain.key(position)));
+  } catch (error) {
+    // The spec did not ask for this comparison. Keys that cannot be compared are just different.
+    if (error instanceof EvaluationError) return false;
+    throw error;
+  }
+}
+
 /** The arrays may be longer than the domain, so only the domain says how many values count. */
 function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
-  if (a.domain !== b.domain) return differByDomain(a, b);
+  if (!isSameDomain(a.domain, b.domain)) return differByDomain(a, b);
   const these = a.values;
   const those = b.values;
   if (these === those) return true;

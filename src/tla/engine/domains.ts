@@ -1,9 +1,9 @@
 /**
- * Domains of functions. Equal domains are the same object, for as long as the process runs. The
- * engine compares domains with `===`, so a second copy would make equal functions differ.
+ * Domains of functions. Equal domains of sequences, or of records, are the same object for as long as
+ * the process runs. There is no end to the other domains, such as those of bags. They are the same
+ * object only within one *era*, so compare them with `isSameDomain` of compare.ts.
  */
-import { equal, find } from "./compare.ts";
-import { EvaluationError } from "./errors.ts";
+import { find, hasKeys } from "./compare.ts";
 import { hashLane } from "./hash.ts";
 import { Domain, type Value } from "./values.ts";
 
@@ -145,36 +145,40 @@ export function recordDomain(names: readonly string[]): Domain {
  */
 const functionDomains = new Map<number, Domain[]>();
 
-/** The domain with these sorted, distinct keys. Equal domains are the same object. */
+/** An era ends when its domains have so many keys. The table then starts again, empty. */
+export const KEYS_OF_ERA = 1 << 19;
+
+const era = { number: 0, keys: 0 };
+
+function countKeys(count: number): void {
+  if (era.keys > KEYS_OF_ERA) {
+    functionDomains.clear();
+    era.number++;
+    era.keys = 0;
+  }
+  era.keys += count;
+}
+
+/** The domain with these sorted, distinct keys. */
 export function domainOf(keys: readonly Value[]): Domain {
   // This test comes first, so that the empty function is the empty sequence and not a record.
   if (keys.every((key, position) => key === position + 1)) return tupleDomain(keys.length);
   if (keys.every((key) => typeof key === "string")) return recordDomain(keys);
   let hash = keys.length;
   for (const key of keys) hash = (Math.imul(hash, 31) + hashLane(key)) | 0;
-  const others = functionDomains.get(hash) ?? [];
-  const known = others.find((domain) => sameKeys(domain, keys));
+  const known = functionDomains.get(hash)?.find((domain) => hasKeys(domain, keys));
   if (known !== undefined) return known;
+  countKeys(keys.length);
   const domain = keys.some(isCompound)
     ? new SortedDomain(keys)
     : new SimpleDomain("function", keys);
+  domain.era = era.number;
   // The newest comes first, so that a model finds its own domain before those of earlier models.
-  functionDomains.set(hash, [domain, ...others]);
+  functionDomains.set(hash, [domain, ...(functionDomains.get(hash) ?? [])]);
   return domain;
 }
 
 /** Whether `===` may miss an equal key. Among objects, only a model value has an `index`. */
 function isCompound(key: Value): boolean {
   return typeof key === "object" && !("index" in key);
-}
-
-function sameKeys(domain: Domain, keys: readonly Value[]): boolean {
-  if (domain.size !== keys.length) return false;
-  try {
-    return keys.every((key, position) => equal(key, domain.key(position)));
-  } catch (error) {
-    // The spec did not ask for this comparison. Keys that cannot be compared are just different.
-    if (error instanceof EvaluationError) return false;
-    throw error;
-  }
 }

@@ -2,7 +2,7 @@
  * Sets that are stored as a membership rule: Nat, STRING, Seq(S), SUBSET S, [S -> T], [name : S], S
  * \X T, and sets built from those. They are enumerated only when that is needed.
  */
-import { equal, isUntypedModelValue } from "./compare.ts";
+import { equal, isSameDomain, isUntypedModelValue } from "./compare.ts";
 import { recordDomain, tupleDomain } from "./domains.ts";
 import { EvaluationError, RefusedError, uncertain } from "./errors.ts";
 import { EMPTY_SET, ListedSet, setOf } from "./listed-set.ts";
@@ -263,9 +263,9 @@ export function functionsOf(from: Value, to: Value): SetValue {
           `Attempted to check if ${show(candidate)}, not a function, is in a set of functions.`,
         );
       }
-      if (candidate.domain === domainOfSet(keys))
+      if (isSameDomain(candidate.domain, domainOfSet(keys)))
         return candidate.list().every((value) => values.has(value));
-      // Equal domains are one object, so the candidate has other keys. `equal` is here to throw.
+      // The candidate has other keys. `equal` is here to throw.
       // It gives false, unless the two domains cannot be compared.
       return equal(new ListedSet(candidate.domain.keys()), keys);
     },

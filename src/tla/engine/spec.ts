@@ -96,6 +96,8 @@ export interface CompiledSpec {
   readonly actionConstraints: readonly StepPredicate[];
   readonly symmetry: (() => Value) | null;
   readonly view: Functions["view"] | null;
+  /** The variables of the view, if it is nothing but tuples of them. */
+  readonly viewed?: readonly string[];
   readonly checkDeadlock: boolean;
   readonly assumptions: readonly (() => boolean)[];
   readonly operators: Readonly<Record<string, Operator>>;

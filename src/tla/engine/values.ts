@@ -5,8 +5,8 @@
  *
  * - A value never changes its meaning, so states share values, and values cache their hashes.
  *   Constructors keep the array that they get. Only sequences.ts may append to one afterwards.
- * - Equal domains are the same object (domains.ts), so `===` compares them. Equal functions or sets
- *   may be different objects: use `equal` from compare.ts.
+ * - Equal domains of sequences and records are the same object (domains.ts). Other equal values may
+ *   be different objects: use `equal` and `isSameDomain` from compare.ts.
  * - "In order" means the order of `compare`. It follows TLC's, but TLC may order strings and model
  *   values differently. choice-order.ts says when the two certainly agree.
  *
@@ -65,6 +65,8 @@ export abstract class Domain implements Numbered {
   /** The position of a key, from 0; -1 where it is not in the domain. */
   abstract position(key: Value): number;
   abstract key(position: number): Value;
+  /** Two domains of one era are equal only if they are one object: see domains.ts. */
+  era = 0;
   /** Its keys as a set, cached by `domain` in functions.ts. */
   set: SetValue | null = null;
   /**

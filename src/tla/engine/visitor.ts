@@ -274,8 +274,9 @@ export class Visitor {
   identify(state: State): [lane1: number, lane2: number] {
     const identity = this.#identity;
     this.#number(state);
-    if (this.#model.view === null) identity.ofState(this.step.after);
-    else identity.ofView(this.#model.view(state), true);
+    const { view } = this.#model;
+    if (view === null || !identity.needsView) identity.ofState(this.step.after);
+    else identity.ofView(view(state), true);
     return [identity.lane1, identity.lane2];
   }
 
@@ -331,9 +332,9 @@ export class Visitor {
   #isNew(choice: number): boolean {
     const identity = this.#identity;
     const { view } = this.#model;
-    if (view === null) identity.ofState(this.step.after);
+    if (view !== null) this.evaluating = "VIEW";
+    if (view === null || !identity.needsView) identity.ofState(this.step.after);
     else {
-      this.evaluating = "VIEW";
       const cached = this.#cached?.view() ?? null;
       if (cached === null || !identity.ofView(cached, false))
         identity.ofView(view(this.#stateOf(this.step.after)), true);

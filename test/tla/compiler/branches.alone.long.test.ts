@@ -19,6 +19,9 @@ async function compileGenerated(folder: string): Promise<void> {
   const { compileTexts } = await import("../liveness/both-engines.ts");
   const { makeFairModel } = await import("../liveness/random-fair-models.ts");
   for (let seed = 1; seed <= 100; seed++) compileTexts(makeFairModel(seed)).cached?.();
+  const { bagModel, SEEN_THROUGH, TRAPS } = await import("../engine/bag-models.ts");
+  const { smallModel } = await import("../engine/small-models.ts");
+  for (const bag of [...SEEN_THROUGH, ...TRAPS]) (await smallModel(bagModel(bag))).cached?.();
   const checker = await locateModelChecker(process.env);
   const evaluators = await Evaluators.in(folder, checker);
   evaluators.engine(singleQuestions(evaluators, 4));

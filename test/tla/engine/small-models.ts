@@ -24,11 +24,18 @@ export interface SmallModel {
   readonly settings?: string;
   /** The text of the module Inner. */
   readonly inner?: string;
+  /** The standard modules that it needs besides Integers, Sequences and TLC. */
+  readonly modules?: readonly string[];
 }
 
-function modulesOf({ text, inner = "" }: SmallModel): Readonly<Record<string, string>> {
+function modulesOf({
+  text,
+  inner = "",
+  modules = [],
+}: SmallModel): Readonly<Record<string, string>> {
+  const extended = ["Integers", "Sequences", "TLC", ...modules].join(", ");
   const module = (name: string, body: string) =>
-    `---- MODULE ${name} ----\nEXTENDS Integers, Sequences, TLC\nVARIABLE x\n${body.replace(/^ +/gm, "")}\n====\n`;
+    `---- MODULE ${name} ----\nEXTENDS ${extended}\nVARIABLE x\n${body.replace(/^ +/gm, "")}\n====\n`;
   return { Small: module("Small", text), Inner: module("Inner", inner) };
 }
 

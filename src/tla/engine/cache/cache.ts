@@ -8,15 +8,17 @@
 
 import { equal } from "../compare.ts";
 import { type ActionCode, isEnabled } from "../enabled.ts";
-import { apply, tuple } from "../functions.ts";
+import { apply, domain } from "../functions.ts";
 import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
 import { enumerated } from "../set-operators.ts";
 import type { Value } from "../values.ts";
 import { Calls, type Continuation } from "./calls.ts";
-import { changed, EXCEPT, overlaps } from "./changes.ts";
+import { changed } from "./changes.ts";
+import { Edits } from "./edits.ts";
 import { NotCached } from "./not-cached.ts";
 import { IS_SAME, READS, READS_NOTHING, VARIABLE } from "./queries.ts";
+import { answerOf, type Question } from "./questions.ts";
 import type { Recording } from "./recording.ts";
 import { type Capacity, Replay } from "./replay.ts";
 import { Site, type SiteCode } from "./site.ts";
@@ -25,6 +27,7 @@ import {
   ASSIGN_BY_QUERY,
   CHANGE,
   CHANGE_BY_QUERY,
+  EACH,
   EMIT,
   operation,
   PART,
@@ -35,6 +38,7 @@ import { KEPT, Trial } from "./trial.ts";
 
 export class Cache {
   readonly replay: Replay;
+  readonly edits: Edits = new Edits(this);
   readonly #coarseMisses: number;
   readonly #step: Step;
   readonly #now: Int32Array;
@@ -107,11 +111,10 @@ export class Cache {
     return this.#numbering.valueOf(number);
   }
 
-  /** Records the value of a query, unless the recording's whole variables determine it. */
+  /** Records the value of a query, unless it follows from the whole variables that were just read. */
   #test(query: number, number: number): void {
     const recording = this.#recording;
-    if (recording.isOn && !(recording.hasWhole && this.replay.isDetermined(query)))
-      recording.test(query, number);
+    if (recording.isOn && !this.replay.isDetermined(query)) recording.test(query, number);
   }
 
   /** `ENABLED action`, in the state `now`. */
@@ -152,8 +155,7 @@ export class Cache {
 
   /** `variable[key]...[key]`. The rest of the variable does not count as read. */
   readPath(state: Int32Array, variable: number, keys: readonly Value[]): Value {
-    const isFine =
-      this.#recording.isOn && !this.#recording.isCoarse && state !== this.#trial?.after;
+    const isFine = this.#recording.isOn && !this.#recording.isCoarse;
     const query = isFine ? this.#pathQuery(state, variable, keys) : NONE;
     const number = query === NONE ? NONE : this.replay.valueOf(query);
     if (number !== NONE) {
@@ -163,6 +165,23 @@ export class Cache {
     let value = this.read(state, variable);
     for (let i = 0; i < keys.length; i++) value = apply(value, keys[i] as Value);
     return value;
+  }
+
+  /** Asks about `variable[key]...[key]`. Only the answer counts as read: see questions.ts. */
+  ask(
+    question: Question,
+    operand: Value,
+    state: Int32Array,
+    variable: number,
+    keys: readonly Value[],
+  ): Value {
+    const whole = this.#recording.isCoarse ? NONE : this.#pathQuery(state, variable, keys);
+    const key = whole === NONE ? NONE : this.#numbering.numberOf(operand);
+    const query = key === NONE ? NONE : this.replay.queries.ofElement(whole, key, question);
+    const number = query === NONE ? NONE : this.replay.valueOf(query);
+    if (number === NONE) return answerOf(question, this.readPath(state, variable, keys), operand);
+    this.#test(query, number);
+    return this.#numbering.valueOf(number);
   }
 
   /** Whether a variable certainly has the same value in both states. False says nothing. */
@@ -179,31 +198,14 @@ export class Cache {
   }
 
   #pathQuery(state: Int32Array, variable: number, keys: readonly Value[]): number {
+    // The states of an ENABLED have no queries.
+    if (state !== this.#now && state !== this.#after) return NONE;
     let query = this.#variableQuery(state, variable);
     for (let i = 0; i < keys.length && query !== NONE; i++) {
       const key = this.#numbering.numberOf(keys[i] as Value);
       query = key === NONE ? NONE : this.replay.queries.ofElement(query, key);
     }
     return query;
-  }
-
-  /**
-   * Adds one clause of an EXCEPT to those before it, and returns them all: see changes.ts.
-   *
-   * @param value gives the new element. If it has a parameter, that is `@`.
-   */
-  clause(
-    before: Value[],
-    now: Int32Array,
-    variable: number,
-    keys: readonly Value[],
-    value: (old?: Value) => Value,
-  ): Value[] {
-    if (value.length === 0) return [...before, tuple([...keys, value()])];
-    const old = before.some((clause) => overlaps(clause, keys))
-      ? keys.reduce(apply, changed(this.read(now, variable), tuple([EXCEPT, ...before])))
-      : this.readPath(now, variable, keys);
-    return [...before, tuple([...keys, value(old)])];
   }
 
   /** The elements of a set that reads the next state. A lazy one would see that state change. */
@@ -238,6 +240,31 @@ export class Cache {
       if (query === NONE) site.code(...(operands as never[]));
       else this.#generatePart(query);
     }
+  }
+
+  /**
+   * `generateEach` for the elements of `variable[key]...[key]`, or for those of its DOMAIN. The caller
+   * then does not depend on that value.
+   */
+  generateOver(
+    site: Site,
+    operands: unknown[],
+    now: Int32Array,
+    variable: number,
+    keys: readonly Value[],
+    isOverKeys: boolean,
+  ): void {
+    const { queries, loops } = this.replay;
+    const first =
+      this.#assigned.length === 0 && this.#trial === null ? this.queryOf(site, operands) : NONE;
+    const source = first === NONE ? NONE : this.#pathQuery(now, variable, keys);
+    const loop = source === NONE ? NONE : queries.ofLoop(first, source, isOverKeys);
+    if (loop !== NONE && loops.generate(loop)) {
+      this.#recording.addLabelled(EACH, loop);
+      return;
+    }
+    const whole = this.readPath(now, variable, keys);
+    this.generateEach(site, operands, enumerated(isOverKeys ? domain(whole) : whole));
   }
 
   #generatePart(query: number): void {

@@ -3,11 +3,15 @@
  * of x, and x may have a new value in almost each state. The change reads only s and e, so it can be
  * cached.
  *
- * A change is a tuple. Its first element is its kind. For `EXCEPT` the others are its clauses, each a
- * tuple of the keys and the new element. For the other kinds the second element is the operand.
+ * A change is a tuple of *edits*, which are made in their order. An edit is a tuple of its kind and its
+ * operand. For `EXCEPT` the operands are the keys and the new element.
  */
-import { equal } from "../compare.ts";
-import { replaced } from "../functions.ts";
+import { bagDifference, bagSum } from "../bags.ts";
+import { compare } from "../compare.ts";
+import { apply, combine, domain, makeFunction, replaced } from "../functions.ts";
+import { setOf } from "../listed-set.ts";
+import type { Keys } from "../numbered/keys.ts";
+import { DOMAIN, SET } from "../numbered/kinds.ts";
 import { NONE, type Numbering } from "../numbered/numbering.ts";
 import { difference, union } from "../set-operators.ts";
 import { FunctionValue, type Value } from "../values.ts";
@@ -16,19 +20,47 @@ import { NotCached } from "./not-cached.ts";
 export const EXCEPT = 0;
 export const UNION = 1;
 export const DIFFERENCE = 2;
+/** `x @@ operand`. */
+export const COMBINE = 3;
+/** `[k \in DOMAIN x \ {operand} |-> x[k]]`. */
+export const REMOVE = 4;
+export const BAG_SUM = 5;
+export const BAG_DIFFERENCE = 6;
 
-/** Whether a clause changes the element at these keys, a part of it, or something that has it. */
-export function overlaps(clause: Value, keys: readonly Value[]): boolean {
-  const own = (clause as FunctionValue).list().slice(0, -1);
-  return own.every((key, i) => i >= keys.length || equal(key, keys[i] as Value));
+const OPERATIONS: Readonly<Record<number, (value: Value, operand: Value) => Value>> = {
+  [UNION]: union,
+  [DIFFERENCE]: difference,
+  [COMBINE]: combine,
+  [REMOVE]: (f, key) => makeFunction(difference(domain(f), setOf([key])), (k) => apply(f, k)),
+  [BAG_SUM]: bagSum,
+  [BAG_DIFFERENCE]: bagDifference,
+};
+
+function partsOf(tuple: Value): readonly Value[] {
+  return (tuple as FunctionValue).list();
 }
 
-/** A value after a change. A key outside its domain is left to the plain code. */
+/** Whether a change may affect the element at these keys, a part of it, or something that has it. */
+export function touches(change: Value, keys: readonly Value[]): boolean {
+  const isSame = (key: Value, i: number) =>
+    i >= keys.length || compare(key, keys[i] as Value) === 0;
+  return partsOf(change).some((edit) => {
+    const [kind, ...operands] = partsOf(edit);
+    const operand = operands[0] as Value;
+    if (kind === EXCEPT) return operands.slice(0, -1).every(isSame);
+    if (kind === REMOVE) return isSame(operand, 0);
+    if (kind !== COMBINE || !(operand instanceof FunctionValue)) return true;
+    return operand.domain.keys().some((key) => isSame(key, 0));
+  });
+}
+
+/** A value after a change. A key of an EXCEPT outside its domain is left to the plain code. */
 export function changed(value: Value, change: Value): Value {
-  const [kind, ...operands] = (change as FunctionValue).list();
-  if (kind === UNION) return union(value, operands[0] as Value);
-  if (kind === DIFFERENCE) return difference(value, operands[0] as Value);
-  return operands.reduce((all, clause) => withClause(all, (clause as FunctionValue).list()), value);
+  return partsOf(change).reduce((before, edit) => {
+    const [kind, ...operands] = partsOf(edit);
+    const operation = OPERATIONS[kind as number];
+    return operation ? operation(before, operands[0] as Value) : withClause(before, operands);
+  }, value);
 }
 
 function withClause(target: Value, [key, ...rest]: readonly Value[]): Value {
@@ -42,15 +74,20 @@ function withClause(target: Value, [key, ...rest]: readonly Value[]): Value {
 /** How many results are remembered. They should fit in the processor's cache. */
 const REMEMBERED = 1 << 16;
 
+/** The most keys that a `@@` adds one by one. */
+const MAX_INSERTED = 6;
+
 /** Applies changes to numbered values. */
 export class Changes {
   readonly #numbering: Numbering;
+  readonly #keys: Keys;
   /** Triples of a value, a change and the result. A new one replaces that in its slot. */
   readonly #results = new Int32Array(3 * REMEMBERED);
   readonly #row: number[] = [];
 
-  constructor(numbering: Numbering) {
+  constructor(numbering: Numbering, keys: Keys) {
     this.#numbering = numbering;
+    this.#keys = keys;
   }
 
   /** Call it when the numbering has restarted. */
@@ -74,22 +111,38 @@ export class Changes {
 
   #compute(value: number, change: number): number {
     const numbering = this.#numbering;
-    const parts = numbering.valueOf(change) as FunctionValue;
-    if (parts.values[0] !== EXCEPT)
-      return numbering.numberOfAssigned(changed(numbering.valueOf(value), parts));
     // The row of a tuple has its domain, and then its elements.
     const { words, starts } = numbering.rows;
     let result = value;
-    for (let at = (starts[change] as number) + 2; at < (starts[change + 1] as number); at++) {
-      const clause = words[at] as number;
-      const last = (starts[clause + 1] as number) - 1;
-      result = this.#withClause(result, (starts[clause] as number) + 1, last);
-    }
-    return result;
+    const end = starts[change + 1] as number;
+    for (let at = (starts[change] as number) + 1; at < end && result !== NONE; at++)
+      result = this.#withEdit(result, words[at] as number);
+    if (result !== NONE) return result;
+    return numbering.numberOfAssigned(changed(numbering.valueOf(value), numbering.valueOf(change)));
+  }
+
+  /** Makes an edit on rows, and builds no function. `NONE` if only `changed` can make it. */
+  #withEdit(target: number, edit: number): number {
+    const { words, starts } = this.#numbering.rows;
+    const start = starts[edit] as number;
+    const kind = this.#numbering.valueOf(words[start + 1] as number);
+    if (kind === EXCEPT)
+      return this.#withClause(target, start + 2, (starts[edit + 1] as number) - 1);
+    const operand = words[start + 2] as number;
+    if (kind === UNION || kind === DIFFERENCE) return this.#withMember(target, operand, kind);
+    if (this.#domainOf(target) < 0) return NONE;
+    if (kind === COMBINE) return this.#combined(target, operand);
+    return kind === REMOVE ? this.#without(target, operand) : NONE;
+  }
+
+  /** The number of a function's domain. It is negative for any other value. */
+  #domainOf(value: number): number {
+    const { words, starts } = this.#numbering.rows;
+    return words[starts[value] as number] as number;
   }
 
   /**
-   * `withClause` on rows. It builds no function.
+   * `withClause` on rows.
    *
    * @param at where the number of the next key is, among the words of the rows
    * @param last where that of the new element is
@@ -104,11 +157,62 @@ export class Changes {
     if (index < 0) throw new NotCached();
     const old = words[start + 1 + index] as number;
     const part = this.#withClause(old, at + 1, last);
-    if (part === old) return target;
+    return part === old ? target : this.#spliced(target, domain, index, 1, part);
+  }
+
+  /** Adds or removes the only element of a set. */
+  #withMember(target: number, other: number, kind: typeof UNION | typeof DIFFERENCE): number {
+    const { words, starts } = this.#numbering.rows;
+    const start = starts[other] as number;
+    const member = words[start + 1] as number;
+    const isSingle = words[start] === SET && starts[other + 1] === start + 2;
+    if (!isSingle || words[starts[target] as number] !== SET) return NONE;
+    if (!this.#keys.canSearch(target, member)) return NONE;
+    const index = this.#keys.find(target, member);
+    if (kind === UNION)
+      return index < 0 ? this.#spliced(target, SET, -1 - index, 0, member) : target;
+    return index < 0 ? target : this.#spliced(target, SET, index, 1, NONE);
+  }
+
+  #combined(target: number, other: number): number {
+    const added = this.#domainOf(other);
+    if (added < 0) return NONE;
+    const { words, starts } = this.#numbering.rows;
+    const size = (starts[other + 1] as number) - (starts[other] as number) - 1;
+    let result = target;
+    for (let i = 1; i <= size; i++) {
+      const key = words[(starts[added] as number) + i] as number;
+      const domain = this.#domainOf(result);
+      // Each new key makes two rows, so a long function is merged as a value.
+      if (size > MAX_INSERTED || !this.#keys.canSearch(domain, key)) return NONE;
+      const index = -1 - this.#keys.find(domain, key);
+      if (index < 0) continue;
+      const element = words[(starts[other] as number) + i] as number;
+      const larger = this.#spliced(domain, DOMAIN, index, 0, key);
+      result = this.#spliced(result, larger, index, 0, element);
+    }
+    return result;
+  }
+
+  #without(target: number, key: number): number {
+    const domain = this.#domainOf(target);
+    if (!this.#keys.canSearch(domain, key)) return NONE;
+    const index = this.#keys.find(domain, key);
+    if (index < 0) return target;
+    return this.#spliced(target, this.#spliced(domain, DOMAIN, index, 1, NONE), index, 1, NONE);
+  }
+
+  /** The number of a row with another first word, in which `part` replaces 0 or 1 parts at an index. */
+  #spliced(number: number, kind: number, index: number, removed: 0 | 1, part: number): number {
+    const { words, starts } = this.#numbering.rows;
+    const start = (starts[number] as number) + 1;
+    const end = starts[number + 1] as number;
     const row = this.#row;
-    const length = (starts[target + 1] as number) - start;
-    for (let i = 0; i < length; i++) row[i] = words[start + i] as number;
-    row[1 + index] = part;
-    return numbering.numberOfRow(row, length);
+    let length = 0;
+    row[length++] = kind;
+    for (let at = start; at < start + index; at++) row[length++] = words[at] as number;
+    if (part !== NONE) row[length++] = part;
+    for (let at = start + index + removed; at < end; at++) row[length++] = words[at] as number;
+    return this.#numbering.numberOfRow(row, length);
   }
 }

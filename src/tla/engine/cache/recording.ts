@@ -1,5 +1,4 @@
 /** The recordings of the sites that are running, the innermost last. trees.ts has their form. */
-import { VARIABLE } from "./queries.ts";
 import { KEEP, LABEL, operation, UNASSIGN, UNASSIGN_ALL } from "./trees.ts";
 
 /** How many variables one `KEEP` can name. */
@@ -26,8 +25,6 @@ export class Recording {
    * none, and so its tree stays short.
    */
   label = NO_LABEL;
-  /** Whether a test since `testsFrom` may be that of a whole variable. */
-  hasWhole = false;
   /** Where the last `KEEP` ends, while nothing follows it. */
   #endOfKeep = -1;
 
@@ -48,9 +45,7 @@ export class Recording {
 
   /** Notes the value of a query, unless that was done a moment ago. */
   test(query: number, value: number): void {
-    if (!this.isOn || this.hasTested(query)) return;
-    this.add(query, value);
-    if ((query & 3) === VARIABLE) this.hasWhole = true;
+    if (this.isOn && !this.hasTested(query)) this.add(query, value);
   }
 
   /** Whether the query was tested a moment ago, and no operation has followed. */

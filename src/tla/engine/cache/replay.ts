@@ -3,20 +3,23 @@
  * know the way, the site's code runs, and what it does is added to the tree.
  */
 
+import { Keys } from "../numbered/keys.ts";
 import { FALSE, NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import type { Step } from "../numbered/step.ts";
 import { Changes } from "./changes.ts";
+import { Loops } from "./loops.ts";
 import { NotCached } from "./not-cached.ts";
 import * as Q from "./queries.ts";
+import { numberOfAnswer, type Question } from "./questions.ts";
 import { NO_LABEL, Recording } from "./recording.ts";
 import type { Site } from "./site.ts";
 import * as Tree from "./trees.ts";
 
 // V8 builds constants of this module into the machine code, but loads imported ones at each use.
-const { ELEMENT, SITE, VARIABLE, READS_AFTER, READS_NOW } = Q;
+const { ELEMENT, LAST_OWNER, OWNER, QUESTION, SITE, VARIABLE, READS_AFTER, READS_NOW } = Q;
 const { LAST_DOMAIN, LAST_POSITION, LAST_WHOLE, READS, ROOT, SITE_NUMBER, TIME, VALUE, WHOLE } = Q;
 const { ASSIGN, ASSIGN_BY_QUERY, EMIT, END, KEEP, PART, RESULT, START, UNASSIGN, UNKNOWN } = Tree;
-const { CHANGE, CHANGE_BY_QUERY, LABEL, branch, kindOf, variableOf } = Tree;
+const { CHANGE, CHANGE_BY_QUERY, EACH, LABEL, branch, kindOf, variableOf } = Tree;
 
 /** How much a cache may hold before it starts again, or changes its form. */
 export interface Capacity {
@@ -34,6 +37,7 @@ export class Replay {
   readonly queries: Q.Queries;
   readonly recording = new Recording();
   readonly changes: Changes;
+  readonly loops: Loops;
   readonly sites: Site[] = [];
   /** The action that has started last. */
   action = 0;
@@ -45,6 +49,7 @@ export class Replay {
   #hasStaleTrees = false;
   readonly #step: Step;
   readonly #numbering: Numbering;
+  readonly #keys: Keys;
   readonly #trees: Tree.Trees;
   readonly #both: Int32Array;
   readonly #records: Int32Array;
@@ -68,7 +73,9 @@ export class Replay {
     this.#records = this.queries.records;
     this.#entries = this.#trees.entries;
     this.#both = step.both;
-    this.changes = new Changes(numbering);
+    this.#keys = new Keys(numbering);
+    this.changes = new Changes(numbering, this.#keys);
+    this.loops = new Loops(this, numbering);
   }
 
   /** Whether it is full, or has trees that would fail again and again. */
@@ -85,7 +92,9 @@ export class Replay {
   restart(): void {
     this.queries.restart();
     this.#trees.restart();
+    this.#keys.restart();
     this.changes.restart();
+    this.loops.restart();
     this.#times.fill(1);
     this.hasFailed = false;
     this.#hasStaleTrees = false;
@@ -100,6 +109,11 @@ export class Replay {
   /** Call it when the next state has changed. */
   afterChanged(): void {
     this.#times[READS_AFTER] = (this.#times[READS_AFTER] as number) + 1;
+  }
+
+  /** The site of a query of that kind. */
+  siteOf(query: number): Site {
+    return this.sites[this.#records[query + SITE_NUMBER] as number] as Site;
   }
 
   /** Whether a query's last value still holds. */
@@ -120,14 +134,36 @@ export class Replay {
    * A test of it would then always have the same result.
    */
   isDetermined(query: number): boolean {
+    return this.#followsFrom(query, this.#isReadWhole);
+  }
+
+  readonly #isReadWhole = (query: number): boolean =>
+    (query & 3) === VARIABLE && this.recording.hasTested(query);
+
+  /** Whether a part of an action is known to do nothing, for as long as one query keeps its value. */
+  isIdle(part: number, given: number): boolean {
+    const entries = this.#entries;
+    let position = this.#records[part + ROOT] as number;
+    while (position !== UNKNOWN && entries[position] !== END) {
+      const word = entries[position] as number;
+      if (word > 0 && this.#followsFrom(word, (query) => query === given))
+        position = this.#test(position);
+      else if (word === PART && this.isIdle(entries[position + 1] as number, given)) position += 2;
+      else return false;
+    }
+    return position !== UNKNOWN;
+  }
+
+  /** Whether the trees show that the value of a query follows from those of the given queries. */
+  #followsFrom(query: number, isGiven: (query: number) => boolean): boolean {
+    if (isGiven(query)) return true;
     const kind = query & 3;
-    if (kind === VARIABLE) return this.recording.hasTested(query);
-    if (kind === ELEMENT) return this.isDetermined(this.#records[query + WHOLE] as number);
+    if (kind === ELEMENT) return this.#followsFrom(this.#records[query + WHOLE] as number, isGiven);
     if (kind !== SITE) return false;
     const entries = this.#entries;
     let position = this.#records[query + ROOT] as number;
     while (position > UNKNOWN && entries[position] !== RESULT) {
-      if (!this.isDetermined(entries[position] as number)) return false;
+      if (!this.#followsFrom(entries[position] as number, isGiven)) return false;
       position = this.#test(position);
     }
     return position !== UNKNOWN;
@@ -140,31 +176,42 @@ export class Replay {
     return isSame ? TRUE : FALSE;
   }
 
-  /** An element of a variable that has not changed since it was last read. Otherwise `NONE`. */
-  #knownElement(query: number): number {
-    const records = this.#records;
-    const source = records[query + WHOLE] as number;
-    const isSame =
-      (source & 3) === VARIABLE && this.#both[source >> 2] === records[query + LAST_WHOLE];
-    return isSame ? (records[query + VALUE] as number) : NONE;
-  }
-
   #element(query: number): number {
     const records = this.#records;
+    const owner = this.#both[records[query + OWNER] as number] as number;
+    if (owner === records[query + LAST_OWNER]) return records[query + VALUE] as number;
+    return this.#renewElement(query, owner);
+  }
+
+  /** @param owner the value of the variable, which has changed since the element was last read */
+  #renewElement(query: number, owner: number): number {
+    const records = this.#records;
     const source = records[query + WHOLE] as number;
-    const whole =
-      (source & 3) === VARIABLE ? (this.#both[source >> 2] as number) : this.#element(source);
-    if (whole === records[query + LAST_WHOLE]) return records[query + VALUE] as number;
+    const whole = (source & 3) === VARIABLE ? owner : this.#element(source);
+    if (whole !== records[query + LAST_WHOLE]) {
+      records[query + VALUE] =
+        records[query + QUESTION] === 0 ? this.#partOf(query, whole) : this.#answer(query, whole);
+      records[query + LAST_WHOLE] = whole;
+    }
+    records[query + LAST_OWNER] = owner;
+    return records[query + VALUE] as number;
+  }
+
+  #partOf(query: number, whole: number): number {
+    const records = this.#records;
     const { words, starts } = this.#numbering.rows;
     const start = starts[whole] as number;
     const domain = words[start] as number;
     if (whole === NONE || domain < 0) return NONE;
     if (domain !== records[query + LAST_DOMAIN]) this.#locate(query, domain);
     const position = records[query + LAST_POSITION] as number;
-    const value = position < 0 ? NONE : (words[start + 1 + position] as number);
-    records[query + LAST_WHOLE] = whole;
-    records[query + VALUE] = value;
-    return value;
+    return position < 0 ? NONE : (words[start + 1 + position] as number);
+  }
+
+  #answer(query: number, whole: number): number {
+    const question = this.#records[query + QUESTION] as Question;
+    const operand = this.queries.operand(query, 1);
+    return numberOfAnswer(this.#numbering, this.#keys, question, whole, operand);
   }
 
   #locate(query: number, domain: number): void {
@@ -200,7 +247,7 @@ export class Replay {
     const kind = query & 3;
     let value: number;
     if (kind === VARIABLE) value = this.#both[query >> 2] as number;
-    else if (kind === ELEMENT) value = this.#knownElement(query) || this.#element(query);
+    else if (kind === ELEMENT) value = this.#element(query);
     else if (kind !== SITE) value = this.#isSame(query >> 2);
     else if (this.isKnown(query)) value = this.#records[query + VALUE] as number;
     else value = this.#valueOfSite(query);
@@ -212,7 +259,7 @@ export class Replay {
   /** Whether a part of an action has ended without reading the state, as for a message of another type. */
   isNeverEnabled(query: number): boolean {
     if (this.#entries[this.#records[query + ROOT] as number] !== END) return false;
-    (this.sites[this.#records[query + SITE_NUMBER] as number] as Site).hits++;
+    this.siteOf(query).hits++;
     return true;
   }
 
@@ -241,7 +288,9 @@ export class Replay {
       else if (word === PART) this.generate(operand);
       else if (word === EMIT) step.addSuccessor(this.action, this.label);
       else if (word === LABEL) this.label = operand;
-      else {
+      else if (word === EACH) {
+        if (!this.loops.generate(operand)) break;
+      } else {
         this.#change(word, operand);
         hasAssigned = true;
       }
@@ -297,8 +346,7 @@ export class Replay {
     const operands = new Array<never>(queries.operandCount(query));
     for (let i = 0; i < operands.length; i++)
       operands[i] = this.#operandOf(queries.operand(query, i)) as never;
-    const { isOn: wasOn, isCoarse: wasCoarse, end: from, testsFrom, label, hasWhole } = recording;
-    recording.hasWhole = false;
+    const { isOn: wasOn, isCoarse: wasCoarse, end: from, testsFrom, label } = recording;
     recording.label = NO_LABEL;
     recording.testsFrom = from;
     const isRecorded = site.pause === 0;
@@ -327,7 +375,6 @@ export class Replay {
       recording.end = from;
       recording.testsFrom = testsFrom;
       recording.label = label;
-      recording.hasWhole = hasWhole;
     }
   }
 }

@@ -37,6 +37,8 @@ export const CHANGE_BY_QUERY = -11;
 export const KEEP = -12;
 /** The next states get the label with this number, up to the end of the part. */
 export const LABEL = -13;
+/** The loop with this number generates its states: see loops.ts. */
+export const EACH = -14;
 
 /** The first word of an operation on a variable. */
 export function operation(kind: number, variable: number): number {

@@ -18,10 +18,17 @@ export class StateIdentity {
   /** By the length of the vectors. */
   readonly #identities: (Identity | undefined)[] = [];
   readonly #parts = new Int32Array(MAX_PARTS);
+  /** The positions of the variables that the view consists of. Null if it is more than that. */
+  readonly #viewed: readonly number[] | null;
+  /** Whether the view must be evaluated, and given to `ofView`. */
+  readonly needsView: boolean;
 
   constructor(spec: CompiledSpec, numbering: Numbering) {
     this.#numbering = numbering;
     this.#hashes = new ValueHashes(numbering, permutationsOf(spec));
+    const viewed = spec.viewed?.map((name) => spec.variables.indexOf(name)) ?? [];
+    this.#viewed = viewed.length > 0 && viewed.length <= MAX_PARTS ? viewed : null;
+    this.needsView = spec.view !== null && this.#viewed === null;
   }
 
   /** How many words the hashes of the values take. */
@@ -36,11 +43,17 @@ export class StateIdentity {
   }
 
   ofState(vector: Int32Array): void {
-    this.#compute(vector, vector.length);
+    const viewed = this.#viewed;
+    if (viewed === null) {
+      this.#compute(vector, vector.length);
+      return;
+    }
+    for (let i = 0; i < viewed.length; i++) this.#parts[i] = vector[viewed[i] as number] as number;
+    this.#compute(this.#parts, viewed.length);
   }
 
   /**
-   * A view is mostly a tuple of variables. Its parts are hashed as a vector, so that no value is
+   * A view is mostly a tuple. Its parts are hashed as a vector, so that no value is
    * numbered for each state.
    *
    * @param isSettled see `numberOfSettled`. Without it, the result is false for a lazy view.

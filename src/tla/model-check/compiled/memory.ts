@@ -16,7 +16,7 @@ const BYTES_TO_GROW = 24;
 const YOUNG_BYTES = 48 * MEGABYTE;
 
 /** To ask the system takes as long as a hundred states do. */
-const MILLISECONDS_A_CHECK = 10;
+const MILLISECONDS_A_CHECK = 50;
 
 /** Watches the memory of one search. */
 export class MemoryWatch {
