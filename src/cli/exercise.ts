@@ -1,10 +1,11 @@
 /** `lockstep exercise`: checks an answer to an exercise of the book, as the book's page does. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder, readPackageFile } from "../support/environment.ts";
 import { endingAtSignal } from "../support/exit-on-signals.ts";
 import { keepWhole } from "../support/keep-whole.ts";
+import { decodeText } from "../support/typed-text.ts";
 import { type AnswerVerdict, checkExercise } from "../teach/exercises/check.ts";
 import { CHECKSUMS } from "../teach/exercises/checksums.ts";
 import { EXERCISES, type Exercise, splitExercise } from "../teach/exercises/exercises.ts";
@@ -23,11 +24,12 @@ const SPECS = "docs/book/specs";
 const HELP = `Checks your answer to an exercise of the book. It needs no Java.
 Every answer passes that is safe in some small models, and does what the exercise asks.
 
-Usage: lockstep exercise ID [ANSWER] [--json]
+Usage: lockstep exercise ID [ANSWER | FILE] [--json]
 
 ID is one of ${EXERCISES.map(({ id }) => id).join(", ")}.
 ANSWER is a number or a name, if the exercise asks for one. Write any other answer into the
 exercise's .tla file, and run the command in the folder of that file: ${SPECS} in a clone.
+FILE is your own spec, for exercise 13. It may be in any folder.
 
 Options:
 ${optionsHelp(OPTIONS)}
@@ -35,6 +37,7 @@ ${optionsHelp(OPTIONS)}
 Examples:
   lockstep exercise 1a 12
   lockstep exercise 5
+  lockstep exercise 13 Move.tla
 
 Exit codes: 0 the answer is right; 1 it is wrong; 2 it is missing, or is not correct TLA+.
 `;
@@ -50,9 +53,9 @@ export const exerciseCommand: Command = {
     const exercise = EXERCISES.find((each) => each.id === id);
     if (exercise === undefined)
       throw badInput(`name one of the exercises: ${EXERCISES.map((each) => each.id).join(", ")}.`);
-    const files = Object.fromEntries(
-      Object.keys(CHECKSUMS).map((file) => [file, readSpecFile(file)]),
-    );
+    // A reader's own spec may have the name of one of the book's files.
+    const read = exercise.kind === "specification" ? readBookFile : readSpecFile;
+    const files = Object.fromEntries(Object.keys(CHECKSUMS).map((file) => [file, read(file)]));
     const attempt = { id: exercise.id, answer: answerTo(exercise, words), files };
     const parser = await parserInNode();
     const verdict = await endingAtSignal(() => checkExercise(parser, attempt));
@@ -69,11 +72,16 @@ export const exerciseCommand: Command = {
 
 /** A file of the current folder comes first, so that a change of it is not silently ignored. */
 function readSpecFile(file: string): string {
-  return existsSync(file) ? readFileSync(file, "utf8") : readPackageFile(`${SPECS}/${file}`);
+  return existsSync(file) ? readFileSync(file, "utf8") : readBookFile(file);
+}
+
+function readBookFile(file: string): string {
+  return readPackageFile(`${SPECS}/${file}`);
 }
 
 function answerTo(exercise: Exercise, words: readonly string[]): string {
   const command = keepWhole(`lockstep exercise ${exercise.id}`);
+  if (exercise.kind === "specification") return readOwnSpec(words, command);
   if (exercise.kind !== "definition") {
     if (words.length === 1) return words.join();
     const what = exercise.kind === "number" ? "a number" : `one of ${exercise.choices.join(", ")}`;
@@ -87,6 +95,14 @@ function answerTo(exercise: Exercise, words: readonly string[]): string {
   }
   // The checker reports a file that has lost its marks.
   return splitExercise(readSpecFile(file))?.answer ?? "";
+}
+
+function readOwnSpec([file, ...others]: readonly string[], command: string): string {
+  if (file === undefined || others.length > 0)
+    throw badInput(`write the name of your file after ${command}, such as Move.tla.`);
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+    throw badInput(`there is no file ${file}. Create it, and write your spec into it.`);
+  return decodeText(readFileSync(file));
 }
 
 const shown = (state: ShownStep["state"]): Record<string, string> =>

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeScratchFolder } from "../../src/support/scratch.ts";
-import { FILES } from "../docs/book/book.ts";
+import { ANSWERS, FILES } from "../docs/book/book.ts";
 import { lockstepAgain } from "./program.ts";
 
 test("checks the file in the current folder, without Java", async () => {
@@ -26,4 +26,17 @@ test("checks the file in the current folder, without Java", async () => {
   answer("r > last");
   const { exitCode, stdout } = await run("8", "--json");
   expect([exitCode, JSON.parse(stdout)]).toMatchObject([0, { exercise: "8", result: "right" }]);
+});
+
+test("checks the reader's own spec in a file of any name", async () => {
+  const { folder, remove } = makeScratchFolder("lockstep-exercise-");
+  onTestFinished(remove);
+  const run = () => lockstepAgain(["exercise", "13", "Shard.tla"], { cwd: folder });
+  const answer = ANSWERS.find(({ exercise }) => exercise === "13")?.answer ?? "";
+
+  expect(await run()).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("no file") });
+  writeFileSync(join(folder, "Shard.tla"), answer.replace("m.counter)", "0)"));
+  expect(await run()).toMatchObject({ exitCode: 1, stdout: expect.stringContaining("5  Install") });
+  writeFileSync(join(folder, "Shard.tla"), answer);
+  expect(await run()).toMatchObject({ exitCode: 0 });
 });

@@ -83,9 +83,12 @@ Replaced(f, m) == SubSeq(log[f], 1, m.prevLogIndex) \o m.entries
 
 FollowerReplaces == \E m \in Requests : Accept(m.to, m, Replaced(m.to, m))
 
-HasAll(f, m) == \A k \in 1..Len(m.entries) : Has(f, m.prevLogIndex + k, m.entries[k])
+HasFirst(f, m, n) == \A k \in 1..n : Has(f, m.prevLogIndex + k, m.entries[k])
 
-Merged(f, m) == IF HasAll(f, m) THEN log[f] ELSE Replaced(f, m)
+Merged(f, m) ==
+  LET same == Cardinality({n \in 1..Len(m.entries) : HasFirst(f, m, n)})
+      rest == SubSeq(m.entries, same + 1, Len(m.entries))
+  IN  IF rest = <<>> THEN log[f] ELSE SubSeq(log[f], 1, m.prevLogIndex + same) \o rest
 
 FollowerMerges == \E m \in Requests : Accept(m.to, m, Merged(m.to, m))
 

@@ -89,12 +89,12 @@ Covers(f, i, entry) == i > snapshotIndex[f] => Has(f, i, entry)
 
 Matched(m) == m.prevLogIndex + Len(m.entries)
 
+CoversFirst(f, m, n) == \A k \in 1..n : Covers(f, m.prevLogIndex + k, m.entries[k])
+
 Merged(f, m) ==
-  LET skipped == Max(0, snapshotIndex[f] - m.prevLogIndex)
-      rest == SubSeq(m.entries, skipped + 1, Len(m.entries))
-  IN  IF \A k \in 1..Len(m.entries) : Covers(f, m.prevLogIndex + k, m.entries[k])
-      THEN log[f]
-      ELSE SubSeq(log[f], 1, m.prevLogIndex + skipped) \o rest
+  LET same == Cardinality({n \in 1..Len(m.entries) : CoversFirst(f, m, n)})
+      rest == SubSeq(m.entries, same + 1, Len(m.entries))
+  IN  IF rest = <<>> THEN log[f] ELSE SubSeq(log[f], 1, m.prevLogIndex + same) \o rest
 
 AppendEntries(f, m) ==
   /\ Covers(f, m.prevLogIndex, m.prevLogTerm)

@@ -7,7 +7,8 @@
  * 3. knowledge.ts: the answer reads only what its server can know.
  * 4. criteria.ts: it is safe, and allows what the question asks for.
  *
- * answer-advice.ts keeps the advice on a mistake inside the answer.
+ * answer-advice.ts keeps the advice on a mistake inside the answer. The last exercise asks for a
+ * whole spec, and own-spec/ checks it.
  */
 import type { Progress } from "../../tla/engine/search.ts";
 import { type ModuleParser, textErrorOf } from "../../tla/model-check/texts/check-texts.ts";
@@ -18,6 +19,7 @@ import { checkDefinition } from "./check-definition.ts";
 import { WORD_CHECKERS } from "./check-word.ts";
 import { QUESTIONS } from "./criteria.ts";
 import { EXERCISES, splitExercise } from "./exercises.ts";
+import { checkOwnSpec } from "./own-spec/check-own-spec.ts";
 import { ChangedFileError, changeOfModel, originalModules } from "./unchanged.ts";
 import { type AnswerVerdict, type Attempt, unchecked } from "./verdict.ts";
 
@@ -43,6 +45,7 @@ export function checkExercise(
     Object.entries(files).map(([file, text]) => [file.replace(".tla", ""), text]),
   );
   try {
+    if (exercise.kind === "specification") return checkOwnSpec(parser, attempt, onProgress);
     if (exercise.kind !== "definition") {
       const answer = attempt.answer.trim();
       if (exercise.kind === "choice" && !exercise.choices.includes(answer)) {

@@ -3,6 +3,8 @@
 export type Exercise = { readonly id: string; readonly chapter: string } & (
   | { readonly kind: "definition"; readonly module: string }
   | { readonly kind: "number" }
+  /** The answer is a whole module, which the reader begins from an empty file. */
+  | { readonly kind: "specification" }
   | { readonly kind: "choice"; readonly choices: readonly string[] }
 );
 
@@ -52,6 +54,7 @@ export const EXERCISES: readonly Exercise[] = [
       "RecoveredVotedFor",
     ],
   },
+  { id: "13", chapter: "13-your-own-spec.md", kind: "specification" },
 ];
 
 /** The three parts of an exercise's module. The reader may edit only the answer. */

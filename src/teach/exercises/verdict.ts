@@ -4,7 +4,7 @@ import type { ShownStep, TextError } from "../../tla/model-check/texts/check-tex
 export interface Attempt {
   /** The `id` of one of `EXERCISES`. */
   readonly id: string;
-  /** The editable part of the exercise's module, or the number, or the choice. */
+  /** The editable part of the exercise's module, or the number, the choice or the whole module. */
   readonly answer: string;
   /** The texts of docs/book/specs by file name, such as `Commits.tla`. No `.cfg` is read. */
   readonly files: Readonly<Record<string, string>>;

@@ -15,6 +15,9 @@ export const PAGE_FILES = Object.keys(FILES).filter((file) => file.endsWith(".md
 
 export const CHAPTER_FILES = PAGE_FILES.filter((file) => /^\d/.test(file));
 
+/** The pages that quote specs, run them, and draw their counterexamples. */
+export const PAGES_WITH_MODELS = [...CHAPTER_FILES, "writes.md"];
+
 export function blocksIn(file: string): readonly Block[] {
   return blocksOf(FILES[file] ?? "");
 }
@@ -72,6 +75,8 @@ export function namedFiles(command: string): readonly string[] {
 
 /** The text of each file that a command on a model reads, with a definition as the reader's answer. */
 export function filesOf(command: string, definition?: string): Readonly<Record<string, string>> {
+  const [, own] = /exercise 13 (\S+)/.exec(command) ?? [];
+  if (own !== undefined) return { [own]: definition ?? "" };
   const named = namedFiles(command);
   const names = new Set([
     ...named,
@@ -84,7 +89,8 @@ export function filesOf(command: string, definition?: string): Readonly<Record<s
     const parts = splitExercise(text);
     files[name] = parts ? parts.before + (definition ?? parts.answer) + parts.after : text;
     const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(", ") ?? [];
-    for (const module of extended) names.add(`${module}.tla`);
+    const instances = [...text.matchAll(/\bINSTANCE (\w+)/g)].map(([, module]) => module);
+    for (const module of [...extended, ...instances]) names.add(`${module}.tla`);
   }
   return files;
 }

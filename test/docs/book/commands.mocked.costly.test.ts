@@ -19,7 +19,15 @@ import {
   replaceOutput,
   withoutTimes,
 } from "../documents.ts";
-import { answerTo, argumentsOf, blocksIn, CHAPTER_FILES, FILES, filesOf, SPECS } from "./book.ts";
+import {
+  answerTo,
+  argumentsOf,
+  blocksIn,
+  FILES,
+  filesOf,
+  PAGES_WITH_MODELS,
+  SPECS,
+} from "./book.ts";
 
 const IS_UPDATING = process.env.UPDATE_README === "1";
 
@@ -94,7 +102,7 @@ function partOf(printed: readonly string[], shown: readonly string[]): readonly 
   return [...(from > 0 ? [ELLIPSIS] : []), ...head, ...steps, ELLIPSIS];
 }
 
-describe.each([...CHAPTER_FILES, "answers.md"])("%s", (page) => {
+describe.each([...PAGES_WITH_MODELS, "answers.md"])("%s", (page) => {
   const blocks = consoleBlocks(FILES[page] ?? "");
 
   test.each(blocks.map((block) => [block.command, block] as const))(
@@ -117,7 +125,7 @@ describe.each([...CHAPTER_FILES, "answers.md"])("%s", (page) => {
 });
 
 /** A figure shows what the command above it has found. */
-const FIGURES = CHAPTER_FILES.flatMap((page) =>
+const FIGURES = PAGES_WITH_MODELS.flatMap((page) =>
   blocksIn(page).flatMap((block, index, blocks) => {
     const above = blocks
       .slice(0, index)

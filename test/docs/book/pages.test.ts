@@ -8,11 +8,19 @@ import {
 } from "../../../src/teach/explorer/page/book/links.ts";
 import { blocksOf, spansOf } from "../../../src/teach/explorer/page/book/markdown.ts";
 import { readDocument } from "../documents.ts";
-import { ANSWERS, blocksIn, CHAPTER_FILES, codeIn, FILES, PAGE_FILES } from "./book.ts";
+import {
+  ANSWERS,
+  blocksIn,
+  CHAPTER_FILES,
+  codeIn,
+  FILES,
+  PAGE_FILES,
+  PAGES_WITH_MODELS,
+} from "./book.ts";
 
 const textOf = (file: string): string => FILES[file] ?? "";
 
-describe.each(CHAPTER_FILES)("%s", (file) => {
+describe.each(PAGES_WITH_MODELS)("%s", (file) => {
   const blocks = blocksIn(file);
 
   test("names the file of each excerpt, and quotes it as it is", () => {
@@ -28,16 +36,19 @@ describe.each(CHAPTER_FILES)("%s", (file) => {
     }
   });
 
-  test("has a figure, a lesson, and exercises with answers", () => {
-    expect(blocks.map(({ kind }) => kind)).toContain("figure");
-    expect(textOf(file)).toContain("](lessons.md#");
-    const exercises = [...textOf(file).matchAll(/\*\*Exercise (\w+)\.\*\*[\s\S]*?```sh\n(.+)/g)];
-    expect(exercises).not.toEqual([]);
-    for (const [, exercise, command = ""] of exercises) {
-      const withAnswer = new RegExp(`^${command.replace(/\b(N|NAME|RULE)\b/, "\\w+")}$`);
-      expect(ANSWERS.find((answer) => answer.exercise === exercise)?.command).toMatch(withAnswer);
-    }
-  });
+  test.runIf(CHAPTER_FILES.includes(file))(
+    "has a figure, a lesson, and exercises with answers",
+    () => {
+      expect(blocks.map(({ kind }) => kind)).toContain("figure");
+      expect(textOf(file)).toContain("](lessons.md#");
+      const exercises = [...textOf(file).matchAll(/\*\*Exercise (\w+)\.\*\*[\s\S]*?```sh\n(.+)/g)];
+      expect(exercises).not.toEqual([]);
+      for (const [, exercise, command = ""] of exercises) {
+        const withAnswer = new RegExp(`^${command.replace(/\b(N|NAME|RULE)\b/, "\\w+")}$`);
+        expect(ANSWERS.find((answer) => answer.exercise === exercise)?.command).toMatch(withAnswer);
+      }
+    },
+  );
 });
 
 test("each sign of TLA+ is explained in the first chapter that shows it, or earlier", () => {

@@ -1,5 +1,6 @@
 /** Answers to the exercises besides the book's. Those in TLA+ are the text after the given `==`. */
 import type { Fault } from "../../../src/teach/exercises/check.ts";
+import { ALIAS, WITH_RETRIES } from "./own-specs.ts";
 
 export interface Answers {
   readonly right: readonly string[];
@@ -10,6 +11,8 @@ export interface Answers {
 const tla = String.raw;
 
 export const OTHER_ANSWERS: Readonly<Record<string, Answers>> = {
+  // own-spec.test.ts has more.
+  13: { right: [WITH_RETRIES], wrong: [[ALIAS, "forbidden", "does not follow from its log"]] },
   "1a": {
     right: [" 8 "],
     wrong: [

@@ -147,7 +147,7 @@ describe("around the answer", () => {
     ["8", "", { module: "Exercise8" }],
     ["1a", "eight", null],
     ["3", "TRUE", null],
-    ["13", "", null],
+    ["99", "", null],
   ])("exercise %s with %j is an error", (id, answer, place) => {
     const verdict = check(id, answer);
     expect(verdict).toMatchObject({ result: "error", place });

@@ -5,6 +5,8 @@ import { MANUAL } from "../../../tools/build/page.mjs";
 import { PAGE_FILES } from "../../docs/book/book.ts";
 import { isLong, sampled } from "../../sample.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
+import { WITH_RETRIES } from "../exercises/own-specs.ts";
+import { benchOf, check, press, write } from "./page-work.setup.ts";
 import { shownPage } from "./shown-page.ts";
 
 /** What is wider than the screen, or is a picture that was not loaded. */
@@ -49,6 +51,20 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
     const chapters = page.getByRole("navigation", { name: "Chapters" });
     await chapters.getByRole("link", { name: "12. From spec to code" }).click();
     await page.getByRole("group", { name: "Exercise 12" }).getByText("mystery").waitFor();
+  });
+
+  test("a spec of the reader's own begins empty, and is checked in the page", async () => {
+    const bench = benchOf(await chromium.open("#book=13-your-own-spec.md"), "Exercise 13");
+    expect(await check(bench)).toBe("error");
+    await bench.getByText("The file is empty.").waitFor();
+    const checkText = async (text: string, verdict: string) => {
+      await write(bench, text);
+      await press(bench, "Check");
+      await bench.getByText(verdict).waitFor();
+    };
+    await checkText(WITH_RETRIES.replace('!["B"] = m.n', '!["B"] = 0'), "A write is lost");
+    expect(await bench.locator(".state").innerText()).toContain("Shard!counter");
+    await checkText(WITH_RETRIES, "Your answer is right.");
   });
 
   test("the sliders of chapter 3 run elections on the core, and redraw the curve", async () => {

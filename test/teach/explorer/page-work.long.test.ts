@@ -14,7 +14,7 @@ import { EXERCISES } from "../../../src/teach/exercises/exercises.ts";
 import { tasksOf } from "../../../src/teach/explorer/page/book/work/tasks.ts";
 import { workAddress } from "../../../src/teach/explorer/page/book/work/work-link.ts";
 import { lockstepAgain } from "../../cli/program.ts";
-import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
+import { ANSWERS, FILES, PAGES_WITH_MODELS } from "../../docs/book/book.ts";
 import { consoleBlocks } from "../../docs/documents.ts";
 import { thin } from "../../sample.ts";
 import {
@@ -33,7 +33,9 @@ const SCREENS = {
   phone: { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true },
 } as const;
 
-const WITH_MODELS = CHAPTER_FILES.filter((file) => FILES[file]?.includes("$ npx lockstep model"));
+const WITH_MODELS = PAGES_WITH_MODELS.filter((file) =>
+  FILES[file]?.includes("$ npx lockstep model"),
+);
 
 const textIn = async (bench: Locator) => {
   await bench.scrollIntoViewIfNeeded();

@@ -106,6 +106,7 @@ function exerciseTask(exercise: Exercise, files: Files): Task | null {
     exercise,
     jobOf: (texts: Texts) => ({ exercise: { id, answer: texts[ANSWER] ?? "", files: specs } }),
   };
+  if (exercise.kind === "specification") return { ...task, given: { [ANSWER]: "" } };
   if (exercise.kind !== "definition") {
     const question = files[chapter]?.split(`**Exercise ${id}.**`)[1] ?? "";
     const [, linked = ""] = /\]\(specs\/([\w.]+)\)/.exec(question) ?? [];
@@ -132,7 +133,7 @@ function specsOf(files: Files): Texts {
   return Object.fromEntries(inSpecs.map(([path, text]) => [path.slice("specs/".length), text]));
 }
 
-/** A module, and then the modules of the book that it extends. */
+/** A module, and then the modules of the book that it extends or instantiates. */
 function withExtended(file: string, specs: Texts): Texts {
   const texts: Record<string, string> = {};
   const names = new Set([file]);
@@ -142,7 +143,8 @@ function withExtended(file: string, specs: Texts): Texts {
     if (text === undefined) continue;
     texts[name] = text;
     const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(/, */) ?? [];
-    for (const module of extended) names.add(`${module}.tla`);
+    const instances = [...text.matchAll(/\bINSTANCE (\w+)/g)].map(([, module]) => module);
+    for (const module of [...extended, ...instances]) names.add(`${module}.tla`);
   }
   return texts;
 }

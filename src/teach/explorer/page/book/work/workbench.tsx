@@ -94,7 +94,7 @@ export function Workbench({ task, work, opensAt }: Props) {
         <Code text={frame.extended[file]?.trimEnd() ?? ""} language="tla" firstLine={1} />
       )}
       {subject && <Code text={subject.text} language={languageOf(subject.file)} firstLine={1} />}
-      {!hasFiles && <ShortAnswer task={task} editing={editing} />}
+      {!hasFiles && <Unframed task={task} editing={{ ...editing, mistake: place }} />}
       <div class="actions">
         <button type="button" class="primary" onClick={isRunning ? stop : begin}>
           {isRunning ? "Stop" : "Check"}
@@ -149,6 +149,17 @@ function Framed({ frame, editing }: { frame: NonNullable<Task["frame"]>; editing
       <Code {...code} text={before} firstLine={1} />
       <Editor {...editing} label="Your answer" language="tla" firstLine={answerLine} />
       <Code {...code} text={frame.after.replace(/^\n|\n$/g, "")} firstLine={afterLine} />
+    </div>
+  );
+}
+
+/** An answer that has no module of the book around it. */
+function Unframed({ task, editing }: { task: Task; editing: Editing }) {
+  if (task.exercise?.kind !== "specification") return <ShortAnswer task={task} editing={editing} />;
+  return (
+    <div class="own-spec">
+      <p class="quiet">Your spec:</p>
+      <Editor {...editing} label="Your spec" language="tla" firstLine={1} />
     </div>
   );
 }
