@@ -14,13 +14,13 @@ import { counted } from "../progress.ts";
 import { type Interruption, interruption } from "../signals.ts";
 import type { FuzzOptions } from "./options.ts";
 import { printAtSignal } from "./so-far.ts";
-import type { Job } from "./worker.ts";
+import type { Job, SearchJob } from "./worker.ts";
 
 /** What the command needs to search a target. */
 export interface Search<Plan, Run, Found> {
   readonly target: Target<Plan, Run, Found>;
   /** What another process needs to make the same runs. */
-  readonly job: Job;
+  readonly job: SearchJob;
   /** Those of `keepGoing`. */
   readonly causes?: Causes<Found>;
   onRun?(run: Run, plan: Plan, made: number): void;
@@ -30,14 +30,15 @@ export interface Search<Plan, Run, Found> {
   describeSoFar?(): readonly string[];
 }
 
-const PROGRESS_EVERY_RUNS: Readonly<Record<Job["kind"], number>> = {
+const PROGRESS_EVERY_RUNS: Readonly<Record<SearchJob["kind"], number>> = {
   core: 100,
   adapter: 100,
   "whole-servers": 50,
 };
 const CHECKPOINT_MILLISECONDS = 30_000;
 
-function startWorker<Plan, Run>(job: Job): WorkerProcess<Plan, Run> {
+/** Starts a process that works on a job: see worker.ts. */
+export function startWorker<Plan, Run>(job: Job): WorkerProcess<Plan, Run> {
   const program =
     SINGLE_FILE === null
       ? join(packageFolder(), "dist", "src", "cli", "fuzz", "worker.js")

@@ -14,11 +14,12 @@ import type { Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/targets/core/core-runner.ts";
 import type { ServerSettings } from "../../fuzz/targets/whole-servers/target.ts";
 import type { TraceHeader } from "../../trace/format.ts";
+import type { LabJob } from "../lab/lanes.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { runUnlessEndless } from "./time-limit.ts";
 
 /** Which Raft a worker runs, and how. */
-export type Job =
+export type SearchJob =
   | { readonly kind: "whole-servers"; readonly settings: ServerSettings }
   | { readonly kind: "core"; readonly settings: CoreRunSettings; readonly isWatched: boolean }
   | {
@@ -28,7 +29,15 @@ export type Job =
       readonly runner: RunnerOptions;
     };
 
-async function openRunner(job: Job): Promise<Runner<Plan, unknown>> {
+/** A worker of the lab gets the position of a test in place of a plan. */
+export type Job = SearchJob | LabJob;
+
+async function openRunner(job: Job): Promise<Runner<never, unknown>> {
+  if (job.kind === "lab") {
+    const lane = new (await import("../lab/lanes.ts")).LocalLane(job);
+    adapter = { end: () => lane.end() };
+    return (position: number) => lane.run(position);
+  }
   if (job.kind === "whole-servers") {
     // The single file leaves this module out.
     const { WholeServers } = await import("../../fuzz/targets/whole-servers/target.ts");
@@ -42,18 +51,19 @@ async function openRunner(job: Job): Promise<Runner<Plan, unknown>> {
       watch: job.isWatched ? watch : undefined,
     });
   }
-  adapter = new ChildAdapter(job.child, await BlockingPipe.open());
-  const subject = await connectAdapter(adapter, job.checkOptions.checkMode);
+  const child = new ChildAdapter(job.child, await BlockingPipe.open());
+  adapter = child;
+  const subject = await connectAdapter(child, job.checkOptions.checkMode);
   const senders = new TriedSenders(subject);
   const run = adapterRunner({ ...subject, ...job.checkOptions, senders }, job.runner);
-  return (plan) => run(plan).finally(collectYoungGarbage);
+  return (plan: Plan) => run(plan).finally(collectYoungGarbage);
 }
 
-let adapter: ChildAdapter | undefined;
+let adapter: Pick<ChildAdapter, "end"> | undefined;
 let job: Job;
-let runner: Runner<Plan, unknown> | undefined;
+let runner: Runner<never, unknown> | undefined;
 
-async function replyTo(plan: Plan): Promise<Reply<unknown>> {
+async function replyTo(plan: never): Promise<Reply<unknown>> {
   try {
     runner ??= await openRunner(job);
     return { result: await runner(plan) };
@@ -65,7 +75,7 @@ async function replyTo(plan: Plan): Promise<Reply<unknown>> {
 }
 
 tuneV8();
-process.on("message", async (message: WorkerMessage<Job, Plan>) => {
+process.on("message", async (message: WorkerMessage<Job, never>) => {
   if ("job" in message) job = message.job;
   // If the search has ended meanwhile, nobody needs the reply.
   else process.send?.(await replyTo(message.plan), () => {});

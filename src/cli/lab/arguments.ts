@@ -25,6 +25,7 @@ export const OPTIONS = {
   ...HINTS_OPTION,
   "exec COMMAND": "start the adapter with this command, in FOLDER",
   "timeout SECONDS": "seconds that a handler may take (5)",
+  "workers N": "cores that the stages use (all; 1 with --exec); the result is the same",
   "junit FILE": "write the results as JUnit XML; - is standard output",
   ...JSON_OPTION,
 };
@@ -61,6 +62,7 @@ export function parseTest(args: readonly string[]) {
     stages: values.stage === undefined ? stages : [findStage(values.stage, stages, folder)],
     hasHints: hints && !values["no-hints"],
     ...runsAndSeed(values),
+    workers: integerOption("--workers", values.workers, 1, 999),
     seconds: answerSeconds(values.timeout),
   };
 }

@@ -1,7 +1,7 @@
 /** Starts a student's code. It is compiled once, although restarts need many processes. */
 import { chownSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ChildAdapter } from "../../fuzz/targets/adapter/protocol/child.ts";
+import { ChildAdapter, type ChildOptions } from "../../fuzz/targets/adapter/protocol/child.ts";
 import { ANSWER_MILLISECONDS, runChildSync } from "../../support/processes/children.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
@@ -22,11 +22,18 @@ type ProgramOptions = Pick<TestOptions, "folder" | "language" | "seconds" | "str
   readonly user?: User | undefined;
 };
 
+/** How to start the code again, once its first process has answered. */
+export interface Restart {
+  readonly child: ChildOptions;
+  /** False for a command of the student's own. That may compile into the folder, or take a port. */
+  readonly canOverlap: boolean;
+}
+
 /** Runs the code of a lab's folder for as long as `use` needs it. */
 export async function withProgram<Result>(
   options: ProgramOptions,
   io: CommandIo,
-  use: (program: Program) => Promise<Result>,
+  use: (program: Program, restart: Restart) => Promise<Result>,
 ): Promise<Result> {
   const { folder, language, seconds, strict, exec, user } = options;
   // If the Go compiler is killed, it leaves its files behind. This folder goes when Lockstep ends.
@@ -43,10 +50,12 @@ export async function withProgram<Result>(
     slowStartAdvice: exec === undefined ? SLOW_START : undefined,
     startAdvice: adviceAtStart(options),
   };
-  const start = () => new ChildAdapter({ ...child, command: later });
+  const canOverlap = exec === undefined && (language !== LANGUAGES.typescript || later !== first);
+  const restart = { child: { ...child, command: later }, canOverlap };
+  const start = () => new ChildAdapter(restart.child);
   try {
     return await withChild(new ChildAdapter({ ...child, command: first }), strict, (subject) =>
-      use({ subject, start, shrinks: true }),
+      use({ subject, start, shrinks: true }, restart),
     );
   } finally {
     await build?.remove();

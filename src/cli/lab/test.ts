@@ -1,16 +1,11 @@
 /** `lockstep lab test`: runs the tests up to the first failure, and reports them. */
 
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Counterexample } from "../../fuzz/targets/adapter/counterexample/counterexample.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
-import {
-  type LabTest,
-  type Program,
-  randomRunsOf,
-  replayOf,
-  scenariosOf,
-} from "../../teach/lab/tests.ts";
+import { type LabTest, type Program, replayOf } from "../../teach/lab/tests.ts";
 import { forStudent } from "../../teach/lab/wording.ts";
 import { type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { openCounterexample, savedCounterexample } from "../fuzz/exec.ts";
@@ -23,17 +18,17 @@ import { LOCKSTEP, quotedAll } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import type { TestOptions } from "./arguments.ts";
 import { withGradedFiles } from "./graded-copy.ts";
-import { withProgram } from "./program.ts";
+import { listTests } from "./lanes.ts";
+import { runInOrder } from "./outcomes.ts";
+import { type Restart, withProgram } from "./program.ts";
 
 /** Tests the code in a lab's folder. */
 export async function testLab(options: TestOptions, io: CommandIo): Promise<ExitCode> {
   const { stages, junit, runs, seed } = options;
   const schedule = options.replay === undefined ? null : await readSchedule(options.replay);
-  const tests = stages.flatMap((stage) =>
-    schedule === null
-      ? [...scenariosOf(stage), randomRunsOf(stage, runs, seed)]
-      : [replayOf(stage, schedule)],
-  );
+  const chosen = { stages: stages.map(({ name }) => name), runs, seed };
+  const tests =
+    schedule === null ? listTests(chosen) : stages.map((stage) => replayOf(stage, schedule));
   const results = tests.map(
     ({ stage, name }): LabResult => ({
       stage: stage.name,
@@ -53,11 +48,19 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     writeOut(junit, labJunit(results), "name another file with --junit");
   writeJunit();
   tuneV8();
-  const runTests = async (program: Program) => {
-    for (const [at, each] of tests.entries()) {
+  const runTests = async (program: Program, { child, canOverlap }: Restart) => {
+    const job = { kind: "lab", child, strict: options.strict, ...chosen } as const;
+    const cores =
+      stages.length === 1 ? 1 : (options.workers ?? (canOverlap ? availableParallelism() : 1));
+    let shown: LabTest["stage"] | undefined;
+    const showStage = (stage = shown) => {
+      if (stage !== shown && stage !== undefined) say(`${styled(io, "bold", stage.name)}\n`);
+      shown = stage;
+    };
+    showStage(tests[0]?.stage);
+    for await (const [at, { failures, notes }] of runInOrder({ tests, job, program, cores }, io)) {
+      const each = tests[at] as LabTest;
       const { stage, name } = each;
-      if (stage !== tests[at - 1]?.stage) say(`${styled(io, "bold", stage.name)}\n`);
-      const { failures, notes } = await each.run(program);
       const counterexample =
         failures[0] && forStudent(failures[0], options.language, options.hasHints);
       const message =
@@ -72,6 +75,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       const noteLines = notes.filter(isNewKind).map((note) => `    note: ${note}\n`);
       say(`  ${mark(io, !counterexample)} ${name}\n${noteLines.join("")}`);
       if (counterexample !== undefined) return { counterexample, message };
+      showStage(tests[at + 1]?.stage);
     }
     return null;
   };
@@ -90,9 +94,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     .finally(() => junit === "-" && withoutLayout(io).stdout(labJunit(results)));
   const verdict = failure === null ? "holds" : "violated";
   const passed =
-    schedule === null
-      ? stages.map(({ name }) => name).join(", ")
-      : "these moves; now run all tests again";
+    schedule === null ? chosen.stages.join(", ") : "these moves; now run all tests again";
   say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
   if (options.json) io.stdout(jsonText({ verdict, tests: results }));
   if (failure !== null && options.open) await openCounterexample(failure.counterexample, io);

@@ -26,6 +26,8 @@ export interface Program {
   start(): Process;
   /** False saves time where only the verdict matters. */
   readonly shrinks: boolean;
+  /** True saves more time where a failure is not even reported: random runs check many moves at once. */
+  readonly isTrial?: boolean;
 }
 
 /** The result of a test. It has passed if there is no failure. */
@@ -57,7 +59,8 @@ export function scenariosOf(stage: Stage): readonly LabTest[] {
 /** The test with the random runs of a stage. */
 export function randomRunsOf(stage: Stage, runs = stage.runs, firstSeed = 1): LabTest {
   const run = async (program: Program) => {
-    const { subject, shrinks } = inStage(program, stage);
+    const { subject: raft, shrinks, isTrial } = inStage(program, stage);
+    const subject = isTrial ? { ...raft, checksLate: true } : raft;
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
     const { failures, notes } = await runAdapterCampaign(subject, {
       runs,

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Counterexample } from "../../../src/fuzz/targets/adapter/counterexample/counterexample.ts";
 import { ChildAdapter } from "../../../src/fuzz/targets/adapter/protocol/child.ts";
 import { AdapterError } from "../../../src/fuzz/targets/adapter/protocol/protocol.ts";
 import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
@@ -31,7 +32,13 @@ let python: string | undefined;
 /** The scenarios of all stages come first, because they are cheap. Null if every test passes. */
 export function firstFailure(
   changed: Files,
-  { stages = STAGES, hasScenarios = true, hasRandomRuns = true } = {},
+  {
+    stages = STAGES,
+    hasScenarios = true,
+    hasRandomRuns = true,
+    isTrial = false,
+    onFailure = (_: Counterexample) => {},
+  } = {},
 ): Promise<Failure | null> {
   // `python3` may be a slow script that looks for the real program.
   python ??= execFileSync("python3", [
@@ -52,11 +59,18 @@ export function firstFailure(
     const child = start();
     let running = { stage: "", test: "the start" };
     try {
-      const program = { subject: await connectAdapter(child, "safety"), start, shrinks: false };
+      const program = {
+        subject: await connectAdapter(child, "safety"),
+        start,
+        shrinks: false,
+        isTrial,
+      };
       for (const { stage, name, run } of tests) {
         running = { stage: stage.name, test: name };
         const [counterexample] = (await run(program)).failures;
-        if (counterexample !== undefined) return { ...running, property: counterexample.property };
+        if (counterexample === undefined) continue;
+        onFailure(counterexample);
+        return { ...running, property: counterexample.property };
       }
       return null;
     } catch (error) {

@@ -8,7 +8,7 @@ import type { MoveRecord } from "../../../fuzz/targets/adapter/world/move-record
 import { ServiceClients } from "../clients.ts";
 import { checkApplied } from "./applied.ts";
 import { causeOfException } from "./exception-causes.ts";
-import { checkLuck } from "./luck.ts";
+import { checkLuck, checkNotes } from "./luck.ts";
 import { causeOfWrongRead } from "./read-causes.ts";
 import { RepeatsChecker } from "./repeats.ts";
 import { checkSaving } from "./saving.ts";
@@ -21,6 +21,7 @@ export class LabChecker implements ExtraChecker {
   readonly causeOf: ExtraChecker["causeOf"] = (property, moves) =>
     causeOfException(property, moves, { hasService: this.#service !== undefined }) ??
     causeOfWrongRead(property, moves);
+  readonly checkNotes: ExtraChecker["checkNotes"] = checkNotes;
   readonly #service: ServiceChecker | undefined;
   /**
    * By server and index: the commands that its log has or had, also those in its snapshot.

@@ -44,12 +44,20 @@ export function checkLuck(
   noted: readonly { readonly kind: string }[],
   terms: readonly number[],
 ): AdvisedViolation | null {
+  return checkNotes(noted, record.host.id) ?? checkCovered(record, before, terms);
+}
+
+/** The first of the checker's notes that is a risk. @param server the one that has taken it */
+export function checkNotes(
+  noted: readonly { readonly kind: string }[],
+  server = "A server",
+): AdvisedViolation | null {
   for (const { kind } of noted) {
     const [did, advice] = RISKY_NOTES[kind] ?? [];
     if (advice !== undefined)
-      return { property: kind, explanation: `${record.host.id} ${did}. ${HARM}`, advice };
+      return { property: kind, explanation: `${server} ${did}. ${HARM}`, advice };
   }
-  return checkCovered(record, before, terms);
+  return null;
 }
 
 /**

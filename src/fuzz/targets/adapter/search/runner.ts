@@ -110,8 +110,8 @@ export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<
 function confirmingRunner(subject: Subject, options: RunnerOptions): Runner<Plan, RunSummary> {
   const { adapter } = subject;
   const oneAtATime = withoutBatches(subject);
-  // An extra checker relies on the verdict of each move.
-  const batched: Subject = { ...subject, checksLate: subject.extraChecker === undefined };
+  // An extra checker needs the verdict of each move to say which one was wrong.
+  const batched: Subject = { checksLate: subject.extraChecker === undefined, ...subject };
   let usesBatches = adapter.callAll !== undefined;
   const inBatches = (plan: Plan) =>
     summarize(batched, plan, options).catch((error: unknown) => {

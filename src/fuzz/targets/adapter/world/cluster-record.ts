@@ -171,6 +171,8 @@ export class ClusterRecord {
     if (cause) this.#endIfAllowed(root ?? property);
     if (cause && this.violation) this.#endIfAllowed(nameNarrowDemand(property, cause));
     this.violation ??= trace.finish();
+    if (trace.checksLate)
+      this.violation ??= this.extraChecker?.checkNotes(trace.differences) ?? null;
     if (this.violation !== null) this.#endIfAllowed(trace.allowedCause);
 
     const slip = wrongMove !== null && this.violation === wrongMove && records.at(-1)?.slip;

@@ -57,11 +57,11 @@ export class RunTrace {
   /** Present if the run goes on after a broken rule. Only its failure ends the run then. */
   readonly #harmChecker: HarmChecker | null;
   readonly #firstCalls: object[] = [];
-  readonly #checksLate: boolean;
+  readonly checksLate: boolean;
 
   /** With `checksLate`, `add` may leave a line to a later call, or to `catchUp`. */
   constructor(fields: object, checkMode: CheckMode, { checksLate, seeksHarm }: Manner = {}) {
-    this.#checksLate = checksLate === true && seeksHarm !== true;
+    this.checksLate = checksLate === true && seeksHarm !== true;
     const header = { format: "lockstep-raft-handlers", version: 1, ...fields };
     this.lines = [header];
     this.#harmChecker = seeksHarm ? new HarmChecker(header, TRACE_NAME) : null;
@@ -109,14 +109,14 @@ export class RunTrace {
     this.lines.push(line);
     asAdapterError(() => this.#checker?.read(line));
     asAdapterError(() => this.#harmChecker?.take(line));
-    const isDue = !this.#checksLate || this.lines.length % LINES_CHECKED_TOGETHER === 0;
+    const isDue = !this.checksLate || this.lines.length % LINES_CHECKED_TOGETHER === 0;
     return isDue ? this.catchUp() : null;
   }
 
   /** Checks the lines that have no verdict yet. The trace then ends with the first that fails. */
   catchUp(): Violation | null {
     const failure = asAdapterError(() => this.#checker?.catchUp());
-    if (failure && this.#checksLate) this.lines.length = failure.line;
+    if (failure && this.checksLate) this.lines.length = failure.line;
     return violationOf(this.#harmChecker ? this.harm : failure);
   }
 

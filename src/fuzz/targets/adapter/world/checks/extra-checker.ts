@@ -47,6 +47,8 @@ export interface ExtraChecker {
     answer: Fields,
     noted: readonly { readonly kind: string }[],
   ): AdvisedViolation | null;
+  /** With late verdicts, `check` has not seen the notes of the last moves. These are all of the run. */
+  checkNotes(noted: readonly { readonly kind: string }[]): AdvisedViolation | null;
   /** Null if it knows no more than the specification. @param moves those of a run that has failed */
   causeOf(property: string, moves: readonly MoveRecord[]): LikelyCause | null;
 }
