@@ -8,6 +8,7 @@ import { table } from "../../src/cli/progress.ts";
 import { isClone, requireClone } from "../../src/support/clone.ts";
 import { withCommas } from "../../src/support/counted.ts";
 import { suggestion } from "../../src/support/suggest.ts";
+import { bagBenchmark } from "./bag.ts";
 import {
   type Benchmark,
   type BenchSettings,
@@ -31,6 +32,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   simBenchmark,
   checkBenchmark,
   exploreBenchmark,
+  bagBenchmark,
   restartBenchmark,
   {
     name: "cluster",
@@ -67,6 +69,13 @@ const BENCHMARKS: readonly Benchmark[] = [
     isOnRequest: true,
     needsClone: true,
     measure: async (bench) => (await import("./exec.ts")).execBenchmark.measure(bench),
+  },
+  {
+    name: "lab",
+    summary: "lab test on the solution in Python, beside that solution alone",
+    isOnRequest: true,
+    needsClone: true,
+    measure: async (bench) => (await import("./lab.ts")).labBenchmark.measure(bench),
   },
   wireBenchmark,
   longBenchmark,

@@ -1,5 +1,4 @@
 /** Explores models alternately with the compiled engine and with TLC on one worker. */
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { modelFromFiles } from "../../src/cli/model/custom.ts";
 import { builtProgram } from "../../src/fuzz/cluster/processes/programs.ts";
@@ -9,7 +8,7 @@ import { folderOf, type Model, readManifest } from "../../src/tla/model-check/ma
 import { runTlc, type TlcRun } from "../../src/tla/model-check/run-tlc.ts";
 import { TLC_CODE, type TlcMessage } from "../../src/tla/model-check/tlc-messages.ts";
 import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
-import { alternating, medianOf, medianRatio, secondsOf } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, secondsOf, withCpuTime } from "./measuring.ts";
 
 /** A search of fewer states is over before it can be measured. */
 const MIN_STATES = 1000;
@@ -67,9 +66,10 @@ export const exploreBenchmark: Benchmark = {
     for (const model of bench.isSmall ? smoke.slice(0, 1) : [...smoke, ...large]) {
       const runs = large.includes(model) ? 1 : bench.runs;
       const asked = model.size === "smoke" ? { least: 1 } : null;
-      figures.push(...(await compare(subjectOf(model), checker, { ...bench, runs }, asked)));
+      figures.push(...(await compareEngines(subjectOf(model), checker, { ...bench, runs }, asked)));
     }
-    for (const example of examples) figures.push(...(await compare(example, checker, bench)));
+    for (const example of examples)
+      figures.push(...(await compareEngines(example, checker, bench)));
     return bench.isSmall ? figures : [...figures, ...(await measureScaling(bench))];
   },
 };
@@ -89,7 +89,8 @@ function examplesIn(clone: string | undefined): readonly Subject[] {
   });
 }
 
-async function compare(
+/** Explores one model with both engines in turn. @throws Error if they count different states */
+export async function compareEngines(
   subject: Subject,
   checker: ModelChecker,
   bench: Bench,
@@ -162,23 +163,4 @@ async function byTlc(subject: Subject, checker: ModelChecker): Promise<Search> {
   const report = await runTlc({ ...checker, ...subject, workers: 1, coverage: false, onMessage });
   if (report.result !== "pass") throw new Error(`${subject.name}: ${report.problem}`);
   return { ...report, seconds: (end - begin) / 1000 };
-}
-
-/** Adds the CPU time of the processes that a search has started. It is NaN except on Linux. */
-async function withCpuTime(
-  search: () => Promise<Search>,
-): Promise<Search & { cpuSeconds: number }> {
-  const before = cpuSecondsOfChildren();
-  const result = await search();
-  return { ...result, cpuSeconds: cpuSecondsOfChildren() - before };
-}
-
-function cpuSecondsOfChildren(): number {
-  const file = "/proc/self/stat";
-  if (!existsSync(file)) return Number.NaN;
-  // After the program's name come the fields from the third on. These two are in hundredths.
-  const fields = readFileSync(file, "utf8")
-    .replace(/^.*\) /s, "")
-    .split(" ");
-  return (Number(fields[13]) + Number(fields[14])) / 100;
 }

@@ -1,5 +1,5 @@
 /** What the benchmarks measure with. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { runChild } from "../../src/support/processes/children.ts";
 import type { Bench } from "./benchmark.ts";
 
@@ -88,4 +88,23 @@ export function secondsOfParsing(files: readonly string[]): number {
     for (const line of lines) JSON.parse(line);
     return sum + cpuSeconds();
   }, 0);
+}
+
+/** Adds the CPU time of the processes that some work has started. It is NaN except on Linux. */
+export async function withCpuTime<Result extends object>(
+  work: () => Promise<Result>,
+): Promise<Result & { cpuSeconds: number }> {
+  const before = cpuSecondsOfChildren();
+  const result = await work();
+  return { ...result, cpuSeconds: cpuSecondsOfChildren() - before };
+}
+
+function cpuSecondsOfChildren(): number {
+  const file = "/proc/self/stat";
+  if (!existsSync(file)) return Number.NaN;
+  // After the program's name come the fields from the third on. These two are in hundredths.
+  const fields = readFileSync(file, "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ");
+  return (Number(fields[13]) + Number(fields[14])) / 100;
 }

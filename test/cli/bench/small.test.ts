@@ -13,6 +13,8 @@ const SLOW = [
   "check",
   "long",
   "explore",
+  "bag",
+  "lab",
   "cluster",
   "tracing",
   "validation",
