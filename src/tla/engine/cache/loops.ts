@@ -9,7 +9,17 @@
 import { SET } from "../numbered/kinds.ts";
 import { NONE, type Numbering, TRUE } from "../numbered/numbering.ts";
 import { NotCached } from "./not-cached.ts";
-import type { Replay } from "./replay.ts";
+import type { Queries } from "./queries.ts";
+import type { Site } from "./site.ts";
+
+/** What a loop needs of replay.ts. */
+interface Replay {
+  readonly queries: Queries;
+  valueOf(query: number): number;
+  siteOf(query: number): Site;
+  isIdle(part: number, given: number): boolean;
+  generate(part: number): void;
+}
 
 /** How many elements are remembered, of all loops together. */
 const REMEMBERED = 1 << 14;
