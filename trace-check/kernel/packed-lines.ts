@@ -83,40 +83,38 @@ export class PackedLines {
     this.#put(it.logEnd).#put(it.isAboutVote);
   }
 
-  readonly #getMessage = (): Message => ({
-    kind: KINDS[this.#get<number>()] as Kind,
-    from: this.#get(),
-    to: this.#get(),
-    term: this.#get(),
-    id: this.#get(),
-    isPositive: this.#get(),
-    index: this.#get(),
-    indexTerm: this.#get(),
-    leaderCommit: this.#get(),
-    count: this.#get(),
-    entries: this.#getList(this.#getEntry),
-    isDone: this.#get(),
-    configuration: this.#get(),
-    commit: this.#get(),
-    rest: this.#get(),
-    values: this.#get(),
-    logEnd: this.#get(),
-    isAboutVote: this.#get(),
-  });
+  #getMessage(): Message {
+    return {
+      kind: KINDS[this.#get<number>()] as Kind,
+      from: this.#get(),
+      to: this.#get(),
+      term: this.#get(),
+      id: this.#get(),
+      isPositive: this.#get(),
+      index: this.#get(),
+      indexTerm: this.#get(),
+      leaderCommit: this.#get(),
+      count: this.#get(),
+      entries: this.#getList(this.#get<Entry>),
+      isDone: this.#get(),
+      configuration: this.#get(),
+      commit: this.#get(),
+      rest: this.#get(),
+      values: this.#get(),
+      logEnd: this.#get(),
+      isAboutVote: this.#get(),
+    };
+  }
 
-  readonly #getEntry = (): Entry => this.#get();
+  #getApplied(): Applied {
+    return { index: this.#get(), value: this.#get(), stateDigest: this.#get() };
+  }
 
-  readonly #getApplied = (): Applied => ({
-    index: this.#get(),
-    value: this.#get(),
-    stateDigest: this.#get(),
-  });
-
-  #getList<Item>(getItem: () => Item): readonly Item[] | undefined {
+  #getList<Item>(getItem: (this: this) => Item): readonly Item[] | undefined {
     const length = this.#get<number | undefined>();
     if (!length) return length === 0 ? NONE : undefined;
-    const items = [getItem()];
-    while (items.length < length) items.push(getItem());
+    const items = [getItem.call(this)];
+    while (items.length < length) items.push(getItem.call(this));
     return items;
   }
 
@@ -143,8 +141,9 @@ export class PackedLines {
   }
 
   #get<Value>(): Value {
-    let bits = 0;
-    for (let shift = 0, byte = 128; byte >= 128; shift += 7) {
+    let byte = this.#numbers[this.#next++] as number;
+    let bits = byte & 127;
+    for (let shift = 7; byte >= 128; shift += 7) {
       byte = this.#numbers[this.#next++] as number;
       bits |= (byte & 127) << shift;
     }

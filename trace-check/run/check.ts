@@ -19,14 +19,16 @@ import { executionKey } from "./executions.ts";
  * Checks the traces in files and folders, in the order of their names. Executions of several files
  * come last. A malformed trace is reported, and the check continues.
  *
+ * @param listed what `listTraces` gives for these paths, if the caller has it
  * @throws EnvironmentError if the engine cannot run
  */
 export async function checkPaths(
   paths: readonly (string | Source)[],
   options: CheckOptions,
+  listed?: Awaited<ReturnType<typeof listTraces>>,
 ): Promise<CheckResult> {
   const started = process.uptime();
-  const { sources, unreadTraces, ...unread } = await listTraces(paths, options);
+  const { sources, unreadTraces, ...unread } = listed ?? (await listTraces(paths, options));
   // A question or a note may name any of these files.
   for (const { file } of sources) keepWhole(file);
   const folder = paths.map((path) => (typeof path === "string" ? path : path.file));

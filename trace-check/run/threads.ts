@@ -18,6 +18,9 @@ const MIN_BYTES_FOR_THREADS = 16 * 1024 * 1024;
 /** Nearly all objects die with their trace, so a larger young generation has less to copy. */
 const LARGE_YOUNG_GENERATION = { maxYoungGenerationSizeMb: 96 };
 
+/** The build of a bundle defines it: the path from this module in dist to that bundle. */
+declare const OWN_BUNDLE: string | undefined;
+
 const ROLE = "checks traces";
 
 // The single-file build has its own entry for threads, so that its main thread need not load
@@ -38,6 +41,12 @@ export function serveIfWorker(): void {
   );
 }
 
+/** A thread runs the same bundle as the main thread, because it loads much faster than the modules. */
+function locateEntry(): URL {
+  if (SINGLE_FILE !== null) return new URL(import.meta.url);
+  return new URL(typeof OWN_BUNDLE === "undefined" ? "./threads.js" : OWN_BUNDLE, import.meta.url);
+}
+
 /** One answer for each task. Empty if the files are small, or the package is not built. */
 export function inThreads(
   tasks: readonly Task[],
@@ -45,9 +54,7 @@ export function inThreads(
   {
     onStage,
     isOver = () => false,
-    module = SINGLE_FILE === null
-      ? new URL("./threads.js", import.meta.url)
-      : new URL(import.meta.url),
+    module = locateEntry(),
   }: {
     readonly onStage?: OnStage | undefined;
     /** Whether no further answer is wanted. */

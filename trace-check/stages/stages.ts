@@ -9,6 +9,7 @@ import { checkRules, tryNumberings } from "../checks/checks.ts";
 import { locateStop } from "../checks/longest-prefix.ts";
 import { type Execution, openExecution } from "../read/execution.ts";
 import type { Section } from "../read/files/sections.ts";
+import { withSharedReading } from "../read/files/shared-reading.ts";
 import type { Work } from "../read/files/work.ts";
 import { EFFORT, limitEffort } from "../survey/effort.ts";
 import { type Doubts, type Names, NO_DOUBTS } from "../survey/names/doubts.ts";
@@ -94,8 +95,11 @@ function* addRest(outcome: Outcome, execution: Execution, settings: Settings): W
 }
 
 /** The stages before the report. @throws TraceFormatError if a header or a mapping is invalid */
-export function* decideExecution(logged: readonly Section[], options: StageOptions) {
-  const settings = resolveOptions(options);
+export function decideExecution(logged: readonly Section[], options: StageOptions) {
+  return withSharedReading(logged, (shared) => decideByLines(shared, resolveOptions(options)));
+}
+
+function* decideByLines(logged: readonly Section[], settings: Settings) {
   const progress = new Progress(logged, settings.onStage);
 
   const usual = yield* runStages(progress.sections, settings, progress);

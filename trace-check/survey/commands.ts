@@ -45,8 +45,9 @@ export class CommandForms implements Unknown {
     if (this.isSettled) return;
     const { received, sent, applied } = fieldsOf(value);
 
-    const entries = [received, sent].flat().flatMap((message) => fieldsOf(message).entries);
-    for (const entry of entries.filter(isObject)) this.#takeEntry(readEntry(entry));
+    for (const message of [...toList(received), ...toList(sent)])
+      for (const entry of toList(fieldsOf(message).entries))
+        if (isObject(entry)) this.#takeEntry(readEntry(entry));
     for (const { command } of toList(applied).map(fieldsOf))
       if (command !== undefined) this.#takeApplied({ ...readApplied(command), ...place });
   }

@@ -1,6 +1,5 @@
 /** The command line of `lockstep check`. */
 
-import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { badInput } from "../command.ts";
@@ -58,7 +57,7 @@ export const CHECK_OPTIONS = {
     own certificate`,
   verbose: `also show every trace, failure and note, every kind of unread value, the names that were
     read as the format's own, and the table of actions`,
-  "workers N": "number of threads of the compiled engine (the number of cores)",
+  "workers N": "number of threads of the compiled engine (one a core, and fewer for small input)",
   "format FORMAT": `the report on standard output: text (the default), json (its schema is
     spec/report.schema.json), junit, github (annotations for GitHub Actions), markdown, sarif, html,
     shiviz (a log for ShiViz, which draws it), itf (the states of one trace, for viewers of TLA+
@@ -123,8 +122,8 @@ export function parseCheckArguments(args: readonly string[]) {
     ...parseMappingOptions(values, fileReports),
     /** The other project whose format the traces have. Null for Lockstep's. */
     from,
-    /** How many threads check files at once. */
-    workers: integerOption("--workers", values.workers, 1, 999) ?? availableParallelism(),
+    /** How many threads check files at once. By default, their size decides. */
+    workers: integerOption("--workers", values.workers, 1, 999),
     /** The format of the report on standard output. */
     format,
     isJson: values.json,

@@ -9,6 +9,7 @@ import {
   concludeRun,
   hasFailures,
   lintFile,
+  listTraces,
   notesOf,
   PLAIN,
   printable,
@@ -41,7 +42,7 @@ import {
 } from "./arguments.ts";
 import { certificateWriter } from "./certificate.ts";
 import { isOfChaosTest } from "./chaos.ts";
-import { engineNamed, styleOf } from "./engine.ts";
+import { chooseWorkers, engineNamed, styleOf } from "./engine.ts";
 import { checkHistoryFile, HISTORY_OPTION, namesHistory } from "./history.ts";
 import { findFreeMappingFile, openMappingWriters } from "./mapping.ts";
 import { minimalWriter } from "./minimal.ts";
@@ -221,6 +222,10 @@ async function checkFiles(
   checkAll: typeof checkPaths,
 ): Promise<ResumedResult> {
   const { countRules, strict, lateStart, allow, read, mapping, engine } = options;
+  const listed = await listTraces(options.paths, options);
+  const files = listed.sources.map(({ file }) => file);
+  const stats = files.map(statsOf);
+  const bytes = stats.reduce((sum, it) => sum + (it?.size ?? 0), 0);
   const check: CheckOptions = {
     strict,
     lateStart,
@@ -230,18 +235,18 @@ async function checkFiles(
     mappingFile: options.mappingFile,
     hasExpectations: options.expectations !== undefined,
     freeFile: findFreeMappingFile(),
-    engine: engineNamed(engine, options.workers, io),
+    engine: engineNamed(engine, options.workers ?? chooseWorkers(bytes), io),
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),
   };
-  const { files } = await filesOf(options.paths, options);
-  if (!areSmall(files)) tuneV8();
+  // A pipe has no size, so it counts as large. After a flag of V8 has changed, Node's own modules load slowly.
+  if (bytes >= SMALL_BYTES || stats.some((it) => it?.isFIFO())) tuneV8();
   if (options.journal === null) {
     const reportProgress = progressReporter(io, { everySeconds: SECONDS_BETWEEN_PROGRESS });
     const certificates = certificateWriter(options.certificateFile, reportFiles);
     const writers = openMappingWriters(options, files, reportFiles);
-    const result = await checkAll(options.paths, {
+    const all: CheckOptions = {
       ...check,
       ...writers.hooks,
       ...(certificates && { onCertificate: certificates.write }),
@@ -261,7 +266,8 @@ async function checkFiles(
           () =>
             `checked ${counted(traces, "trace")} of ${counted(files.length, "file")}, ${counted(events, "event")}`,
         ),
-    });
+    };
+    const result = await checkAll(options.paths, all, listed);
     const { lines, ...written } = await writers.finish();
     for (const line of lines) io.stderr(`${line}\n`);
     const notes = [...result.notes, ...(certificates?.notesOn(result) ?? [])];
@@ -289,19 +295,6 @@ async function checkFiles(
     onUnwritten: (error) => reportFiles.fail(`the journal ${options.journal}`, error),
     onProgress: (done, all) =>
       io.stderr(`checked ${withCommas(done)} of ${counted(all, "file")}\n`),
-  });
-}
-
-/**
- * Whether the check is so short that V8 should stay as it is. After a flag of V8 has changed,
- * Node's own modules load slowly. A pipe has no size, so it counts as large.
- */
-function areSmall(files: readonly string[]): boolean {
-  let bytes = 0;
-  return files.every((file) => {
-    const stats = statsOf(file);
-    bytes += stats?.size ?? 0;
-    return !stats?.isFIFO() && bytes < SMALL_BYTES;
   });
 }
 

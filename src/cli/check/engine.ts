@@ -1,5 +1,6 @@
 /** The engine that checks traces, by its name, and how its reports are coloured. */
 
+import { availableParallelism } from "node:os";
 import {
   createCompiledEngine,
   createFileEngine,
@@ -15,6 +16,18 @@ import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
 import { makeRunnable } from "../quoted.ts";
+
+/** For about so many bytes, V8 is still optimising the code of a thread. */
+const BYTES_OF_WARM_UP = 32 * 1024 * 1024;
+
+/**
+ * How many threads should check files of this size. Each thread optimises the same code anew, and
+ * that keeps another core busy. So a thread gets two cores, unless the check lasts much longer.
+ */
+export function chooseWorkers(bytes: number, cores = availableParallelism()): number {
+  const warm = Math.floor(bytes / BYTES_OF_WARM_UP);
+  return Math.min(cores, Math.max(Math.ceil(cores / 2), warm));
+}
 
 /** @param workers how many threads check files at once, if the engine supports that */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {

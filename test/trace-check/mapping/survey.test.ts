@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { HandlerChecker } from "../../../trace-check/index.ts";
 import { sectionsOf } from "../../../trace-check/read/files/sections.ts";
-import { runAsync } from "../../../trace-check/read/files/work.ts";
+import { mapBatches, runAsync } from "../../../trace-check/read/files/work.ts";
 import { decideExecution } from "../../../trace-check/stages/stages.ts";
 import type { Line } from "../damage/correct-runs.ts";
 import { append, committed, HEADER, LOG, leading, standingOf } from "../handlers/lines.ts";
@@ -134,7 +134,8 @@ test("a trace in known names costs one check, and no sample", async () => {
     ...section,
     read: () => {
       readings++;
-      return section.read();
+      // Such large lines do not stay in memory, so each reading shows here.
+      return mapBatches(section.read(), (lines) => lines.map((it) => ({ ...it, values: 1e6 })));
     },
   }));
 

@@ -18,7 +18,7 @@ import {
   nameUnpacked,
   nameUnrotated,
 } from "./names.ts";
-import { isBinary, isHeader, listRecords, readFirstLines } from "./records.ts";
+import { isBinary, isHeader, listRecords, mayHaveRecords, readFirstLines } from "./records.ts";
 
 /** Decides for the other files below one folder. It reads each trace at most once. */
 export class PartFinder {
@@ -52,8 +52,7 @@ export class PartFinder {
     try {
       // A server's storage may keep the lines that it has not traced yet.
       if ((isBackup || !isLogName(file)) && (await isBinary(file))) return "nothing";
-      if (!this.#traces.has(file))
-        return await weighFile(file, await this.readKnown(), { isRotated });
+      if (!this.#traces.has(file)) return await this.#weighLines(file, isRotated);
       const isWanted = !isPutAside(file) || this.#names.has(basename(unrotated));
       return isWanted && !isBackup ? "part" : "nothing";
     } catch (error) {
@@ -63,6 +62,12 @@ export class PartFinder {
       const isNamedAsPart = isRotated || isOnlyLog || /\.ndjson$/i.test(unrotated);
       return isNamedAsPart && !isBackup ? "part" : "nothing";
     }
+  }
+
+  /** Plain text is no part, whatever the traces have. So they need not be read for it. */
+  async #weighLines(file: string, isRotated: boolean): Promise<Finding> {
+    if (!(await mayHaveRecords(file))) return "nothing";
+    return await weighFile(file, await this.readKnown(), { isRotated });
   }
 
   /** Whether the file is packed, and an equal trace is beside it. */

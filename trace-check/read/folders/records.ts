@@ -31,6 +31,13 @@ export async function isBinary(file: string): Promise<boolean> {
   return false;
 }
 
+/** Whether `listRecords` may find something in a line of the file. @throws TraceFormatError */
+export async function mayHaveRecords(file: string): Promise<boolean> {
+  for await (const lines of readAnyLines(file))
+    if (lines.some((text) => text?.includes("{"))) return true;
+  return false;
+}
+
 /**
  * The lines of a file, in batches. Unlike the reader of a trace, it goes past any bytes. A line
  * that is too long for a trace is null.

@@ -12,6 +12,7 @@ import { Rejection } from "../../kernel/verdict.ts";
 import { fieldsOf } from "../files/fields.ts";
 import { Notices } from "../files/notices.ts";
 import type { OnLineError, ParsedLine, Section } from "../files/sections.ts";
+import { Room, SharedReading } from "../files/shared-reading.ts";
 import { atLine } from "../files/traces.ts";
 import { mapBatches, receive, type Work } from "../files/work.ts";
 import { fieldNamed } from "../lenient/spelling.ts";
@@ -129,6 +130,31 @@ export class CanonicalLines {
   }
 }
 
+/** The readers of a section share its canonical lines, unless the mapping has since got a new meaning. */
+function shareCanonical(section: Section, mapping: Mapping, room: Room): Section["read"] {
+  const open: Section["read"] = (onError) => {
+    const lines = new CanonicalLines(section, mapping);
+    return mapBatches(section.read(onError), (batch) => lines.readAll(batch, onError));
+  };
+  let shared: { readonly reading: SharedReading; readonly meanings: number } | undefined;
+  return (onError) => {
+    const meanings = countMeanings(mapping);
+    if (shared?.meanings !== meanings) {
+      shared?.reading.close();
+      shared = { reading: new SharedReading(open, room), meanings };
+    }
+    return shared.reading.read(onError);
+  };
+}
+
+/**
+ * How many spellings may change a line that was read before them. A field is ignored from the first
+ * line that has it. Only an entry of the log keeps a field without a meaning.
+ */
+function countMeanings({ known }: Mapping): number {
+  return [...known.values()].filter((it) => it.field !== "ignore" || it.place === "entry").length;
+}
+
 /**
  * The same sections with canonical lines.
  *
@@ -140,6 +166,7 @@ export function* mapSections(
 ): Work<readonly Section[]> {
   const isStated = (field: string) => [...mapping.stated].some((it) => it.field === field);
   const mapped: Section[] = [];
+  const room = new Room();
   // The first section has the notices of the mapping, as they are after the latest reading.
   let shared = new Notices();
   const shareNotices = () => {
@@ -156,11 +183,11 @@ export function* mapSections(
       invalidStart ??= error;
     };
 
+    const readCanonical = shareCanonical(section, mapping, room);
     const read: Section["read"] = function* (onError) {
       if (invalidStart !== undefined && onError === undefined) throw invalidStart;
-      const lines = new CanonicalLines(section, mapping);
       try {
-        yield* mapBatches(section.read(onError), (batch) => lines.readAll(batch, onError));
+        yield* readCanonical(onError);
       } finally {
         notices.addAll(section.notices);
         shareNotices();

@@ -43,6 +43,8 @@ const holdsWord = remember((key: string) =>
   /type|kind|tag|method|stat|role|result|event|dir/i.test(key),
 );
 
+const isCommand = remember((key: string) => /^(command|cmd)$/i.test(key));
+
 /** The form of a part of a line is its keys, its flags, its words, and which numbers are 0. */
 export class Forms {
   readonly #seen = new Set<string>();
@@ -62,7 +64,7 @@ export class Forms {
     if (!value || value === true) return String(value);
     if (typeof value !== "object")
       return holdsWord(key) ? String(value).slice(0, 40) : typeof value;
-    if (depth > MAX_DEPTH || /^(command|cmd)$/i.test(key)) return "…";
+    if (depth > MAX_DEPTH || isCommand(key)) return "…";
 
     // The items of a list are parts of their own, so that their combinations do not count.
     if (Array.isArray(value)) {

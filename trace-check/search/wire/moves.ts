@@ -5,6 +5,12 @@ import type { Entry } from "./log-tree.ts";
 import type { Match, Server, Source, State, Step } from "./server.ts";
 import type { Line } from "./trace.ts";
 
+/** What is left of one server. Each list has its next item last. */
+interface Queues {
+  readonly steps: Step[];
+  readonly matches: Match[];
+}
+
 export class MoveWriter {
   #steps = 0;
   #sends = 0;
@@ -14,45 +20,51 @@ export class MoveWriter {
    *
    * @param states of the servers after these lines, if more lines follow
    */
-  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows
   *write(
     lines: readonly Line[],
     servers: readonly Server[],
     states: readonly State[],
   ): Generator<readonly Move[]> {
-    // A StoreLog is left out if its log never comes back, and no late RequestVote stands for it.
-    const needed = new Set<Source | undefined>(states.map(({ stored }) => stored?.step));
-    for (const { steps } of servers)
-      for (const { action, source } of steps) if (action === "RecoverLog") needed.add(source);
-    for (const { matches } of servers)
-      for (const { step } of matches) if (step.action === "StoreLog") needed.add(step);
-    // Each of these lists has its next item last.
+    const needed = listNeededStores(servers, states);
     const queues = servers.map(({ steps, matches }) => ({
       steps: steps.toReversed(),
       matches: matches.toReversed(),
     }));
     for (const line of lines) {
-      const { position, server } = line;
-      const { steps, matches } = queues[server - 1] as (typeof queues)[0];
-      const moves: Move[] = [line.lost ?? ["begin", position]];
-      while (steps.at(-1)?.position === position) {
-        const step = steps.pop() as Step;
-        if (step.action === "StoreLog" && !needed.has(step)) continue;
-        step.number = ++this.#steps;
-        moves.push(writeStep(server, step));
-      }
-      while (matches.at(-1)?.step.number) {
-        const { send, step, isNamed } = matches.pop() as Match;
-        send[isNamed ? "commitStep" : "step"] = step.number;
-      }
-      moves.push(line.sent.length === 0 ? END : ["end", matchesOf(line)]);
-      yield moves;
+      yield this.#writeLine(line, queues[line.server - 1] as Queues, needed);
       for (const send of line.sent) {
         this.#sends++;
         send.step ||= -this.#sends;
       }
     }
   }
+
+  #writeLine(line: Line, { steps, matches }: Queues, needed: ReadonlySet<unknown>): Move[] {
+    const { position, server } = line;
+    const moves: Move[] = [line.lost ?? ["begin", position]];
+    while (steps.at(-1)?.position === position) {
+      const step = steps.pop() as Step;
+      if (step.action === "StoreLog" && !needed.has(step)) continue;
+      step.number = ++this.#steps;
+      moves.push(writeStep(server, step));
+    }
+    while (matches.at(-1)?.step.number) {
+      const { send, step, isNamed } = matches.pop() as Match;
+      send[isNamed ? "commitStep" : "step"] = step.number;
+    }
+    moves.push(line.sent.length === 0 ? END : ["end", matchesOf(line)]);
+    return moves;
+  }
+}
+
+/** A StoreLog is left out if its log never comes back, and no late RequestVote stands for it. */
+function listNeededStores(servers: readonly Server[], states: readonly State[]) {
+  const needed = new Set<Source | undefined>(states.map(({ stored }) => stored?.step));
+  for (const { steps, matches } of servers) {
+    for (const { action, source } of steps) if (action === "RecoverLog") needed.add(source);
+    for (const { step } of matches) if (step.action === "StoreLog") needed.add(step);
+  }
+  return needed;
 }
 
 function writeStep(server: number, { action, source, args }: Step): Move {

@@ -2,6 +2,7 @@
 
 import type { Rule } from "../../kernel/notation.ts";
 import type { Work } from "../../read/files/work.ts";
+import type { Census } from "../../read/mapping/census.ts";
 import { type Guess, isAnswer, makeGuess } from "../../read/mapping/guess/guess.ts";
 import { type Lessons, type Proposal, propose } from "../../read/mapping/guess/propose.ts";
 import type { Sample } from "../../read/mapping/sample.ts";
@@ -27,6 +28,8 @@ interface Scope {
   readonly matters?: (guess: Guess) => boolean;
   /** Whether a trace that is certified is also tried with the entries that may show a fault. */
   readonly clearsSuspects?: boolean;
+  /** The sample, read without a guess, if the caller has that. */
+  readonly census?: Census;
 }
 
 /**
@@ -37,10 +40,10 @@ export function* findProposal<Result>(
   sample: Sample,
   stated: readonly Rule[],
   trials: Trials<Result>,
-  { matters = () => true, clearsSuspects = true }: Scope = {},
+  { matters = () => true, clearsSuspects = true, census }: Scope = {},
 ): Work<TriedProposal<Result>> {
   let lessons: Lessons = trials.spelling;
-  let best = propose(sample, stated, lessons);
+  let best = propose(sample, stated, lessons, census);
   let trial = best.guesses.some(matters)
     ? yield* trials.run([...best.guesses, ...stated])
     : trials.plain;

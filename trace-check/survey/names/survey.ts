@@ -73,7 +73,7 @@ export function* surveyNames<Result>(
   const sample = yield* takeSample(logged);
   const census = takeCensus(sample, stated, spelling);
   const mayGuess = spelling.mode !== "strict";
-  const proposal = mayGuess ? yield* findProposal(sample, stated, trials) : null;
+  const proposal = mayGuess ? yield* findProposal(sample, stated, trials, { census }) : null;
   const guessed = proposal?.trial ?? plain;
   if (onCanonical) yield* waitFor(onCanonical(guessed.execution.sections, guessed !== plain));
 

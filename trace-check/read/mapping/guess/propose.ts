@@ -30,13 +30,23 @@ export interface Lessons extends SpellingOptions {
   readonly refuted?: readonly string[];
 }
 
-/** Guesses in rounds, until nothing suggests a further entry. */
-export function propose(sample: Sample, stated: readonly Rule[], lessons: Lessons = {}): Proposal {
+/**
+ * Guesses in rounds, until nothing suggests a further entry.
+ *
+ * @param first the census of the first round, if the caller has it
+ */
+export function propose(
+  sample: Sample,
+  stated: readonly Rule[],
+  lessons: Lessons = {},
+  first?: Census,
+): Proposal {
   const { accepted = [], refuted = [] } = lessons;
   const guesses = [...accepted];
 
   for (let round = 1; ; round++) {
-    const census = takeCensus(sample, [...guesses, ...stated], lessons);
+    const known = round === 1 ? first : undefined;
+    const census = known ?? takeCensus(sample, [...guesses, ...stated], lessons);
     const found = guessNextLevel(census, guesses, refuted);
     if (!found.some(hasEvidence) || round === MAX_ROUNDS)
       return { guesses, possible: found, census };
