@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
+import { requireCached } from "../support/cached-script.ts";
 import { usesCompiledSpec } from "./spec-users.ts";
 
 // An import of node:fs would also load its streams and promises, which a short check does not need.
@@ -22,7 +23,8 @@ const hasBundle = (name: "check" | "model"): boolean =>
   build?.renewBundle(name) ?? existsSync(new URL(locateBundle(name), import.meta.url));
 try {
   if (isRun && command === "check" && hasBundle(command)) {
-    await require(locateBundle(command)).runCheck();
+    const bundle = new URL(locateBundle(command), import.meta.url);
+    await requireCached<typeof import("./only-check.ts")>(bundle).runCheck();
   } else if (isRun && command === "model" && isSearch && hasBundle(command)) {
     await require(locateBundle(command)).runModel();
   } else {

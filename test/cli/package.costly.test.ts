@@ -8,10 +8,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { findProgram } from "../../src/support/environment.ts";
 import { fileLinks, readDocument } from "../docs/documents.ts";
 import { isLong } from "../sample.ts";
+import { expectFewModules, expectNoCopies, expectThreadsInBundle } from "./entries.ts";
 import { expectBundlesWork, expectPassInRunner } from "./library-examples.ts";
 import { elsewhere, folder, installed, lockstep } from "./package.setup.ts";
 import { type ProgramResult, ROOT, runProgram } from "./program.ts";
@@ -29,6 +30,12 @@ function filesBelow(path: string): readonly string[] {
   const files = entries.filter((entry) => entry.isFile());
   return files.map(({ parentPath, name }) => relative(path, join(parentPath, name)));
 }
+
+/** The files of the package, before a check has written its code cache there. */
+let packed: readonly string[] = [];
+beforeAll(() => {
+  packed = filesBelow(installed);
+});
 
 /** `npx lockstep` on a machine without Java: its PATH has only Node, npx and a shell. */
 function npx(...args: string[]): Promise<ProgramResult> {
@@ -156,10 +163,10 @@ describe("the package, installed elsewhere", () => {
   });
 
   test("stays small: raise a bound only for files that users run or read", () => {
-    const files = filesBelow(installed).filter((file) => !file.startsWith("node_modules"));
+    const files = packed.filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
     expect(files.length).toBeLessThan(3600);
-    expect(bytes).toBeLessThan(28_000_000);
+    expect(bytes).toBeLessThan(31_000_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {
@@ -177,6 +184,13 @@ describe("the package, installed elsewhere", () => {
     const { stdout } = await runProgram(process.execPath, ["program.js"], { cwd: elsewhere });
     expect(stdout).toBe("Leader function 24\n");
   });
+
+  test("loads few modules for each entry", () => expectFewModules(elsewhere));
+
+  test("shares classes and state between its entries", () => expectNoCopies(elsewhere));
+
+  test("runs the threads of check from its bundle", () =>
+    expectThreadsInBundle(join(installed, "dist", "src", "cli", "main.js")));
 
   test("has the chaos test with its types, and that finds the check", async () => {
     const program = `import { chaosTest } from "lockstep-raft/chaos";
@@ -252,7 +266,7 @@ describe("the package, installed elsewhere", () => {
   });
 
   test("has the single file and the action, and only the declarations that an export reaches", () => {
-    const files = filesBelow(installed);
+    const files = packed;
     expect(files).toEqual(expect.arrayContaining(["dist/lockstep.mjs", "action.yml"]));
     expect(files.filter((file) => /^dist\/(\.|.*\.map$)/.test(file))).toEqual([]);
     const declarations = files.filter((file) => file.endsWith(".d.ts"));

@@ -37,6 +37,12 @@ test.each([
   expect(await askWhyStale("compiled spec")).toBe(`${path} has changed`);
 });
 
+// No command has compiled an edit yet, so the library is still a bundle.
+test("the bundle of the library does not load from a stale build", async () => {
+  breakVote();
+  expect((await node("dist/check-library.mjs")).stderr).toContain("rules.ts has changed");
+});
+
 test("a bundle is out of date only after a change of what it has", async () => {
   edit("src/cli/doctor.ts", /$/, "\n");
   const bundles = ["check command", "page", "single file"];
@@ -69,6 +75,13 @@ test("the library does not load from a stale build", async () => {
   );
   undo();
   expect(await node("dist/src/check.js")).toMatchObject({ exitCode: 0 });
+});
+
+test("the library follows an edit that a command has compiled", async () => {
+  edit("trace-check/run/library.ts", "checkTraces needs paths", "an edit");
+  await lockstep("--version");
+  const call = 'import("lockstep-raft/check").then((it) => it.checkTraces({}))';
+  expect((await node("-e", call)).stderr).toContain("TypeError: an edit");
 });
 
 test("two commands at once run the edited core, and only one builds it", async () => {

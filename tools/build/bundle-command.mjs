@@ -4,6 +4,7 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { build, transformSync } from "esbuild";
+import { restoreConstants } from "./constants.mjs";
 import { PRODUCTS, ROOT, reportReadFiles } from "./derived.mjs";
 
 /**
@@ -45,17 +46,17 @@ const { outputFiles, metafile } = await build({
   packages: "external",
   logLevel: "warning",
   logOverride: { "empty-import-meta": "error" },
+  define: { OWN_BUNDLE: JSON.stringify(`../../${command}.cjs`) },
   plugins: [adaptModules],
 });
 
-// esbuild turns each constant of a module into a `var`, which V8 loads anew at each use. A `let` that
-// never changes is built into the machine code, and the engine's inner loops need that.
-const bundled = outputFiles[0]?.text ?? "";
-const declared = command === "model" ? bundled.replace(/^var /gm, "let ") : bundled;
+const declared = restoreConstants(outputFiles[0]?.text ?? "");
 // The names stay, for stack traces and profiles.
 const { code } = transformSync(declared, { minifyWhitespace: true, lineLimit: 500 });
 // Any other import copies the fields of its module. A module that loads on demand has none to copy.
 if (code.includes("__toESM(")) throw new Error("Import from Node and from packages only by name.");
+// src/support/cached-script.ts runs it as a script, which cannot import.
+if (command === "check" && /\bimport\(/.test(code)) throw new Error("check must not use import().");
 
 const text = `// Made by tools/build/bundle-command.mjs.
 "use strict";

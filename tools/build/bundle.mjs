@@ -6,6 +6,7 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
+import { restoreConstants } from "./constants.mjs";
 import { ROOT, readStamp, reportReadFiles } from "./derived.mjs";
 import { GRAMMAR_PACKAGE } from "./parser-files.mjs";
 
@@ -187,12 +188,12 @@ async function program(name) {
     platform: "node",
     target: "node20.19",
     format: "cjs",
-    minify: true,
     define: { "import.meta.url": "BUNDLE_URL" },
     logLevel: "warning",
     plugins: [leaveOut, separateSpecs, loadPackagesFromParts, staticImports],
   });
-  const code = outputFiles[0]?.text ?? "";
+  const declared = restoreConstants(outputFiles[0]?.text ?? "");
+  const { code } = await transform(declared, { format: "cjs", target: "node20.19", minify: true });
   // Any other import copies the fields of its module. A module that loads on demand has none to
   // copy.
   if (/=\w+\(require\(/.test(code)) throw new Error("Import from Node's modules only by name.");

@@ -25,6 +25,7 @@ const PAGE_FOLDER = "src/teach/explorer/";
  * @param {readonly string[] | null} changed null if there is no earlier build
  */
 export function compileProgram(changed) {
+  unbundleLibrary();
   if (changed === null || changed.some((path) => SETTINGS.includes(path))) {
     // `npm start` does not wait for source maps. They come with the declarations.
     removeStamp("declarations");
@@ -37,6 +38,13 @@ export function compileProgram(changed) {
   }
 
   linkProgram();
+}
+
+/** The bundle has the old program, and no command waits for a new one. So the library uses the modules. */
+function unbundleLibrary() {
+  removeStamp("library");
+  mkdirSync(join(ROOT, "dist"), { recursive: true });
+  writeFileSync(join(ROOT, PRODUCTS.library.output), 'export * from "./src/check.js";\n');
 }
 
 /** @param {string} path */

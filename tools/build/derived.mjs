@@ -36,12 +36,14 @@ const NO_SOURCE = /^\.|~$|^(node_modules|__pycache__|target|states)$/;
  * @property {RegExp} [writes] the sources that the build writes itself
  */
 
-/** @typedef {"compiled spec" | "program" | "check command" | "model command" | "declarations" | "page" | "single file"} Product */
+/** @typedef {"compiled spec" | "program" | "check command" | "model command" | "library" | "declarations" | "page" | "single file"} Product */
 
 /** The folder of the compiled spec. It is not in git. */
 export const COMPILED_SPEC = "src/tla/engine/generated";
 
 const PAGE_FOLDERS = ["src/core", "tools/build", "src/teach", "spec", "docs", "loggers"];
+
+const COMMAND_BUNDLER = ["tools/build/bundle-command.mjs", "tools/build/constants.mjs"];
 
 /** What the build makes. @type {Record<Product, Recipe>} */
 export const PRODUCTS = {
@@ -61,15 +63,16 @@ export const PRODUCTS = {
   "check command": {
     output: "dist/check.cjs",
     folders: [],
-    files: ["tools/build/bundle-command.mjs"],
+    files: COMMAND_BUNDLER,
     mayRead: SOURCES,
   },
   "model command": {
     output: "dist/model.cjs",
     folders: [],
-    files: ["tools/build/bundle-command.mjs"],
+    files: COMMAND_BUNDLER,
     mayRead: SOURCES,
   },
+  library: { output: "dist/check-library.mjs", folders: SOURCES, names: /\.(ts|mjs)$/, files: [] },
   declarations: {
     output: "dist/src/index.d.ts",
     folders: SOURCES,

@@ -51,6 +51,7 @@ const STEPS = {
   },
   "check command": () => runScript("bundle-command.mjs", "check"),
   "model command": () => runScript("bundle-command.mjs", "model"),
+  library: () => runScript("bundle-library.mjs"),
   declarations: compileDeclarations,
   page: () => runScript("page.mjs"),
   "single file": () => runScript("bundle.mjs"),
@@ -69,6 +70,7 @@ export function prepare() {
     buildIfStale("check command");
     buildIfStale("model command");
     buildIfStale("declarations");
+    buildIfStale("library");
   });
 }
 
@@ -124,7 +126,7 @@ function makeAndStamp(product) {
   const { output, mayRead, writes } = PRODUCTS[product];
   const before = existsSync(join(ROOT, output)) ? readStamp(product) : null;
   // These bundles only save time, so they are no news to the user.
-  if (!product.endsWith(" command"))
+  if (!product.endsWith(" command") && product !== "library")
     say(before ? `rebuilding the ${product}, because ${why}` : `building the ${product}`);
 
   const candidates = (mayRead ?? []).flatMap((folder) => listFiles(folder));
