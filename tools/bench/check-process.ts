@@ -1,8 +1,11 @@
 /** What a user waits for: the whole process of `lockstep check`, on what `lockstep fuzz` writes. */
 import { readdirSync } from "node:fs";
+import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { builtProgram } from "../../src/fuzz/cluster/processes/programs.ts";
+import { packageFolder } from "../../src/support/environment.ts";
 import { runChild } from "../../src/support/processes/children.ts";
+import { loadCloneBuild } from "../../src/support/up-to-date.ts";
 import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
 import { alternating, medianOf, medianRatio, secondsOfParsing } from "./measuring.ts";
 
@@ -44,18 +47,30 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
   ];
 }
 
+/** Puts `lockstep.mjs` into a folder, as a user does. @returns its path */
+export async function copySingleFile(folder: string): Promise<string> {
+  loadCloneBuild()?.renew("single file");
+  const copy = join(folder, "lockstep.mjs");
+  await copyFile(join(packageFolder(), "dist", "lockstep.mjs"), copy);
+  return copy;
+}
+
 /** @throws Error unless the command ends with this exit code */
-export async function measureCommand(
+export function measureCommand(args: readonly string[], { exitCode = 0 } = {}) {
+  return measureNode([builtProgram(import.meta.url, "../../src/cli/main"), ...args], { exitCode });
+}
+
+/** The same for any arguments of Node. */
+export async function measureNode(
   args: readonly string[],
-  { exitCode = 0 } = {},
+  { exitCode = 0, cwd = process.cwd() } = {},
 ): Promise<{ seconds: number; megabytes: number }> {
-  const program = builtProgram(import.meta.url, "../../src/cli/main");
-  const running = runChild(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
+  const running = runChild(process.execPath, ["--import", CPU_AT_EXIT, ...args], { cwd });
   const { stderr, code = 0 }: { stderr: string; code?: unknown } = await running.catch(
     (error) => error,
   );
   if (code !== exitCode)
-    throw new Error(`lockstep ${args.join(" ")} has ended with ${code}:\n${stderr}`);
+    throw new Error(`node ${args.join(" ")} has ended with ${code}:\n${stderr}`);
   const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
   return {
     seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6,

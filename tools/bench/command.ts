@@ -16,6 +16,7 @@ import {
   isReached,
   runBenchmark,
 } from "./benchmark.ts";
+import { chaosBenchmark } from "./chaos.ts";
 import { checkBenchmark } from "./check.ts";
 import { coreBenchmark } from "./core.ts";
 import { electionsBenchmark } from "./elections.ts";
@@ -25,6 +26,7 @@ import { longBenchmark } from "./long.ts";
 import { membersBenchmark } from "./members.ts";
 import { restartBenchmark } from "./restart.ts";
 import { simBenchmark } from "./sim.ts";
+import { startBenchmark } from "./start.ts";
 import { wireBenchmark } from "./wire.ts";
 
 const BENCHMARKS: readonly Benchmark[] = [
@@ -78,6 +80,8 @@ const BENCHMARKS: readonly Benchmark[] = [
     measure: async (bench) => (await import("./lab.ts")).labBenchmark.measure(bench),
   },
   wireBenchmark,
+  chaosBenchmark,
+  startBenchmark,
   longBenchmark,
   electionsBenchmark,
 ];

@@ -11,6 +11,8 @@ const SLOW = [
   "sim",
   "restart",
   "check",
+  "chaos",
+  "start",
   "long",
   "explore",
   "bag",
