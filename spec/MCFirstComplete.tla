@@ -34,6 +34,9 @@ VARIABLES
   waiting,  \* messages of earlier steps that arrive next
   latest    \* the new messages of the last step; they arrive next too
 
+\* History.  No step of Raft reads it.  See "What clients see".
+VARIABLE clientsSaw
+
 InFlight == waiting \cup latest
 
 Order == <<s1, s2, s3>>
@@ -92,6 +95,45 @@ ConfigurationsWithLearners == AllWithLearners
 Commands == Configurations \cup {c1}
 
 -----------------------------------------------------------------------------
+(***************************************************************************)
+(* What clients see.  A leader answers a write when it applies the entry,  *)
+(* and an answered read shows the entries that its server had applied.  No *)
+(* client knows of any other entry, even a committed one.                  *)
+(*                                                                         *)
+(* clientsSaw.upTo is the highest index of any answer so far.  For reads,  *)
+(* clientsSaw.atRead has pairs <<committedBefore, upTo>>.  Each is from    *)
+(* the step in which the first read with that committedBefore began.  So   *)
+(* all reads with that number began after an answer with the index upTo.   *)
+(***************************************************************************)
+
+ClientsSawNothing == clientsSaw = [upTo |-> 0, atRead |-> {}]
+
+\* If your design lets followers answer writes, make this TRUE.
+AnswersWrites(s) == role[s] = Leader
+
+\* The indexes that the answers of this state show.
+AnsweredIndexes ==
+  {lastApplied[s] : s \in {p \in Server : AnswersWrites(p)}} \cup {read.lastApplied : read \in answered}
+
+\* The answered reads that have missed a committed entry.  Only these can be stale.
+ShortReads == {read \in answered : read.lastApplied < read.committedBefore}
+
+\* To save states, a pair stays only while a read with its number waits, or is short.
+ClientsWatch ==
+  LET shown == {clientsSaw.upTo} \cup AnsweredIndexes'
+      open  == {read.committedBefore : read \in ShortReads' \cup UNION {reads'[s] : s \in Server}}
+      kept  == {pair \in clientsSaw.atRead : pair[1] \in open}
+      first == open \ {pair[1] : pair \in kept}
+  IN  clientsSaw' = IF UNCHANGED <<role, lastApplied, reads, answered>> THEN clientsSaw
+                    ELSE [upTo   |-> CHOOSE index \in shown : \A other \in shown : other <= index,
+                          atRead |-> kept \cup {<<n, clientsSaw.upTo>> : n \in first}]
+
+\* A stale read misses an entry that a client was shown before the read began.
+ReadsSeeEarlierAnswers ==
+  \A read \in ShortReads, pair \in clientsSaw.atRead :
+    pair[1] = read.committedBefore => read.lastApplied >= pair[2]
+
+-----------------------------------------------------------------------------
 (* The steps.  Each sets left' and waiting' first, because Send reads them. *)
 
 Spend(kind) == left[kind] > 0 /\ left' = [left EXCEPT ![kind] = @ - 1] /\ waiting' = {}
@@ -99,8 +141,8 @@ Spend(kind) == left[kind] > 0 /\ left' = [left EXCEPT ![kind] = @ - 1] /\ waitin
 CalmStepIsAllowed == TRUE
 
 \* The two ends of a step: with an action of Raft, and without.
-EndsCalmly == CalmStepIsAllowed /\ latest' = messages' \ messages
-RaftRests  == UNCHANGED completeVars /\ latest' = {}
+EndsCalmly == CalmStepIsAllowed /\ latest' = messages' \ messages /\ ClientsWatch
+RaftRests  == UNCHANGED <<completeVars, clientsSaw>> /\ latest' = {}
 
 Requests  == RequestTypes \cup {InstallSnapshotRequest, ConfirmLeadershipRequest, TimeoutNow}
 Responses == {m \in InFlight : m.type \notin Requests}
@@ -210,9 +252,9 @@ Initiative ==
 CalmNext == IF ENABLED React THEN React ELSE IF ENABLED Deliver THEN Deliver ELSE Initiative
 
 \* The other steps may come at any moment.  Only a server that has applied less than is
-\* committed can give a stale answer.
+\* committed can give a stale answer.  After one such answer, it could give more without end.
 LastRead ==
-  /\ ~IsOpening
+  /\ ~IsOpening /\ ShortReads = {}
   /\ \E s \in Server :
        /\ lastApplied[s] < Len(committed)
        /\ \A read \in reads[s] : read.committedBefore < Len(committed)
@@ -232,11 +274,11 @@ MoreOfLeadership == FALSE
 Surprise ==
   /\ left.delays = 0 /\ Spend("surprises")
   /\ CompleteNext \/ MoreOfSnapshots \/ MoreOfReads \/ MoreOfMembership \/ MoreOfLeadership
-  /\ latest' = messages' \ messages
+  /\ latest' = messages' \ messages /\ ClientsWatch
 
-FirstInit == CompleteInit /\ left = Opening(2) /\ waiting = {} /\ latest = {}
+FirstInit == CompleteInit /\ left = Opening(2) /\ waiting = {} /\ latest = {} /\ ClientsSawNothing
 FirstNext == CalmNext \/ LastRead \/ Delay \/ Surprise
-FirstSpec == FirstInit /\ [][FirstNext]_<<completeVars, left, waiting, latest>>
+FirstSpec == FirstInit /\ [][FirstNext]_<<completeVars, left, waiting, latest, clientsSaw>>
 
 -----------------------------------------------------------------------------
 (* Properties, beside those of the modules *)
@@ -263,7 +305,7 @@ NewMessagesTypeOK ==
 (* edit, `lockstep model First` takes WatchedSpec, and demands each.       *)
 (***************************************************************************)
 
-Stays == UNCHANGED <<completeVars, left, waiting, latest>>
+Stays == UNCHANGED <<completeVars, left, waiting, latest, clientsSaw>>
 
 \* The leader s has a snapshot on its way to p, with entries that p does not know as committed.
 SnapshotGoes(s, p) ==
@@ -306,7 +348,7 @@ WatchedNext ==
   \/ ChangeFollowsChange
   \/ ReadMeetsNewerLeader
 
-WatchedSpec == FirstInit /\ [][WatchedNext]_<<completeVars, left, waiting, latest>>
+WatchedSpec == FirstInit /\ [][WatchedNext]_<<completeVars, left, waiting, latest, clientsSaw>>
 
 -----------------------------------------------------------------------------
 (***************************************************************************)

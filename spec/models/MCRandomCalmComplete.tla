@@ -47,12 +47,14 @@ RandomMoveOf(s, p) ==
 
 \* What the spec allows.  A behavior that is reported consists of these steps.
 RandomCalmAnyStep ==
-  CompleteNext \/ MoreOfSnapshots \/ MoreOfReads \/ MoreOfMembership \/ MoreOfLeadership
+  /\ CompleteNext \/ MoreOfSnapshots \/ MoreOfReads \/ MoreOfMembership \/ MoreOfLeadership
+  /\ ClientsWatch
 
-RandomCalmInit == CompleteInit /\ left = Nothing /\ waiting = {} /\ latest = {} /\ randomMove = 0
+RandomCalmInit ==
+  CompleteInit /\ left = Nothing /\ waiting = {} /\ latest = {} /\ ClientsSawNothing /\ randomMove = 0
 
 RandomCalmNext ==
   /\ UNCHANGED <<left, waiting, latest, randomMove>>
   /\ IF RandomMoveIs("surprise") THEN RandomCalmAnyStep
-     ELSE RandomMoveOf(randomMove.server, randomMove.peer) /\ CalmStepIsAllowed
+     ELSE RandomMoveOf(randomMove.server, randomMove.peer) /\ CalmStepIsAllowed /\ ClientsWatch
 =============================================================================

@@ -108,6 +108,7 @@ function propertiesOf({ config }: Model): string {
 
 /** What a module on top of Raft promises. */
 const MAIN = [
+  "ReadsSeeEarlierAnswers",
   "ReadsSeeWhatWasCommitted",
   "CompactedEntriesAgree",
   "CommittedIsDurable",

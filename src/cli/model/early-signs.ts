@@ -5,6 +5,7 @@ import {
   EARLY_SIGNS,
   FIGURE_3,
   isStricter,
+  listNeedlessSigns,
   reconfigure,
 } from "../../tla/model-check/first/properties.ts";
 import type { Model } from "../../tla/model-check/manifest.ts";
@@ -58,7 +59,7 @@ export function listAllowed(options: ModelArguments, models: readonly Located[])
       closest === null ? "Give each name its own --allow." : `Did you mean ${closest}?`;
     throw badInput(`--allow ${name}: the model has no such property. ${advice}`);
   }
-  return [...options.allowed, ...(options.looksOnlyForHarm ? EARLY_SIGNS : [])];
+  return [...options.allowed, ...(options.looksOnlyForHarm ? listNeedlessSigns(known) : [])];
 }
 
 /** The model with a copy of its `.cfg` that lacks those properties. */
@@ -101,7 +102,7 @@ export function adviseOnViolation(
       "  Make your edit inside the action, or repeat it in the steps of MCFirst.tla.",
     ];
   }
-  if (!EARLY_SIGNS.includes(violated) || !checksFigure3(checked)) return [];
+  if (!listNeedlessSigns(checked).includes(violated) || !checksFigure3(checked)) return [];
   return [
     `  ${violated} is an early sign of harm. A safe design may break it too.`,
     "  To look for harm by the paper's Figure 3 alone:",

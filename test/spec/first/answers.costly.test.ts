@@ -298,3 +298,42 @@ test("harm that needs a leader without its empty entry is found", async () => {
 
   expect(stdout).toMatch(/^UNSAFE .*one term is won twice/m);
 });
+
+/** With this budget, a sole voter is elected. It can answer a read before it applies anything. */
+const waitFor = (index: string): SpecEdit => ({
+  RaftReads: [define("IndexOfRead", `IndexOfRead(s) == ${index}`)],
+  MCFirstComplete: [
+    define(
+      "Budgets",
+      "Budgets == {[Nothing EXCEPT !.timeouts = 1, !.replications = 2, !.changes = 2]}",
+    ),
+    define("FurtherBudgets", "FurtherBudgets == {Nothing}"),
+  ],
+});
+
+test("a read may miss a committed entry that no client has seen", async () => {
+  // It waits only for the first entry of the leader's term.
+  const older = tla`{i \in 1 .. commitIndex[s] : log[s][i].term < currentTerm[s]}`;
+  editSpec(waitFor(`Cardinality(${older}) + 1`));
+
+  const { stdout } = await runFirst("", 10_000);
+
+  expect(stdout).toMatch(/^NO HARM FOUND .*: ReadsSeeWhatWasCommitted\./m);
+});
+
+test("a stale read is unsafe, also without the early signs", async () => {
+  editSpec(waitFor("0"));
+
+  const { stdout } = await runFirst(" --only-harm");
+
+  expect(stdout).toMatch(/^UNSAFE .*\(ReadsSeeEarlierAnswers\)/m);
+});
+
+test("--only-harm keeps the only property of a model that notices a stale read", async () => {
+  editSpec(waitFor("0"));
+  edit("spec/MCFirstComplete.cfg", "ReadsSeeEarlierAnswers", "");
+
+  const { stdout } = await lockstep(`model spec/MCFirstComplete.cfg ${COMPILED} --only-harm`);
+
+  expect(stdout).toContain("ReadsSeeWhatWasCommitted is violated");
+});

@@ -20,7 +20,7 @@ export const HARM_IN_WORDS: Readonly<Record<string, string>> = {
   StateMachineSafety: "a server is wrong about what is committed",
   NoTermIsWonTwice: "one term is won twice",
   AppliedEntriesAgree: "two servers have different applied entries at one index",
-  ReadsSeeWhatWasCommitted: "a read misses a committed entry",
+  ReadsSeeEarlierAnswers: "a read misses an entry that a client has already seen",
 };
 
 export const HARM = Object.keys(HARM_IN_WORDS);
@@ -58,6 +58,7 @@ export const EARLY_SIGNS = [
   "OneVoteATerm",
   "OnlyLeadersHaveReads",
   "OnlyOwnTermIsCounted",
+  "ReadsSeeWhatWasCommitted",
   "ReadsTypeOK",
   "SnapshotGrows",
   "SnapshotIndexGrows",
@@ -82,6 +83,17 @@ export const STRONG_SIGNS = [
   "SnapshotIsCommitted",
   "TermGrows",
 ];
+
+/**
+ * The early signs that `--only-harm` leaves out. Without ReadsSeeEarlierAnswers, only its early sign
+ * notices a stale read, so that one stays.
+ *
+ * @param checked the invariants and properties of the models
+ */
+export function listNeedlessSigns(checked: readonly string[]): string[] {
+  const watchesClients = checked.includes("ReadsSeeEarlierAnswers");
+  return EARLY_SIGNS.filter((name) => watchesClients || name !== "ReadsSeeWhatWasCommitted");
+}
 
 /** Whether a safe design may break a property. A user's own property counts as such. */
 export function isStricter(property: string): boolean {

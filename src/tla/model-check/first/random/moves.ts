@@ -56,6 +56,9 @@ export interface Step {
 
 const MOVE = recordShape(["kind", "server", "peer", "index", "count", "voters", "message"]);
 
+/** The variables that a move changes, and that the spec does not have. */
+const OF_MODEL = ["randomMove", "clientsSaw"];
+
 /** More entries than any log has. */
 const ALL_ENTRIES = 9999;
 
@@ -81,10 +84,10 @@ export function listSuccessors(spec: CompiledSpec, state: State, move: Move): St
   return found;
 }
 
-/** The variables that a step changes. */
+/** The variables of the spec that a step changes. */
 export function describeEffect(spec: CompiledSpec, before: State, after: State): string {
   const differs = (name: string) => !equal(before[name] as Value, after[name] as Value);
-  return spec.variables.filter((name) => name !== "randomMove" && differs(name)).join();
+  return spec.variables.filter((name) => !OF_MODEL.includes(name) && differs(name)).join();
 }
 
 /** An edit may let a new leader append in the step of its election. That step must stay possible. */
