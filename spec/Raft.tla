@@ -152,6 +152,15 @@ IndexAnswered(m) == IF m.success THEN m.matchIndex ELSE m.prevLogIndex
 \* The indexes of the entries of the request m that the log of s has as well.
 OverlapWith(s, m) == (m.prevLogIndex + 1) .. Min(LastIndex(s), LastIndexOf(m))
 
+\* Those at which the two entries conflict: they have different terms.
+ConflictsWith(s, m) ==
+  {index \in OverlapWith(s, m) : TermAt(log[s], index) # m.entries[index - m.prevLogIndex].term}
+
+\* The first of those.  If there is none, the index after the overlap.
+FirstConflict(s, m) ==
+  LET indexes == ConflictsWith(s, m) \cup {Min(LastIndex(s), LastIndexOf(m)) + 1}
+  IN  CHOOSE first \in indexes : \A index \in indexes : first <= index
+
 -----------------------------------------------------------------------------
 (***************************************************************************)
 (* Rules: what a server must not forget.  The same names, in the same      *)
@@ -213,8 +222,9 @@ EntriesAgree(s, m) ==
   \A index \in OverlapWith(s, m) :
     TermAt(log[s], index) = m.entries[index - m.prevLogIndex].term
 
-\* Where one conflicts, the log is cut back to what was shown to match.
-LogBeforeConflict(s, m) == SubSeq(log[s], 1, m.prevLogIndex)
+\* Otherwise the first conflicting entry is deleted, and all that follow it.  The entries
+\* before it stay: they may be committed, and a crash must not find them deleted.
+LogBeforeConflict(s, m) == SubSeq(log[s], 1, FirstConflict(s, m) - 1)
 
 \* What a follower acknowledges is what the request showed to match.
 AcknowledgedIndex(s, m) == LastIndexOf(m)
@@ -547,7 +557,7 @@ Restart(s) ==
 (* The protocol                                                            *)
 (***************************************************************************)
 
-\* s receives a message, of whatever type.
+\* s receives a message, of whatever type.  The models, and the modules on top, use this.
 Receive(s, m) ==
   \/ HandleRequestVoteRequest(s, m)
   \/ HandleRequestVoteResponse(s, m)
@@ -560,17 +570,20 @@ SendSomeEntries(s) ==
     \E count \in 0 .. (LastIndex(s) - prevLogIndex) :
       SendAppendEntries(s, p, prevLogIndex, count)
 
+\* One disjunct for each action, so that a viewer can name each step.
 Next ==
-  \E s \in Server :
-    \/ Timeout(s)
-    \/ \E m \in messages : Receive(s, m)
-    \/ BecomeLeader(s)
-    \/ \E command \in Command : ClientRequest(s, command)
-    \/ AppendNoOp(s)
-    \/ SendSomeEntries(s)
-    \/ \E index \in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)
-    \/ \E index \in 1 .. LastIndex(s) : Apply(s, index)
-    \/ Restart(s)
+  \/ \E s \in Server : Timeout(s)
+  \/ \E s \in Server : \E m \in messages : HandleRequestVoteRequest(s, m)
+  \/ \E s \in Server : \E m \in messages : HandleRequestVoteResponse(s, m)
+  \/ \E s \in Server : \E m \in messages : HandleAppendEntriesRequest(s, m)
+  \/ \E s \in Server : \E m \in messages : HandleAppendEntriesResponse(s, m)
+  \/ \E s \in Server : BecomeLeader(s)
+  \/ \E s \in Server : \E command \in Command : ClientRequest(s, command)
+  \/ \E s \in Server : AppendNoOp(s)
+  \/ \E s \in Server : SendSomeEntries(s)
+  \/ \E s \in Server : \E index \in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)
+  \/ \E s \in Server : \E index \in 1 .. LastIndex(s) : Apply(s, index)
+  \/ \E s \in Server : Restart(s)
 
 Spec == Init /\ [][Next]_vars
 

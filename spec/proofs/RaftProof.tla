@@ -1,12 +1,8 @@
 ------------------------------ MODULE RaftProof ------------------------------
 (* What is proved of Raft.tla: TypeOK and every property of RaftProperties. *)
-EXTENDS RaftLemmas
+EXTENDS RaftTheorem, RaftLemmas
 
-\* The five properties of the paper's Figure 3.
-THEOREM Safety ==
-  Spec => /\ [](ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety)
-          /\ [][ElectionSafetyStep /\ LeaderAppendOnlyStep]_vars
-
+\* RaftTheorem has the theorem Safety.
 THEOREM Invariants ==
   Spec => [](/\ TypeOK /\ LeaderVotedForItself /\ AppliedEntriesAgree /\ CommittedOnMajority
              /\ AppliedIsCommitted /\ CommitIndexWithinLog /\ MatchIndexIsTrue /\ NextIndexAboveMatchIndex)

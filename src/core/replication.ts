@@ -174,7 +174,7 @@ function appendFromLeader(server: Server, message: AppendEntriesRequest): void {
   const { rules } = server;
   const kept = rules.entriesAgree(server, message)
     ? server.log.lastIndex
-    : Math.max(rules.logBeforeConflict(server, message), server.snapshotIndex);
+    : rules.logBeforeConflict(server, message);
   // Only if `PreviousEntryExists` is forgotten: `kept` is less than prevLogIndex.
   writeLog(server, kept, message.entries.slice(Math.max(0, kept - message.prevLogIndex)));
   // Only if `CommitIndexWithin` is forgotten: the rule reads the end of the log.

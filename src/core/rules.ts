@@ -194,8 +194,16 @@ export const raftRules: Rules = {
   },
 
   /** A follower must delete a conflicting entry, and all that follow it. */
-  // The same step appends the request's entries, so those that agreed are not lost.
-  logBeforeConflict: (_server, message) => message.prevLogIndex,
+  // The entries before it may be committed. A host that deleted them could crash before it has
+  // written them again.
+  logBeforeConflict: (server, message) => {
+    const { log } = server;
+    const { prevLogIndex, entries } = message;
+    const end = Math.min(log.lastIndex, lastIndexOf(message));
+    let kept = Math.max(prevLogIndex, log.snapshotIndex);
+    while (kept < end && log.termAt(kept + 1) === entries[kept - prevLogIndex]?.term) kept++;
+    return kept;
+  },
 
   /** A follower must acknowledge only up to prevLogIndex + the number of entries. */
   // The rest of its log may be left from an old leader.

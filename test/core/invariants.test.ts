@@ -78,14 +78,19 @@ function move(cluster: Cluster, kind: number, pick: number): void {
   }
 }
 
-test("the invariants beside the fields hold under faults, with every extension in use", () => {
+test("under faults, the invariants beside the fields hold, and no committed entry is written again", () => {
   const actions = new Set<string>();
   const moves = fc.array(fc.tuple(fc.nat(49), fc.nat(999)), { minLength: 400, maxLength: 400 });
   const holds = fc.property(fc.noBias(moves), (drawn) => {
     const leaders = new Map<number, string>();
+    const committedAt = new Map<string, number>();
     const cluster = createCluster(IDS, {
-      observer: ({ id, currentTerm }, { action }) => {
+      observer: ({ id, currentTerm, commitIndex }, { action, logChangedFrom }) => {
         actions.add(action);
+        // A restart reads its log, and writes nothing.
+        if (logChangedFrom > 0 && action !== "Restart")
+          expect(logChangedFrom).toBeGreaterThan(committedAt.get(id) ?? 0);
+        committedAt.set(id, Math.max(commitIndex, committedAt.get(id) ?? 0));
         if (action === "BecomeLeader" && !leaders.has(currentTerm)) leaders.set(currentTerm, id);
       },
     });

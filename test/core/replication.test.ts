@@ -244,6 +244,14 @@ describe("what a follower does with entries (Figure 2, AppendEntries)", () => {
     expect(takeOutput(server).logChangedFrom).toBe(2);
   });
 
+  test("the host need not write the entries before a conflict again", () => {
+    const server = serverOf(createCluster(THREE), "s2");
+    for (const entry of entries(1, 1, 2, 2)) server.log.append(entry);
+    receive(server, request({ entries: entries(1, 1, 3) }));
+    expect(logOf(server)).toEqual(["1:c1", "1:c2", "3:c3"]);
+    expect(takeOutput(server).logChangedFrom).toBe(3);
+  });
+
   test("a delayed request erases nothing that agrees", () => {
     const server = serverOf(createCluster(THREE), "s2");
     for (const entry of entries(1, 1, 1)) server.log.append(entry);

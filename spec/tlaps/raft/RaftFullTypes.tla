@@ -58,7 +58,7 @@ LEMMA KeepsFunctions == Functions /\ [Next]_vars => Functions'
 <1>11. ASSUME NEW s \in Server, NEW m, HandleAppendEntriesResponse(s, m) PROVE Functions'
   BY <1>11 DEF HandleAppendEntriesResponse
 <1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, <1>6, <1>7, <1>8, <1>9, <1>10, <1>11
-        DEF Next, Receive, SendSomeEntries, ClientRequest, AppendNoOp, AdvanceCommitIndex
+        DEF Next, SendSomeEntries, ClientRequest, AppendNoOp, AdvanceCommitIndex
 
 LEMMA KeepsMessages ==
   ASSUME Next, NEW x \in messages', x \notin messages, IsMessage(x) PROVE x \in Message
@@ -72,7 +72,7 @@ LEMMA KeepsMessages ==
 <1>4. ASSUME NEW s, NEW m, HandleAppendEntriesRequest(s, m) PROVE x \in AppendSuccess \/ x \in AppendFailure
   BY <1>4 DEF HandleAppendEntriesRequest, AppendSuccess, AppendFailure
 <1> QED BY <1>1, <1>2, <1>3, <1>4
-        DEF Next, Receive, HandleRequestVoteResponse, HandleAppendEntriesResponse, BecomeLeader, Lead,
+        DEF Next, HandleRequestVoteResponse, HandleAppendEntriesResponse, BecomeLeader, Lead,
             ClientRequest, AppendNoOp, AppendEntry, AdvanceCommitIndex, Commit, Apply, Restart
 
 THEOREM KeepsForms == Forms /\ [Next]_vars /\ Inv' => Forms'

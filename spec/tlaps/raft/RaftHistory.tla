@@ -69,7 +69,7 @@ THEOREM GhostsCanFollow == [Next]_vars => \E g : IsGhosts(g) /\ MayNote(g)
         \/ \E s \in Server : \/ MayNote(AfterVote(s)) \/ MayNote(AfterWin(s)) \/ MayNote(AfterEntry(s))
                              \/ \E m \in messages : MayNote(AfterRequest(s, m))
                              \/ \E i \in Nat : MayNote(AfterCommit(s, i))
-  BY DEF Next, Receive, MayNote, NeedsNoNote, MayVote, AddsEntry
+  BY DEF Next, MayNote, NeedsNoNote, MayVote, AddsEntry
 <1> QED BY <1>1, <1>2
 
 -----------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* What follows from the invariant in one state.                           *)
 (***************************************************************************)
-EXTENDS RaftGhosts
+EXTENDS RaftGhosts, WellFoundedInduction
 
 \* Inv unfolds to the names of its lemmas.  So the DEF list of a step says which lemmas it uses.
 USE DEF Inv, Terms, Indexes, Follower, Candidate, Leader, RequestVoteRequest, RequestVoteResponse,
@@ -64,6 +64,16 @@ LEMMA UpToDateHas ==
   <2> QED BY <1>1, <2>2, <2>3, <2>4 DEF LossIsRecorded
 <1> QED BY <1>3, <1>4
 
+LEMMA HasLeast ==
+  ASSUME NEW S, S \subseteq Nat, NEW n \in S
+  PROVE  \E first \in S : \A i \in S : first <= i
+<1> DEFINE Less == OpToRel(<, Nat)
+<1>1. \A i, j \in Nat : i < j => <<i, j>> \in Less  BY DEF OpToRel
+<1>2. IsWellFoundedOn(Less, Nat)  BY NatLessThanWellFounded
+<1> HIDE DEF Less
+<1>3. \E first \in S : \A i \in S : ~(<<i, first>> \in Less)  BY <1>2, WFMin
+<1> QED BY <1>1, <1>3
+
 \* A follower that accepts a request has the leader's log up to the end of the request.
 \* If it had that before, its log does not change.
 LEMMA AcceptedLog ==
@@ -120,13 +130,33 @@ LEMMA AcceptedLog ==
     <3> QED BY <1>1, <1>2, <1>5, <2>2, <2>3, <2>5, <3>1
   <2> QED BY <1>1, <2>4, <2>5
 <1>8. CASE ~EntriesAgree(s, m)
-  <2> DEFINE K == SubSeq(L, 1, p)
-  <2>1. Agree(L, T, p)  BY <1>1, <1>2, <1>4
-  <2>2. K \in Seq(Entry) /\ Len(K) = p /\ Agree(K, T, p)  BY <1>1, <2>1 DEF Agree
+  <2> DEFINE end == Min(Len(L), n)
+             S   == ConflictsWith(s, m) \cup {end + 1}
+             c   == FirstConflict(s, m)
+             K   == SubSeq(L, 1, c - 1)
+  <2>a. S = {i \in (p + 1) .. end : L[i].term # T[i].term} \cup {end + 1}
+    BY <1>1, <1>3 DEF ConflictsWith, OverlapWith, TermAt
+  <2>b. end \in Nat /\ p <= end /\ end <= Len(L) /\ end <= n  BY <1>1, <1>2
+  <2>c. c \in S /\ \A i \in S : c <= i
+    <3>1. S \subseteq Nat /\ end + 1 \in S  BY <1>1, <2>a, <2>b
+    <3>2. \E first \in S : \A i \in S : first <= i
+      <4> HIDE DEF S, end
+      <4> QED BY <3>1, HasLeast
+    <3> QED BY <3>2 DEF FirstConflict
   <2>3. LogAfter(s, m) = K \o Rest(K)  BY <1>8 DEF LogAfter, LogBeforeConflict
+  <2> HIDE DEF S, c, end
+  <2>d. c \in Nat /\ p < c /\ c - 1 <= end  BY <1>1, <2>a, <2>b, <2>c
+  <2>e. TermAt(L, c - 1) = TermAt(T, c - 1)
+    <3>1. CASE c - 1 = p  BY <1>1, <1>2, <3>1
+    <3>2. CASE c - 1 # p
+      <4>1. c - 1 \in (p + 1) .. end /\ c - 1 \notin S  BY <1>1, <2>b, <2>c, <2>d, <3>2
+      <4> QED BY <1>1, <2>a, <4>1 DEF TermAt
+    <3> QED BY <3>1, <3>2
+  <2>1. Agree(L, T, c - 1)  BY <1>1, <1>2, <1>4, <2>b, <2>d, <2>e
+  <2>2. K \in Seq(Entry) /\ Len(K) = c - 1 /\ Agree(K, T, c - 1)  BY <1>1, <2>b, <2>d, <2>1 DEF Agree
   <2>4. ~Agree(L, T, n)  BY <1>1, <1>6, <1>8 DEF Agree
   <2> HIDE DEF K, Rest
-  <2> QED BY <1>1, <1>5, <2>2, <2>3, <2>4
+  <2> QED BY <1>1, <1>5, <2>b, <2>d, <2>2, <2>3, <2>4
 <1> QED BY <1>7, <1>8
 
 -----------------------------------------------------------------------------

@@ -295,7 +295,7 @@ export class Translator implements Expressions {
     if (binder === undefined || second !== undefined) return uncovered("two bound variables here");
     const domain = as("set", this.value(binder.domain, states));
     const body = (element: Value) => this.value(bind(operand(expr, 0), binder.id, element), states);
-    if (operator === "$BoundedChoose") return chooseGreatest(domain, body);
+    if (operator === "$BoundedChoose") return chooseExtreme(domain, body);
     // The body must have a value for each element, and these needs are collected here, once. `at`
     // runs later, wherever the result is used, and must not add them to that other expression.
     V.needForEach(domain, body);
@@ -314,15 +314,16 @@ type Body = (element: Value) => Value;
 
 /**
  * `CHOOSE x \in domain : property(x)`. TLA+ does not say which element is chosen if several have
- * the property, or none. So the result is the greatest element, with the need that it is the only
- * one with the property. Without that need, `CHOOSE n \in 1 .. 2 : TRUE` would be proved to be 2.
+ * the property, or none. So the result is the greatest element, or the least if the property says so
+ * word for word, with the need that it is the only one with the property. Without that need, `CHOOSE n \in 1 .. 2 : TRUE` would be proved to be 2.
  */
-function chooseGreatest(domain: V.SetValue, property: Body): Term {
-  const chosen = V.greatest(domain);
+function chooseExtreme(domain: V.SetValue, property: Body): Term {
   const anyNumber = variable("Int");
+  const written = findWrittenOrder(domain, property, anyNumber);
+  const chosen = V.extreme(domain, written ?? le);
   // Here the need holds by its form, so z3 need not show it in each obligation again. The first test
-  // is essential: an empty set has no greatest element, whatever the property says.
-  if (V.isNeverEmpty(domain) && saysIsGreatest(domain, property, anyNumber)) return chosen;
+  // is essential: an empty set has no such element, whatever the property says.
+  if (V.isNeverEmpty(domain) && written !== undefined) return chosen;
   const exists = domain.has(chosen);
   const isOnlyOne = V.every(domain, (element) =>
     V.equal(property(element), V.equal(element, chosen)),
@@ -331,14 +332,17 @@ function chooseGreatest(domain: V.SetValue, property: Body): Term {
   return chosen;
 }
 
+const ORDERS: readonly V.Order[] = [le, (a, b) => le(b, a)];
+
 /**
- * Whether the property of `element` is `\A y \in domain : y <= element`, word for word. It also
- * collects the needs of the property, for all values of the variable `element`.
+ * The order in which the property says that `element` is the last one, as in `\A y \in domain :
+ * y <= element`. It also collects the needs of the property, for all values of the variable `element`.
  */
-function saysIsGreatest(domain: V.SetValue, property: Body, element: Term): boolean {
+function findWrittenOrder(domain: V.SetValue, property: Body, element: Term): V.Order | undefined {
   const written = under(domain.has(element), () => V.ofSort("Bool", property(element)), [element]);
-  const isGreatest = V.every(domain, (each) => le(V.ofSort("Int", each), element));
-  return canonical(written) === canonical(isGreatest);
+  const sayIsLast = (isWithin: V.Order) =>
+    V.every(domain, (each) => isWithin(V.ofSort("Int", each), element));
+  return ORDERS.find((order) => canonical(written) === canonical(sayIsLast(order)));
 }
 
 /** A condition is copied into each part of a value. One with a quantifier gets a name first. */

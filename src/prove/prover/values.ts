@@ -285,8 +285,11 @@ export function cardinality(s: SetValue): Term {
   return call("size", "Int", [termOf(s)]);
 }
 
-/** The greatest element of a part of an interval. Of an empty set, it is an unknown number. */
-export function greatest(elements: SetValue): Term {
+/** Whether `a` is not beyond `b`, in the direction of the extreme that is sought. */
+export type Order = (a: Term, b: Term) => Term;
+
+/** The last element of a part of an interval, in an order. Of an empty set, it is an unknown number. */
+export function extreme(elements: SetValue, isWithin: Order): Term {
   // Nat has no greatest element. The fact below would be false for it, and would prove every claim.
   if (elements.isBounded !== true) uncovered("CHOOSE from anything but a part of an interval");
   const element = variable("Int");
@@ -294,12 +297,12 @@ export function greatest(elements: SetValue): Term {
     if (!isNeverEmpty(elements)) {
       return forall(
         vars,
-        implies(elements.has(element), and(elements.has(symbol), le(element, symbol))),
+        implies(elements.has(element), and(elements.has(symbol), isWithin(element, symbol))),
       );
     }
     // The same in clauses that z3 finds triggers for.
-    const isAbove = every(elements, (each) => le(ofSort("Int", each), symbol));
-    return and(forall(vars, elements.has(symbol), [[symbol]]), ...clauses(forall(vars, isAbove)));
+    const isLast = every(elements, (each) => isWithin(ofSort("Int", each), symbol));
+    return and(forall(vars, elements.has(symbol), [[symbol]]), ...clauses(forall(vars, isLast)));
   });
 }
 

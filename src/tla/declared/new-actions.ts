@@ -24,6 +24,9 @@ const OURS = [
 /** The head of an action whose arguments a line of a trace can give. */
 const TRACED_HEAD = /^\w+\(s(, (index|command|m|p))*\)$/;
 
+/** `\E s \in Server :`, or the first part of a longer `\E`. */
+const CHOICE_OF_SERVER = /\\E s \\in Server *: *|(?<=\\E )s( \\in Server)?, */;
+
 /** The lists that repeat `Next`, each with the relation that copies.json knows it by. */
 const LISTS = [
   ["RaftSnapshots", "StepWithoutSnapshots", "SnapshotsNext"],
@@ -42,7 +45,9 @@ interface NewAction {
 }
 
 export function deriveActions(drafts: Drafts): void {
+  const handlers = listNew(drafts, "Receive");
   for (const added of listNew(drafts, "Next")) {
+    if (handlers.some(({ action }) => action === added.action)) continue;
     for (const [module, list, relation] of LISTS) {
       if (lacks(drafts, module, relation, added.action.name))
         addToList(drafts, module, list, added.lines);
@@ -50,7 +55,7 @@ export function deriveActions(drafts: Drafts): void {
     addToComplete(drafts, "CompleteNext", added);
   }
   // The other modules call `Receive` itself.
-  for (const added of listNew(drafts, "Receive")) addToComplete(drafts, "ReceiveAny", added);
+  for (const added of handlers) addToComplete(drafts, "ReceiveAny", added);
 }
 
 function listNew(drafts: Drafts, name: string): NewAction[] {
@@ -58,9 +63,16 @@ function listNew(drafts: Drafts, name: string): NewAction[] {
   return listItems(drafts.readTokens("Raft", name), "\\/").flatMap((item) => {
     const [action, other] = uses.find("Raft", spell(item)).filter((each) => uses.isAction(each));
     if (action === undefined || other !== undefined || OURS.includes(action.name)) return [];
-    const lines = drafts.of("Raft").quote(item);
+    const lines = dropServer(drafts.of("Raft").quote(item));
     return { action, lines, isBareCall: onlyCalls(item, action.name) };
   });
+}
+
+/** An item of `Next` chooses its server. The other lists have chosen `s` before their items. */
+function dropServer(lines: readonly string[]): string[] {
+  // In several lines, the columns of a list of `/\` must stay.
+  const drop = (text: string) => (lines.length > 1 ? " ".repeat(text.length) : "");
+  return lines.with(0, (lines[0] ?? "").replace(CHOICE_OF_SERVER, drop));
 }
 
 /** Whether an item only chooses the arguments of an action, and calls it. */

@@ -47,11 +47,11 @@ export const REWRITES: readonly Rewrite[] = [
   rewrite("SwapsBranches", "replication.ts", [
     `  const kept = rules.entriesAgree(server, message)
     ? server.log.lastIndex
-    : Math.max(rules.logBeforeConflict(server, message), server.snapshotIndex);
+    : rules.logBeforeConflict(server, message);
 `,
     `  let kept: Index;
   if (!rules.entriesAgree(server, message)) {
-    kept = Math.max(server.snapshotIndex, rules.logBeforeConflict(server, message));
+    kept = rules.logBeforeConflict(server, message);
   } else {
     kept = server.log.lastIndex;
   }
