@@ -82,7 +82,7 @@ test("a copy is named until it is edited too", () => {
 
 test("a list with a new action is ignored only if the checker lacks that, or more has changed", () => {
   const listIgnored = () => findSpecEdits(folder).ignored.join("\n");
-  edit("Raft", /^Next ==\n.*/m, "Idle(s) == UNCHANGED vars\n$&\n    \\/ Idle(s)");
+  edit("Raft", /^Next ==\n.*/m, "Idle(s) == UNCHANGED vars\n$&\n  \\/ \\E s \\in Server : Idle(s)");
   expect(listIgnored()).toMatch(/^Idle .* leaves it out/);
 
   const added = "DoIdle(s) == Idle(s) /\\ KeepsRole\n$&\n    \\/ DoIdle(s)";
@@ -90,6 +90,6 @@ test("a list with a new action is ignored only if the checker lacks that, or mor
   edit("RaftSnapshots", "Apply(s, index)", "$&\n     \\/ Idle(s)");
   expect(listIgnored()).toBe("");
 
-  edit("Raft", "\\/ Restart(s)", "$& /\\ role[s] = Leader");
+  edit("Raft", ": Restart(s)", "$& /\\ role[s] = Leader");
   expect(listIgnored()).toMatch(/^Next .* has its own version/);
 });

@@ -20,6 +20,7 @@ import { runHere } from "../tla/model-check/run-here.ts";
 import { edit, folders, home, originals, read, scratch } from "./edits.setup.ts";
 import { readRules } from "./rule-names.ts";
 
+const RESTARTS = "\\/ \\E s \\in Server : Restart(s)";
 const accept = () => edit("accepted.json", /.*/s, acceptEdits(home).text);
 
 function addAction(module: string, relation: string): void {
@@ -152,7 +153,7 @@ describe("a new action is reported, also after the edit is accepted", () => {
   });
 
   test("if another action calls it behind a guard", () => {
-    edit("Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)");
+    edit("Raft.tla", ": Restart(s)", "$& \\/ Lead(s)");
     accept();
     expect(report("PreVote")).toMatch(/^Lead .* leaves it out/m);
   });
@@ -166,10 +167,19 @@ describe("a new action is reported, also after the edit is accepted", () => {
   });
 });
 
+test("a new handler must be in Next, and not only in Receive", () => {
+  const handler = String.raw`HandlePing(s, m) == CanReceive(m) /\ m.type = "Ping" /\ Ignore`;
+  edit("Raft.tla", /^Receive\(s, m\) ==/m, `${handler}\n$&\n  \\/ HandlePing(s, m)`);
+  expect(report("RaftProof")).toMatch(/^HandlePing .* is an action of Receive.* Add it to Next /);
+
+  edit("Raft.tla", RESTARTS, "$&\n  \\/ \\E s \\in Server, m \\in messages : HandlePing(s, m)");
+  expect(report("RaftProof")).toBe("");
+});
+
 test.each([
   [
     "an inline disjunct",
-    "\\/ Restart(s)",
+    ": Restart(s)",
     "$& \\/ Lead(s)",
     "Next",
     ["Smoke", "PreVote", "AvailabilityProof"],
@@ -181,7 +191,7 @@ test.each([
     "Next",
     ["PlainThree", "RaftCompleteProof"],
   ],
-  ["a removed disjunct", "\\/ Restart(s)", "", "Next", ["TraceRaft", "CodeLemmas"]],
+  ["a removed disjunct", RESTARTS, "", "Next", ["TraceRaft", "CodeLemmas"]],
   ["Init", "|-> Follower]", "|-> Leader]", "Init", ["MembershipJoint", "MembershipApplied"]],
   ["Spec", "Spec == Init", "Spec == TypeOK", "Spec", ["Smoke", "PreVote"]],
   ["a copied action", "/\\ IsMajority(votesGranted[s])", "", "BecomeLeader", ["Smoke", "Complete"]],
@@ -225,7 +235,7 @@ test("a new variable is reported until the VIEW has it", () => {
 });
 
 test("comments, empty lines, CRLF and a BOM are not edits", () => {
-  edit("Raft.tla", "\\/ Timeout(s)", "$& \\* Seize\n\n(* a (* b *) X == 1 *)");
+  edit("Raft.tla", ": Timeout(s)", "$& \\* Seize\n\n(* a (* b *) X == 1 *)");
   edit("Raft.tla", /\n/g, "\r\n");
   for (const file of ["Raft.tla", "copies.json"]) edit(file, /^/, "\uFEFF");
   expect(report("Smoke")).toBe("");
@@ -234,7 +244,7 @@ test("comments, empty lines, CRLF and a BOM are not edits", () => {
 test("layout is an edit only where it can change a list", () => {
   edit("Raft.tla", "VoteIsFree(s, m, vote) ==", "$&\n");
   expect(report("Smoke")).toBe("");
-  edit("Raft.tla", "  \\/ Restart(s)", "\\/ Restart(s)");
+  edit("Raft.tla", ` ${RESTARTS}`, RESTARTS);
   expect(report("Smoke")).toMatch(/^Next .* has changed/);
 });
 
@@ -247,7 +257,7 @@ test("a module beside a model gets a warning if it is our Raft.tla with an edit,
   const configuration = parseConfiguration(read("MCSmoke.cfg"));
   const find = (root: string) =>
     findUnchecked(describeModel(root, configuration, [scratch, ...folders]));
-  writeFileSync(join(scratch, "Raft.tla"), read("Raft.tla").replace("\\/ Restart(s)", ""));
+  writeFileSync(join(scratch, "Raft.tla"), read("Raft.tla").replace(RESTARTS, ""));
   expect(find("MCSmoke")).toEqual({ problems: [], warnings: [expect.stringMatching(/^Next /)] });
   writeFileSync(join(scratch, "Raft.tla"), "---- MODULE Raft ----\nNext == TRUE\n====");
   expect(find("Raft")).toEqual(NOTHING);
@@ -321,7 +331,7 @@ describe("lockstep model", () => {
 
   test("fails a model of --new that ignores an edit, until the edit is accepted", async () => {
     await run("--new", "spec/models/Mine");
-    edit("Raft.tla", "\\/ AppendNoOp(s)", "\\/ AppendNoOp(s) /\\ TRUE");
+    edit("Raft.tla", ": AppendNoOp(s)", "$& /\\ TRUE");
     const { code, stdout } = await check("spec/models/Mine.cfg");
     expect(stdout).toMatch(/Mine: a part of the spec was not checked.*\n +Next .* RestrictedNext/);
     expect(code).toBe(1);

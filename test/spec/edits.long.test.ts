@@ -17,7 +17,7 @@ describe("lockstep model", () => {
           "$& committed = <<>> /\\",
         ],
         ["a broken rule", "Raft.tla", "vote \\in {Nil, m.from}", "TRUE"],
-        ["an unsafe disjunct", "Raft.tla", "\\/ Restart(s)", "$& \\/ Lead(s)"],
+        ["an unsafe disjunct", "Raft.tla", ": Restart(s)", "$& \\/ Lead(s)"],
       ],
       1,
     ),

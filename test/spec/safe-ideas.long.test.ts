@@ -75,7 +75,7 @@ test.each([
     edit(
       "spec/Raft.tla",
       /^Next ==\n.*/m,
-      `${action}\n$&\n${tla`    \/ \E p \in Peers(s) : SendPing(s, p)`}`,
+      `${action}\n$&\n${tla`  \/ \E s \in Server : \E p \in Peers(s) : SendPing(s, p)`}`,
     );
 
     await expectExit("prove Raft --attempts 1 --only :Send$|^TypeOK", code);

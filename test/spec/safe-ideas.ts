@@ -113,8 +113,10 @@ export const SAFE_IDEAS: Readonly<Record<string, Idea>> = {
       ],
       [
         RAFT,
-        tla`    \/ Restart(s)`,
-        `$&\n${tla`    \/ \E p \in Peers(s) : SendCommitNotice(s, p)`}`,
+        ": Restart(s)",
+        tla`$&
+  \/ \E s \in Server : \E p \in Peers(s) : SendCommitNotice(s, p)
+  \/ \E s \in Server : \E m \in messages : HandleCommitNotice(s, m)`,
       ],
       [TYPES, "  | TimeoutNow;\n", `  | CommitNotice\n$&\n${NOTICE_TYPE}`],
       [TYPES, '  | "StepDown"', '$&\n  | "SendCommitNotice"'],

@@ -51,7 +51,11 @@ const EDITS: readonly WrongEdit[] = [
   },
   {
     name: "the spec gets an unsafe action",
-    change: ["spec/Raft.tla", "\\/ Restart(s)", "$&\n    \\/ role[s] = Candidate /\\ Lead(s)"],
+    change: [
+      "spec/Raft.tla",
+      ": Restart(s)",
+      "$&\n  \\/ \\E s \\in Server : role[s] = Candidate /\\ Lead(s)",
+    ],
     direct: { [CHECK]: /^UNCERTIFIED.*ignored: Next /ms, [SMOKE]: /✗|Lead\b/ },
   },
   {

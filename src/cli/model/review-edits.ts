@@ -1,5 +1,4 @@
 /** Decides which edits of the checker a proof can cover. Any other edit needs `--trust`. */
-import { join } from "node:path";
 import { describeTraceSpecs } from "../../tla/compiler/describe-trace-specs.ts";
 import { type Accepted, locateTable, readDigests } from "../../tla/edits/accepted.ts";
 import {

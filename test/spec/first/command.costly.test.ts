@@ -23,7 +23,11 @@ beforeEach(() => {
 });
 
 function addAction(formula: string): void {
-  edit("spec/Raft.tla", /^Next ==\n.*\n/m, `Mine(s) == ${formula}\n\n$&    \\/ Mine(s)\n`);
+  edit(
+    "spec/Raft.tla",
+    /^Next ==\n.*\n/m,
+    `Mine(s) == ${formula}\n\n$&  \\/ \\E s \\in Server : Mine(s)\n`,
+  );
 }
 
 test("a safe edit of a restart passes all three models, with other counts", async () => {
@@ -82,7 +86,7 @@ test.each(["compiled", "tlc"])(
 );
 
 test("a guard in Next passes only where the calm steps obey it", async () => {
-  edit("spec/Raft.tla", "\\/ Timeout(s)", "\\/ currentTerm[s] < 9 /\\ Timeout(s)");
+  edit("spec/Raft.tla", ": Timeout(s)", ": currentTerm[s] < 9 /\\ Timeout(s)");
 
   const { exitCode, stdout } = await runModel("FirstFive");
 

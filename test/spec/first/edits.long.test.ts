@@ -35,9 +35,9 @@ test.each(thin(CASES, 4))("$kind: $text", { timeout: 900_000 }, async ({ edit, f
 test("a follower that keeps the tail behind a conflict is noticed", {
   timeout: 900_000,
 }, async () => {
-  const tail = String.raw`$& \o m.entries \o SubSeq(log[s], LastIndexOf(m) + 1, LastIndex(s))`;
+  const tail = String.raw`SubSeq(log[s], 1, m.prevLogIndex) \o m.entries \o SubSeq(log[s], LastIndexOf(m) + 1, LastIndex(s))`;
 
-  expect(await searchEdited(RAFT.replace("SubSeq(log[s], 1, m.prevLogIndex)", tail))).toBe(
+  expect(await searchEdited(RAFT.replace("SubSeq(log[s], 1, FirstConflict(s, m) - 1)", tail))).toBe(
     "First: LogTermsGrow",
   );
 });

@@ -1,4 +1,4 @@
-/** Ten bugs of public reports, each as an edit of our spec. That they are unsafe is model-labelled. */
+/** Bugs of public reports that the search is tuned on, as edits of our spec. That they are unsafe is model-labelled. */
 import { before, define, type SpecEdit, swap, within } from "./text-edits.ts";
 
 const tla = String.raw;
@@ -8,16 +8,8 @@ const ofAllVoters = (servers: string) =>
   `IsMajorityOf(UNION VoterSets(ConfigurationOf(s)), s, ${servers})`;
 
 export const REPORTED_BUGS: Readonly<Record<string, SpecEdit>> = {
-  "ktoso/akka-raft 56: a candidate that steps down forgets its vote": {
-    Raft: [
-      within(
-        "HearLeader",
-        swap(
-          "VoteAfter(s, m)",
-          tla`IF role[s] = Candidate /\ ~TermIsStale(s, m) THEN Nil ELSE VoteAfter(s, m)`,
-        ),
-      ),
-    ],
+  "willemt/raft 97: a leader counts an acknowledgement of an earlier term": {
+    Raft: [within("ResponseIsOfThisTerm", swap("m.term =", "m.term <="))],
   },
   "async-raft/async-raft 62: a joint phase counts the holders of an entry only once": {
     RaftMembership: [

@@ -25,7 +25,7 @@ sampled(RULES, (rule) => ["VoteIsFree", "HoldersOf", "RecoveredVotedFor"].includ
 
 test.each([
   ["> Cardinality(Server)", ">= Cardinality(Server)", "ElectionSafety"],
-  ["\\/ BecomeLeader(s)", "", "IdealRunIsOfNext"],
+  ["\\/ \\E s \\in Server : BecomeLeader(s)", "", "IdealRunIsOfNext"],
   ["IsMajority(votesGranted[s])", "FALSE", "IdealRunElects"],
   ["IsMajority(HoldersOf(s, index))", "FALSE", "IdealRunCommits"],
 ])("four servers notice if %s becomes %s", async (right, wrong, property) => {

@@ -51,7 +51,8 @@ HandleHeartbeat(s, m) ==
   /\ UNCHANGED <<log, lastApplied, historyVars>>`,
       ),
       extend("Receive", tla`  \/ HandleHeartbeat(s, m)`),
-      extend("Next", tla`    \/ \E p \in Peers(s) : SendHeartbeat(s, p)`),
+      extend("Next", tla`  \/ \E s \in Server : \E p \in Peers(s) : SendHeartbeat(s, p)`),
+      extend("Next", tla`  \/ \E s \in Server, m \in messages : HandleHeartbeat(s, m)`),
     ],
   },
   "an entry on all servers is committed": {
@@ -124,7 +125,9 @@ HandlePreVoteResponse(s, m) ==
   /\ Ignore`,
       ),
       extend("Receive", tla`  \/ HandlePreVoteRequest(s, m) \/ HandlePreVoteResponse(s, m)`),
-      extend("Next", tla`    \/ AskForPreVotes(s)`),
+      extend("Next", tla`  \/ \E s \in Server : AskForPreVotes(s)`),
+      extend("Next", tla`  \/ \E s \in Server, m \in messages : HandlePreVoteRequest(s, m)`),
+      extend("Next", tla`  \/ \E s \in Server, m \in messages : HandlePreVoteResponse(s, m)`),
     ],
   },
   "a snapshot that matches the log is installed too": {

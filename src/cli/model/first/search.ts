@@ -67,8 +67,11 @@ export async function* searchInTurn(
       };
       if (found.result === "pass") break;
       if (broken === null) return;
+      const signed = { model: given, added };
       const harm =
-        (await random.findHarmAfter({ model: given, added }, found)) ?? (await random.findHarm());
+        (await random.findHarmAfter(signed, found)) ??
+        (await random.findHarm()) ??
+        (await random.findRareHarm(signed, broken));
       if (harm !== null) return yield toRun(harm);
       dropped.push(broken);
     }

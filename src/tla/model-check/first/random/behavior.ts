@@ -70,6 +70,7 @@ export class Behavior implements Past {
     if (kind === "partition") this.#cutOff = this.#drawServers();
     else if (kind === "late") this.#deliverOneOf(this.delayed);
     else if (kind === "repeat") this.#deliverOneOf(this.#listLetters());
+    else if (kind === "backlog") this.#deliverBacklog();
     else if (kind === "surprise") this.#surprise();
     else if (kind === "command") this.#takeCommands();
     // An edit may forbid a leader to send its whole log.
@@ -157,6 +158,21 @@ export class Behavior implements Past {
     if (letters.length === 0) return;
     for (const letter of letters.splice(this.#random.below(letters.length), 1))
       this.#deliver(letter);
+  }
+
+  /** The server of the last initiative gets each message that was ever sent to it, and has an effect. */
+  #deliverBacklog(): void {
+    const server = this.#lastActive ?? this.#random.pick(this.#servers);
+    const letters = this.#listLetters().filter(({ message }) =>
+      equal(readField(message, "to"), server),
+    );
+    for (const letter of this.#random.shuffled(letters)) {
+      const move: Move = { kind: "deliver", server, letter, choice: this.#random.next() };
+      const successors = listSuccessors(this.#spec, this.state, move).filter(
+        (next) => !/^(messages)?$/.test(describeEffect(this.#spec, this.state, next)),
+      );
+      if (this.#take(move, successors) !== null) this.#react(server);
+    }
   }
 
   #deliver(letter: Letter): void {

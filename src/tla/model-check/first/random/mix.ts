@@ -45,7 +45,7 @@ const REACTIONS = [
 /** The rates are in a thousand. */
 export interface Mix {
   /** One that stands there twice is drawn twice as often. */
-  readonly initiatives: readonly (Initiative | "react")[];
+  readonly initiatives: readonly (Initiative | "react" | "backlog")[];
   /** How often a message is delayed. */
   readonly delays: number;
   /** How often a server puts off what follows from its state, such as to apply an entry. */
@@ -79,6 +79,16 @@ export function drawMix(random: Random, hasExtensions: boolean): Mix {
     isEager: hasExtensions && random.happens(400),
     leftOutReactions: [],
   };
+}
+
+/**
+ * The same mix with backlogs. A server then gets all old messages to it at once, as after a long
+ * partition. One old message seldom meets the state in which it does harm.
+ */
+export function addBacklogs(mix: Mix): Mix {
+  const initiatives = mix.initiatives.filter((kind) => !["late", "repeat"].includes(kind));
+  const backlogs = Array(Math.ceil(initiatives.length / 5)).fill("backlog");
+  return { ...mix, initiatives: [...initiatives, ...backlogs] };
 }
 
 /** The same mix without some kinds of reaction. */

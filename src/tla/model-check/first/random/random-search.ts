@@ -8,7 +8,7 @@ import { findSchedule } from "../../counterexample.ts";
 import type { Model } from "../../manifest.ts";
 import type { ModelVerdict } from "../../verdict.ts";
 import type { Planned } from "../plan.ts";
-import { HARM } from "../properties.ts";
+import { HARM, STRONG_SIGNS } from "../properties.ts";
 import type { Past } from "./behavior.ts";
 import {
   type Cluster,
@@ -26,6 +26,9 @@ export const RANDOM_STEPS = 200_000;
 
 /** The search from one early sign gets this share of the steps. */
 const SHARE_OF_SIGN = 0.1;
+
+/** The search with backlogs gets so many times the steps. */
+const SHARE_OF_BACKLOGS = 2;
 
 /** A step that must also be tested against `Next` costs about so many others. */
 const COST_OF_GUARD = 4;
@@ -70,6 +73,8 @@ export class RandomSearch {
   readonly #loader: ClusterLoader;
   /** What the behaviors from the first state have found besides harm. Null until they have run. */
   #others: { cluster: LoadedCluster; roamed: Roamed }[] | null = null;
+  /** The clusters that have had their behaviors with backlogs, by name. */
+  readonly #hadBacklogs = new Set<string>();
 
   constructor(planned: readonly Planned[], options: RandomOptions) {
     this.#planned = planned;
@@ -119,6 +124,26 @@ export class RandomSearch {
       this.#others.push({ cluster, roamed });
     }
     return null;
+  }
+
+  /**
+   * A strong sign nearly always has harm behind it. So its cluster gets a further search from the
+   * first state, in which many old messages arrive.
+   */
+  async findRareHarm(signed: Planned, sign: string): Promise<Confirmation | null> {
+    const { folders, randomSteps } = this.#options;
+    if (!STRONG_SIGNS.includes(sign) || randomSteps === 0) return null;
+    const cluster = await this.#load(findCluster(signed, folders));
+    if (cluster === null) return null;
+    const name = `${nameCluster(cluster)}, with backlogs`;
+    if (this.#hadBacklogs.has(name)) return null;
+    this.#hadBacklogs.add(name);
+
+    const steps = randomSteps * SHARE_OF_BACKLOGS;
+    const roamed = this.#roam(name, cluster, listInitialStates(cluster), steps, {
+      hasBacklogs: true,
+    });
+    return await this.#confirmHarm(cluster, roamed, { name, beginsAtInit: true });
   }
 
   /** The early signs that only `findHarm` has seen, and then an expression without a value. */
@@ -171,11 +196,17 @@ export class RandomSearch {
     if (!this.coverage.gaps.includes(gap)) this.coverage.gaps.push(gap);
   }
 
-  #roam(name: string, cluster: LoadedCluster, origins: readonly State[], steps: number): Roamed {
+  #roam(
+    name: string,
+    cluster: LoadedCluster,
+    origins: readonly State[],
+    steps: number,
+    kinds = { hasBacklogs: false },
+  ): Roamed {
     const hasGuard = cluster.configuration.overrides.some((it) => it.name === "CalmStepIsAllowed");
     const bound = Math.ceil(steps / (hasGuard ? COST_OF_GUARD : 1));
     this.#options.announce(`${name}: ${bound.toLocaleString("en-US")} random steps`);
-    const roamed = roam(cluster, origins, bound);
+    const roamed = roam(cluster, origins, bound, kinds);
     const { coverage } = this;
     coverage.behaviors += roamed.behaviors;
     coverage.eventful += roamed.eventful;

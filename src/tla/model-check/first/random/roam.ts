@@ -8,7 +8,7 @@ import type { Value } from "../../../engine/values.ts";
 import { HARM } from "../properties.ts";
 import { Behavior, type Past } from "./behavior.ts";
 import type { LoadedCluster } from "./cluster.ts";
-import { drawMix, leaveOutReactions } from "./mix.ts";
+import { addBacklogs, drawMix, leaveOutReactions } from "./mix.ts";
 
 export interface Roamed {
   readonly behaviors: number;
@@ -43,11 +43,25 @@ export function listProperties(spec: CompiledSpec): StepPredicate[] {
 }
 
 /** The same cluster, origins and bound give the same result. */
-export function roam(cluster: LoadedCluster, origins: readonly State[], bound: number): Roamed {
+export function roam(
+  cluster: LoadedCluster,
+  origins: readonly State[],
+  bound: number,
+  { hasBacklogs = false } = {},
+): Roamed {
   const search = new Search(cluster, origins);
   while (search.cost < bound && !search.hasFoundHarm)
-    search.addBehavior({ hasAllReactions: search.cost < bound * SHARE_WITH_ALL_REACTIONS });
+    search.addBehavior({
+      hasBacklogs,
+      hasAllReactions: search.cost < bound * SHARE_WITH_ALL_REACTIONS,
+    });
   return search;
+}
+
+/** What a behavior may have. */
+interface Kinds {
+  readonly hasAllReactions: boolean;
+  readonly hasBacklogs: boolean;
 }
 
 class Search implements Roamed {
@@ -71,14 +85,15 @@ class Search implements Roamed {
   }
 
   /** Half of the behaviors go on from an early sign, once there is one. */
-  addBehavior({ hasAllReactions }: { hasAllReactions: boolean }): void {
+  addBehavior({ hasAllReactions, hasBacklogs }: Kinds): void {
     const { spec, hasExtensions } = this.#cluster;
     const random = this.#random;
     const continues = this.#signs.size > 0 && random.happens(500);
     const past = continues
       ? random.pick(random.pick([...this.#signs.values()]).sample)
       : { origin: random.pick(this.#origins), steps: [], delayed: [] };
-    const drawn = drawMix(random, hasExtensions);
+    const plain = drawMix(random, hasExtensions);
+    const drawn = hasBacklogs ? addBacklogs(plain) : plain;
     const mix = hasAllReactions ? drawn : leaveOutReactions(drawn, random);
     const behavior = new Behavior(spec, past, mix, random);
     const isShort = continues || Cardinality(past.origin.messages as Value) > 0;
