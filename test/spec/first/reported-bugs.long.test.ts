@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { thinned } from "../../sample.ts";
 import { useEditedClone } from "./edited-clone.ts";
 import { REPORTED_BUGS } from "./reported-bugs.ts";
