@@ -214,7 +214,7 @@ describe("the documents", () => {
 
   test("spec/README.md quotes the theorem as it is", () => {
     const [theorem = "none"] = /^THEOREM[^`]+/m.exec(readDocument("spec/README.md")) ?? [];
-    expect(readDocument("spec/tlaps/raft/RaftSafety.tla")).toContain(theorem);
+    expect(readDocument("spec/RaftTheorem.tla")).toContain(theorem);
   });
 
   test("limits.md gives the size of each place that carries the trust, within a tenth", () => {

@@ -100,6 +100,6 @@ function addRules(section: string, rules: readonly string[]): string {
 }
 
 test("it was read against these texts of the specs: after a change, read it again and renew the number", () => {
-  expect(checksumOf("Raft.tla", RAFT)).toMatchInlineSnapshot(`1235883988`);
+  expect(checksumOf("Raft.tla", RAFT)).toMatchInlineSnapshot(`561867989`);
   expect(checksumOf("RaftSnapshots.tla", SNAPSHOTS)).toMatchInlineSnapshot(`2630642730`);
 });
