@@ -61,9 +61,7 @@ Acknowledgement(s, m, index) ==
    success |-> TRUE, matchIndex |-> index]
 
 \* At a conflict, a server deletes only from the first conflicting entry on.
-KeptAtConflict(s, m) ==
-  Cardinality({i \in 1 .. LastIndex(s) :
-                 \A j \in OverlapWith(s, m) : j <= i => log[s][j] = m.entries[j - m.prevLogIndex]})
+KeptAtConflict(s, m) == Len(LogBeforeConflict(s, m))
 
 \* HandleAppendEntriesRequest.
 EntriesPlan(s, m) ==
