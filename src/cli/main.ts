@@ -22,9 +22,10 @@ const locateBundle = (name: string) => `../../${name}.cjs`;
 const hasBundle = (name: "check" | "model"): boolean =>
   build?.renewBundle(name) ?? existsSync(new URL(locateBundle(name), import.meta.url));
 try {
-  if (isRun && command === "check" && hasBundle(command)) {
-    const bundle = new URL(locateBundle(command), import.meta.url);
-    await requireCached<typeof import("./only-check.ts")>(bundle).runCheck();
+  if (isRun && (command === "check" || command === "verify") && hasBundle("check")) {
+    const bundle = new URL(locateBundle("check"), import.meta.url);
+    const { runCheck, runVerify } = requireCached<typeof import("./only-check.ts")>(bundle);
+    await (command === "check" ? runCheck() : runVerify());
   } else if (isRun && command === "model" && isSearch && hasBundle(command)) {
     await require(locateBundle(command)).runModel();
   } else {

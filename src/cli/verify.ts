@@ -27,6 +27,7 @@ import { optionsHelp, parseWords } from "./option-table.ts";
 import { oneOf, requireNonEmptyPaths } from "./options.ts";
 import { counted, withCommas } from "./progress.ts";
 import { copyStandardInput } from "./standard-input.ts";
+import { tuneV8 } from "./tune-v8.ts";
 
 const OPTIONS = {
   "engine compiled|tlc": `what checks the certificate's steps: the compiled spec (the default),
@@ -92,6 +93,7 @@ export const verifyCommand: Command = {
     const copy = paths.find((path) => !positionals.includes(path));
     const nameInput = ({ file }: { readonly file: string }) =>
       file === copy ? { file: "stdin", content: readFileSync(file) } : { file };
+    tuneV8();
     const verified = await verifyFiles(
       sources.map(nameInput),
       nameInput({ file: certificate }),

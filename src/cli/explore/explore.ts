@@ -17,6 +17,7 @@ import { integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { copyStandardInput } from "../standard-input.ts";
+import { tuneV8 } from "../tune-v8.ts";
 import { type PageOfTraces, readPage, readPicture } from "./page.ts";
 import { offeringProgram, PROGRAM, readProgram } from "./program.ts";
 import { siteOf } from "./site.ts";
@@ -79,6 +80,7 @@ export const exploreCommand: Command = {
     const port = portOf(values.port, values.out);
     const reading = parseReading(values);
     const paths = await copyStandardInput(positionals);
+    if (paths.length > 0) tuneV8();
     const traces =
       output !== null && isPicture(output)
         ? await readPicture(paths, io, reading)
