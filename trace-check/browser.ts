@@ -14,6 +14,7 @@ export { Names, NIL } from "./read/steps/names.ts";
 export { type Explanation, explain } from "./report/explain/explain.ts";
 export { MEANINGS, type Words } from "./report/explain/meanings.ts";
 export type { ShownEntry } from "./report/formats/html-tables.ts";
+export { describeLittleSeen } from "./report/formats/little-seen.ts";
 export { changeLog, type Recording } from "./report/formats/recording.ts";
 export { reportSections } from "./report/formats/sections.ts";
 export { loadReadableSteps } from "./run/readable-steps.ts";

@@ -8,6 +8,7 @@ import { readWords } from "./report/explain/words.ts";
 import { describeAssumptions } from "./report/formats/assumptions.ts";
 import { uncertifiedText, unreadText } from "./report/formats/certification.ts";
 import { type Recording, recordingOf, recordingOfMessages } from "./report/formats/recording.ts";
+import { type CheckResult, littleSeen } from "./report/formats/result.ts";
 import { checkPaths } from "./run/check.ts";
 import type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
 import { createCompiledEngine } from "./search/steps/watch.ts";
@@ -45,14 +46,18 @@ export async function checkForViewer(
 
 /**
  * The calls or the messages of a trace. Null for a step trace, which a viewer replays itself.
+ *
+ * @param result that of all traces. The verdict then has its warning, if little was seen.
  */
-export function recordingOfChecked(checked: CheckedTrace): Recording | null {
+export function recordingOfChecked(checked: CheckedTrace, result?: CheckResult): Recording | null {
   const { loaded, verdict, calls, explanation } = checked;
   const recording = loaded.trace.isWire
     ? recordingOfMessages(loaded, verdict.divergence?.event, explanation)
     : calls && recordingOf(loaded, calls, explanation);
   if (recording === undefined) return null;
-  return explanation === null ? { ...recording, verdict: verdictSentence(checked) } : recording;
+  if (explanation !== null) return recording;
+  const warnings = (result ? littleSeen(result) : []).map((warning) => `But ${warning}.`);
+  return { ...recording, verdict: [verdictSentence(checked), ...warnings].join(" ") };
 }
 
 /** PASSED or UNCERTIFIED, for one trace that breaks no rule. */

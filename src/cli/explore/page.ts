@@ -52,7 +52,7 @@ export async function readPage(
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
   if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
   // `recordingOfChecked` is null for a step trace, which the page replays itself.
-  const shown = recordingOfChecked(checked) ?? embeddedSteps(checked.loaded.trace);
+  const shown = recordingOfChecked(checked, result) ?? embeddedSteps(checked.loaded.trace);
   return { page: withTrace(page, shown), malformed };
 }
 

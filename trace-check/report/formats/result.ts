@@ -13,6 +13,7 @@ import { withCause } from "../../verdict/questions.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { joinAllowed } from "./allowed.ts";
 import { type CertificateCounts, CertificateTally } from "./certification.ts";
+import { describeLittleSeen } from "./little-seen.ts";
 import type { Expectation, TraceRow } from "./rows.ts";
 
 /** The result of checking traces. */
@@ -242,12 +243,7 @@ export function joinNotes(result: CheckResult): readonly string[] {
 /** The warning for a pass that shows little, because the traces lack an election or a commit. */
 export function littleSeen({ coverage, traces, valid }: CheckResult): readonly string[] {
   if (traces === 0 || valid < traces) return [];
-  const missing = [
-    ...(coverage.BecomeLeader === 0 ? ["no election"] : []),
-    ...(coverage.AdvanceCommitIndex === 0 ? ["no commit"] : []),
-  ];
-  if (missing.length === 0) return [];
-  return [`little was seen: ${missing.join(" and ")}, so this verdict says little about the Raft`];
+  return describeLittleSeen((action) => coverage[action] !== 0);
 }
 
 /** Text from a trace must not start a line of its own, or control a terminal. */

@@ -48,6 +48,41 @@ function linkOf({ path, position, spec }: Session, seed: number | null): string 
   });
 }
 
+/** The address of a trace that the user has dropped or picked. */
+const OPENED = "opened";
+
+/** Browsers limit how often a page may change its address. */
+const FOLLOW_MS = 300;
+
+/** The page as it was when it last showed such a trace. */
+let lastOpened: Pick<PageState, "session" | "recorded"> | null = null;
+
+/** From now on the address names what is shown, so that a reload and Back lead there again. */
+export function followReader(): void {
+  let timer: number | undefined;
+  store.afterChange = (before) => {
+    const { session, recorded, reading, book, isRunning } = store.state;
+    if (recorded?.isEmbedded === false) lastOpened = { session, recorded };
+    if (book !== null) window.clearTimeout(timer);
+    if (book !== null || (session === before.session && reading === before.reading)) return;
+    window.clearTimeout(timer);
+    const isStep = session.path === before.session.path && reading === before.reading;
+    if (isStep || isRunning) timer = window.setTimeout(writeAddress, FOLLOW_MS);
+    else writeAddress();
+  };
+}
+
+function writeAddress(): void {
+  const link = store.state.recorded?.isEmbedded === false ? OPENED : linkOfPage();
+  if (link !== null) window.history.replaceState(null, "", `#${link}`);
+}
+
+function showLastOpened(): void {
+  const note = "The browser keeps no file over a reload. Open your trace again.";
+  if (lastOpened === null) store.show(newSession(3), { note });
+  else store.show(lastOpened.session, { recorded: lastOpened.recorded });
+}
+
 /**
  * Shows what an address encodes.
  *
@@ -63,6 +98,10 @@ export function openAddress(hash: string): boolean {
   }
   if (store.state.book !== null) store.set({ book: null });
   if (text === "") return false;
+  if (text === OPENED) {
+    showLastOpened();
+    return true;
+  }
   const lesson = /^lesson=([\w-]+)(?:&page=(\d+))?$/.exec(text);
   if (lesson !== null) {
     // An address counts pages from 1, and `readLesson` from 0.

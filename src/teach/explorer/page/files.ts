@@ -1,6 +1,7 @@
 /** Opens traces that the user has dropped or picked, or that the command has embedded. */
 
 import {
+  describeLittleSeen,
   loadReadableSteps,
   type MalformedTrace,
   type Recording,
@@ -12,32 +13,49 @@ import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../tla/engine/unproved.t
 import { CallsPath } from "../model/calls-path.ts";
 import { type Embedded, embeddedSteps, traceOfEmbedded } from "../model/embedded.ts";
 import { RecordedPath } from "../model/recorded.ts";
-import { droppedSources, sourceOf } from "./dropped.ts";
+import { newSession } from "../model/session.ts";
+import { sourceOf } from "./dropped.ts";
 import { startWorker } from "./lazy/load.ts";
 import type { CheckedDrop } from "./lazy/traces.ts";
 import { playTrace } from "./play.ts";
 import { store } from "./store.ts";
 
 /** Opens files in any form that `lockstep check` reads. */
-export async function openFiles(files: readonly File[]): Promise<void> {
-  await Promise.all(files.map((file) => sourceOf(file)))
-    .then(openSources)
-    .catch(noteUnreadable);
+export function openFiles(files: readonly File[]): Promise<void> {
+  return openWhenRead(Promise.all(files.map((file) => sourceOf(file))));
 }
 
-function noteUnreadable(error: unknown): void {
-  const remedy = "Check its permissions, or run: lockstep explore PATH";
-  showNote(`The browser cannot read this file or folder (${error}). ${remedy}`);
+/** Counts the times that the user has opened files. Only the last one may change the page. */
+let openings = 0;
+
+/** Opens files that are being read. */
+export async function openWhenRead(reading: Promise<readonly Source[]>): Promise<void> {
+  const own = ++openings;
+  const isLast = () => own === openings;
+  const fail = (text: string) => void (isLast() && showNote(text));
+  const sources = await reading.catch((error) =>
+    fail(
+      `The browser cannot read this file or folder (${error}). Check its permissions, or run: lockstep explore PATH`,
+    ),
+  );
+  if (sources === undefined) return;
+  await openSources(sources, isLast).catch(({ message }: Error) =>
+    fail(
+      `The page has failed, and has not checked your file. ${message} Or run: lockstep check PATH`,
+    ),
+  );
 }
 
 /**
  * Shows one of the traces. The page's own reader of step traces tries first. If it cannot read a
  * file, the whole checker checks all files in a worker.
  */
-async function openSources(sources: readonly Source[]): Promise<void> {
+async function openSources(sources: readonly Source[], isLast: () => boolean): Promise<void> {
   const steps = await loadReadableSteps(sources);
+  if (!isLast()) return;
   // Other kinds of traces need all of the checker, which is loaded only now.
   const checked = steps.malformed.length === 0 ? null : await checkInWorker(sources);
+  if (!isLast()) return;
   // Only `steps` has the beginning of a malformed step trace.
   const showsChecked =
     checked?.shown && ("calls" in checked.shown || checked.malformed.length === 0);
@@ -73,10 +91,14 @@ async function checkInWorker(sources: readonly Source[]): Promise<CheckedDrop> {
   }).finally(() => worker.terminate());
 }
 
-/** Only the view of the cluster has a place for notes. */
+/**
+ * Only the view of the cluster has a place for notes. An earlier trace leaves it, because its
+ * verdict would look like that of the new file. The reader's own execution stays.
+ */
 function showNote(note: string): void {
   leaveAddress();
-  store.set({ note, book: null });
+  if (store.state.recorded === null) store.set({ note, announcement: note, book: null });
+  else store.show(newSession(3), { note, announcement: note });
 }
 
 /** A page of text gets its own entry in the history, so that Back and its links lead to it again. */
@@ -156,28 +178,11 @@ function outcome(path: RecordedPath, firstViolation: number | undefined): string
   if (firstViolation !== undefined)
     return `${steps}, all of the spec’s actions; a property is violated at step ${firstViolation}.`;
   const verdict = IS_SPEC_PROVED ? "PASSED, certified" : `UNCERTIFIED: ${SPEC_IS_UNPROVED}`;
-  return `${steps}, every one a step of the spec, and every property holds. ${verdict}.`;
-}
-
-/** Lets the user drop files and folders anywhere on the page. */
-export function acceptDrops(): void {
-  const root = document.documentElement;
-  root.addEventListener("dragover", (event) => {
-    // Text may be dragged within the editor.
-    if (!event.dataTransfer?.types.includes("Files")) return;
-    event.preventDefault();
-    root.classList.add("dropping");
-  });
-  root.addEventListener("dragleave", (event) => {
-    if (event.relatedTarget === null) root.classList.remove("dropping");
-  });
-  root.addEventListener("drop", (event) => {
-    event.preventDefault();
-    root.classList.remove("dropping");
-    const { dataTransfer } = event;
-    if (dataTransfer?.files.length)
-      void droppedSources(dataTransfer).then(openSources).catch(noteUnreadable);
-  });
+  const little = describeLittleSeen((action) =>
+    path.trace.events.some((it) => it.action === action),
+  );
+  const warning = little.map((text) => ` But ${text}.`).join("");
+  return `${steps}, every one a step of the spec, and every property holds. ${verdict}.${warning}`;
 }
 
 const embeddedText = () => document.getElementById("trace")?.textContent ?? "";

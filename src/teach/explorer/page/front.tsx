@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { parseTrace } from "../../../trace/reader.ts";
 import { replayEvents } from "../model/replay.ts";
 import { frameOf, goTo, newSession, type Session } from "../model/session.ts";
+import { OpenTrace } from "./open-trace.tsx";
 import { SiteHeader } from "./site-header.tsx";
 import { Stage } from "./stage.tsx";
 import { sources } from "./texts.ts";
@@ -41,6 +42,7 @@ export function Front() {
           <li>
             <a href="#manual=docs/your-own-raft.md">Check a real Raft</a>
             Drop its trace on this page. Lockstep checks every step, and nothing is uploaded.
+            <OpenTrace />
           </li>
         </ul>
       </main>

@@ -5,8 +5,8 @@ import { newSession } from "../model/session.ts";
 import { copyLink } from "./address.ts";
 import { bookAddress } from "./book/links.ts";
 import { exportSvg, exportTest, exportTrace } from "./exports.ts";
-import { openFiles } from "./files.ts";
 import { showsControl } from "./introduced.ts";
+import { OpenTrace } from "./open-trace.tsx";
 import { ThemeButton } from "./site-header.tsx";
 import { type PageState, store } from "./store.ts";
 
@@ -17,7 +17,7 @@ export function Header({ page }: { readonly page: PageState }) {
   return (
     <header class="top">
       <h1>
-        Lockstep <span>explorer</span>
+        <a href="#home">Lockstep</a> <span>explorer</span>
       </h1>
       <p class="claim">Raft’s specification and its code, taking every step together</p>
       <div class="tools">
@@ -31,6 +31,9 @@ export function Header({ page }: { readonly page: PageState }) {
         </button>
         <a class="button" href={bookAddress(page.reading?.lesson)}>
           Book
+        </a>
+        <a class="button" href="#manual">
+          Manual
         </a>
         {showsControl(page, "ownClusters") && (
           <label>
@@ -53,22 +56,7 @@ export function Header({ page }: { readonly page: PageState }) {
             </select>
           </label>
         )}
-        {showsControl(page, "ownClusters") && (
-          <label class="file">
-            Open a trace …
-            <input
-              type="file"
-              class="hidden"
-              multiple
-              accept=".ndjson,.jsonl,.json,.log,.gz,application/x-ndjson"
-              onChange={(event) => {
-                const { files } = event.currentTarget;
-                if (files !== null) void openFiles([...files]);
-                event.currentTarget.value = "";
-              }}
-            />
-          </label>
-        )}
+        {showsControl(page, "ownClusters") && <OpenTrace />}
         {showsControl(page, "share") && (
           <label>
             <span class="hidden">Share or export</span>

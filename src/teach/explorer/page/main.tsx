@@ -1,18 +1,22 @@
 /** The entry point of the page. */
 import { render } from "preact";
-import { openAddress } from "./address.ts";
+import { followReader, openAddress } from "./address.ts";
 import { App } from "./app.tsx";
 import { restoreHiding } from "./book/results.ts";
-import { acceptDrops, openEmbedded } from "./files.ts";
+import { acceptDrops } from "./drops.ts";
+import { openEmbedded } from "./files.ts";
 import { fitStage } from "./geometry.ts";
 import { listenToKeys } from "./keyboard.ts";
 import { store } from "./store.ts";
+import { restoreTheme } from "./theme.ts";
 import "./style.css";
 
 const root = document.getElementById("page");
 if (root !== null) {
+  restoreTheme();
   restoreHiding();
   if (!openAddress(window.location.hash)) openEmbedded();
+  followReader();
   window.addEventListener("hashchange", () => openAddress(window.location.hash));
   window.addEventListener("resize", () => {
     fitStage();

@@ -1,4 +1,5 @@
 /** The header of the front page, the book and the manual. */
+import { toggleTheme } from "./theme.ts";
 
 export function SiteHeader() {
   return (
@@ -23,11 +24,4 @@ export function ThemeButton() {
       ◐<span class="hidden">Light or dark</span>
     </button>
   );
-}
-
-/** Switches between light and dark. Until then, the page follows the system's setting. */
-function toggleTheme(): void {
-  const { dataset } = document.documentElement;
-  const systemTheme = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-  dataset.theme = (dataset.theme ?? systemTheme) === "dark" ? "light" : "dark";
 }

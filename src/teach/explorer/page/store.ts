@@ -118,10 +118,14 @@ class Store {
     searching: null,
   };
   onChange: (state: PageState) => void = () => {};
+  /** Keeps the page's address up to date. */
+  afterChange: (before: PageState) => void = () => {};
 
   set(change: Partial<PageState>): void {
-    this.state = { ...this.state, ...change };
+    const before = this.state;
+    this.state = { ...before, ...change };
     this.onChange(this.state);
+    this.afterChange(before);
   }
 
   get frame(): Frame {

@@ -4,6 +4,7 @@ import { type Files, useFiles } from "../lazy/load.ts";
 import { classes } from "../parts.tsx";
 import { SiteHeader } from "../site-header.tsx";
 import { type BookPlace, store } from "../store.ts";
+import { noteInVisit, readVisit } from "../visit.ts";
 import { Blocks } from "./blocks.tsx";
 import { Code, languageOf } from "./code.tsx";
 import { Download } from "./download.tsx";
@@ -40,11 +41,17 @@ export function Book({ file, heading: anchor, work, seed = "1" }: BookPlace) {
   const key = work ?? file;
   useLayoutEffect(() => {
     if (files === null) return undefined;
-    if (heading === null) window.scrollTo(0, scrolled.get(key) ?? 0);
-    else document.getElementById(heading)?.scrollIntoView();
+    const { scrolled: last = heading === null ? (scrolled.get(key) ?? 0) : null } = readVisit();
+    if (last !== null) window.scrollTo(0, last);
+    else document.getElementById(heading ?? "")?.scrollIntoView();
     const remember = (): void => void scrolled.set(key, window.scrollY);
+    const rememberForReload = (): void => noteInVisit({ scrolled: window.scrollY });
     window.addEventListener("scroll", remember);
-    return () => window.removeEventListener("scroll", remember);
+    window.addEventListener("scrollend", rememberForReload);
+    return () => {
+      window.removeEventListener("scroll", remember);
+      window.removeEventListener("scrollend", rememberForReload);
+    };
   }, [key, heading, files]);
   useEffect(() => {
     const { title } = document;

@@ -6,8 +6,13 @@ export interface Section {
   readonly file: string;
   readonly anchor: string;
   readonly title: string;
+  /** Whether the heading is that of the page itself. */
+  readonly isFirst: boolean;
   text: string;
 }
+
+/** A page whose title has all words comes before any section that only mentions them. */
+const PAGE_BONUS = 20;
 
 const EXCERPT_CHARACTERS = 160;
 
@@ -19,9 +24,10 @@ export function splitSections(files: Readonly<Record<string, string>>): Section[
     for (const block of blocksOf(page)) {
       const [text, last] = [readText(block), sections.at(-1)];
       if (block.kind === "heading") {
-        const title = pageTitle === "" ? text : `${pageTitle}: ${text}`;
+        const isFirst = pageTitle === "";
+        const title = isFirst ? text : `${pageTitle}: ${text}`;
         pageTitle ||= text;
-        sections.push({ file, anchor: anchorOf(block.text), title, text: "" });
+        sections.push({ file, anchor: anchorOf(block.text), title, isFirst, text: "" });
       } else if (last?.file === file) last.text += `${text} `;
     }
   }
@@ -43,7 +49,10 @@ function readText(block: Block): string {
 
 /** The sections that have all words of the query, the best first, each with an excerpt. */
 export function findSections(sections: readonly Section[], query: string) {
-  const words = query.toLowerCase().match(/\S+/g) ?? [];
+  // Without its ending, a word also finds its other forms: "testing" finds "test".
+  const words = (query.toLowerCase().match(/[^\s"“”]+/g) ?? []).map((word) =>
+    word.replace(/(?<=\w{4})(ing|s)$/, ""),
+  );
   const found = sections.flatMap((section) => {
     const [title, text] = [section.title.toLowerCase(), section.text.toLowerCase()];
     const scores = words.map(
@@ -54,7 +63,9 @@ export function findSections(sections: readonly Section[], query: string) {
     const excerpt = `${start > 0 ? "… " : ""}${section.text.slice(start, start + EXCERPT_CHARACTERS)} …`;
     // The API has a heading for each name, and would hide the pages that explain.
     const weight = section.file.endsWith("api-reference.md") ? 0.2 : 1;
-    return [{ ...section, excerpt, score: weight * scores.reduce((sum, score) => sum + score) }];
+    const isPageOfQuery = section.isFirst && words.every((word) => title.includes(word));
+    const sum = scores.reduce((all, score) => all + score, isPageOfQuery ? PAGE_BONUS : 0);
+    return [{ ...section, excerpt, score: weight * sum }];
   });
   return found.sort((one, other) => other.score - one.score);
 }

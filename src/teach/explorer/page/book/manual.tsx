@@ -1,6 +1,7 @@
 /** The ways through the manual: a sidebar that follows its index, and a search. */
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Files } from "../lazy/load.ts";
+import { noteInVisit, readVisit } from "../visit.ts";
 import { findSections, splitSections } from "./find-sections.ts";
 import { addressOf, INDEX, packagePathOf, pathFromBook } from "./links.ts";
 
@@ -37,7 +38,16 @@ export function ManualPages({
 
 /** A field, and below it the sections that have its words. */
 export function ManualSearch({ files }: { readonly files: Files }) {
-  const [query, setQuery] = useState("");
+  const [query, setQuery] = useState(readVisit().query ?? "");
+  useEffect(() => {
+    const restore = () => setQuery(readVisit().query ?? "");
+    window.addEventListener("hashchange", restore);
+    return () => window.removeEventListener("hashchange", restore);
+  }, []);
+  const leave = (): void => {
+    noteInVisit({ query });
+    setQuery("");
+  };
   const isAsked = query.trim() !== "";
   const sections = useMemo(() => (isAsked ? splitSections(files) : []), [files, isAsked]);
   const found = findSections(sections, query);
@@ -60,7 +70,7 @@ export function ManualSearch({ files }: { readonly files: Files }) {
       </div>
       {shown.map(({ file, anchor, title, excerpt }, position) => (
         <p key={position}>
-          <a href={addressOf(`#${anchor}`, file) ?? ""} onClick={() => setQuery("")}>
+          <a href={addressOf(`#${anchor}`, file) ?? ""} onClick={leave}>
             {title}
           </a>
           <br />

@@ -2,29 +2,21 @@
  * The switch that hides results, so that a class can vote first. The text after a check explains
  * its result, and the next design repairs it. So a chapter then ends at its first unchecked command.
  */
+import { readSetting, writeSetting } from "../settings.ts";
 import { store } from "../store.ts";
 import { anchorOf, type Block } from "./markdown.ts";
 
-const SETTING = "lockstep hides results";
+const SETTING = "hides results";
 
 /** Sets the switch as the reader has left it in this browser. */
 export function restoreHiding(): void {
-  try {
-    store.set({ hidesResults: localStorage.getItem(SETTING) !== null });
-  } catch {
-    // Without storage, the switch begins off.
-  }
+  store.set({ hidesResults: readSetting(SETTING) !== null });
 }
 
 /** Sets the switch. Turning it on hides again what earlier checks have shown. */
 export function setHiding(hidesResults: boolean): void {
   store.set({ hidesResults, revealed: new Set() });
-  try {
-    if (hidesResults) localStorage.setItem(SETTING, "yes");
-    else localStorage.removeItem(SETTING);
-  } catch {
-    // Without storage, the switch lasts until the tab is closed.
-  }
+  writeSetting(SETTING, hidesResults ? "yes" : null);
 }
 
 /** Shows the result of a check, by the key of its task or by its command. */

@@ -20,7 +20,7 @@ async function checkDrop(sources: readonly Source[]): Promise<CheckedDrop> {
   const { checked, result } =
     isOfEtcd && !asOurs.checked ? await checkForViewer(sources, { from: "etcd-raft" }) : asOurs;
   const shown = checked
-    ? (recordingOfChecked(checked) ?? embeddedSteps(checked.loaded.trace))
+    ? (recordingOfChecked(checked, result) ?? embeddedSteps(checked.loaded.trace))
     : null;
   return { shown, traces: result.traces, malformed: result.malformed, notes: notesOf(result) };
 }

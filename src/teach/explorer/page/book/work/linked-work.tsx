@@ -1,6 +1,7 @@
 /** The page of work that a link carries. It is checked and saved only when the reader asks for that. */
 import { useMemo, useState } from "preact/hooks";
 import type { Files } from "../../lazy/load.ts";
+import { noteInVisit, readVisit } from "../../visit.ts";
 import { useSavedWork } from "./saved.ts";
 import { type Task, type Texts, tasksOf, textsFor } from "./tasks.ts";
 import { workOfLink } from "./work-link.ts";
@@ -23,10 +24,11 @@ export function LinkedWork({ data, files }: { readonly data: string; readonly fi
 function Carried({ task, changed: carried }: { readonly task: Task; readonly changed: Texts }) {
   const saved = useSavedWork(task);
   const [changed, setChanged] = useState(carried);
-  const [isTaken, setTaken] = useState(false);
+  const [isTaken, setTaken] = useState(readVisit().isTaken === true);
   const change = (texts: Texts) => setChanged((old) => textsFor(task, { ...old, ...texts }));
   const take = (): void => {
     saved.change({ ...task.given, ...changed });
+    noteInVisit({ isTaken: true });
     setTaken(true);
   };
   return (

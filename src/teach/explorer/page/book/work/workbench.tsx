@@ -40,6 +40,12 @@ export function Workbench({ task, work, opensAt }: Props) {
     start(task.jobOf(texts));
   };
 
+  const press = ({ detail }: MouseEvent): void => {
+    if (!isRunning) begin();
+    // The second click of a double click was meant for Check too.
+    else if (detail < 2) stop();
+  };
+
   const outcome = check !== null && "outcome" in check ? check.outcome : null;
   const place = outcome?.result === "error" && !isStale ? outcome.place : null;
   // A place without a module is in the configuration. Without a place, no name matches.
@@ -96,7 +102,7 @@ export function Workbench({ task, work, opensAt }: Props) {
       {subject && <Code text={subject.text} language={languageOf(subject.file)} firstLine={1} />}
       {!hasFiles && <Unframed task={task} editing={{ ...editing, mistake: place }} />}
       <div class="actions">
-        <button type="button" class="primary" onClick={isRunning ? stop : begin}>
+        <button type="button" class="primary" onClick={press}>
           {isRunning ? "Stop" : "Check"}
         </button>
         {exercise === undefined && (
