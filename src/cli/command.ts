@@ -76,6 +76,8 @@ export interface ListedCommand {
   readonly use?: string;
   /** The options that its help shows first. */
   readonly common?: readonly string[];
+  /** Whether its help has only those, unless `--verbose` is given too. */
+  readonly hasShortHelp?: true;
   load(): Promise<Command>;
 }
 

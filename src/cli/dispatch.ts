@@ -17,7 +17,7 @@ import {
   type ListedCommand,
   messageOf,
 } from "./command.ts";
-import { putCommonFirst } from "./common-options.ts";
+import { keepCommon, putCommonFirst } from "./common-options.ts";
 import { withLayout, withoutLayout } from "./io.ts";
 import { NEXT } from "./next-command.ts";
 import { optionsIn } from "./option-table.ts";
@@ -49,13 +49,15 @@ export async function dispatch(
     stdout(layOutPage(overview(commands), columns));
     return EXIT.holds;
   }
-  if (first === "help") return await dispatch([...rest.slice(0, 1), "--help"], commands, streams);
+  if (first === "help") return await dispatch([...rest, "--help"], commands, streams);
   const listed = commands.find(({ name }) => name === first);
   if (listed === undefined) return unknownCommand(first, commands, io);
   if (!isIncluded(listed)) return reportError(first, rest, needsPackage(first), io);
   const command = await listed.load();
   if (asksForHelp(rest)) {
-    stdout(layOutPage(putCommonFirst(command, listed.common), columns));
+    const isShort = listed.hasShortHelp && !rest.includes("--verbose");
+    const help = (isShort ? keepCommon : putCommonFirst)(command, listed.common);
+    stdout(layOutPage(help, columns));
     return EXIT.holds;
   }
   return await runCommand(command, respell(rest, command.options), io);

@@ -45,7 +45,7 @@ test.each(COMMANDS)(
   "the help of $name has each option once, the common ones first",
   async (listed) => {
     const { name, load, common = [] } = listed;
-    const { stdout } = await lockstepAgain([name, "--help"]);
+    const { stdout } = await lockstepAgain([name, "--help", "--verbose"]);
     const shown = [...stdout.matchAll(OPTION)].map(([, option]) => option);
 
     const own = [...(await load()).help.matchAll(OPTION)].map(([, option]) => option);
@@ -54,6 +54,19 @@ test.each(COMMANDS)(
     expect(stdout, "a heading without options").not.toMatch(/:\n\n\S/);
   },
 );
+
+test.each([
+  ["check", 10],
+  ["fuzz", 12],
+])("the help of %s has %i options, and says where the others are", async (name, count) => {
+  const { stdout } = await lockstepAgain([name, "--help"]);
+  const shown = [...stdout.matchAll(OPTION)].map(([, option]) => option);
+  const examples = stdout.slice(stdout.indexOf("Examples:"), stdout.indexOf("Exit codes"));
+
+  expect(shown).toHaveLength(count);
+  for (const [, option] of examples.matchAll(/ --([\w-]+)/g)) expect(shown).toContain(option);
+  expect(stdout).toContain(`lockstep ${name} --help --verbose`);
+});
 
 test("fuzz prints JSON for --format json", async () => {
   const { stdout } = await lockstepAgain(["fuzz", "--runs", "1", "--format", "json"]);

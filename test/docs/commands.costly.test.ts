@@ -155,7 +155,7 @@ test("a command that a sentence names is there, with its options", async () => {
   }
   expect(named.size).toBeGreaterThan(10);
   for (const [command, options] of named) {
-    const { exitCode, stdout } = await lockstepAgain([command, "--help"]);
+    const { exitCode, stdout } = await lockstepAgain([command, "--help", "--verbose"]);
     expect(exitCode, command).toBe(0);
     for (const option of options) expect(stdout, `lockstep ${command}`).toContain(option);
   }

@@ -6,7 +6,7 @@ type Option = ReturnType<typeof optionsIn>[number];
 
 const INTRODUCTION = `# Commands
 
-This page is made from the help of the commands. \`lockstep COMMAND --help\` prints the same. An option's default is in parentheses.
+This page is made from the help of the commands. \`lockstep COMMAND --help --verbose\` prints the same. An option's default is in parentheses.
 
 With \`--json\`, standard output is one JSON document, and progress goes to standard error. Commands create the missing folders of the files that they write.
 
