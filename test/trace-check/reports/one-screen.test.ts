@@ -45,6 +45,34 @@ test("100 traces with four causes get 40 lines, with a count for each cause", as
   expect(lines.at(-1)).toMatch(/^FAILED: 100 traces, 60 failed, 20 no verdict, 20 passed/);
 });
 
+test("90 traces with seven causes get 40 lines, and each cause stands once with its advice", async () => {
+  const causes = {
+    IsMajority: "spec/counterexamples/ForgetHoldersOf.ndjson",
+    VoteIsFree: "docs/examples/two-leaders.ndjson",
+    KeepsPromise: "docs/examples/wire-old-disk.ndjson",
+    lateStart: "docs/examples/begins-late.ndjson",
+    shortenedLog: "docs/examples/wire-behind-its-end.ndjson",
+    fallenTerm: "test/trace-check/assumptions/samples/fallenTerm.ndjson",
+    uncheckedHeartbeat: "test/trace-check/assumptions/samples/uncheckedHeartbeat.ndjson",
+  };
+  const traces = Object.values(causes);
+  const files = Array.from({ length: 90 }, (_, at) => [
+    `traces/test-${at}.ndjson`,
+    readFileSync(traces[at % traces.length] ?? "", "utf8"),
+  ]);
+
+  const lines = await check(["traces"], { cwd: saveFiles(Object.fromEntries(files)) });
+
+  expect(lines.length).toBeLessThanOrEqual(40);
+  const entries = lines
+    .join("\n")
+    .split(/^(?=FAILED {2}|NO VERDICT {2}|assumed: |no certificate: |seen: )/m);
+  for (const cause of Object.keys(causes)) {
+    const own = entries.filter((entry) => entry.includes(cause));
+    expect(own, cause).toEqual([expect.stringMatching(/instead|to do/)]);
+  }
+});
+
 test("the example of a cause is one with harm, if there is one", async () => {
   const files = { "a.ndjson": readExample("votes-twice"), "b.ndjson": readExample("two-leaders") };
   const [headline, where] = await check(["."], { cwd: saveFiles(files) });

@@ -3,8 +3,21 @@
 import { obtain } from "../../../src/support/collections.ts";
 import { counted } from "../../../src/support/counted.ts";
 import { ASSUMPTIONS, type Assumption, type AssumptionName } from "../../verdict/assumptions.ts";
-import { locationText, type UncertifiedTrace } from "./certification.ts";
+import { describeNextStep, locationText, type UncertifiedTrace } from "./certification.ts";
 import { printable } from "./result.ts";
+
+const LOOKS_THE_SAME = "This bug would look the same";
+
+/** For each name: its first assumption, and the line with its name and its place. */
+function groupByName(all: readonly Assumption[]): readonly (Assumption & { head: string })[] {
+  const byName = new Map<string, Assumption[]>();
+  for (const each of all) obtain(byName, each.name, () => []).push(each);
+  return [...byName.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const more = others.length > 0 ? ` and ${counted(others.length, "more trace")}` : "";
+    return { ...first, head: printable(`assumed: ${first.name} in ${locationText(first)}${more}`) };
+  });
+}
 
 /**
  * One paragraph for each name, with its first place.
@@ -15,17 +28,21 @@ export function describeAssumptions(
   all: readonly Assumption[] = [],
   separator = ": ",
 ): readonly string[] {
-  const byName = new Map<string, Assumption[]>();
-  for (const each of all) obtain(byName, each.name, () => []).push(each);
-  return [...byName.values()].map(([first, ...others]) => {
-    const { name, seen, bug, ...place } = first as Assumption;
-    const more = others.length > 0 ? ` and ${counted(others.length, "more trace")}` : "";
-    return [
-      `assumed: ${name} in ${locationText(place)}${more}`,
-      `${seen}. This bug would look the same: ${bug}`,
-    ]
-      .map(printable)
-      .join(separator);
+  return groupByName(all).map(
+    ({ head, seen, bug }) => head + separator + printable(`${seen}. ${LOOKS_THE_SAME}: ${bug}`),
+  );
+}
+
+/** The same for those that make the run red, each with its advice. */
+export function adviseOnAssumptions(
+  all: readonly Assumption[],
+  { isBrief }: { readonly isBrief: boolean },
+): readonly string[] {
+  return groupByName(all).flatMap((each) => {
+    const { head, seen, bug } = each;
+    const step = toUncertified("", each);
+    const what = step.next.includes(bug) ? `${seen}.` : `${seen}. ${LOOKS_THE_SAME}: ${bug}`;
+    return [head, ...(isBrief ? [] : [`  ${printable(what)}`]), describeNextStep(step)];
   });
 }
 

@@ -1,4 +1,4 @@
-/** One failure or one question as text, at three lengths. */
+/** One failure or one question as text, at four lengths. */
 
 import { counted } from "../../../src/support/counted.ts";
 import { keepWhole } from "../../../src/support/keep-whole.ts";
@@ -15,8 +15,11 @@ import { countOthers, nameRule } from "./rows.ts";
 import { listSections, paragraphsOf, reportSections } from "./sections.ts";
 import { PLAIN, type Style } from "./summary.ts";
 
-/** `full` is for `--verbose` and for files. `compact` is for one of many causes. */
-type Length = "full" | "usual" | "compact";
+/**
+ * `full` is for `--verbose` and for files. `compact` is for one of several causes. `brief` is for
+ * one of many, and has only the place and the advice.
+ */
+export type Length = "full" | "usual" | "compact" | "brief";
 
 /** How a report shows one cause. */
 interface EntryOptions {
@@ -114,6 +117,10 @@ function listMainParts(divergence: Explanation, length: Length): readonly Part[]
   ];
   const facts = factsOf(divergence);
   const [first] = divergence.because;
+  if (length === "brief") {
+    const advice = ["instead", "design", "known"].map(take);
+    return advice.some(([, text]) => text.length > 0) ? advice : [["what", [divergence.did]]];
+  }
   if (length === "compact")
     return [
       ["what", [first?.facts ?? divergence.did]],
@@ -190,13 +197,20 @@ export function questionText(
   const headline =
     atStake === undefined ? "this cannot be checked as it is" : "the trace does not say enough";
   const some = (text: string | undefined) => (text ? [text] : []);
-  return [
+  const what = `${field && `${field}: `}${problem}.`;
+  const advice = labelled("to do", some(remedy?.replace(/(?<![.?])$/, ".")));
+  const start = [
     `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
     ...labelled("where", [locationText(fault) + countOthers(others)]),
-    ...labelled("what", [`${field && `${field}: `}${problem}.`]),
-    ...labelled("line", length === "compact" ? [] : some(logged).map(keepWhole)),
+  ];
+  // The advice for a question is clear by itself. That for invalid input needs the problem.
+  if (length === "brief" && atStake !== undefined) return [...start, ...advice, ""].join("\n");
+  return [
+    ...start,
+    ...labelled("what", [what]),
+    ...labelled("line", ["full", "usual"].includes(length) ? some(logged).map(keepWhole) : []),
     ...labelled("at stake", some(atStake)),
-    ...labelled("to do", some(remedy?.replace(/(?<![.?])$/, "."))),
+    ...advice,
     ...labelled("then run", repeats ? [] : some(command).map(style.command)),
     "",
   ].join("\n");

@@ -70,7 +70,10 @@ export function proposeEntries(
   { rows, expectations }: CheckResult,
   isVerbose: boolean,
 ): readonly string[] {
-  const entries = [...new Set(rows.flatMap(({ entry }) => entry ?? []))];
+  // The advice for an assumption names `--allow`, which is enough for a user without such a file.
+  const isAdvised = ({ verdict, assumptions }: TraceRow) =>
+    !isVerbose && expectations === undefined && verdict === "UNCERTIFIED" && assumptions;
+  const entries = [...new Set(rows.flatMap((row) => (isAdvised(row) ? [] : (row.entry ?? []))))];
   if (entries.length === 0) return [];
   // Who has no such file yet first fixes the causes that are bugs.
   if (!isVerbose && expectations === undefined && entries.length > MAX_FIRST_ENTRIES)

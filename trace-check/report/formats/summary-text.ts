@@ -2,10 +2,12 @@
 
 import { obtain } from "../../../src/support/collections.ts";
 import { someOf } from "../../../src/support/text.ts";
+import type { Assumption } from "../../verdict/assumptions.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
-import { describeAssumptions } from "./assumptions.ts";
+import { adviseOnAssumptions, describeAssumptions } from "./assumptions.ts";
 import { describeNextStep, locationText, type UncertifiedTrace } from "./certification.ts";
 import { detailsOf } from "./details-text.ts";
+import { isBrief } from "./lengths.ts";
 import { namesSilentServers, namesUnknownFields, summarizeNotes } from "./notes-text.ts";
 import { type CheckResult, littleSeen, notesOf, printable } from "./result.ts";
 import { countOthers } from "./rows.ts";
@@ -100,17 +102,26 @@ function offerMore({ rows, divergences }: CheckResult): readonly string[] {
 /** What the traces have shown, and what their passes rest on. Each verdict has these lines. */
 function describeLimits(result: CheckResult, isVerbose: boolean): readonly string[] {
   const { assumptions = [], basis } = result;
-  const named = isVerbose
-    ? assumptions.flatMap((each) => describeAssumptions([each], AFTER_PLACE))
-    : describeAssumptions(assumptions, AFTER_PLACE);
   const red = new Set(result.rows.flatMap(({ accepted, name }) => (accepted ? [] : name)));
   const rejected = result.uncertified.filter(
     ({ assumption, trace }) => assumption && red.has(trace),
   );
+  const isRed = ({ name }: Assumption) => rejected.some(({ assumption }) => assumption === name);
+  const named = isVerbose
+    ? [
+        ...assumptions.flatMap((each) => describeAssumptions([each], AFTER_PLACE)),
+        ...new Set(rejected.map(describeNextStep)),
+      ]
+    : [
+        ...adviseOnAssumptions(assumptions.filter(isRed), { isBrief: isBrief(result) }),
+        ...describeAssumptions(
+          assumptions.filter((each) => !isRed(each)),
+          AFTER_PLACE,
+        ),
+      ];
   return [
     ...describeUncovered(result),
     ...named,
-    ...new Set(rejected.map(describeNextStep)),
     ...(isVerbose ? listAssumedPasts(result) : summarizePasts(result)),
     ...(!isVerbose && (basis.undecided || basis.undecidedEntries) ? assumedLines(result) : []),
     seenLine(result, !isVerbose),

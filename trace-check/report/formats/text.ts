@@ -4,6 +4,7 @@ import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unprove
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
 import { classifyFailure, explanationText, labelled, questionText } from "./failure-text.ts";
+import { chooseLength } from "./lengths.ts";
 import {
   type CheckResult,
   hasPassed,
@@ -20,9 +21,6 @@ import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 
 /** The version of the JSON report. spec/report.schema.json describes its fields. */
 export const REPORT_VERSION = 1;
-
-/** With more causes, each gets only a few lines, so that all fit one screen. */
-const MAX_EXPLAINED = 2;
 
 /** The result as text for people: each cause once, then a summary. `layOut` breaks its lines. */
 export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
@@ -49,9 +47,7 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
   const groups = groupRows(result)
     .filter((it) => !it.accepted && it.verdict !== "UNCERTIFIED")
     .flatMap(({ rows }) => splitByOffence(rows));
-  // With expectations, a trace may be red for its second cause, which the compact form lacks.
-  const isCrowded = groups.length > MAX_EXPLAINED && result.expectations === undefined;
-  const length = isCrowded ? "compact" : "usual";
+  const length = chooseLength(result, groups.length);
   const explain = (rows: readonly DetailedRow[]) => {
     const { malformed = [], divergences = [] } = chooseExample(rows) ?? {};
     const others = rows.length - 1;
@@ -62,7 +58,9 @@ function explainEachCause(result: CheckResult, style: Style): readonly string[] 
       ...divergences.map((each) => explanationText(each, style, { length, others })),
     ];
   };
-  return groups.flatMap(explain);
+  const entries = groups.flatMap(explain);
+  // Each entry ends its last line, so they stand without blank lines between them.
+  return length === "brief" ? [entries.join("")] : entries;
 }
 
 /** Harm says most, and must not hide behind a trace without it. */
