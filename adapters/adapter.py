@@ -1,4 +1,4 @@
-"""Connects your Raft to Lockstep: one line of JSON in, one line out. docs/adapters.md has the protocol.
+"""Connects your Raft to Lockstep: one line of JSON in, one line out. docs/reference/adapters.md has the protocol.
 
 Try it as it is:  npx lockstep fuzz --exec "python3 adapter.py" --servers 1
 Then replace the inside of Server with calls of your Raft, and leave out --servers.
@@ -11,7 +11,7 @@ import traceback
 # Standard output carries the answers, so print() goes to standard error.
 answers, sys.stdout = sys.stdout, sys.stderr
 
-# Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+# Add the offers of docs/reference/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 # Turn storageFails on once each write and load of your Raft goes through use_storage.
 # With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
 # With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].

@@ -1,4 +1,4 @@
-//! Connects your Raft to Lockstep: one line of JSON in, one line out. docs/adapters.md has the protocol.
+//! Connects your Raft to Lockstep: one line of JSON in, one line out. docs/reference/adapters.md has the protocol.
 //!
 //! Try it as it is, as `src/bin/adapter.rs`:
 //!     cargo add serde_json && cargo build --release --bin adapter
@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::panic::{catch_unwind, set_hook, take_hook, AssertUnwindSafe};
 use std::sync::Mutex;
 
-/// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+/// Add the offers of docs/reference/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
 /// Turn storageFails on once each write and load of your Raft goes through `use_storage`.
 /// With pre-votes, turn preVotes on, and stickyLeader if a server that hears its leader rejects them.
 /// With writesLater, add stalledDisks. With members, add answersChanges. List any witnesses, as in ["s3"].

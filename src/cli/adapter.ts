@@ -13,7 +13,7 @@ const FILES = {
 
 const HELP = `Prints a starting point for the program that connects your Raft to lockstep fuzz --exec. It runs
 as it is, with a stand-in for a cluster of one server. Its first lines say how to run it. Replace
-the stand-in with calls of your Raft. docs/adapters.md has the protocol.
+the stand-in with calls of your Raft. docs/reference/adapters.md has the protocol.
 
 Usage: lockstep adapter LANGUAGE [--out FILE] [--json]
 
@@ -38,6 +38,7 @@ export const adapterCommand: Command = {
   run: printSourceFile({
     folder: "adapters",
     files: FILES,
-    otherwise: "For another one, translate the one for Python: docs/adapters.md has the protocol.",
+    otherwise:
+      "For another one, translate the one for Python: docs/reference/adapters.md has the protocol.",
   }),
 };

@@ -9,9 +9,11 @@ export function readDocument(name: string): string {
 }
 
 /** The pages of the manual. */
-export const MANUAL = readdirSync(join(ROOT, "docs"))
-  .filter((name) => name.endsWith(".md"))
-  .map((name) => `docs/${name}`);
+export const MANUAL = ["docs", "docs/reference"].flatMap((folder) =>
+  readdirSync(join(ROOT, folder))
+    .filter((name) => name.endsWith(".md"))
+    .map((name) => `${folder}/${name}`),
+);
 
 const BOOK = readdirSync(join(ROOT, "docs", "book"))
   .filter((name) => name.endsWith(".md"))

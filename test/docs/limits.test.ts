@@ -66,7 +66,7 @@ describe("a figure within a sentence is that of the code", () => {
       "MAX_INTEGER = 2 ** 31 - 1;",
     ],
     [
-      "docs/trace-fields.md",
+      "docs/reference/trace-fields.md",
       '`"lockstep-raft-handlers"`',
       "trace-check/kernel/decode-header.ts",
       'HANDLER_FORMAT = "lockstep-raft-handlers";',

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { ROOT, readDocument } from "./documents.ts";
 import { limitsOf, sizesPage } from "./sizes.ts";
 
-const PAGE = "docs/sizes.md";
+const PAGE = "docs/reference/sizes.md";
 
-test("docs/sizes.md has the limits of the source", () => {
+test("docs/reference/sizes.md has the limits of the source", () => {
   const page = sizesPage();
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), page);
   const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/sizes";

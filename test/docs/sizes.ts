@@ -1,4 +1,4 @@
-/** Makes docs/sizes.md from the constants and fields whose doc comment has the tag `@limit`. */
+/** Makes docs/reference/sizes.md from the constants and fields whose doc comment has the tag `@limit`. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";

@@ -53,7 +53,7 @@ const RELEASED_NAMES = [
 /** Released names that may stand only in some folders, because several are words of English. */
 const RELEASED_BY_FOLDER: readonly (readonly [RegExp, RegExp])[] = [
   // These files quote code that has a released field.
-  [/^(docs\/api-reference|test\/fuzz\/whole-servers\/defects)\./, /\brefus(ed|al): /g],
+  [/^(docs\/reference\/api-reference|test\/fuzz\/whole-servers\/defects)\./, /\brefus(ed|al): /g],
   // A constant of MCHypotheses.tla.
   [/^test\/prove\/prover\/availability/, /\bStories\b/g],
   // Readers have copies of the book's specs, and a checksum covers their names.

@@ -40,9 +40,9 @@ test("an edit of a parameter, a model, an export or a command is a difference", 
     ["spec/models/manifest.json", '"name": "Reads"', '"name": "ReadIndex"'],
     ["package.json", '"lockstep": "dist', '"raft": "dist'],
     ["package.json", '"./check":', '"./checker":'],
-    ["docs/commands.md", "--size smoke", "--size quick"],
-    ["docs/commands.md", "lockstep lab grade FOLDER", "lockstep lab mark FOLDER"],
-    ["docs/commands.md", "\ndemote ID", "\nlower ID"],
+    ["docs/reference/commands.md", "--size smoke", "--size quick"],
+    ["docs/reference/commands.md", "lockstep lab grade FOLDER", "lockstep lab mark FOLDER"],
+    ["docs/reference/commands.md", "\ndemote ID", "\nlower ID"],
   ] as const;
   const edited = readSurface(".", (path, text) =>
     edits.reduce((it, [file, old, changed]) => {

@@ -28,9 +28,9 @@ export function readSurface(root: string, edit = (_path: string, text: string) =
   const read = (path: string) => edit(path, readFileSync(join(root, path), "utf8"));
   const schemas = readdirSync(join(root, "spec")).filter((it) => it.endsWith(".schema.json"));
   const parts = [
-    listTypes(read("docs/api-reference.md")),
-    listOptions(read("docs/commands.md"), read("action.yml")),
-    listSubcommands(read("docs/commands.md")),
+    listTypes(read("docs/reference/api-reference.md")),
+    listOptions(read("docs/reference/commands.md"), read("action.yml")),
+    listSubcommands(read("docs/reference/commands.md")),
     listPackage(JSON.parse(read("package.json"))),
     listModels(JSON.parse(read("spec/models/manifest.json")).models),
     ...schemas.map((it) =>

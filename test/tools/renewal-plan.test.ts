@@ -25,7 +25,7 @@ test("the files that a first run has written add no step to a second", () => {
   const edited = ["spec/Raft.tla", "spec/data/rules.json", "src/core/rules.ts"];
   const written =
     "spec/data/accepted.json spec/README.md spec/models/manifest.json " +
-    "src/trace/protocol/generated.ts docs/api-reference.md " +
+    "src/trace/protocol/generated.ts docs/reference/api-reference.md " +
     "docs/scripts/01.txt test/docs/book/summary.test.ts";
   expect(plan(...edited, ...written.split(" "))).toBe(plan(...edited));
 });

@@ -38,10 +38,12 @@ const MODULES = [
 /** The files of the manual, by their paths in the package. */
 export const MANUAL = [
   "README.md",
-  ...readdirSync(join(ROOT, "docs"))
-    .filter((name) => /\.(md|svg)$/.test(name))
-    .sort()
-    .map((name) => `docs/${name}`),
+  ...["docs", "docs/reference"].flatMap((folder) =>
+    readdirSync(join(ROOT, folder))
+      .filter((name) => /\.(md|svg)$/.test(name))
+      .sort()
+      .map((name) => `${folder}/${name}`),
+  ),
   ...["README", "go", "java", "rust"].map((name) => `loggers/${name}.md`),
 ];
 

@@ -1,6 +1,6 @@
 /**
  * What a pass may have to assume. Each row has a safe program and an ordinary bug that write the
- * same lines. `--expect` takes these names, and docs/assumptions.md is made from this list.
+ * same lines. `--expect` takes these names, and docs/reference/assumptions.md is made from this list.
  */
 import type { Excuse, Origin } from "../kernel/excuses.ts";
 
@@ -9,7 +9,7 @@ export type AssumptionName = Excuse | "unreadTrace";
 
 /** An assumption that a trace needs. */
 export interface Assumption {
-  /** docs/assumptions.md lists the names. A later release may add one. */
+  /** docs/reference/assumptions.md lists the names. A later release may add one. */
   readonly name: string;
   readonly file: string;
   /** The first line that needs it, from 1. It is 0 for the whole file. */

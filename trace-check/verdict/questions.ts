@@ -1,6 +1,6 @@
 /**
  * Why a trace has no verdict, and what the user does next. `--expect` takes these names, and
- * docs/questions.md is made from this list. Each question needs a stored trace that gets it.
+ * docs/reference/questions.md is made from this list. Each question needs a stored trace that gets it.
  */
 import type { QuestionKind } from "../../src/trace/error.ts";
 import type { MalformedTrace } from "../read/files/traces.ts";

@@ -46,5 +46,5 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
     "Compare this line with your code. If it is right, log more of it: an id in each message, and the term, the role and the log in each call",
   lostCharacters: "Write the trace in UTF-8",
   unprovedSpec: "Prove and accept the edit, as Lockstep's docs/change-the-spec.md says",
-  exceedsLimit: "Record a shorter run. Lockstep's docs/sizes.md has the limits",
+  exceedsLimit: "Record a shorter run. Lockstep's docs/reference/sizes.md has the limits",
 };

@@ -72,7 +72,7 @@ export interface NodeServerOptions<Machine = AnyStateMachine> {
   readonly timing?: Partial<Timing>;
   /** Whether a leader hands over if its disk stays far slower than a majority's; by default true. */
   readonly slowDiskHandover?: boolean;
-  /** Other limits than the defaults, which docs/sizes.md lists. */
+  /** Other limits than the defaults, which docs/reference/sizes.md lists. */
   readonly limits?: Partial<HostLimits>;
   /** The size of a file of the write-ahead log: 16 MiB; from 4 KiB to 1 GiB. */
   readonly segmentBytes?: number;

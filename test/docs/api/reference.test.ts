@@ -4,11 +4,11 @@ import { expect, test } from "vitest";
 import { ROOT, readDocument } from "../documents.ts";
 import { apiReference, descriptionOf, readExports, typesMissingFrom } from "./reference.ts";
 
-const PAGE = "docs/api-reference.md";
+const PAGE = "docs/reference/api-reference.md";
 
 const entries = readExports();
 
-test("docs/api-reference.md has the signature of every export, and its doc comment", () => {
+test("docs/reference/api-reference.md has the signature of every export, and its doc comment", () => {
   const reference = apiReference(entries);
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), reference);
   const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/api";

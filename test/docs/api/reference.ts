@@ -1,11 +1,11 @@
-/** Writes docs/api-reference.md from the declarations that the build gives to the package's users. */
+/** Writes docs/reference/api-reference.md from the declarations that the build gives to the package's users. */
 import { resolve } from "node:path";
 import { Node, Project, SyntaxKind } from "ts-morph";
 import { ROOT, readDocument } from "../documents.ts";
 
 const INTRODUCTION = `# API reference
 
-This page is made from the declarations and doc comments in the code. [Embedding](embedding.md) shows how to use the most important exports. [The chaos test](chaos.md) describes \`lockstep-raft/chaos\`.`;
+This page is made from the declarations and doc comments in the code. [Embedding](../embedding.md) shows how to use the most important exports. [The chaos test](../chaos.md) describes \`lockstep-raft/chaos\`.`;
 
 const UNEXPORTED = `## Constants that are not exported
 

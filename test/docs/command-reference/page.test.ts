@@ -7,7 +7,7 @@ import { optionsIn } from "../../../src/cli/option-table.ts";
 import { ROOT, readDocument } from "../documents.ts";
 import { commandReference } from "./page.ts";
 
-const PAGE = "docs/commands.md";
+const PAGE = "docs/reference/commands.md";
 
 function commandsOfSingleFile(): readonly string[] {
   const file = join(ROOT, "dist", "lockstep.mjs");
@@ -15,14 +15,14 @@ function commandsOfSingleFile(): readonly string[] {
   return COMMANDS.filter(({ summary }) => help.includes(summary)).map(({ name }) => name);
 }
 
-test("docs/commands.md is what the help of the commands says", async () => {
+test("docs/reference/commands.md is what the help of the commands says", async () => {
   const reference = await commandReference(COMMANDS, commandsOfSingleFile());
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, PAGE), reference);
   const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/command-reference";
   expect(readDocument(PAGE), advice).toBe(reference);
 });
 
-test("docs/commands.md has a row for each option, under the heading of its command", async () => {
+test("docs/reference/commands.md has a row for each option, under the heading of its command", async () => {
   const sections = readDocument(PAGE).split(/^## lockstep /m);
   for (const { name, load } of COMMANDS) {
     const section = sections.find((text) => text.startsWith(`${name}\n`)) ?? "";

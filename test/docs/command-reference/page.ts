@@ -1,4 +1,5 @@
-/** Writes docs/commands.md from the help of each command, and from its table of options. */
+/** Writes docs/reference/commands.md from the help of each command, and from its table of options. */
+import { posix } from "node:path";
 import type { Command, ListedCommand } from "../../../src/cli/command.ts";
 import { optionsIn } from "../../../src/cli/option-table.ts";
 
@@ -83,8 +84,8 @@ const LITERAL = /\b(docs|spec)\/[\w-]+\.md|`[^`]+`|(?<![\w-])--[a-z][a-z0-9-]*|\
 /** Plain text as Markdown, in one line. */
 function prose(text: string): string {
   return text.replaceAll("\n", " ").replace(LITERAL, (literal) => {
-    if (literal.startsWith("docs/")) return `[${literal}](${literal.slice("docs/".length)})`;
-    if (literal.startsWith("spec/")) return `[${literal}](../${literal})`;
+    if (/^(docs|spec)\//.test(literal))
+      return `[${literal}](${posix.relative("docs/reference", literal)})`;
     return literal.startsWith("`") ? literal : `\`${literal}\``;
   });
 }

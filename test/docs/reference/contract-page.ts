@@ -24,11 +24,11 @@ function queries(): string {
   return table(["call", "ensures", "throws a RangeError"], rows);
 }
 
-/** docs/host-contract.md */
+/** docs/reference/host-contract.md */
 export function contractPage(): string {
   return page(
     "# The contract of a host",
-    "This page is generated from the rules that [the proof of the code](code-proof.md) assumes. A host is the program around `lockstep-raft/core`, with its disk, network and timers. You need these rules only to [write your own host](embedding.md#your-own-host).",
+    "This page is generated from the rules that [the proof of the code](../code-proof.md) assumes. A host is the program around `lockstep-raft/core`, with its disk, network and timers. You need these rules only to [write your own host](../embedding.md#your-own-host).",
     "## An example",
     [
       "A follower gets a RequestVote, and grants its vote. Its host then does this:",
@@ -43,10 +43,10 @@ export function contractPage(): string {
     "## What a host may call",
     `${Object.keys(HOST_CALLS).map(code).join(", ")}.`,
     "## What each call requires",
-    "[`Code.tla`](../spec/proofs/Code.tla) defines the names that begin with a capital letter.",
+    "[`Code.tla`](../../spec/proofs/Code.tla) defines the names that begin with a capital letter.",
     requirements(),
     "## What a host may ask",
-    "These calls change nothing. Each is proved for all arguments that rule 8 allows, on any server between two calls. [`CodeLemmas.tla`](../spec/proofs/CodeLemmas.tla) defines `AnswersItsCommand`.",
+    "These calls change nothing. Each is proved for all arguments that rule 8 allows, on any server between two calls. [`CodeLemmas.tla`](../../spec/proofs/CodeLemmas.tla) defines `AnswersItsCommand`.",
     queries(),
   );
 }

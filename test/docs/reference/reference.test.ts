@@ -10,12 +10,12 @@ import { rulesPage } from "./rules-page.ts";
 import { adapterPage, traceFieldsPage } from "./schema-pages.ts";
 
 test.each([
-  ["docs/adapters.md", adapterPage],
-  ["docs/trace-fields.md", traceFieldsPage],
-  ["docs/rules.md", rulesPage],
-  ["docs/assumptions.md", assumptionsPage],
-  ["docs/questions.md", questionsPage],
-  ["docs/host-contract.md", contractPage],
+  ["docs/reference/adapters.md", adapterPage],
+  ["docs/reference/trace-fields.md", traceFieldsPage],
+  ["docs/reference/rules.md", rulesPage],
+  ["docs/reference/assumptions.md", assumptionsPage],
+  ["docs/reference/questions.md", questionsPage],
+  ["docs/reference/host-contract.md", contractPage],
 ])("%s is what its sources say", (name, generate) => {
   if (process.env.UPDATE_README === "1") writeFileSync(join(ROOT, name), generate());
   const advice = "to write it anew: UPDATE_README=1 npx vitest run test/docs/reference";

@@ -18,14 +18,14 @@ function safeDesigns(): string {
   return table(["rule", "is broken by a Raft that", "allow it only if"], rows);
 }
 
-/** docs/rules.md */
+/** docs/reference/rules.md */
 export function rulesPage(): string {
   const outcome = Object.entries(OUTCOME_PROPERTIES).map(([name, [, text]]) => [code(name), text]);
   return page(
     "# Rules",
-    "This page is generated from the sentences that reports print. [What a verdict means](verdict.md) explains the two checks.",
+    "This page is generated from the sentences that reports print. [What a verdict means](../verdict.md) explains the two checks.",
     "## The conformance check",
-    "It has [the rules of the paper](../spec/MODELS.md#every-rule-matters), and these:",
+    "It has [the rules of the paper](../../spec/MODELS.md#every-rule-matters), and these:",
     sentences(SAFE_RULES),
     "### Clients",
     sentences(CLIENT_RULES),
@@ -37,7 +37,7 @@ export function rulesPage(): string {
     sentences(WIRE_RULES),
     `\`--allow\` does not apply to ${codeList(HARMS.filter((it) => it in WIRE_RULES))}.`,
     "## The chaos test",
-    "[A chaos test](chaos.md) also checks what its clients see, and that the Raft makes progress. Only `--expect` accepts a failure of these.",
+    "[A chaos test](../chaos.md) also checks what its clients see, and that the Raft makes progress. Only `--expect` accepts a failure of these.",
     sentences({ ...CLIENT_HARMS, ...STALL_RULES }),
   );
 }

@@ -1,4 +1,4 @@
-/** Measures the tables of docs/wire-results.md. With UPDATE_README=1, it writes them. */
+/** Measures the tables of docs/reference/wire-results.md. With UPDATE_README=1, it writes them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { type Bug, measureOnWire } from "../../mutants/wire-results.ts";

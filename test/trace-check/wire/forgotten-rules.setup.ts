@@ -1,9 +1,9 @@
-/** The tables of docs/wire-results.md, and why no line can show some bugs. */
+/** The tables of docs/reference/wire-results.md, and why no line can show some bugs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Bug, SAFETY_DEFECTS, SAFETY_RULES } from "../../mutants/wire-results.ts";
 
-export const PAGE = join(import.meta.dirname, "../../../docs/wire-results.md");
+export const PAGE = join(import.meta.dirname, "../../../docs/reference/wire-results.md");
 
 /** Each table, by the title of its first column. */
 export const TABLES: Readonly<Record<string, readonly Bug[]>> = {

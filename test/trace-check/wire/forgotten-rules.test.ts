@@ -1,4 +1,4 @@
-/** The tables of docs/wire-results.md: which bugs of safety the messages show. */
+/** The tables of docs/reference/wire-results.md: which bugs of safety the messages show. */
 import { expect, test } from "vitest";
 import { NEVER_RED, readRows, TABLES } from "./forgotten-rules.setup.ts";
 

@@ -64,7 +64,7 @@ export interface MalformedTrace {
   /** The path of the field in the line; empty for the line as a whole. */
   readonly field: string;
   readonly message: string;
-  /** The name of the question, which `--expect` takes. docs/questions.md lists them. */
+  /** The name of the question, which `--expect` takes. docs/reference/questions.md lists them. */
   readonly cause?: string;
   readonly kind?: QuestionKind;
   /** The two parts of the message: what is wrong or missing, and what to do. */

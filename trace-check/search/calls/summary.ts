@@ -115,7 +115,7 @@ function requireEvidence(file: string, checker: CallChecker, notices: Notices): 
       NOTHING_TO_COMPARE,
       "Check a run in which servers elect a leader",
     );
-  lacks(NOTHING_TO_COMPARE, "Use the names of docs/trace-fields.md");
+  lacks(NOTHING_TO_COMPARE, "Use the names of docs/reference/trace-fields.md");
 }
 
 const HEADER = recordShape(["dialect", "start"]);

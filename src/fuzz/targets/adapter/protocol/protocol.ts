@@ -1,4 +1,4 @@
-/** The protocol between the simulator and an adapter. docs/adapters.md describes it. */
+/** The protocol between the simulator and an adapter. docs/reference/adapters.md describes it. */
 import { excerpt } from "../../../../support/text.ts";
 
 /** What the simulator asks of one server. If your adapter offers `stop`, give `"stop"` as `Further`. */

@@ -11,7 +11,7 @@ export const INDEX = "docs/README.md";
 const BOOK_FOLDER = "docs/book/";
 
 /** The files of the package that the site has as its manual. */
-const MANUAL_PAGE = /^(README|(docs|loggers)\/[\w-]+)\.md$/;
+const MANUAL_PAGE = /^(README|(docs|docs\/reference|loggers)\/[\w-]+)\.md$/;
 
 /** The address of the chapter that a lesson belongs to. Without a lesson, that of the contents. */
 export function bookAddress(lesson?: Lesson): string {

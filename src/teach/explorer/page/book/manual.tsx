@@ -16,7 +16,7 @@ export function ManualPages({
   readonly files: Files;
 }) {
   const index = pathFromBook(INDEX);
-  const marks = [...(files[index] ?? "").matchAll(/^## (.+)|\]\(([\w-]+\.md)\)/gm)];
+  const marks = [...(files[index] ?? "").matchAll(/^## (.+)|\]\(((?:reference\/)?[\w-]+\.md)\)/gm)];
   return (
     <nav class="chapters pages" aria-label="Pages">
       {marks.map(([mark, heading, target = ""]) => {
