@@ -68,7 +68,7 @@ export default defineConfig(({ mode }) => {
       projects: [
         ...defineTier("quick", ".test.ts", ["**/*.{costly,long}.test.ts"]),
         ...defineTier("costly", ".costly.test.ts", []),
-        // They take hours (see docs/contributing.md), so a plain `vitest` does not start them.
+        // They take hours (see CONTRIBUTING.md), so a plain `vitest` does not start them.
         ...(isLong ? defineTier("long", ".long.test.ts", mode === "tlaps" ? [] : [OF_TLAPS]) : []),
       ],
     },

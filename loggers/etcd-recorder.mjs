@@ -1,5 +1,5 @@
 // Records the Raft messages of an unchanged etcd as a wire trace for `lockstep check`. It is a proxy
-// between the members, and needs only Node 20. docs/record-etcd.md of Lockstep has the steps.
+// between the members, and needs only Node 20. loggers/record-etcd.md of Lockstep has the steps.
 //
 // The trace has no keys and no values. It has their digests, under a random key that is not kept.
 // @ts-check

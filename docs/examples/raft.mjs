@@ -1,4 +1,4 @@
-// A small Raft with its adapter, for docs/fuzzing.md. Each argument plants one of the BUGS:
+// A small Raft with its adapter, for docs/fuzz.md. Each argument plants one of the BUGS:
 //   npx lockstep fuzz --exec "node docs/examples/raft.mjs forgets-vote"
 import { createInterface } from "node:readline";
 

@@ -4,7 +4,7 @@
 (*                                                                         *)
 (* Each claim of Kept holds once the cluster is stable.  Each stage holds  *)
 (* from some later moment on: by its Rank, by the fairness of its Help, or *)
-(* by its proof hints alone.  docs/own-proofs.md has these rules.  The     *)
+(* by its proof hints alone.  docs/change-the-spec.md has these rules.  The     *)
 (* parameters of a stage range over Working.  A list quotes such a name.   *)
 (***************************************************************************)
 EXTENDS RaftLemmas, RaftAvailability

@@ -29,12 +29,12 @@ const FILES: Readonly<Record<string, string>> = {
 const NAMES = Object.keys(FILES);
 
 const HELP = `Prints a logger to copy into your Raft: one file, which needs nothing else. Call it at the end of
-each handler; lockstep check then checks what it wrote. docs/your-own-raft.md shows how.
+each handler; lockstep check then checks what it wrote. docs/record.md shows how.
 
 A Raft with threads logs only its messages, with the same file. go-network wraps a transport in Go:
 it logs, and makes faults. go-hashicorp adds hashicorp/raft to it. See loggers/go.md.
 java-network and java-ratis do the same for Java and Apache Ratis. See loggers/java.md.
-etcd-recorder is a proxy that records an unchanged etcd. See docs/record-etcd.md.
+etcd-recorder is a proxy that records an unchanged etcd. See loggers/record-etcd.md.
 A name that ends in -chaos gives the chaos test, which goes beside the logger. See docs/chaos.md.
 cpp-chaos has its logger in the same header.
 To install a logger as a package, see loggers/README.md. For openraft, see loggers/rust.md.
@@ -71,6 +71,6 @@ export const traceLoggerCommand: Command = {
   run: printSourceFile({
     folder: "loggers",
     files: FILES,
-    otherwise: "For another one, write the lines yourself: docs/handler-traces.md has the format.",
+    otherwise: "For another one, write the lines yourself: docs/traces.md has the format.",
   }),
 };

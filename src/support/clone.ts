@@ -13,7 +13,7 @@ export function isClone(): boolean {
 
 /**
  * Call it before a command reads the sources, or imports a package of `devDependencies`.
- * docs/platforms.md lists each such command.
+ * docs/install.md lists each such command.
  *
  * @throws EnvironmentError outside of a clone
  */

@@ -1,5 +1,5 @@
 /**
- * The certificates that docs/running-a-cluster.md describes, made by the programs that it names.
+ * The certificates that docs/server.md describes, made by the programs that it names.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { until } from "../server/transport/pair.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
-const DOCUMENT = readFileSync(join(ROOT, "docs/running-a-cluster.md"), "utf8");
+const DOCUMENT = readFileSync(join(ROOT, "docs/server.md"), "utf8");
 const [, major = "0"] = /^OpenSSL (\d+)/.exec(run("openssl", ["version"])) ?? [];
 
 let folder: string;
@@ -27,7 +27,7 @@ function commands(beginning: string): readonly string[] {
     .filter((line) => line.startsWith(beginning));
 }
 
-describe.skipIf(Number(major) < 3)("with the certificates of docs/running-a-cluster.md", () => {
+describe.skipIf(Number(major) < 3)("with the certificates of docs/server.md", () => {
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "lockstep-certificates-"));
     for (const command of commands("openssl")) {

@@ -30,14 +30,11 @@ async function writeExamples(cwd: string): Promise<void> {
       assert.equal(count, 42);
     }, 200_000);`;
   // This Raft runs only alone.
-  const fuzzing = readExample("fuzzing", "fuzzRaft").replace(
-    "keepGoing",
-    "servers: [1], runs: 3, $&",
-  );
+  const fuzzing = readExample("fuzz", "fuzzRaft").replace("keepGoing", "servers: [1], runs: 3, $&");
   const check = `import { assertCertified, fuzzRaft } from "lockstep-raft/check";
     import { alone } from "./alone.mjs";
     const answer = alone();
-    test("checks", async () => { ${readExample("loggers", "assertCertified")} console.log("certified"); }, 200_000);
+    test("checks", async () => { ${readExample("record", "assertCertified")} console.log("certified"); }, 200_000);
     ${fuzzing}`;
   writeFileSync(join(cwd, "server.mjs"), server.replaceAll("7101", String(port)));
   writeFileSync(join(cwd, "check.mjs"), check);

@@ -53,7 +53,7 @@ const RELATIVE_IMPORT = /(?:^(?:import|export|\})[^"\n]*|\bimport\()"(\.\.?\/[^"
 /** The commands in the manual's table of what needs a clone. */
 function commandsForClone(): readonly string[] {
   const [section = ""] =
-    /^## What needs a clone$.*?^## /ms.exec(readDocument("docs/platforms.md")) ?? [];
+    /^## What needs a clone$.*?^## /ms.exec(readDocument("docs/install.md")) ?? [];
   return section.match(/(?<=`lockstep )[^`]+/g) ?? [];
 }
 

@@ -5,7 +5,7 @@ import { ELLIPSIS, readDocument } from "./documents.ts";
 
 type Clone = Pick<ReturnType<typeof useCopiedClone>, "edit" | "lockstep">;
 
-const SECTIONS = ["change-the-spec", "first-model"].flatMap((page) =>
+const SECTIONS = ["change-the-spec", "models"].flatMap((page) =>
   readDocument(`docs/${page}.md`).split(/^## /m),
 );
 

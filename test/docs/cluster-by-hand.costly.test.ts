@@ -1,4 +1,4 @@
-/** The cluster of docs/running-a-cluster.md, word for word, but for ports that are free and `npx`. */
+/** The cluster of docs/server.md, word for word, but for ports that are free and `npx`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,9 +9,7 @@ import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
 import { until } from "../server/cluster.ts";
 import { readDocument } from "./documents.ts";
 
-const [, SECTION = ""] = readDocument("docs/running-a-cluster.md").split(
-  "## Three servers on one machine\n",
-);
+const [, SECTION = ""] = readDocument("docs/server.md").split("## Three servers on one machine\n");
 const PORTS = ["7001", "7002", "7003", "7004"];
 
 const servers = new Map<string, ChildProcess>();

@@ -27,7 +27,7 @@ function commitAlone(log: readonly object[], call: object): string {
   return `${header}\n${elected}\n${writeLines([{ server: "n1", state, ...call }])}`;
 }
 
-test.each(["handler-traces", "mapping"])("%s.md quotes the traces that it links to", (page) => {
+test.each(["traces", "mapping"])("%s.md quotes the traces that it links to", (page) => {
   const quotation = /\(examples\/([\w-]+)\.ndjson\).*\n\n```ndjson\n([^`]+)/g;
   const found = [...readDocument(`docs/${page}.md`).matchAll(quotation)];
   expect(found).not.toEqual([]);
@@ -67,7 +67,7 @@ test("a state machine may skip the entries that the table calls empty", async ()
     Probably: /^UNCERTIFIED/,
     Perhaps: /^PASSED.*assumed/s,
   };
-  const page = readDocument("docs/handler-traces.md");
+  const page = readDocument("docs/traces.md");
   const rows = [...page.matchAll(/^\| `(.+?)` \| (Yes|No|Probably|Perhaps)\b/gm)];
   expect(rows).toHaveLength(5);
 

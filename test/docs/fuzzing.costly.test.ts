@@ -13,7 +13,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 /** A report begins its commands with `npx` if npx has started the program. */
 const env = { ...process.env, NO_COLOR: "1", npm_command: "exec", LOCKSTEP_COLUMNS: "100" };
 
-describe.each(["docs/fuzzing.md", "docs/simulator.md", "docs/expectations.md"])("%s", (page) => {
+describe.each(["docs/fuzz.md", "docs/simulator.md", "docs/ci.md"])("%s", (page) => {
   test.each(consoleBlocks(readDocument(page)))("$command", async ({ command, output }) => {
     const words = [...command.matchAll(/"(.+?)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
     const { stdout } = await lockstepAgain(words.slice(2), { cwd, env });

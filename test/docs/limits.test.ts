@@ -1,4 +1,4 @@
-/** Figures in the manual, and docs/protocol.md, held against the constants in the code. */
+/** Figures in the manual, and docs/server.md, held against the constants in the code. */
 import { describe, expect, test } from "vitest";
 import { ByteReader, ByteWriter } from "../../src/server/codec/bytes.ts";
 import {
@@ -18,7 +18,7 @@ describe("a figure within a sentence is that of the code", () => {
   test.each([
     ["README.md", "Java (11 or newer)", "src/tla/setup/java.ts", "OLDEST_JAVA = 11;"],
     [
-      "docs/http-api.md",
+      "docs/server.md",
       "1 to 1,024 characters",
       "src/server/state-machine/commands.ts",
       "MAX_KEY_LENGTH = 1024;",
@@ -30,25 +30,25 @@ describe("a figure within a sentence is that of the code", () => {
       "STOP_TIMEOUT_MS = 1000;",
     ],
     [
-      "docs/running-a-cluster.md",
+      "docs/server.md",
       "once in ten seconds",
       "src/server/monitoring/log.ts",
       "QUIET_MILLISECONDS = 10_000;",
     ],
     [
-      "docs/running-a-cluster.md",
+      "docs/server.md",
       "tries again every ten seconds",
       "src/server/host/compaction.ts",
       "RETRY_MILLISECONDS = 10_000;",
     ],
     [
-      "docs/running-a-cluster.md",
+      "docs/server.md",
       "from two weeks before",
       "src/server/monitoring/expiry-watch.ts",
       "WARN_BEFORE = 14 * DAY;",
     ],
     [
-      "docs/running-a-cluster.md",
+      "docs/server.md",
       "within a minute",
       "src/cli/serve/certificate-files.ts",
       "POLL_MILLISECONDS = 30_000;",
@@ -77,8 +77,8 @@ describe("a figure within a sentence is that of the code", () => {
   });
 });
 
-describe("docs/protocol.md", () => {
-  const page = readDocument("docs/protocol.md");
+describe("docs/server.md", () => {
+  const page = readDocument("docs/server.md");
 
   test("has the version that the code speaks, and every kind of frame", () => {
     expect(page).toContain(`The protocol has version ${PROTOCOL_VERSION}.`);

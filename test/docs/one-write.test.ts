@@ -1,4 +1,4 @@
-/** Keeps docs/one-write.md true. readme.test.ts runs its command. */
+/** Keeps trace-check/kernel/one-write.md true. readme.test.ts runs its command. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,12 +20,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const run = (...args: string[]) => lockstepAgain(args, { cwd: ROOT });
 
 test("each block of code stands in the file that the page names", () => {
-  const page = readDocument("docs/one-write.md");
+  const page = readDocument("trace-check/kernel/one-write.md");
   const excerpts = [...page.matchAll(EXCERPT)];
   expect(excerpts.length).toBe(page.match(/^```(?!console)\w+$/gm)?.length);
   const withoutSpaces = (text: string) => text.replaceAll(/\s/g, "");
   for (const [, file = "", link = "", block = ""] of excerpts) {
-    expect(join("docs", link)).toBe(join(file));
+    expect(join("trace-check/kernel", link)).toBe(join(file));
     let rest = withoutSpaces(readDocument(file));
     for (const part of block.split(ELLIPSIS).map(withoutSpaces)) {
       const start = rest.indexOf(part);

@@ -1,4 +1,4 @@
-/** The run that docs/one-write.md follows: the real core elects s1, and commits one command. */
+/** The run that trace-check/kernel/one-write.md follows: the real core elects s1, and commits one command. */
 import * as core from "../../src/core/index.ts";
 import { createRecorder, type TraceEvent, traceText, VARIABLES } from "../../src/trace/index.ts";
 

@@ -22,15 +22,8 @@ import {
 const WITH_OUTPUT = [
   "README.md",
   "ARCHITECTURE.md",
-  "docs/checking-traces.md",
-  "docs/handler-traces.md",
-  "docs/install.md",
-  "docs/mapping.md",
-  "docs/verdict.md",
-  "docs/one-write.md",
-  "docs/your-own-raft.md",
-  "docs/wire.md",
-  "docs/missing-lines.md",
+  ...["install", "record", "verdicts", "traces", "mapping"].map((name) => `docs/${name}.md`),
+  "trace-check/kernel/one-write.md",
   "trace-check/kernel/README.md",
 ];
 
@@ -258,8 +251,8 @@ describe("the documents", () => {
     expect(readme).toContain("found [a little over half]");
     expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.55, 1);
 
-    const trials = readRows("docs/real-bugs.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
-    expect(readDocument("docs/real-bugs.md")).toContain(
+    const trials = readRows("docs/measurements.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
+    expect(readDocument("docs/measurements.md")).toContain(
       `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
     );
     expect(readme).toMatch(/found \[nearly half\].* of six libraries/);

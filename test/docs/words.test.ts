@@ -30,9 +30,13 @@ function textsIn(folder: string): string[] {
 }
 
 test("no file has a private word, and no page or message a hard phrase", () => {
-  const files = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "action.yml"].concat(
-    FOLDERS.flatMap(textsIn),
-  );
+  const files = [
+    "README.md",
+    "ARCHITECTURE.md",
+    "CHANGELOG.md",
+    "CONTRIBUTING.md",
+    "action.yml",
+  ].concat(FOLDERS.flatMap(textsIn));
   expect(files).toEqual(expect.arrayContaining(MANUAL));
   const found = files.flatMap((file) => {
     const text = readDocument(file);

@@ -1,4 +1,4 @@
-// Repeats the measurement of docs/real-bugs.md: which old bugs of canonical/raft `fuzz --exec` finds.
+// Repeats the measurement of docs/measurements.md: which old bugs of canonical/raft `fuzz --exec` finds.
 // @ts-check
 import { runTypeScript } from "../../tools/scripts/run-typescript.mjs";
 

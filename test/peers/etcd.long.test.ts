@@ -152,7 +152,7 @@ describe.runIf(BUILT || (await whyNoDriver(ETCD_SERVER)) === null)("a running et
     symlinkSync(program, join(cwd, "etcd"));
 
     // Other ports than the page's, where a reader's own etcd may listen.
-    const blocks = [...readDocument("docs/record-etcd.md").matchAll(/^```bash\n(.*?)^```$/gms)];
+    const blocks = [...readDocument("loggers/record-etcd.md").matchAll(/^```bash\n(.*?)^```$/gms)];
     const commands = blocks
       .map(([, text]) => text)
       .join("")

@@ -16,7 +16,7 @@ const SOURCE = join(import.meta.dirname, "kraft");
 const QUICK_START = "-XX:TieredStopAtLevel=1";
 const CLASS_PATH = ["classes", join("lib", "*")].join(delimiter);
 
-/** docs/wire.md lists it: a loser restarts, and asks again in the same term. */
+/** docs/traces.md lists it: a loser restarts, and asks again in the same term. */
 const KNOWN_LIMIT = /^UNCERTIFIED .*AskForVote: IsCandidate is false$/;
 
 describe.runIf(spawnSync("mvn", ["--version"]).status === 0)("Kafka's Raft", () => {

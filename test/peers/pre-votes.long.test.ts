@@ -8,7 +8,7 @@ import { ETCD_PRE_VOTE_PLANTS } from "./pre-vote-plants.ts";
 import { searchTogether } from "./real-bugs/together.ts";
 
 const RUNS = 2000;
-/** docs/pre-votes.md says why. */
+/** spec/extensions/PRE-VOTES.md says why. */
 const MISSED = ["IsAnswered", "MayGoOnLeading", "PreVotesAfterYes"];
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-pre-votes-"));

@@ -1,4 +1,4 @@
-/** Certificates for the tests, made as docs/running-a-cluster.md says, without the openssl program. */
+/** Certificates for the tests, made as docs/server.md says, without the openssl program. */
 import { generate, type SubjectAltNameEntry } from "selfsigned";
 import type { TlsOptions } from "../../src/server/settings/options.ts";
 

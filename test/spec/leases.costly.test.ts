@@ -22,7 +22,8 @@ test("each rule has a model, and a row in the manual", () => {
   expect(RULES).toContain("LeaseHasTimeLeft");
   const without = readManifest().flatMap(({ name }) => /^LeasesWithout(.*)/.exec(name)?.[1] ?? []);
   expect(without).toEqual(RULES);
-  for (const rule of RULES) expect(readDocument("docs/leases.md")).toContain(`| \`${rule}\` |`);
+  for (const rule of RULES)
+    expect(readDocument("spec/extensions/LEASES.md")).toContain(`| \`${rule}\` |`);
 });
 
 sampled(RULES, (rule) => rule === "LeaseHasTimeLeft")("a read is stale only without %s", (rule) => {

@@ -20,7 +20,8 @@ const MODELS = readManifest().filter(({ name }) => name.startsWith("PreVoteWitho
 test("each rule has a model, and a row in the manual", () => {
   expect(RULES).toContain("AnswerIsOfThisRound");
   expect(MODELS.map(({ name }) => name)).toEqual(RULES.map((rule) => `PreVoteWithout${rule}`));
-  for (const rule of RULES) expect(readDocument("docs/pre-votes.md")).toContain(`| \`${rule}\` |`);
+  for (const rule of RULES)
+    expect(readDocument("spec/extensions/PRE-VOTES.md")).toContain(`| \`${rule}\` |`);
 });
 
 sampled(MODELS, ({ name }) => name.endsWith("AnswerIsOfThisRound"))(

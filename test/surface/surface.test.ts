@@ -1,4 +1,4 @@
-/** See "The public surface" in docs/contributing.md. */
+/** See "The public surface" in CONTRIBUTING.md. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { compareSurfaces, describeDifference, isNamed } from "./compare.ts";

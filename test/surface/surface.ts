@@ -47,7 +47,7 @@ export function readSurface(root: string, edit = (_path: string, text: string) =
 /** The surface of a release, without the operators and models that its manual does not show. */
 export function readShownSurface(root: string): Surface {
   const pages = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((page) => page.endsWith(".md") && page !== "contributing.md")
+    .filter((page) => page.endsWith(".md"))
     .map((page) => readFileSync(join(root, "docs", page), "utf8"));
   const words = listCodeWords([readFileSync(join(root, "README.md"), "utf8"), ...pages].join("\n"));
   const isShown = (subject: string) =>

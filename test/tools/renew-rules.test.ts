@@ -7,7 +7,7 @@ const read = (file: string) => (existsSync(file) ? readDocument(file) : "");
 
 /** A block of the manual's example. The name differs, since a reader may have added that rule. */
 function readExample(language: string): string {
-  const [, block = ""] = read("docs/contributing.md").split(`\`\`\`${language}`);
+  const [, block = ""] = read("CONTRIBUTING.md").split(`\`\`\`${language}`);
   return block.slice(0, block.indexOf("```")).trim().replaceAll("MaySendSnapshot", "IsNew");
 }
 

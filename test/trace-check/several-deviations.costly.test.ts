@@ -365,8 +365,8 @@ describe.each(CASES)("$what", ({ trace, report }) => {
   });
 });
 
-test("docs/checking-traces.md shows the first of them as it is", () => {
-  const page = readFileSync(join(packageFolder(), "docs", "checking-traces.md"), "utf8");
+test("docs/verdicts.md shows the first of them as it is", () => {
+  const page = readFileSync(join(packageFolder(), "docs", "verdicts.md"), "utf8");
   const onOneLine = (text = "") => text.replace(/\s+/g, " ");
   expect(onOneLine(page)).toContain(onOneLine(CASES[0]?.report));
 });

@@ -16,7 +16,7 @@ const COUNTED = ".lockstep/counted-models";
 const trusts = process.argv.includes("--trust");
 const base = process.argv.slice(2).find((word) => word !== "--trust") ?? "HEAD";
 if (base.startsWith("-"))
-  stop(2, "Usage: npm run renew [-- [COMMIT] [--trust]]. See docs/contributing.md.");
+  stop(2, "Usage: npm run renew [-- [COMMIT] [--trust]]. See CONTRIBUTING.md.");
 process.chdir(ROOT);
 if (listChanges().length === 0)
   stop(0, `Nothing differs from ${base}. For commits, name their base: npm run renew -- main`);

@@ -1,4 +1,4 @@
-// npm run surface: see "The public surface" in docs/contributing.md.
+// npm run surface: see "The public surface" in CONTRIBUTING.md.
 // @ts-check
 import { runTypeScript } from "./run-typescript.mjs";
 

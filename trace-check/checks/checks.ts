@@ -237,7 +237,7 @@ function rejectEmptyPart(sections: readonly Section[], part: CertifiedPart): Cer
   const [loss] = gatherNotices(sections).listLosses();
   // A further part has the names of the first, whose verdict answers for them.
   if (loss !== undefined && !first.isFurther && part.stuck !== undefined)
-    return { ...part, ...uncertified(part.stuck, `${loss}. Use the names of docs/wire.md`) };
+    return { ...part, ...uncertified(part.stuck, `${loss}. Use the names of docs/traces.md`) };
   const problem = "it has only messages from before its first line, and replies that claim nothing";
   throw new QuietTrace(first.file, WHOLE_FILE, problem, "Log a longer run");
 }

@@ -123,7 +123,7 @@ function rejectSilence(file: string, checker: WireChecker, losses: readonly stri
       place,
       "",
       problem,
-      `${losses[0]}. Use the names of docs/wire.md, or add --read TYPE=KIND`,
+      `${losses[0]}. Use the names of docs/traces.md, or add --read TYPE=KIND`,
     );
 
   checker.end();

@@ -1,4 +1,4 @@
-/** The table of docs/verdict.md. No other code gives an execution of calls or messages its verdict. */
+/** The table of docs/verdicts.md. No other code gives an execution of calls or messages its verdict. */
 import type { TraceFormatError } from "../../src/trace/error.ts";
 import { type Accusation, type Finding, isAccusation } from "./findings.ts";
 

@@ -21,7 +21,7 @@ const LIST = {
   lateStart: {
     kind: "lateStart",
     sign: "a leader, a later term or a `seq` above 1 in its first lines",
-    excuse: "The recording [began late](../missing-lines.md).",
+    excuse: "The recording [began late](../traces.md#traces-with-missing-lines).",
     next: "If the cluster has run before the first line, add --late-start",
   },
   unexplainedStart: {
@@ -49,12 +49,12 @@ const LIST = {
   missingSender: {
     sign: "a message from a server that has no lines, or whose file has ended",
     excuse:
-      "A file, or its end, is lost. Or its header lacks [the same `execution`](../handler-traces.md#the-file).",
+      "A file, or its end, is lost. Or its header lacks [the same `execution`](../traces.md#the-file).",
     next: "Check the files of all servers together, and keep the end of each",
   },
   unloggedRestart: {
     sign: "a state machine that begins again, and no line with `restarted`. For example, the logged `lastApplied` falls from 5 to 0.",
-    excuse: "The server has [restarted](../loggers.md#restarts).",
+    excuse: "The server has [restarted](../record.md#restarts).",
     next: 'Log "restarted":true each time that a server starts again. If no server has restarted, add --read line.restarted=restarted',
   },
   unloggedHandler: {
@@ -70,7 +70,7 @@ const LIST = {
 
   // Missing fields.
   missingState: {
-    sign: "a broken rule at a server that [does not log its term, its role or its log](../checking-traces.md#a-missing-field)",
+    sign: "a broken rule at a server that [does not log its term, its role or its log](../verdicts.md#a-missing-field)",
     excuse: "The check has filled in a wrong value.",
     next: "Log currentTerm, role and log in each state",
   },
@@ -113,7 +113,7 @@ const LIST = {
   // Indexes.
   unknownFirstIndex: {
     sign: "no empty log, and a failure that disappears if the log counts from the other index",
-    excuse: "The first entry has [index 0, or index 1](../handler-traces.md#indexes).",
+    excuse: "The first entry has [index 0, or index 1](../traces.md#indexes).",
     next: 'Write "firstIndex":0 or "firstIndex":1 in the header',
   },
   wrongFirstIndex: {
@@ -161,7 +161,7 @@ const LIST = {
   droppedRetry: {
     sign: "a retried command that the log has twice. One server applies both copies, and another only the first.",
     excuse:
-      "The retry is a query, and changes nothing. [A digest](../loggers.md#snapshots) can show that.",
+      "The retry is a query, and changes nothing. [A digest](../record.md#snapshots) can show that.",
     next: "Check that each server has the same table of sessions, also after a restart or a snapshot. If the retry is harmless, log each command before that table drops it, and log stateDigest",
   },
 
@@ -209,7 +209,7 @@ const LIST = {
 
   // Input that cannot be checked.
   unendedStep: {
-    sign: "a [forced step](../missing-lines.md#forced-steps) without its end, as when a test calls `begin_forced` and never `end_forced`",
+    sign: "a [forced step](../traces.md#forced-steps) without its end, as when a test calls `begin_forced` and never `end_forced`",
     excuse: "The test has left a step early.",
     next: "The rest of the test is not logged. End the step, also if it fails",
   },

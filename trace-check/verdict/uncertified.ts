@@ -1,7 +1,7 @@
 /** Why a trace has no certificate, and what the user does next. `--expect` takes these names. */
 import type { RejectionCause } from "../kernel/verdict.ts";
 
-/** Why a trace has no certificate. The manual lists these names in docs/checking-traces.md. */
+/** Why a trace has no certificate. The manual lists these names in docs/verdicts.md. */
 export type UncertifiedCause =
   | RejectionCause
   | "allowedRule"

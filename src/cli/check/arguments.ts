@@ -52,7 +52,7 @@ export const CHECK_OPTIONS = {
     term=epoch for a field, or sync=AppendEntriesRequest for a type of message`,
   "canonical FILE": "write the traces to FILE as they were understood, in the format's own names",
   "expect FILE": `accept the failures that FILE lists, each as: PATTERN RULE # REASON. It changes the
-    exit code, and never a verdict. See docs/expectations.md`,
+    exit code, and never a verdict. See docs/ci.md`,
   "certificate FILE": `write the certificate of each certified trace to FILE. A step trace is its
     own certificate`,
   verbose: `also show every trace, failure and note, every kind of unread value, the names that were

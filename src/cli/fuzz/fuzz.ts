@@ -42,14 +42,14 @@ Usage: lockstep fuzz [OPTIONS]
 Options:
 ${optionsHelp(COMMON_OPTIONS)}
 
-For your own Raft, in any language (docs/fuzzing.md):
+For your own Raft, in any language (docs/fuzz.md):
 ${optionsHelp(EXEC_OPTIONS)}
 
-For an unchanged node of Maelstrom (docs/maelstrom.md); --keep-going, --allow and --timeout work
+For an unchanged node of Maelstrom (docs/maelstrom-and-mit.md); --keep-going, --allow and --timeout work
 here too:
 ${optionsHelp(MAELSTROM_OPTIONS)}
 
-For an unchanged MIT lab solution (docs/labrpc.md); the options of --maelstrom work too:
+For an unchanged MIT lab solution (docs/maelstrom-and-mit.md); the options of --maelstrom work too:
 ${optionsHelp(LABRPC_OPTIONS)}
 
 Examples:

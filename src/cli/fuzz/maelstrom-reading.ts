@@ -57,7 +57,7 @@ export function readingLines(
   lines.push(
     isBrief
       ? "Lockstep recognized the fields by their names. --verbose shows how."
-      : "If this is wrong, correct it with --read (docs/maelstrom.md).",
+      : "If this is wrong, correct it with --read (docs/maelstrom-and-mit.md).",
   );
   return lines.map((line, index) => `${index === 0 ? "read" : "    "}     ${line}`);
 }

@@ -154,7 +154,7 @@ async function runProof(file: string, io: CommandIo): Promise<boolean> {
   io.stdout(
     `NOT PROVED  ${claimOf(first)}\n` +
       (first.source === undefined ? "" : `  ${first.source}\n`) +
-      "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/own-proofs.md).\n" +
+      "  Nothing is accepted. The edit is unsafe, or the proof needs a new lemma (docs/change-the-spec.md).\n" +
       `  To repeat: ${keepWhole(`lockstep prove ${quoted(file)} --only ${first.lemma}:${first.action}`)}\n`,
   );
   return false;

@@ -34,7 +34,7 @@ export function createModel(path: string, io: CommandIo): ExitCode {
   io.stdout(
     `${path}.tla and ${path}.cfg: Raft with one term and no entries. Check it:\n` +
       `  ${keepWhole(`lockstep model ${path}.cfg`)}\n` +
-      `It tests only elections. To test any changed rule, see ${keepWhole("lockstep model First")} (docs/first-model.md).\n`,
+      `It tests only elections. To test any changed rule, see ${keepWhole("lockstep model First")} (docs/models.md).\n`,
   );
   return EXIT.holds;
 }

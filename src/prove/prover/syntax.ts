@@ -130,7 +130,7 @@ export class Syntax {
     const found = this.byName.get(name);
     if (found !== undefined) return this.#replacements.get(found.id) ?? found;
     throw new RefusedError(
-      `${this.tree.rootModule}.tla must define ${name}: see docs/own-proofs.md.`,
+      `${this.tree.rootModule}.tla must define ${name}: see docs/change-the-spec.md.`,
     );
   }
 

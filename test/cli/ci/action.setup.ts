@@ -7,7 +7,7 @@ import { readDocument } from "../../docs/documents.ts";
 import { runProgram } from "../program.ts";
 import { type ActionStep, Job } from "./runner.ts";
 
-export const PAGE = readDocument("docs/ci.md") + readDocument("docs/action.md");
+export const PAGE = readDocument("docs/ci.md") + readDocument("docs/ci.md");
 
 /** The block of the two pages that has this text. */
 export function blockWith(text: string): string {

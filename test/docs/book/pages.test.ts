@@ -136,7 +136,7 @@ describe("the site", () => {
     ["#chapters", "#book=README.md&at=chapters"],
     ["lessons.md#why", "#lesson=why"],
     ["https://learntla.com", "https://learntla.com"],
-    ["../lab.md", "#manual=docs/lab.md"],
+    ["../teach.md", "#manual=docs/teach.md"],
     ["../../README.md#install", "#manual=README.md&at=install"],
     ["../../spec/Raft.tla", null],
   ])("turns the link %s into %s", (target, address) => {

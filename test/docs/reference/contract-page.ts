@@ -28,7 +28,7 @@ function queries(): string {
 export function contractPage(): string {
   return page(
     "# The contract of a host",
-    "This page is generated from the rules that [the proof of the code](../code-proof.md) assumes. A host is the program around `lockstep-raft/core`, with its disk, network and timers. You need these rules only to [write your own host](../embedding.md#your-own-host).",
+    "This page is generated from the rules that [the proof of the code](../theorems.md#the-proof-of-the-code) assumes. A host is the program around `lockstep-raft/core`, with its disk, network and timers. You need these rules only to [write your own host](../embedding.md#your-own-host).",
     "## An example",
     [
       "A follower gets a RequestVote, and grants its vote. Its host then does this:",

@@ -15,7 +15,7 @@ export function questionsPage(): string {
   ]);
   return page(
     "# Questions",
-    "A correct Raft with a gap in its logging can look like one with a bug. The check then gives NO VERDICT, and [asks you](../verdict.md#a-question). The first line of the question ends with its name, which [an expectation](../expectations.md#expected-failures) can have too.",
+    "A correct Raft with a gap in its logging can look like one with a bug. The check then gives NO VERDICT, and [asks you](../verdicts.md#a-question). The first line of the question ends with its name, which [an expectation](../ci.md#expected-failures) can have too.",
     "This page is generated from [the checker's list](../../trace-check/verdict/questions.ts). The line `to do` of a report may be more exact.",
     table(["name", "the trace has", "the harmless explanation", "what to do"], rows),
   );

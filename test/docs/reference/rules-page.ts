@@ -23,7 +23,7 @@ export function rulesPage(): string {
   const outcome = Object.entries(OUTCOME_PROPERTIES).map(([name, [, text]]) => [code(name), text]);
   return page(
     "# Rules",
-    "This page is generated from the sentences that reports print. [What a verdict means](../verdict.md) explains the two checks.",
+    "This page is generated from the sentences that reports print. [What a verdict means](../verdicts.md) explains the two checks.",
     "## The conformance check",
     "It has [the rules of the paper](../../spec/MODELS.md#every-rule-matters), and these:",
     sentences(SAFE_RULES),

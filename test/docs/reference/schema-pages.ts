@@ -96,7 +96,7 @@ function calls(): string {
 export function adapterPage(): string {
   return page(
     "# The adapter's protocol",
-    "This page is generated from [`adapter.schema.json`](../../spec/adapter.schema.json). [Fuzz your Raft](../fuzzing.md) shows how to write an adapter. [Fields and names](trace-fields.md) has states, messages and answers to clients.",
+    "This page is generated from [`adapter.schema.json`](../../spec/adapter.schema.json). [Fuzz your Raft](../fuzz.md) shows how to write an adapter. [Fields and names](trace-fields.md) has states, messages and answers to clients.",
     "Lockstep ends the adapter and its descendants. It spares a daemon, such as that of Gradle: a process with its own session on Linux, or its own group on macOS.",
     "## Calls",
     definition("request").description ?? "",
@@ -136,7 +136,7 @@ export function traceFieldsPage(): string {
   const { subjects, others } = ACKNOWLEDGEMENT_WORDS;
   return page(
     "# Fields and names",
-    "This page is generated from [`handler-trace.schema.json`](../../spec/handler-trace.schema.json) and from the checker's names of messages. [Handler traces](../handler-traces.md) says how the check reads them.",
+    "This page is generated from [`handler-trace.schema.json`](../../spec/handler-trace.schema.json) and from the checker's names of messages. [Handler traces](../traces.md#handler-traces) says how the check reads them.",
     section("The header", "header"),
     section("A call", "call"),
     section("A state", "state"),

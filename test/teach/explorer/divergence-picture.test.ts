@@ -1,4 +1,4 @@
-/** `lockstep explore --out FILE.svg`, which draws the picture of docs/explorer.md. */
+/** `lockstep explore --out FILE.svg`, which draws the picture of docs/teach.md. */
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const PICTURE = join(ROOT, "docs", "votes-twice.svg");
 const folder = mkdtempSync(join(tmpdir(), "lockstep-picture-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("the picture of docs/explorer.md is what the command draws (UPDATE_README=1 writes it)", async () => {
+test("the picture of docs/teach.md is what the command draws (UPDATE_README=1 writes it)", async () => {
   const file = join(folder, "readme.svg");
   expect((await lockstepAgain(["explore", TRACE, "--out", file])).exitCode).toBe(0);
   if (process.env.UPDATE_README === "1") copyFileSync(file, PICTURE);

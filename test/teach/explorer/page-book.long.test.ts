@@ -25,7 +25,7 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
         "#book=03-terms.md",
         "#book=06-figure-8.md",
         "#book=sheets.md",
-        "#manual=docs/lab.md",
+        "#manual=docs/teach.md",
       ]) {
         const page = await chromium.open(address);
         await page.emulateMedia({ colorScheme });

@@ -233,11 +233,11 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
     const folder = mkdtempSync(join(tmpdir(), "lockstep-site-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     await lockstepAgain(["explore", "--out", folder]);
-    const page = await visit(`${pathToFileURL(join(folder, "index.html"))}#manual=docs/lab.md`);
+    const page = await visit(`${pathToFileURL(join(folder, "index.html"))}#manual=docs/teach.md`);
     const link = page.getByRole("link", { name: "Download lockstep.mjs" });
     expect(readdirSync(folder)).toContain(await link.getAttribute("href"));
     expect(await link.getAttribute("download")).toBe("lockstep.mjs");
-    await page.goto(`${PAGE_URL}#manual=docs/lab.md`);
+    await page.goto(`${PAGE_URL}#manual=docs/teach.md`);
     await page.locator(".book h1").waitFor();
     expect(await link.count()).toBe(0);
   });

@@ -1,4 +1,4 @@
-/** What docs/loggers.md says: names of messages, pulled entries, and several Rafts in a file. */
+/** What docs/record.md says: names of messages, pulled entries, and several Rafts in a file. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -152,8 +152,8 @@ describe("lockstep check --format itf", () => {
   });
 });
 
-test("docs/checking-traces.md gives ShiViz the patterns that its reports have", () => {
-  const page = readDocument("docs/checking-traces.md");
+test("docs/verdicts.md gives ShiViz the patterns that its reports have", () => {
+  const page = readDocument("docs/verdicts.md");
   expect(page).toContain(`\n${SHIVIZ_EVENT}\n`);
   expect(page).toContain(`\`${SHIVIZ_EXECUTION}\``);
 });

@@ -78,6 +78,6 @@ test("a trace that needs a mapping gets no entry", async () => {
 });
 
 test("the manual lists each cause", () => {
-  const manual = readDocument("docs/checking-traces.md");
+  const manual = readDocument("docs/verdicts.md");
   expect(Object.keys(NEXT_STEPS).filter((it) => !manual.includes(`\`${it}\``))).toEqual([]);
 });

@@ -6,7 +6,7 @@ const TABLE = join(import.meta.dirname, "..", "verdicts.tsv");
 const COLUMNS = ["trace", "options", "truth", "verdict", "cause", "line"] as const;
 const EMPTY = "-";
 
-/** docs/contributing.md says what each one means. */
+/** CONTRIBUTING.md says what each one means. */
 const TRUTHS = ["safe", "unsafe", "hidden", "unclear"];
 
 /** A new row has no verdict yet. */

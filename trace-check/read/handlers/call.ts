@@ -1,6 +1,6 @@
 /**
  * A handler trace: a header, and then one line for each call of a Raft's handler. A line has what
- * came in, what was sent, and the server's state afterwards. `docs/handler-traces.md` documents it.
+ * came in, what was sent, and the server's state afterwards. `docs/traces.md` documents it.
  */
 
 import type { TraceConfiguration } from "../../../src/trace/format.ts";

@@ -1,6 +1,6 @@
 /**
  * A wire trace: a header, and then one line for each message that a server sends or receives.
- * `docs/wire.md` documents it.
+ * `docs/traces.md` documents it.
  */
 
 import { type DecodedHeader, WIRE_FORMAT } from "../../kernel/decode-header.ts";

@@ -42,6 +42,6 @@ export function readObservation(value: unknown): Observation {
   throw new FormatError(
     "chaos",
     "it is no request, answer, rejection or stall of a chaos test",
-    "Write it as docs/wire.md shows. If the field is your own, add --read line.ignore=chaos",
+    "Write it as docs/traces.md shows. If the field is your own, add --read line.ignore=chaos",
   );
 }

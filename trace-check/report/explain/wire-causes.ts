@@ -9,7 +9,7 @@ import { nameKnownFinding } from "./known-findings.ts";
 import { APPOINTED_LEADER } from "./set-up.ts";
 import type { Background } from "./wire-background.ts";
 
-const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/missing-lines.md.`;
+const MARK_IT = `If the test does that, mark it as a forced step, or expect the failure. See Lockstep's docs/traces.md.`;
 
 /** What a test may have done outside the protocol, if the trace has the signs of it. */
 export function suspectTest(

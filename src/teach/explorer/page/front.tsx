@@ -36,11 +36,11 @@ export function Front() {
             Step through elections and replication. Lose a message, stop a server, or remove a rule.
           </li>
           <li>
-            <a href="#manual=docs/lab.md">Write your own Raft</a>
+            <a href="#manual=docs/teach.md">Write your own Raft</a>
             The lab tests it in TypeScript, Python or Go, and names the rule that it breaks.
           </li>
           <li>
-            <a href="#manual=docs/your-own-raft.md">Check a real Raft</a>
+            <a href="#manual=docs/record.md">Check a real Raft</a>
             Drop its trace on this page. Lockstep checks every step, and nothing is uploaded.
             <OpenTrace />
           </li>

@@ -154,10 +154,10 @@ function Manual() {
   return (
     <ul>
       <li>
-        <a href="#manual=docs/running-a-cluster.md">Run a cluster</a>
+        <a href="#manual=docs/server.md">Run a cluster</a>
       </li>
       <li>
-        <a href="#manual=docs/your-own-raft.md">Check your own Raft</a>
+        <a href="#manual=docs/record.md">Check your own Raft</a>
       </li>
     </ul>
   );

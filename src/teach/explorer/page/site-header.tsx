@@ -10,7 +10,7 @@ export function SiteHeader() {
       <nav aria-label="The site">
         <a href="#book">Book</a>
         <a href="#lesson=why">Lessons</a>
-        <a href="#manual=docs/lab.md">Lab</a>
+        <a href="#manual=docs/teach.md">Lab</a>
         <a href="#manual">Manual</a>
       </nav>
       <ThemeButton />

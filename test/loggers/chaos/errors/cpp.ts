@@ -1,4 +1,4 @@
-/** Each place of docs/chaos-libraries.md in which a Raft in C++ can have an error, under each runner. */
+/** Each place of docs/chaos.md in which a Raft in C++ can have an error, under each runner. */
 import type { ErrorRow } from "./row.ts";
 
 const PLACES = {

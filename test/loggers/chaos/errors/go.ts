@@ -1,4 +1,4 @@
-/** Each place of docs/chaos-libraries.md in which a Raft in Go can have an error. */
+/** Each place of docs/chaos.md in which a Raft in Go can have an error. */
 import type { ErrorRow } from "./row.ts";
 
 // All rows have the same program, so that Go compiles it once.

@@ -1,4 +1,4 @@
-/** Each place of docs/chaos-libraries.md in which a Raft in Java can have an error. */
+/** Each place of docs/chaos.md in which a Raft in Java can have an error. */
 import type { ErrorRow } from "./row.ts";
 
 /** The code runs in each wait, because the network may lose a message. `n1` is the endpoint of that server. */

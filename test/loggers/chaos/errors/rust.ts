@@ -1,4 +1,4 @@
-/** Each place of docs/chaos-libraries.md in which a Raft in Rust can have an error. Tokio's tasks are in libraries.long.test.ts. */
+/** Each place of docs/chaos.md in which a Raft in Rust can have an error. Tokio's tasks are in libraries.long.test.ts. */
 import type { ErrorRow } from "./row.ts";
 
 const PLACES = {

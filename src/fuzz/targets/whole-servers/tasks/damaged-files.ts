@@ -69,7 +69,7 @@ class Victim {
   /**
    * Whether the server may be unable to notice its damage: the log may have lost its end, and the
    * flush mark has gone back too. A loss of power does that to the mark, and so does an older copy.
-   * See "What a server cannot notice" in docs/running-a-cluster.md.
+   * See "What a server cannot notice" in docs/server.md.
    */
   get isOutsidePromise(): boolean {
     const logDamages = this.#damages.filter(({ paths }) => paths.some(isLogFile));

@@ -1,7 +1,7 @@
 /** Offers the single file on the pages of the manual that need it. */
 import { packagePathOf } from "./links.ts";
 
-const PAGES = ["docs/lab.md", "docs/install.md"];
+const PAGES = ["docs/teach.md", "docs/install.md"];
 
 /** Nothing on other pages, and nothing in a page that was written as one file. */
 export function Download({ file }: { readonly file: string }) {
