@@ -5,7 +5,7 @@ import { addressesOf, Computer, type Flags } from "../computer.ts";
 import { asFounders, type Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
-/** The longest time without an acknowledged write. docs/simulator.md states these. */
+/** The longest time without an acknowledged write. src/fuzz/DECISIONS.md states these. */
 const PAUSES = {
   "a rolling restart": { roundTrips: 8, flushes: 8 },
   "a handover": { roundTrips: 8, flushes: 8 },
