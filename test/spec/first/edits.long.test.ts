@@ -1,5 +1,5 @@
 /**
- * The figures of docs/models.md. edits.json has a row for each drawn edit, in their order. Its
+ * The figures of docs/measurements.md. edits.json has a row for each drawn edit, in their order. Its
  * fields `kind` and `why` are model-labelled.
  */
 import { readFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 /**
- * The figures of docs/models.md for the extensions and the safe variants. extension-edits.json
+ * The figures of docs/measurements.md for the extensions and the safe variants. extension-edits.json
  * has a row for each drawn edit, in their order. Its fields `kind` and `why` are model-labelled.
  */
 import { readFileSync } from "node:fs";

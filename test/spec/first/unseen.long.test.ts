@@ -1,5 +1,5 @@
 /**
- * The figures of docs/models.md for edits on which nothing is tuned. unseen.json has a row
+ * The figures of docs/measurements.md for edits on which nothing is tuned. unseen.json has a row
  * for each. Its field `why` is model-labelled.
  */
 import { readFileSync } from "node:fs";
