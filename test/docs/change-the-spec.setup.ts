@@ -5,13 +5,21 @@ import { ELLIPSIS, readDocument } from "./documents.ts";
 
 type Clone = Pick<ReturnType<typeof useCopiedClone>, "edit" | "lockstep">;
 
-const SECTIONS = ["change-the-spec", "models"].flatMap((page) =>
-  readDocument(`docs/${page}.md`).split(/^## /m),
-);
+const GUIDES = ["docs/change-the-spec.md", "docs/models.md", "spec/extensions/IDEAS.md"]
+  .map(readDocument)
+  .join("\n");
+
+/** The section whose title begins with these words, with its subsections. */
+function readSection(title: string): string {
+  const heading = new RegExp(`^(#+) ${title}`, "m").exec(GUIDES);
+  if (heading === null) throw new Error(`no guide has the section "${title}"`);
+  const rest = GUIDES.slice(heading.index + heading[0].length);
+  return rest.split(new RegExp(`^#{1,${heading[1]?.length}} `, "m"))[0] ?? "";
+}
 
 /** Follows the sections with these titles. Gives the result of each command. */
 export async function followGuide(clone: Clone, titles: readonly string[]) {
-  const text = SECTIONS.filter((each) => titles.some((title) => each.startsWith(title))).join("");
+  const text = titles.map(readSection).join("");
   const results = [];
   for (const [, kind, block = ""] of text.matchAll(/^```(diff|console)\n(.*?)\n```$/gms)) {
     if (kind === "diff") applyDiff(clone, block.split("\n"));

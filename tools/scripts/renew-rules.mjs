@@ -3,7 +3,7 @@
 // @ts-check
 
 /**
- * A row of the table. docs/change-the-spec.md explains its fields.
+ * A row of the table. spec/data/README.md explains its fields.
  * @typedef {object} Rule
  * @property {string} name
  * @property {keyof typeof MODULES} module

@@ -70,7 +70,7 @@ function writeRuleFiles() {
     for (const [file, text] of findStaleRuleFiles(read)) writeFileSync(file, text);
   } catch (error) {
     const { message } = /** @type {Error} */ (error);
-    stop(2, `spec/data/rules.json: ${message}\nSee docs/change-the-spec.md#the-table-of-rules.`);
+    stop(2, `spec/data/rules.json: ${message}\nSee spec/data/README.md#the-table-of-rules.`);
   }
 }
 

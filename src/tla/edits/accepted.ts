@@ -17,7 +17,7 @@ export type Accepted = Readonly<Record<string, Readonly<Record<string, string>>>
 
 const FIELDS = ["lists", "groups", "restates", "reduces", "leavesOut"] as const;
 
-/** What a definition says again in its own words. docs/change-the-spec.md explains the fields. */
+/** What a definition says again in its own words. spec/data/README.md explains the fields. */
 export type Copy = Partial<Readonly<Record<(typeof FIELDS)[number], readonly string[]>>>;
 
 /** The path of a table, such as copies.json, in a folder like `spec/`. It may be missing. */
