@@ -262,7 +262,7 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     ...TRUSTED.map((each) => `  - ${each}`),
     "",
     styled(io, "green", "PROVED for every host that keeps this contract."),
-    "This guards against mistakes, not against code that is written to deceive the translation: see docs/theorems.md#what-is-trusted-code-proof.",
+    "This guards against mistakes, not against code that is written to deceive the translation: see docs/theorems.md#what-the-proof-of-the-code-trusts.",
     "",
   ].join("\n");
 }

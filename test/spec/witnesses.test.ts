@@ -16,7 +16,7 @@ const FILES = [
   "spec/tlaps/safe-raft/SafeRaftSafety.tla",
 ];
 
-test("docs/theorems.md pairs each theorem with a model", () => {
+test("spec/proofs/README.md pairs each theorem with a model", () => {
   const stated = FILES.flatMap((file) => {
     const proof = /(\w+)(Proof|Safety)\.tla/.exec(file)?.[1];
     return [...readDocument(file).matchAll(/^THEOREM\s+(\S+)/gm)].map(
