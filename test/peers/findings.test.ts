@@ -53,7 +53,7 @@ test("docs/findings.md leads to each finding that loses safety", () => {
     expect(overview).toContain(`findings/README.md#${anchorOf(title)})`);
 });
 
-test("each workaround has a row in docs/findings.md, and each row a workaround", () => {
+test("each workaround has a row in README.md, and each row a workaround", () => {
   const folders = ["etcd-raft/adapter", "dragonboat", "raft-rs/src", "hashicorp-raft"];
   const code = folders.flatMap((folder) =>
     readdirSync(join(import.meta.dirname, folder))
@@ -62,7 +62,7 @@ test("each workaround has a row in docs/findings.md, and each row a workaround",
   );
   const listNames = (text: string, pattern: RegExp) =>
     [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
-  const [, table = ""] = readDocument("docs/findings.md").split(
+  const [, table = ""] = readDocument("test/peers/README.md").split(
     /^## What our adapters.*|^These settings/m,
   );
   const names = listNames(code.join(), /(?:[aA]voids\(|\*expose == )"([^"]+)"/g);
