@@ -74,8 +74,8 @@ class Server {
     this.timerReset = true;
     if (this.termAt(prevLogIndex) !== prevLogTerm) return reply({ success: false });
 
-    const hasAll = entries.every((entry, at) => entry.term === this.termAt(prevLogIndex + at + 1));
-    if (!hasAll) this.log = [...this.log.slice(0, prevLogIndex), ...entries];
+    const first = entries.findIndex(({ term }, at) => term !== this.termAt(prevLogIndex + at + 1));
+    if (first >= 0) this.log = this.log.slice(0, prevLogIndex + first).concat(entries.slice(first));
     const matchIndex = prevLogIndex + entries.length;
     this.commitIndex = Math.max(this.commitIndex, Math.min(leaderCommit, matchIndex));
     reply({ success: true, matchIndex });

@@ -15,9 +15,10 @@
 (* Every order that keeps these rules is allowed.  A model drops a rule by *)
 (* overriding it in its .cfg.                                              *)
 (*                                                                         *)
-(* Left out: a write that is torn, and a server that begins its next step  *)
-(* while the writes of the last one are pending.  AppendEntry stores one   *)
-(* entry and sends nothing, and the other actions store nothing.           *)
+(* Left out: changes of members, a write that is torn, and a server that   *)
+(* begins its next step while the writes of the last one are pending.      *)
+(* AppendEntry stores one entry and sends nothing, and the other actions   *)
+(* store nothing.                                                          *)
 (***************************************************************************)
 EXTENDS RaftSnapshots
 
@@ -88,8 +89,8 @@ SnapshotPlan(s, m) ==
 (* Writes                                                                  *)
 (***************************************************************************)
 
-\* Only the kinds "delete" and "append" have an index.  "cut" removes the entries that the
-\* new snapshot covers.
+\* Only the kinds "delete" and "append" have an index.  "cut" removes the entries that a
+\* server has compacted.
 Write(kind, index) == [kind |-> kind, index |-> index]
 
 WriteIf(condition, kind) == IF condition THEN {Write(kind, 0)} ELSE {}
@@ -103,11 +104,17 @@ WritesOf(s, plan) ==
          {Write("delete", index) : index \in (plan.kept + 1) .. LastIndex(s)},
          {Write("append", index) : index \in (given + 1) .. Len(plan.log)},
          WriteIf(hasSnapshot, "snapshot"),
-         WriteIf(hasSnapshot, "cut"),
+         WriteIf(hasSnapshot /\ plan.kept >= plan.snapshot, "cut"),
          WriteIf(plan.sent # {}, IF plan.isElection THEN "request" ELSE "reply")}
 
 \* What a server reads at an index that has no entry, below one that has.
 Gap == [term |-> 0, command |-> NoOp]
+
+\* At a restart, a server deletes its log if that has another term at the snapshot's index.
+RepairsLog(s, plan, done) ==
+  /\ Write("snapshot", 0) \in done
+  /\ plan.snapshot <= LastIndex(s) /\ Write("delete", plan.snapshot) \notin done
+  /\ TermAt(log[s], plan.snapshot) # TermAt(plan.log, plan.snapshot)
 
 \* What s has stored and sent when it has done these writes of the plan.  An appended entry
 \* overwrites an old one at its index.
@@ -118,6 +125,7 @@ After(s, plan, done) ==
         THEN plan.log[index]
         ELSE IF \/ index > LastIndex(s)
                 \/ Write("delete", index) \in done
+                \/ RepairsLog(s, plan, done)
                 \/ Did("cut") /\ index \in (snapshotIndex[s] + 1) .. plan.snapshot
         THEN Gap
         ELSE log[s][index]]
@@ -143,11 +151,12 @@ TermBeforeEntries(a, b) == a.kind = "term" /\ b.kind \in {"delete", "append"}
 \* An old leader must find no snapshot that conflicts with its log.
 TermBeforeSnapshot(a, b) == a.kind = "term" /\ b.kind = "snapshot"
 
-\* No old entry stays behind a new one ...
+\* No old entry stays behind a new one.
 DeleteBeforeAppend(a, b) == a.kind = "delete" /\ b.kind = "append"
 
-\* ... or behind a snapshot that it conflicts with.
-DeleteBeforeSnapshot(a, b) == a.kind = "delete" /\ b.kind = "snapshot"
+\* A server never has less than it has acknowledged.  If the members change, the entries that
+\* a snapshot replaces hold its configuration: see LostMembers in docs/book/writes.md.
+SnapshotBeforeDelete(a, b) == a.kind = "snapshot" /\ b.kind = "delete"
 
 \* The log never has a gap.
 DeletesFromTheEnd(a, b) == a.kind = "delete" /\ b.kind = "delete" /\ a.index > b.index
@@ -165,7 +174,7 @@ TimeoutInOrder(a, b) == <<a.kind, b.kind>> \in {<<"term", "own vote">>, <<"term"
 
 Precedes(a, b) ==
   \/ TermBeforeVote(a, b) \/ TermBeforeEntries(a, b) \/ TermBeforeSnapshot(a, b)
-  \/ DeleteBeforeAppend(a, b) \/ DeleteBeforeSnapshot(a, b)
+  \/ DeleteBeforeAppend(a, b) \/ SnapshotBeforeDelete(a, b)
   \/ DeletesFromTheEnd(a, b) \/ AppendsInOrder(a, b)
   \/ SnapshotBeforeCut(a, b) \/ StoreBeforeReply(a, b) \/ TimeoutInOrder(a, b)
 

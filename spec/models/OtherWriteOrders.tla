@@ -15,6 +15,9 @@ ReplyBeforeVote(a, b)     == ReplyBefore("vote", a, b)
 ReplyBeforeEntries(a, b)  == ReplyBefore("append", a, b)
 ReplyBeforeSnapshot(a, b) == ReplyBefore("snapshot", a, b)
 
+\* For RepairsLog.
+NeverRepairs(s, plan, done) == FALSE
+
 \* For KeptAtConflict: all entries after prevLogIndex are deleted, and appended again.
 KeptUpToPrevious(s, m) == m.prevLogIndex
 

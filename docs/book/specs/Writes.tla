@@ -87,20 +87,21 @@ CutBeforeSnapshot(s) ==
   /\ log[s] # <<>> /\ log[s] = committed /\ snapshotIndex[s] = 0
   /\ Disk(s, term[s], <<>>, 0) /\ UNCHANGED acked
 
-SnapshotBeforeDelete(l, f, n) ==
+NoRepair(l, f, n) ==
   /\ SendsSnapshot(l, f, n)
   /\ Disk(f, term[l], First(log[l], n) \o After(log[f], n), n) /\ UNCHANGED acked
 
 SnapshotBeforeTerm(l, f, n) ==
   SendsSnapshot(l, f, n) /\ Disk(f, term[f], First(log[l], n), n) /\ UNCHANGED acked
 
-\* The safe order: the term, the deletions from the end, and then new entries or the snapshot.
+\* The safe order: the term, the deletions from the end, and then new entries. A snapshot comes
+\* before the deletions, and the restart finishes them.
 CrashInSafeOrder(l, f, n) ==
   \/ /\ Sends(l, f, n)
      /\ \/ \E k \in Len(Kept(l, f, n))..Len(log[f]) : CrashWith(l, f, First(log[f], k))
         \/ \E k \in Len(Kept(l, f, n))..n : CrashWith(l, f, First(Merged(l, f, n), k))
   \/ /\ SendsSnapshot(l, f, n)
-     /\ \/ \E k \in snapshotIndex[f]..Len(log[f]) : CrashWith(l, f, First(log[f], k))
+     /\ \/ CrashWith(l, f, log[f])
         \/ Disk(f, term[l], First(log[l], n), n) /\ UNCHANGED acked
 
 CutBeforeSnapshotNext == WithoutCrash \/ \E s \in Server : CutBeforeSnapshot(s)
@@ -123,8 +124,8 @@ DeleteFromFrontNext ==
 AppendOutOfOrderNext ==
   WithoutCrash \/ \E l, f \in Server, n \in 1..MaxLen : AppendOutOfOrder(l, f, n)
 
-SnapshotBeforeDeleteNext ==
-  WithoutCrash \/ \E l, f \in Server, n \in 1..MaxLen : SnapshotBeforeDelete(l, f, n)
+NoRepairNext ==
+  WithoutCrash \/ \E l, f \in Server, n \in 1..MaxLen : NoRepair(l, f, n)
 
 SnapshotBeforeTermNext ==
   WithoutCrash \/ \E l, f \in Server, n \in 1..MaxLen : SnapshotBeforeTerm(l, f, n)

@@ -27,6 +27,7 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Leases.tla": 1950746646,
   "Liveness.tla": 3057625731,
   "Logs.tla": 1896813662,
+  "LostMembers.tla": 3544520126,
   "Members.tla": 2666391805,
   "Messages.tla": 576553694,
   "OwnTerm.tla": 1870829003,
@@ -43,6 +44,6 @@ export const CHECKSUMS: Readonly<Record<string, number>> = {
   "Upgrade.tla": 3716857930,
   "VoteWrites.tla": 3555728048,
   "Votes.tla": 2444405894,
-  "Writes.tla": 3961755053,
+  "Writes.tla": 234974020,
   "mystery.ndjson": 3696811658,
 };

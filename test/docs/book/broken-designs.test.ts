@@ -33,3 +33,13 @@ test("the induction of chapter 11 breaks as the reader is told", async () => {
   expect(check(...half, "s1, s2, s3").result).toBe("holds");
   expect(check(...half, "s1, s2, s3, s4")).toMatchObject({ violated: "OneLeader" });
 });
+
+test("the founder of LostMembers keeps its members in the safe order", async () => {
+  const names = ["LostMembers", "Writes", "Commits", "Logs"];
+  const result = checkTexts(await parserInNode(), {
+    root: "LostMembers",
+    modules: Object.fromEntries(names.map((name) => [name, textOf(`${name}.tla`)])),
+    configuration: replaced(textOf("LostMembers.cfg"), "LostMembersNext", "KeptMembersNext"),
+  });
+  expect(result).toMatchObject({ result: "holds" });
+});

@@ -200,7 +200,7 @@ test.each([
     edit(BOOK, 'Freeze == Serves("A") /\\', "Freeze =="),
     "log has had the most values",
     /^VARIABLES/,
-    "does not have it yet",
+    "such as Freeze. Give it a guard",
   ],
 ])("a beginner's mistake says what, where and what to do: %s", (_, answer, what, line, advice) => {
   expect(check(answer)).toMatchObject({

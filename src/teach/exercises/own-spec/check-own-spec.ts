@@ -93,8 +93,18 @@ function rejectGrowth(design: Design, nodes: readonly Node[]): never {
   return mistake(
     design.placeOf(name),
     `The design has ${size}, so the check stopped. ${name} has had the most values, such as ${shown}`,
-    `Look for a step that can repeat for ever, such as ${nodes.at(-1)?.action}. Give it a guard: Data(g) < 2 for a write, and for another entry that the log does not have it yet.`,
+    `Look for a step that can repeat for ever, such as ${findMostRepeated(nodes.at(-1) ?? null)}. Give it a guard: Data(g) < 2 for a write, and for another entry that the log does not have it yet.`,
   );
+}
+
+/** The action that occurs most often on the way to a node, whatever its arguments are. */
+function findMostRepeated(last: Node | null): string {
+  const counts = new Map<string, number>();
+  for (let node = last; node !== null; node = node.parent) {
+    const name = node.action?.replace(/(?<=\w)\(.*/s, "");
+    if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  return [...counts].reduce((most, each) => (each[1] > most[1] ? each : most), ["Next", 0])[0];
 }
 
 function passed(nodes: readonly Node[]): AnswerVerdict {

@@ -91,7 +91,8 @@ function addRaftSteps(
     const name = inner[index]?.action ?? null;
     const called = listCalled(name);
     const actions = MODULE.Raft.actions.filter((action) => called?.includes(action) ?? true);
-    const taken = steps.between(before, after, actions);
+    const isGuess = actions.length > 1 && !showsEffect(before, after);
+    const taken = isGuess ? null : steps.between(before, after, actions);
     if (taken !== null) return taken;
 
     const alike = steps.between(before, after, MODULE.Raft.actions);
@@ -109,6 +110,13 @@ function addRaftSteps(
       isOwnAction: module !== "Raft" && !isNamedNext(state),
     };
   });
+}
+
+/** Without a change of Raft's variables, only MCFirst.tla shows that a message has arrived. */
+function showsEffect(before: State, after: State): boolean {
+  const hasChanged = (name: string) => !R.equal(before[name] as Value, after[name] as Value);
+  const isFirst = FIRST_VARIABLES.every((name) => name in before);
+  return isFirst || [...MODULE.Raft.variables, "messages"].some(hasChanged);
 }
 
 /** A definition, those that it calls, and those that it replaces. Null for an unknown name. */
