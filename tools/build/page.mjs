@@ -44,7 +44,7 @@ export const MANUAL = [
       .sort()
       .map((name) => `${folder}/${name}`),
   ),
-  ...["README", "go", "java", "rust", "record-etcd"].map((name) => `loggers/${name}.md`),
+  ...["README", "go", "java", "rust", "cpp", "record-etcd"].map((name) => `loggers/${name}.md`),
 ];
 
 /** The book, which the page shows together with the lessons. */

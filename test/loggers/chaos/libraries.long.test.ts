@@ -1,4 +1,4 @@
-/** The tests of docs/chaos.md, on the unchanged libraries. */
+/** The chaos tests of the pages in loggers/, on the unchanged libraries. */
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -9,7 +9,7 @@ test.for([
 ] as const)(
   "the page's test in %s has at most 25 lines, and a long test runs it",
   ([language, file]) => {
-    const lines = readBlock("docs/chaos.md", language);
+    const lines = readBlock(`loggers/${language}.md`, language, "## The chaos test");
     expect(readDocument(file)).toContain(lines.join("\n"));
     expect(lines.filter((line) => line !== "").length).toBeLessThanOrEqual(25);
   },

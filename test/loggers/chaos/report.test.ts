@@ -20,9 +20,9 @@ async function checkWithSteps(firstLine: string, ...options: string[]): Promise<
   return (await lockstepAgain(["check", folder, ...options])).stdout;
 }
 
-test("the steps stand between the messages, as chaos.md shows", async () => {
+test("the steps stand between the messages, as the plan's README shows", async () => {
   const report = await checkWithSteps("lockstep chaos steps");
-  expect(report).toContain(`${readBlock("docs/chaos.md", "text").join("\n")}\n  instead`);
+  expect(report).toContain(`${readBlock("src/chaos/README.md", "text").join("\n")}\n  instead`);
   expect(report).not.toContain("hard situations");
 });
 
@@ -38,9 +38,8 @@ test("another file with that name changes nothing", async () => {
   );
 });
 
-test("chaos.md explains each situation", () => {
-  for (const name of Object.keys(SITUATIONS))
-    expect(readDocument("docs/chaos.md")).toContain(`\`${name}\``);
+test.for(["docs/chaos.md", "src/chaos/README.md"])("%s has each situation", (page) => {
+  for (const name of Object.keys(SITUATIONS)) expect(readDocument(page)).toContain(`\`${name}\``);
 });
 
 function carry(from: string, to: string, fields: object): object[] {

@@ -15,14 +15,23 @@ function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void 
   if (status !== 0) expect(output).toContain("Too few runs could be checked for progress");
 }
 
-test("the test of ci.md has at most 25 lines, and passes by the page's commands", () => {
-  const lines = readBlock("docs/ci.md", "python");
+test("the test of chaos.md has at most 25 lines, and passes by the page's commands", () => {
+  const lines = readBlock("docs/chaos.md", "python");
   expect(`${lines.join("\n")}\n`).toBe(readDocument("docs/examples/chaos/test_chaos.py"));
   expect(lines.length).toBeLessThanOrEqual(25);
   const folder = newFolder();
-  const script = readBlock("docs/ci.md", "sh").join("\n").replaceAll("/path/to/lockstep", ROOT);
+  const script = readBlock("docs/chaos.md", "sh").join("\n").replaceAll("/path/to/lockstep", ROOT);
   writeFileSync(join(folder, "guide.sh"), script);
   expectGreenOrStarved(run("sh -e guide.sh", folder, { LOCKSTEP: "", LOCKSTEP_SEEDS: "1-2" }));
+});
+
+test("the bug of chaos.md gives the page's report", () => {
+  const [folder, { command, raft }] = [createFolder(), EXAMPLES.python];
+  edit(folder, raft, [" and is_free", ""]);
+  const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
+  expect(status).toBe(1);
+  expect(output).toContain("(VoteIsFree)");
+  expect(output).toContain(readBlock("docs/chaos.md", "text").find((it) => it.includes("why not")));
 });
 
 test("servers may be processes, which the test kills", () => {

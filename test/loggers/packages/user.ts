@@ -45,9 +45,13 @@ export function createProject(files: Readonly<Record<string, string>> = {}) {
   return { folder, execute };
 }
 
-/** The lines of a page's first block in this language. */
-export function readBlock(page: string, language: string): string[] {
-  const block = readDocument(page).split(`\`\`\`${language}\n`)[1]?.split("\n```")[0];
+/** The lines of a page's first block in this language, from this heading on. */
+export function readBlock(page: string, language: string, heading = ""): string[] {
+  const text = readDocument(page);
+  const block = text
+    .slice(text.indexOf(heading))
+    .split(`\`\`\`${language}\n`)[1]
+    ?.split("\n```")[0];
   if (block === undefined) throw new Error(`${page} has no block of ${language}`);
   return block.split("\n");
 }

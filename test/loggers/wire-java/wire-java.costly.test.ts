@@ -142,7 +142,9 @@ describe("loggers/java.md", () => {
       .split("\n")
       .map((line) => line.trim())
       .filter((line) => line !== "");
-  const blocks = [...readDocument("loggers/java.md").matchAll(/^```java\n([\s\S]*?)^```$/gm)];
+  // chaos/libraries.test.ts holds the code of the last section.
+  const [page = ""] = readDocument("loggers/java.md").split("## The chaos test");
+  const blocks = [...page.matchAll(/^```java\n([\s\S]*?)^```$/gm)];
   const [ratisTest = [], stateMachine = [], ...others] = blocks.map(([, text = ""]) =>
     codeLines(text),
   );

@@ -16,7 +16,7 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.SizeInBytes;
 
-/** The chaos test of docs/chaos.md. Its arguments go to the check, such as `--expect known.txt`. */
+/** The chaos test of loggers/java.md. Its arguments go to the check, such as `--expect known.txt`. */
 public final class RatisChaos {
   /** A removed server shuts itself down, and may then block a call for ever. */
   static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
