@@ -7,9 +7,9 @@ import { readDocument } from "../../docs/documents.ts";
 import { runProgram } from "../program.ts";
 import { type ActionStep, Job } from "./runner.ts";
 
-export const PAGE = readDocument("docs/ci.md") + readDocument("docs/ci.md");
+export const PAGE = readDocument("docs/ci.md");
 
-/** The block of the two pages that has this text. */
+/** The block of the page that has this text. */
 export function blockWith(text: string): string {
   const blocks = [...PAGE.matchAll(/^ *```\w+\n(.*?)^ *```$/gms)].map(([, block = ""]) => block);
   return blocks.find((block) => block.includes(text)) ?? "";
