@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.utils.Utils;
 
-/** Kafka's messages as those of a wire trace, by "Followers that pull their entries" in docs/record.md. */
+/** Kafka's messages as those of a wire trace, by "Followers that pull their entries" in loggers/README.md. */
 final class Recipe {
   /**
    * Returns null for a message that says nothing about votes or logs.

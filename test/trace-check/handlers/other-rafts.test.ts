@@ -1,4 +1,4 @@
-/** What docs/record.md says: names of messages, pulled entries, and several Rafts in a file. */
+/** What the manual and loggers/README.md say: names of messages, pulled entries, and several Rafts in a file. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
