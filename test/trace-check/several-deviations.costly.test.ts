@@ -365,8 +365,8 @@ describe.each(CASES)("$what", ({ trace, report }) => {
   });
 });
 
-test("docs/verdicts.md shows the first of them as it is", () => {
-  const page = readFileSync(join(packageFolder(), "docs", "verdicts.md"), "utf8");
+test("the README of the reports shows the first of them as it is", () => {
+  const page = readFileSync(join(packageFolder(), "trace-check", "report", "README.md"), "utf8");
   const onOneLine = (text = "") => text.replace(/\s+/g, " ");
   expect(onOneLine(page)).toContain(onOneLine(CASES[0]?.report));
 });

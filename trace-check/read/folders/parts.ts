@@ -1,6 +1,6 @@
 /**
  * Finds the traces, and their parts, that have no name like `*.ndjson`. Most other files are a
- * program's own logs, so a file is read only with evidence. docs/verdicts.md has the rule.
+ * program's own logs, so a file is read only with evidence. README.md has the rule.
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
