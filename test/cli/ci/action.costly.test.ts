@@ -281,7 +281,9 @@ describe.skipIf(process.platform === "win32")("in a repository", () => {
 
 test("the page lists the action's inputs", () => {
   const listed = [
-    ...PAGE.slice(PAGE.indexOf("## Inputs and outputs")).matchAll(/^\| `([\w-]+)` \|/gm),
+    ...PAGE.slice(PAGE.indexOf("## Inputs and outputs"), PAGE.indexOf("## Reports")).matchAll(
+      /^\| `([\w-]+)` \|/gm,
+    ),
   ].map(([, name]) => name);
   expect(listed).toEqual(Object.keys(parse(readDocument("action.yml")).inputs));
 });
