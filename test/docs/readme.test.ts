@@ -236,7 +236,7 @@ describe("the documents", () => {
     );
   });
 
-  test("README.md has the rates of the table of verdicts, and the sum of the blind trials", () => {
+  test("README.md has the rates of measurements.md, and that the sum of the blind trials", () => {
     const readme = readDocument("README.md");
     const readRows = (page: string, pattern: RegExp) =>
       [...readDocument(page).matchAll(pattern)].map(([, ...cells]) => cells.map(Number));
@@ -251,12 +251,13 @@ describe("the documents", () => {
     expect(readme).toContain("found [a little over half]");
     expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.55, 1);
 
-    const trials = readRows("docs/measurements.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
+    const trials = readRows("test/peers/real-bugs/blind-trials.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
     expect(readDocument("docs/measurements.md")).toContain(
       `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
     );
-    expect(readme).toMatch(/found \[nearly half\].* of six libraries/);
-    expect([trials.length, Math.floor((20 * add(trials, 0)) / add(trials, 1))]).toEqual([6, 9]);
+    expect(trials).toHaveLength(6);
+    expect(readme).toContain("found [six of ten]");
+    expect(readDocument("docs/measurements.md")).toContain("found six of ten old bugs");
   });
 
   test("README.md counts the losses of safety, and their libraries", () => {

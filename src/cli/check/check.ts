@@ -67,7 +67,7 @@ Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]
 
 PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
-of one execution, one from each server, are joined. docs/traces.md, docs/traces.md and
+of one execution, one from each server, are joined. docs/traces.md and
 spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names. The PATH - is
 standard input.
 
