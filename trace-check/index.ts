@@ -74,6 +74,7 @@ export * from "./report/formats/shiviz.ts";
 export { PLAIN, runLines, type Style, verdictLine } from "./report/formats/summary.ts";
 export {
   type CheckReport,
+  findFirstRed,
   hasFailures,
   jsonReport,
   summary,

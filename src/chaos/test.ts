@@ -31,7 +31,7 @@ const NOT_ALL_STEPS =
 export class ChaosTest {
   readonly totals = new Totals();
   problem: Problem | undefined;
-  /** The seed of the first red trace. */
+  /** The seed of the red trace that the report explains first. */
   redSeed: number | undefined;
   /** Whether the client has been told that no run follows. */
   isOver = false;

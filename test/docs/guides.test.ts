@@ -1,8 +1,10 @@
-/** A guide follows one ordinary case. All else belongs in the reference. */
+/** The manual is short, and its guides use the words of its glossary. */
 import { describe, expect, test } from "vitest";
-import { readDocument } from "./documents.ts";
+import { MANUAL, readDocument } from "./documents.ts";
 
-const GUIDES = ["install", "first-model", "fuzzing", "your-own-raft", "ci", "verdict", "theorems"];
+const GUIDES = ["install", "chaos", "models", "fuzz", "record", "ci", "verdicts", "theorems"];
+
+const countWords = (text: string): number => text.trim().split(/\s+/).length;
 
 const GLOSSARY = [...readDocument("docs/glossary.md").matchAll(/^\| ([\w -]+) \|/gm)].map(
   ([, word = ""]) => word.toLowerCase(),
@@ -11,11 +13,24 @@ const GLOSSARY = [...readDocument("docs/glossary.md").matchAll(/^\| ([\w -]+) \|
 /** A guide introduces a word in italics or in bold. */
 const INTRODUCED = /\b(?:an?|the|new|sees|add) \*{1,2}([\w -]+?)s?\*{1,2}[ :,.]/gi;
 
+test("the manual has at most 26 written pages, with 52,000 words", () => {
+  const written = MANUAL.filter((page) => !page.startsWith("docs/reference/"));
+  expect(written.length).toBeLessThanOrEqual(26);
+  expect(countWords(written.map(readDocument).join("\n"))).toBeLessThanOrEqual(52_000);
+});
+
+test("a new user reads at most 3,000 words until a red chaos test is explained", () => {
+  const [first = "", rest] = readDocument("docs/chaos.md").split("\n## Other languages\n");
+  expect([first.includes("\nFAILED "), rest === undefined]).toEqual([true, false]);
+  const way = [readDocument("README.md"), readDocument("docs/README.md"), first];
+  expect(countWords(way.join("\n"))).toBeLessThanOrEqual(3000);
+});
+
 describe.each(GUIDES)("the guide %s", (name) => {
   const text = readDocument(`docs/${name}.md`);
 
-  test("has at most 1,300 words", () => {
-    expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(1300);
+  test("has no section of more than 1,300 words", () => {
+    expect(Math.max(...text.split(/^## /m).map(countWords))).toBeLessThanOrEqual(1300);
   });
 
   test("names no release", () => {

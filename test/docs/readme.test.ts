@@ -36,7 +36,6 @@ const IS_UPDATING = process.env.UPDATE_README === "1";
 const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npm start": ["the spec", "checked, compiled"],
   "npx lockstep fuzz": ["PASSED", "PASSED"],
-  "npx lockstep check docs/examples/wire-votes-twice.ndjson": ["FAILED", "instead"],
   "npx lockstep check --allow VoteIsFree docs/examples/votes-twice.ndjson": [
     "UNCERTIFIED",
     "to do (allowedRule)",
@@ -45,13 +44,8 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
     "FAILED",
     "what",
   ],
-  "npx lockstep check --read AppendEntries:ignore=decided docs/examples/own-names.ndjson": [
-    "PASSED",
-    "did not see",
-  ],
+  "npx lockstep check docs/examples/three-servers.ndjson": ["PASSED", "PASSED"],
   "npx lockstep check docs/examples/two-leaders.ndjson": ["  harm  ", "  harm  "],
-  "npx lockstep check docs/examples/old-reply.ndjson": ["FAILED", "until then"],
-  "npx lockstep check --late-start docs/examples/begins-late.ndjson": ["PASSED", "begins-late"],
   "npx lockstep check docs/examples/wire-old-disk.ndjson": ["FAILED", "ends at index"],
   "npx lockstep check --late-start docs/examples/wire-begins-late.ndjson": [
     "PASSED",
@@ -64,11 +58,10 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
 const SLOW = ["npm start", "npx lockstep fuzz"];
 
 /** These find a bug, and end with 1. */
-const FINDS_BUG =
-  /--forget|check \S*(votes-twice|two-leaders|old-reply|old-disk|behind-its-end)|Commit=decided/;
+const FINDS_BUG = /--forget|check \S*(votes-twice|two-leaders|old-disk)|Commit=decided/;
 
 /** These ask a question, and end with 2. */
-const ASKS = /without-log|check \S*(own-names|begins-late)|=decidd/;
+const ASKS = /check \S*(own-names|begins-late)/;
 
 /** A folder of its own, since a failure leaves files; it sees the spec as a clone does. */
 let folder: string;
@@ -251,7 +244,10 @@ describe("the documents", () => {
     expect(readme).toContain("found [a little over half]");
     expect(add(withBug, 3) / add(withBug, 0)).toBeCloseTo(0.55, 1);
 
-    const trials = readRows("test/peers/real-bugs/blind-trials.md", /^\| [^|]+ \| (\d+) of (\d+)\b/gm);
+    const trials = readRows(
+      "test/peers/real-bugs/blind-trials.md",
+      /^\| [^|]+ \| (\d+) of (\d+)\b/gm,
+    );
     expect(readDocument("docs/measurements.md")).toContain(
       `${add(trials, 0)} of ${add(trials, 1)} old bugs`,
     );

@@ -5,6 +5,7 @@ import {
   type CheckResult,
   checkPaths,
   concludeRun,
+  findFirstRed,
 } from "../../../trace-check/index.ts";
 import type { CheckArguments } from "../check/arguments.ts";
 import { combineResults } from "../check/combine.ts";
@@ -23,14 +24,13 @@ export class Waves {
     this.#options = { ...options, folder: checkArguments.paths };
   }
 
-  /** Gives the first of these files that is red, and not expected. */
+  /** Gives the red file that the report explains first. An expected failure is not red. */
   async check(files: readonly string[]): Promise<string | undefined> {
     const result = await checkPaths(files, this.#options);
     this.#results.push(result);
     // Only all runs together must cover the spec.
-    const { rows } = concludeRun(result, { ...this.#arguments, requireCoverage: false });
-    const red = rows.filter(({ accepted }) => !accepted).map(({ name }) => basename(name));
-    return files.find((file) => red.includes(basename(file)));
+    const red = findFirstRed(concludeRun(result, { ...this.#arguments, requireCoverage: false }));
+    return red && files.find((file) => basename(file) === basename(red.name));
   }
 
   /** The result of all traces so far. */

@@ -68,7 +68,8 @@ function chooseExample(rows: readonly DetailedRow[]): DetailedRow | undefined {
   return rows.find(({ divergences }) => divergences[0]?.harm) ?? rows[0];
 }
 
-function findFirstRed(result: CheckResult): DetailedRow | undefined {
+/** The red trace that the text report explains first. */
+export function findFirstRed(result: CheckResult): DetailedRow | undefined {
   const group = groupRows(result).find(({ accepted }) => !accepted);
   return group && chooseExample(splitByOffence(group.rows)[0] ?? []);
 }
