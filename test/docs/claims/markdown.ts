@@ -54,7 +54,9 @@ function placeOf({ symbol, file }: Tagged, { proof = "", measured }: Row["claim"
   const isAboutProgress = proof.endsWith("Availability") || measured !== undefined;
   if (!path.startsWith("core/") || isAboutProgress) return named("only tested");
   const hasContract = Object.hasOwn(HOST_CALLS, symbol) || Object.hasOwn(HOST_QUERIES, symbol);
-  return named(`[proved${hasContract ? "" : " inside its callers"}](../docs/code-proof.md)`);
+  return named(
+    `[proved${hasContract ? "" : " inside its callers"}](../docs/theorems.md#the-proof-of-the-code)`,
+  );
 }
 
 /** The table that the page has. */

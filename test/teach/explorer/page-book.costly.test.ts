@@ -6,7 +6,7 @@ import { PAGE_FILES } from "../../docs/book/book.ts";
 import { isLong, sampled } from "../../sample.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
 import { WITH_RETRIES } from "../exercises/own-specs.ts";
-import { benchOf, check, press, write } from "./page-work.setup.ts";
+import { benchOf, check, press, write } from "./bench-actions.ts";
 import { shownPage } from "./shown-page.ts";
 
 /** What is wider than the screen, or is a picture that was not loaded. */

@@ -9,7 +9,7 @@ import { workAddress } from "../../../src/teach/explorer/page/book/work/work-lin
 import { lockstepAgain } from "../../cli/program.ts";
 import { FILES } from "../../docs/book/book.ts";
 import { CHROMIUM, sharedChromium, WITHOUT_CHROMIUM } from "../../support/browser.ts";
-import { benchOf, press, write } from "./page-work.setup.ts";
+import { benchOf, press, write } from "./bench-actions.ts";
 import { PAGE_URL, shownPage } from "./shown-page.ts";
 
 const STEPS = readFileSync("spec/examples/replication.ndjson", "utf8");

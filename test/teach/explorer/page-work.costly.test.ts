@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";
-import { benchOf, check, write } from "./page-work.setup.ts";
+import { benchOf, check, write } from "./bench-actions.ts";
 import { shownPage } from "./shown-page.ts";
 
 describe.skipIf(CHROMIUM === null)(`work in the page in Chromium${WITHOUT_CHROMIUM}`, () => {

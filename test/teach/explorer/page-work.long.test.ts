@@ -25,7 +25,7 @@ import {
   WITHOUT_CHROMIUM,
 } from "../../support/browser.ts";
 import { OTHER_ANSWERS } from "../exercises/answers.ts";
-import { benchOf, check, press, write } from "./page-work.setup.ts";
+import { benchOf, check, press, write } from "./bench-actions.ts";
 import { PAGE_URL } from "./shown-page.ts";
 
 const SCREENS = {

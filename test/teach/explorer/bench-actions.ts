@@ -1,3 +1,4 @@
+/** What a reader does at a bench of the book. */
 import type { Locator, Page } from "playwright-core";
 
 export const benchOf = (page: Page, name: string) =>
