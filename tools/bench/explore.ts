@@ -110,7 +110,7 @@ export async function compareEngines(
   const unit = "distinct states a s";
   const ratio = medianRatio(rates(ours), rates(theirs));
   return [
-    figure(`${what}: compiled by TLC with one worker`, ratio, "times", asked),
+    figure(`${what}: compiled, relative to TLC with one worker`, ratio, "times", asked),
     figure(
       `${what}: the same in CPU time of the whole process`,
       medianRatio(theirCpu, ourCpu),

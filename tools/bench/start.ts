@@ -36,7 +36,7 @@ export const startBenchmark: Benchmark = {
       figure("by lockstep check", medianOf(command), "CPU s"),
       figure("by the single file", medianOf(single), "CPU s"),
       figure("Node with an empty program", medianOf(node), "CPU s"),
-      figure("the library by the single file", medianRatio(library, single), "times"),
+      figure("the library, relative to the single file", medianRatio(library, single), "times"),
     ];
   },
 };

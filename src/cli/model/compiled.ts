@@ -52,9 +52,16 @@ export async function* compiledVerdicts(
       const why = error.message;
       if (names.length > 0) {
         const remedy = `TLC supports more of TLA+, so try: ${keepWhole(`lockstep model ${model.name}`)}`;
-        throw badInput(`${model.name} is not run: ${why} ${remedy}`);
+        throw badInput(`${model.name} is not run: ${why} ${adviseUnchanged(why)}${remedy}`);
       }
       yield { name: model.name, why };
     }
   }
+}
+
+/** Inside ENABLED, a forgotten variable is no certain error, but it is still the usual cause. */
+function adviseUnchanged(why: string): string {
+  const [, name] = /(\w+)' is either undefined or not an operator/.exec(why) ?? [];
+  if (name === undefined) return "";
+  return `An action may give ${name} no next value. If you have edited one, add ${name} to its UNCHANGED. `;
 }

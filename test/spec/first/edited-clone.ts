@@ -44,7 +44,10 @@ export function useEditedClone() {
   };
   const answerFirst = async (edit: SpecEdit): Promise<{ answer: Answer; broken: string[] }> => {
     editSpec(edit);
-    return JSON.parse((await clone.lockstep(`model First ${COMPILED} --json`)).stdout);
+    const report = JSON.parse((await clone.lockstep(`model First ${COMPILED} --json`)).stdout);
+    // The engine does not run a model whose error may be its own. That is no verdict either.
+    const isRejected = /is not run: .*to its UNCHANGED/s.test(report.error ?? "");
+    return isRejected ? { answer: "no-verdict", broken: [] } : report;
   };
   return { ...clone, editSpec, renewDigests, shrinkBudgets, answerFirst };
 }

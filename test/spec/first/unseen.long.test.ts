@@ -31,3 +31,9 @@ test("the rows are those of the edits, and each without harm has its argument", 
 test.each(thin(MEASURED, 8))("$answer: $name", { timeout: 1_800_000 }, async ({ edit, answer }) => {
   expect((await answerFirst(edit)).answer).toBe(answer);
 });
+
+test("an action that forgets the variables of reads gets advice, and no verdict", async () => {
+  const [, edit] = UNSEEN_EDITS.find(([name]) => name.endsWith("THEN AdoptTerm(s, m)")) ?? [];
+  expect(edit).toHaveProperty("RaftReads");
+  expect((await answerFirst(edit ?? {})).answer).toBe("no-verdict");
+});

@@ -21,6 +21,10 @@ test("both engines fold as the Java does, and no placeholder is evaluated", asyn
   expect((await run("--library", join(folder, "lib"), "--engine", "compiled")).stdout).toContain(
     "is false",
   );
+  expect(await run("Zero.tla", "--library", jar)).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining("domain"),
+  });
   expect(await run("N.tla", "--library", jar)).toMatchObject({
     code: 2,
     stdout: expect.stringContaining("CSV does not work without it"),

@@ -18,6 +18,10 @@ export const FILES = {
     "M",
     "EXTENDS BagsExt, Sequences\nASSUME FoldBag(Append, <<>>, <<2, 1>>) = <<1, 1, 2>>",
   ),
+  "Zero.tla": wrap(
+    "Zero",
+    "EXTENDS BagsExt, Sequences\nASSUME FoldBag(Append, <<>>, <<0>>) = <<>>",
+  ),
   "N.tla": wrap("N", "EXTENDS CSV\nASSUME CSVWrite"),
   "M.cfg": "",
   "broken.jar": "not a jar",

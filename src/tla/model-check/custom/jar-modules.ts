@@ -13,11 +13,12 @@ function writeFold(set: string, base: string, step: string): string {
   return String.raw`LET RECURSIVE Fold_(_, _) Fold_(rest_, sum_) == IF rest_ = {} THEN sum_ ELSE LET each_ == CHOOSE any_ \in rest_ : TRUE IN Fold_(rest_ \ {each_}, ${step}) IN Fold_(${set}, ${base})`;
 }
 
-const REPEATED = String.raw`LET times_[n_ \in 0 .. B[each_]] == IF n_ = 0 THEN sum_ ELSE op(times_[n_ - 1], each_) IN times_[B[each_]]`;
+/** As in the Java, a count of 0 is an error. */
+const REPEATED = String.raw`LET times_[n_ \in 1 .. B[each_]] == op(IF n_ = 1 THEN sum_ ELSE times_[n_ - 1], each_) IN times_[B[each_]]`;
 
 /**
  * What the Java of the Community Modules does, by module and head of the definition. Their text
- * folds in the other order, and real specs rely on the Java's.
+ * folds in the other order, or to another value, and real specs rely on the Java's.
  */
 const AS_IN_JAVA: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   BagsExt: { "FoldBag(op(_,_), base, B) ==": writeFold("DOMAIN B", "base", REPEATED) },
