@@ -44,7 +44,7 @@ inputs:
     description: It names the default, and changes nothing.
     default: "true"
   no-assumptions:
-    description: The same.
+    description: It names the default, and changes nothing.
     default: "true"
 
 outputs:

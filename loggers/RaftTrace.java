@@ -69,7 +69,7 @@ import java.util.regex.Pattern;
  * end, wrap it with {@link #from} or {@link #to}. A call does not compare the whole log: see LoggedLog
  * and {@link #beforeCompaction}. Call {@link #close} when the servers have stopped.
  * In a test, {@link #record} and {@link Wire#record} open a file with the test's name.
- * {@link #checkWithoutAssumptions} gives the verdict inside the test.
+ * {@link #check} gives the verdict inside the test.
  * Copy this file; it needs nothing but Java 11.
  */
 public final class RaftTrace implements AutoCloseable {

@@ -12,6 +12,7 @@ import { type CheckResult, littleSeen } from "./report/formats/result.ts";
 import { checkPaths } from "./run/check.ts";
 import type { CheckedTrace, CheckOptions } from "./run/check-options.ts";
 import { createCompiledEngine } from "./search/steps/watch.ts";
+import { listOpenCauses } from "./verdict/contract.ts";
 
 export { notesOf } from "./report/formats/result.ts";
 
@@ -23,7 +24,7 @@ export type ViewerOptions = Pick<
 
 /**
  * Reads as `lockstep check` does. Keeps the first trace that fails. Without one, it keeps the first
- * that has no certificate, or else the first of all.
+ * that is UNCERTIFIED, or else the first of all.
  */
 export async function checkForViewer(
   paths: readonly (string | Source)[],
@@ -37,7 +38,7 @@ export async function checkForViewer(
     ...reading,
     onVerdict: (checked) => {
       kept.first ??= checked;
-      if (checked.certificates?.certifiedTraces !== 1) kept.uncertified ??= checked;
+      if (!hasPassed(checked)) kept.uncertified ??= checked;
       if (checked.explanation !== null) kept.failed ??= checked;
     },
   });
@@ -60,14 +61,23 @@ export function recordingOfChecked(checked: CheckedTrace, result?: CheckResult):
   return { ...recording, verdict: [verdictSentence(checked), ...warnings].join(" ") };
 }
 
+/** Whether a trace has a certificate, and that needs no assumption which is not accepted. */
+function hasPassed({ certificates = {}, allow }: CheckedTrace): boolean {
+  const { certifiedTraces, assumptions = [] } = certificates;
+  return certifiedTraces === 1 && listOpenCauses({ assumptions }, allow).length === 0;
+}
+
 /** PASSED or UNCERTIFIED, for one trace that breaks no rule. */
-function verdictSentence({ certificates = {} }: CheckedTrace): string {
+function verdictSentence(checked: CheckedTrace): string {
+  const { certificates = {} } = checked;
   const { certifiedTraces, uncertified: [first] = [], values = 0, unread = [] } = certificates;
-  if (certifiedTraces === 1)
-    return [
-      `PASSED, certified. Unread: ${unreadText({ ...certificates, values, unread }, true)}.`,
-      ...describeAssumptions(certificates.assumptions).map((it) => `It has ${it}.`),
-    ].join(" ");
-  const where = first === undefined ? "" : ` ${uncertifiedText(first)}. ${first.next}.`;
-  return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
+  if (certifiedTraces !== 1) {
+    const where = first === undefined ? "" : ` ${uncertifiedText(first)}. ${first.next}.`;
+    return `UNCERTIFIED: nothing failed, but no certificate was found.${where}`;
+  }
+  const verdict = hasPassed(checked)
+    ? `PASSED, certified. Unread: ${unreadText({ ...certificates, values, unread }, true)}.`
+    : "UNCERTIFIED: nothing failed, but a pass needs an assumption.";
+  const assumed = describeAssumptions(certificates.assumptions).map((it) => `It has ${it}.`);
+  return [verdict, ...assumed].join(" ");
 }

@@ -61,7 +61,8 @@ const MAX_COLUMN = 28;
 
 /** The lines of `--help` for a table, or for some of its options. */
 export function optionsHelp(table: OptionTable, only?: readonly string[]): string {
-  const options = optionsIn(table).filter(({ name }) => only?.includes(name) ?? true);
+  const all = optionsIn(table);
+  const options = only?.flatMap((name) => all.filter((it) => it.name === name)) ?? all;
   const widths = options.map(({ usage }) => `  ${usage}  `.length);
   const column = Math.max(...widths.filter((width) => width <= MAX_COLUMN));
   const rows = options.map(({ usage, help }) => {

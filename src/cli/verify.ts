@@ -39,7 +39,7 @@ const OPTIONS = {
   json: "one JSON document: accepted (the exit code is 0), certified (whatever the certificates assume), engine, traces[]",
 };
 
-const HELP = `Checks that a certificate explains a trace. A certificate is a behavior of spec/checker/SafeRaft.tla. It
+const HELP = `Checks that a certificate explains a trace. A certificate is a behavior of the spec SafeRaft. It
 comes from lockstep check --certificate FILE, or from a search of your own. Only the kernel can
 accept it. The rules run too, so a trace that lockstep check fails is never certified. If an older
 certificate assumes too much of missing lines, a search looks for other steps there.

@@ -264,7 +264,8 @@ function renewInClone() {
 
 const BUNDLE_URL = import.meta.url;
 if (renewInClone()) import(BUNDLE_URL + "?renewed");
-else if (process.argv[2] !== "check") runPart("all", { require: onDemand, runPart, BUNDLED, BUNDLE_URL });
+else if (process.argv[2] !== "check" || process.argv.some((it) => /^(--help|-h)$/.test(it)))
+  runPart("all", { require: onDemand, runPart, BUNDLED, BUNDLE_URL });
 else (function (require, module) {
 ${check.code}module.exports.runCheck();
 })(onDemand, {});

@@ -29,7 +29,7 @@ export function applyContract(
   );
   if (verdictWordOf(result) !== "UNCERTIFIED" || rows.every(({ accepted }) => accepted))
     return { ...result, rows };
-  const message = "a certificate is required";
+  const message = "a cause is not accepted";
   return { ...result, rows, otherFailures: [{ kind: "certificate", file, message, details: [] }] };
 }
 

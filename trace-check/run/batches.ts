@@ -379,7 +379,8 @@ export class Check {
       rows: [this.#watch(row)],
     });
     if (part.lines !== undefined) onCertificate?.(part.lines());
-    if (checked !== undefined) onVerdict?.({ ...checked, explanation, certificates: part.counts });
+    if (checked !== undefined)
+      onVerdict?.({ ...checked, explanation, certificates: part.counts, allow: row.allow ?? [] });
     onProgress?.(this.tally.traces, this.tally.events);
   }
 

@@ -56,4 +56,6 @@ export interface CheckedTrace {
   };
   /** Whether it is certified, and what was unread. */
   readonly certificates?: CertifiedPart["counts"];
+  /** The assumptions and causes that `--allow` or its header accepts. */
+  readonly allow?: readonly string[];
 }

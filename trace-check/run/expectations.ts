@@ -4,7 +4,7 @@ import { suggestion } from "../../src/support/suggest.ts";
 import type { RowCause } from "../report/explain/explain.ts";
 import { printable } from "../report/formats/result.ts";
 import { type Expectation, nameCauses, type TraceRow } from "../report/formats/rows.ts";
-import { mayPropose, writeReason } from "./proposed-entries.ts";
+import { isUnknownHarm, mayPropose, writeReason } from "./proposed-entries.ts";
 import { nameFile } from "./row-names.ts";
 
 /** The rows of a run, and the files and folders that the user has named. */
@@ -147,6 +147,7 @@ export function prepareEntries({ rows, paths }: Suite, isRacy = false) {
 
   return (row: TraceRow, causes: readonly RowCause[]): string | null => {
     if (causes.length === 0 || !causes.every(mayPropose)) return null;
+    if (isRacy && causes.some(isUnknownHarm)) return null;
     // A race shows in another test in each run.
     const pattern = isRacy || causes.every(({ fits }) => fits) ? "*" : writePattern(row);
     const reason = writeReason(pattern === "*" ? pattern : row.name);

@@ -47,7 +47,7 @@ export interface CheckTracesOptions {
   readonly coverage?: boolean;
   /** It names the default, and changes nothing. */
   readonly requireCertificate?: boolean;
-  /** The same. */
+  /** It names the default, and changes nothing. */
   readonly noAssumptions?: boolean;
   /** The text of a file of expectations. It changes `accepted`, and neither `passed` nor `certified`. */
   readonly expect?: string;

@@ -3,6 +3,7 @@
  * proposal must not accept the next bug in its trace.
  */
 import type { RowCause } from "../report/explain/explain.ts";
+import { HARMS } from "../violations/wire/rules.ts";
 
 /** A setting or a better log answers these. An expectation would leave the trace unchecked. */
 const ANSWERABLE = [
@@ -37,6 +38,11 @@ export function mayPropose({ name, cause, fits, setting, needsMapping }: RowCaus
     default:
       return true;
   }
+}
+
+/** With the pattern `*`, a line for this cause would accept that harm from any bug. */
+export function isUnknownHarm({ name, fits }: RowCause): boolean {
+  return fits === undefined && HARMS.includes(name);
 }
 
 /** The reason of a proposal for the trace with this name, which the user completes. */

@@ -31,7 +31,7 @@ export const NEXT_STEPS: Readonly<Record<UncertifiedCause, string>> = {
   aheadOfLeader:
     "Suspect a bug in this line. If your leader goes on leading after a restart, begin the trace at another line",
   shortenedLog:
-    "Suspect a bug in the check of the previous entry. If lastLogIndex in your rejections is only a hint, log it as conflictIndex",
+    "Suspect a bug in the check of the previous entry. If a rejection's lastLogIndex is only a hint, log it as conflictIndex",
   skippedEntry:
     "It may have skipped the entry, or only the log may lack it. In a wire trace, log each command with its index. In a handler trace, log \"applied\":[] if a call applies nothing, or add --read 'line.applied=applied|[]'",
   unmatchedCommand:

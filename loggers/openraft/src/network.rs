@@ -10,8 +10,7 @@ use std::{env, fs, io, thread};
 use tokio::{task::JoinHandle, time::Instant};
 
 /// Logs the calls between the servers of a test, and disturbs them.
-/// End the test with [`Network::check_without_assumptions`].
-/// A network that is only dropped makes the check of [`Network::check_certified`].
+/// End the test with [`Network::check`]. A network that is only dropped makes the same check.
 pub struct Network<C: Supported> {
     shared: Arc<Shared<C>>,
     path: PathBuf,

@@ -41,8 +41,8 @@ export const CHECK_OPTIONS = {
   "late-start": `the cluster may have run before the first line of a wire trace or a handler trace. A
     pass names the start that it assumes`,
   strict: "fail also where a handler trace differs safely from the paper",
-  "allow NAME...": `accept an assumption, or a rule that a wire trace or a handler trace breaks. The
-    check counts that rule, and goes on. Harm, such as two leaders, still fails`,
+  "allow NAME...": `accept an assumption, a cause of UNCERTIFIED, or a rule that a wire trace or a
+    handler trace breaks. The check counts that rule, and goes on. Harm, such as two leaders, still fails`,
   "mapping FILE": `what the names in your traces mean. A name that is neither in FILE nor a known
     spelling is an error`,
   "write-mapping FILE": `guess which of your names mean Raft's term, prevLogIndex and so on, and
@@ -77,7 +77,7 @@ export const CHECK_OPTIONS = {
     each rule's condition must be both true and false somewhere`,
   lint: "check only the form of the traces and likely mistakes of the logger; compare no step",
   "require-certificate": "the default; it changes nothing",
-  "no-assumptions": "the same",
+  "no-assumptions": "the default; it changes nothing",
 };
 
 export type CheckArguments = Readonly<ReturnType<typeof parseCheckArguments>>;

@@ -59,17 +59,15 @@ const SMALL_BYTES = 32 * 1024;
 
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
 
-const HELP = `Compares recorded executions with the specification. spec/checker/SafeRaft.tla must allow a handler trace,
-a wire trace, or a trace of etcd's raft. In a step trace, every event must be a step of
-spec/Raft.tla or of its extensions.
+const HELP = `Checks traces against the specification of Raft, and explains the first line that breaks a rule.
+A trace passes if steps of the specification explain all its lines.
 
 Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]
 
 PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
-of one execution, one from each server, are joined. docs/traces.md and
-spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names. The PATH - is
-standard input.
+of one execution, one from each server, are joined. The PATH - is standard input. docs/traces.md and
+spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names.
 
 Options:
 ${optionsHelp(OPTIONS)}

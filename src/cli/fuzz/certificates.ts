@@ -46,7 +46,7 @@ export function certificateLines({ runs, certificates }: PassedRuns): readonly s
 }
 
 function reservation(passed: PassedRuns): string {
-  const required = isAccepted(passed) ? "" : ", and a certificate is required";
+  const required = isAccepted(passed) ? "" : ", and that cause is not accepted";
   return `but ${whyUncertified(passed)}${required}`;
 }
 

@@ -64,7 +64,7 @@ Examples:
   lockstep fuzz --replay ${FAILURE_FOLDER}/failure-seed-3.schedule.json
 
 Exit codes: 0 nothing wrong was found, also with --forget; 1 something wrong was found, also with
---forget, or a required certificate is missing; 2 bad usage or input; 3 TLC was asked for and there
+--forget, or UNCERTIFIED is not accepted; 2 bad usage or input; 3 TLC was asked for and there
 is no Java, or a history is too large to check for linearizability (--json: "verdict": "undecided").
 With --exec: 2 also without a verdict, as when most runs end early after an allowed failure.
 With --maelstrom and --labrpc: 2 also if the node does not start or its messages cannot be read;

@@ -85,7 +85,7 @@ export const EXEC_OPTIONS = {
   "exec COMMAND": "run the Raft behind this adapter, by default with 3 to 5 servers",
   strict: "fail also where the Raft differs from the paper in a safe way",
   "allow NAME...":
-    "accept a failure that you know, by the name that its report gives: a rule, a safe design, an assumption, a liveness check or the place of an exception. The proof covers no run that breaks a rule",
+    "accept a failure that you know, by the name that its report gives: a rule, a safe design, an assumption, a cause of UNCERTIFIED, a liveness check or the place of an exception. The proof covers no run that breaks a rule",
   "require-certificate": "the default; it changes nothing",
   "harm-moves N": `after a broken rule, try up to N more steps to cause harm, such as a lost
     entry (100000; with --replay 0)`,

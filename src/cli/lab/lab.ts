@@ -12,8 +12,8 @@ import { writeSkeleton } from "./new.ts";
 import { testLab } from "./test.ts";
 
 const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order,
-and stops at a failure. See docs/teach.md. "grade" gives points to the work of many students, and
-"autograder" writes that grader for Gradescope. See docs/teach.md.
+and stops at a failure. "grade" gives points to the work of many students, and "autograder" writes
+that grader for Gradescope. See docs/teach.md.
 
 Stages: ${STAGES.map(({ name }) => name).join(", ")}
 

@@ -30,7 +30,7 @@ const NEXT_STEPS = [
   [keepWhole("  npx lockstep model First"), "test your edit of spec/Raft.tla"],
   [keepWhole("  npx lockstep prove Code"), `prove all ${ACTIONS.length} actions of src/core`],
   ["  docs/change-the-spec.md", "try an idea, also on real servers"],
-  ["  docs/record.md", "check your own Raft"],
+  ["  docs/README.md", "test your own Raft"],
 ];
 
 /** The results and the verdict come last, so that they are on the screen at the end. */

@@ -54,8 +54,8 @@ function saysPassed(text: string, passed: RegExp, failed: RegExp): boolean | und
 }
 
 /** The verdicts that go with the exit code 0, and those that go with any other. */
-const PASSES = "(PASSED|UNCERTIFIED(:|  )(?!.*certificate is required))";
-const FAILS = "(FAILED|NO VERDICT|UNCERTIFIED.*certificate is required)";
+const PASSES = "(PASSED|UNCERTIFIED(:|  )(?!.*cause is not accepted))";
+const FAILS = "(FAILED|NO VERDICT|UNCERTIFIED.*cause is not accepted)";
 
 const byWords = (text: string, start = "^") =>
   saysPassed(text, new RegExp(start + PASSES, "m"), new RegExp(start + FAILS, "m"));

@@ -49,6 +49,11 @@ test("begins the command of a question with its own name", async () => {
   expect(stdout).toMatch(/then run +node lockstep.mjs check --late-start /);
 });
 
+test("has the short help of check", async () => {
+  const { stdout } = await lockstep(["check", "--help"]);
+  expect(stdout).toMatch(/^Options:\n {2}--allow .*--help --verbose\n$/ms);
+});
+
 test("is also the program of the threads that check large folders", async () => {
   const worker = new Worker(join(folder, "lockstep.mjs"), { workerData: "checks traces" });
   worker.postMessage({ files: [join(folder, "steps.ndjson")], execution: null, rules: null });

@@ -32,6 +32,20 @@ test("--verbose counts the hard situations of a failure", async () => {
   expect(report).toContain("    never  a leader replaces entries\n");
 });
 
+test("no line for --expect is proposed that would accept two leaders in every run", async () => {
+  const folder = newFolder();
+  const twoLeaders = [...ELECTED, ask("c", "b", 1), vote("b", "c", 1), append("c", "b", 1, [])];
+  const header = { format: "lockstep-raft-wire", version: 1, servers: ["a", "b", "c"] };
+  for (const [seed, lines] of [twoLeaders, twoLeaders.slice(0, -1)].entries()) {
+    const text = [header, ...lines.flat()].map((it) => `${JSON.stringify(it)}\n`).join("");
+    writeFileSync(join(folder, `seed-${seed}.ndjson`), text);
+    writeFileSync(join(folder, `seed-${seed}.steps`), "lockstep chaos steps");
+  }
+  const { stdout } = await lockstepAgain(["check", folder]);
+  expect(stdout).toContain("OneLeaderPerTerm");
+  expect(stdout.match(/^ {2}\* {2}\S+/gm)).toEqual(["  *  VoteIsFree"]);
+});
+
 test("another file with that name changes nothing", async () => {
   expect(await checkWithSteps("my own notes", "--verbose")).not.toMatch(
     /\[chaos\]|hard situations/,

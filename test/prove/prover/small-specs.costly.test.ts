@@ -106,16 +106,18 @@ test("proves true claims, and none that is false or has no value", async () => {
     "(Len(queue) > 0 => queue[1] = queue[1]) /\\ queue[1] = queue[1]",
     "Len(SubSeq(queue, 1, 2)) = 2",
     "(CHOOSE n \\in 1 .. 2 : TRUE) = 2",
-    "(CHOOSE n \\in {1, 2} : \\A k \\in {1, 2} : n < k) = 1",
-    "(CHOOSE n \\in 4 .. Limit : \\A k \\in 4 .. Limit : n <= k) = 4",
     "(ENABLED (queue' = <<queue[2]>>)) \\/ TRUE",
     "Cardinality({Nil}) = Cardinality({Nil})",
     "CASE Limit > 0 -> TRUE [] Limit > 1 -> TRUE",
     "(CASE Limit > 0 -> 1 [] Limit > 1 -> 2) = 1",
     "(CASE Limit = 0 -> 1 [] Limit = 3 -> 2) = 2",
   ];
+  const lacksBoth = [
+    "(CHOOSE n \\in {1, 2} : \\A k \\in {1, 2} : n < k) = 1",
+    "(CHOOSE n \\in 4 .. Limit : \\A k \\in 4 .. Limit : n <= k) = 4",
+  ];
   const claims = Object.fromEntries(
-    [...holds, ...fails, ...lacksValue].map((f, k) => [`C${k}`, f]),
+    [...holds, ...fails, ...lacksValue, ...lacksBoth].map((f, k) => [`C${k}`, f]),
   );
   const file = writeProof({
     ...claims,
@@ -126,8 +128,8 @@ test("proves true claims, and none that is false or has no value", async () => {
   const { notProved } = await prove(await treeOf(file), { ...Z3, attempts: 1 });
   const lost = (why: string) =>
     notProved.filter(({ action }) => action === why).map(({ lemma }) => claims[lemma]);
-  expect(lost("follows")).toEqual(fails);
-  expect(lost("defined")).toEqual(lacksValue);
+  expect(lost("follows")).toEqual([...fails, ...lacksBoth]);
+  expect(lost("defined")).toEqual([...lacksValue, ...lacksBoth]);
 });
 
 test("a switch has both values in the initial state too", async () => {

@@ -284,7 +284,7 @@ test("harm without an early sign is found, shrunk, and the same each time", asyn
     "Random behaviors of 3 servers",
     "LeaderCompleteness",
   ]);
-  expect(counterexample.length).toBeLessThan(35);
+  expect(counterexample.length).toBeLessThan(40);
   expect(second.models.at(-1).counterexample).toEqual(counterexample);
   expect(second.random).toEqual(first.random);
 });

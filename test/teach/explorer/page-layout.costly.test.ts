@@ -191,7 +191,9 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
 
   test("the first lesson has few controls and no property, and leaving it shows all", async () => {
     page = await chromium.open("#lesson=why&page=1", { width: 1280, height: 720 });
-    const controls = page.locator("button:enabled, select, input, a, summary");
+    // Each page links to the front page and to the manual.
+    const links = 'a:not([href="#home"], [href="#manual"])';
+    const controls = page.locator(`button:enabled, select, input, summary, ${links}`);
     expect(await controls.count()).toBeLessThanOrEqual(7);
     expect(await page.locator(".property-button").count()).toBe(0);
     await page.getByRole("button", { name: "leave the lesson" }).click();

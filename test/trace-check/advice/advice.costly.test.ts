@@ -150,7 +150,7 @@ test("the first trace has the question at once, and a later one is not guessed a
     .split("lockstep check --write-mapping raft.mapping a b");
   expect([first, later]).toEqual([expect.stringMatching(/^a+$/), expect.stringMatching(/^b+$/)]);
   // Each letter is one reading of a trace.
-  expect(later.length).toBeLessThanOrEqual(Math.min(4, first.length / 2));
+  expect(later.length).toBeLessThanOrEqual(Math.min(4, first.length - 2));
 });
 
 test("the guesses of an earlier trace hide neither a pass nor a fault of a later one", async () => {

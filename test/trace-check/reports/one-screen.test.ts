@@ -68,9 +68,10 @@ test("90 traces with seven causes get 40 lines, and each cause stands once with 
     .join("\n")
     .split(/^(?=FAILED {2}|NO VERDICT {2}|assumed: |no certificate: |seen: )/m);
   for (const cause of Object.keys(causes)) {
-    const own = entries.filter((entry) => entry.includes(cause));
+    const own = entries.filter((entry) => entry.replace(/^ {2}at stake .*/m, "").includes(cause));
     expect(own, cause).toEqual([expect.stringMatching(/instead|to do/)]);
   }
+  expect(entries.find((it) => it.includes("lateStart"))).toMatch(/at stake .*IsMajority/);
 });
 
 test("the example of a cause is one with harm, if there is one", async () => {

@@ -203,8 +203,12 @@ export function questionText(
     `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
     ...labelled("where", [locationText(fault) + countOthers(others)]),
   ];
-  // The advice for a question is clear by itself. That for invalid input needs the problem.
-  if (length === "brief" && atStake !== undefined) return [...start, ...advice, ""].join("\n");
+  // The advice for a question is clear by itself. That for a guess or invalid input needs the problem.
+  if (length === "brief" && atStake !== undefined && cause !== "unconfirmedGuess") {
+    // The check believes an option that answers, so the user must see what a wrong one would hide.
+    const risk = remedy?.includes(" --") ? labelled("at stake", [atStake]) : [];
+    return [...start, ...risk, ...advice, ""].join("\n");
+  }
   return [
     ...start,
     ...labelled("what", [what]),

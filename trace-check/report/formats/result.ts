@@ -66,7 +66,7 @@ export interface MappingProposal {
 /** Why a check fails, although no single trace causes it. */
 export interface OtherFailure {
   /**
-   * The required coverage or a required certificate is missing, or an error has stopped the check.
+   * The required coverage is missing, UNCERTIFIED is not accepted, or an error has stopped the check.
    */
   readonly kind: "coverage" | "certificate" | "stopped";
   /** The first path that was named, for reports that need a file. */

@@ -30,7 +30,7 @@ const RULES = Object.entries({
     "Coverage is required, but an action never occurs, or a rule is always true or always false.",
   stopped: "An error has stopped the check.",
   uncertified: "Nothing failed, but no certificate was found. The Raft may be right or wrong.",
-  certificate: "A trace has no certificate, and one is required.",
+  certificate: "A trace is UNCERTIFIED, and its cause is not accepted.",
 }).map(([id, text]) => ({
   id,
   shortDescription: { text },

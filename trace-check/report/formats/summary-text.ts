@@ -73,8 +73,11 @@ export function failureSummary(result: CheckResult, options: TextOptions): strin
   const { style = PLAIN, isVerbose = false, followsCauses = false } = options;
   const isShort = followsCauses && !isVerbose;
   const hasTraces = result.traces > 0;
+  const entries = proposeEntries(result, isVerbose);
+  // A brief report keeps its causes together, and has no room for a paragraph of its own.
+  const isTight = isShort && isBrief(result);
   const lines = [
-    ...(isShort ? offerMore(result) : []),
+    ...(isShort && !isTight ? offerMore(result) : []),
     ...(hasTraces ? describeUncertified(result, isVerbose, style) : []),
     ...(hasTraces ? describeLimits(result, isVerbose) : []),
     ...(hasTraces ? allowedLines(result.allowed).map(printable) : []),
@@ -82,12 +85,13 @@ export function failureSummary(result: CheckResult, options: TextOptions): strin
     ...(isShort ? summarizeNotes(result) : []),
     ...(hasTraces ? describeExpectations(result) : []),
     ...(isShort ? listExpected(result) : []),
+    ...(isTight ? [...entries, ...offerMore(result)] : []),
     verdictLine(result, style),
   ];
   return joinParagraphs([
     ...(hasTraces ? detailsOf(result, isVerbose) : []),
     isShort ? [] : tabulateRows(result, isVerbose),
-    proposeEntries(result, isVerbose),
+    isTight ? [] : entries,
     lines,
   ]);
 }

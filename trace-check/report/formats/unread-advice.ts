@@ -43,7 +43,7 @@ const OWN_NAME = /^(the field|messages of the type) /;
 
 /** What a short report says about such names. */
 export const OWN_NAMES_ADVICE =
-  "That is fine, unless one holds a term, a vote, entries or a commit index";
+  "That is fine, unless one holds a term, a vote, entries, a commit index or a digest";
 
 /** The kinds that are worth a look. */
 export function listUnusual(kinds: readonly string[]): readonly string[] {

@@ -59,7 +59,7 @@ export function* doubtIdleEntries(
   const notes = idle.filter((it) => it !== wrong && !ofFile.includes(it.rule)).map(describe);
   if (wrong === undefined) return { notes };
 
-  // A single misspelled entry leaves a trace its exit code 0, unless it hides a failure.
+  // A single misspelled entry is invalid input only if it hides a failure.
   const isInvalid =
     wrong.meant !== null &&
     (ofFile.length > 0 || !passes(trial) || (yield* failsIfCorrected(wrong, guessed, trials)));

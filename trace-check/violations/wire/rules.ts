@@ -44,7 +44,8 @@ export const WIRE_RULES = {
     reads: ["vote"],
     section: "5.2",
     sentence: "A server must vote for at most one candidate in a term.",
-    instead: "It should persist votedFor before it replies, and clear it only in a later term.",
+    instead:
+      "It should check votedFor, persist it before it replies, and clear it only in a later term.",
     hint: `${PRE_VOTES} ${RESTARTS}`,
   },
   ClaimsOwnLog: {

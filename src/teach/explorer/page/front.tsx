@@ -40,7 +40,7 @@ export function Front() {
             The lab tests it in TypeScript, Python or Go, and names the rule that it breaks.
           </li>
           <li>
-            <a href="#manual=docs/record.md">Check a real Raft</a>
+            <a href="#manual">Check a real Raft</a>
             Drop its trace on this page. Lockstep checks every step, and nothing is uploaded.
             <OpenTrace />
           </li>

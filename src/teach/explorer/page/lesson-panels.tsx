@@ -157,7 +157,7 @@ function Manual() {
         <a href="#manual=docs/server.md">Run a cluster</a>
       </li>
       <li>
-        <a href="#manual=docs/record.md">Check your own Raft</a>
+        <a href="#manual">Check your own Raft</a>
       </li>
     </ul>
   );

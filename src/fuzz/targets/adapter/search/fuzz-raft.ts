@@ -199,7 +199,7 @@ function requirePass(report: FuzzReport, options: FuzzRaftOptions): FuzzReport {
   const verdict = `UNCERTIFIED: nothing went wrong, but ${why}`;
   if (!isAccepted(passed)) {
     const causes = listUncertified(passed.certificates.uncertified);
-    throw new Error([`${verdict}, and a certificate is required.`, ...causes].join("\n"), {
+    throw new Error([`${verdict}, and that cause is not accepted.`, ...causes].join("\n"), {
       cause: report,
     });
   }

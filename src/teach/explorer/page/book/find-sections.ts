@@ -64,7 +64,9 @@ export function findSections(sections: readonly Section[], query: string) {
     // The API has a heading for each name, and would hide the pages that explain.
     const weight = section.file.endsWith("api-reference.md") ? 0.2 : 1;
     const isPageOfQuery = section.isFirst && words.every((word) => title.includes(word));
-    const sum = scores.reduce((all, score) => all + score, isPageOfQuery ? PAGE_BONUS : 0);
+    // Of two such pages, the one with the shorter title is the more general.
+    const bonus = isPageOfQuery ? PAGE_BONUS * (1 + words.join(" ").length / title.length) : 0;
+    const sum = scores.reduce((all, score) => all + score, bonus);
     return [{ ...section, excerpt, score: weight * sum }];
   });
   return found.sort((one, other) => other.score - one.score);
