@@ -1,9 +1,11 @@
 /** `lockstep model` in a copy of the clone, with edits that last until the test ends. */
 import { readFileSync } from "node:fs";
+import { relative } from "node:path";
 import type { Answer } from "../../../src/cli/model/first/answer.ts";
 import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
-import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { ROOT } from "../../cli/program.ts";
 import { useCopiedClone } from "../../tools/copied-clone.ts";
 import { applyAll, define, type SpecEdit } from "./text-edits.ts";
 
@@ -13,7 +15,7 @@ export function useEditedClone() {
   const clone = useCopiedClone();
   const editSpec = (edit: SpecEdit): void => {
     for (const [module, steps] of Object.entries(edit)) {
-      const path = `spec/${module}.tla`;
+      const path = relative(ROOT, specFile(`${module}.tla`));
       const edited = applyAll(readFileSync(clone.locate(path), "utf8"), steps);
       clone.edit(path, /[\s\S]+/, edited.replaceAll("$", "$$$$"));
     }

@@ -1,6 +1,5 @@
 /** Which models `lockstep model First` chooses for an edit, and which edits stay unchecked. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { findOtherChecks } from "../../../src/cli/model/first/other-checks.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
@@ -8,7 +7,7 @@ import { digestOwnFiles } from "../../../src/tla/model-check/first/model-edits.t
 import { planFirst } from "../../../src/tla/model-check/first/plan.ts";
 import { readSpecEdits } from "../../../src/tla/model-check/first/spec-edits.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
-import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
+import { specFile, specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { applyAll, before, extend, type SpecEdit, swap, within } from "./text-edits.ts";
 
 const { folder, remove } = makeScratchFolder("lockstep-test-");
@@ -18,7 +17,7 @@ cpSync(specFolders()[0] as string, folder, { recursive: true });
 /** A name in `edit` may be that of a `.cfg` too. */
 function plan(edit: SpecEdit) {
   for (const [module, steps] of Object.entries(edit)) {
-    const file = join(folder, module.endsWith(".cfg") ? module : `${module}.tla`);
+    const file = specFile(module.endsWith(".cfg") ? module : `${module}.tla`, specFolders(folder));
     const text = readFileSync(file, "utf8");
     writeFileSync(file, applyAll(text, steps));
     onTestFinished(() => writeFileSync(file, text));

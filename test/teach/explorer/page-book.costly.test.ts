@@ -96,7 +96,7 @@ describe.skipIf(CHROMIUM === null)(`the book in Chromium${WITHOUT_CHROMIUM}`, ()
       .getByRole("navigation", { name: "Pages" })
       .getByRole("link", { name: "The theorems" })
       .click();
-    await page.getByRole("heading", { name: "Cite it" }).waitFor();
+    await page.getByRole("heading", { name: "What each rule is needed for" }).waitFor();
     await page.getByRole("searchbox").fill("z3 xyzzy");
     await page.getByText("No section has all these words.").waitFor();
     await page.getByRole("searchbox").fill("Z3 wheel");

@@ -5,7 +5,6 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
 import { keepWhole } from "../../../support/keep-whole.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
-import { COPIES_FILE } from "../../edits/accepted.ts";
 import { RefusedError } from "../../engine/errors.ts";
 import { requireUtf8 } from "../../setup/read-modules.ts";
 import { findFile, foldersAround, specFolders } from "../../setup/spec-folders.ts";
@@ -94,10 +93,13 @@ export function findCustomModel(
   }
 }
 
+/** Other projects have a Raft.tla, but not all of these. A copy may lack all that is no module. */
+const OWN_MODULES = ["Raft.tla", "RaftProperties.tla", "ForgottenRules.tla"];
+
 /** The folders of a whole copy of `spec/`. Another project may also have a folder `models`. */
 function copyAround(folder: string): readonly string[] {
   const around = foldersAround(folder);
-  return findFile(COPIES_FILE, around) === undefined ? [] : around;
+  return OWN_MODULES.every((name) => findFile(name, around)) ? around : [];
 }
 
 function readJar(jar: string): string {
