@@ -93,8 +93,8 @@ export function findCustomModel(
   }
 }
 
-/** Other projects have a Raft.tla, but not all of these. A copy may lack all that is no module. */
-const OWN_MODULES = ["Raft.tla", "RaftProperties.tla", "ForgottenRules.tla"];
+/** Other projects have a Raft.tla, but not both of these. A copy may lack all that is no module. */
+const OWN_MODULES = ["Raft.tla", "RaftProperties.tla"];
 
 /** The folders of a whole copy of `spec/`. Another project may also have a folder `models`. */
 function copyAround(folder: string): readonly string[] {
