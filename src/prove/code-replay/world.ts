@@ -259,8 +259,8 @@ export class World {
     return all.filter((datum) => this.where(i, datum, () => this.holds(holds)));
   }
 
-  /** A symbol of the prover's `define`: a truth value, a set of servers, or the greatest number. */
-  #defined(sort: Sort, { bound, body }: NonNullable<Term["meaning"]>, data: Datum[]): Datum {
+  /** A symbol of the prover's `define`: a truth value, a set of servers, or the greatest or least number. */
+  #defined(sort: Sort, { use, bound, body }: NonNullable<Term["meaning"]>, data: Datum[]): Datum {
     const free = body.free.filter((each) => !bound.includes(each));
     // Gives each free variable its argument, in the order of `define`, and then evaluates the body.
     const from = (index: number): Datum => {
@@ -268,7 +268,8 @@ export class World {
       if (parameter) return this.where(parameter, data[index] ?? null, () => from(index + 1));
       if (variable === undefined) return this.holds(body);
       const found = this.each(bound, body, () => this.value(variable));
-      return sort === "Servers" ? this.datumOf(sort, found) : (found.at(-1) ?? 0);
+      if (use === "servers") return this.datumOf(sort, found);
+      return found.at(use === "least" ? 0 : -1) ?? 0;
     };
     return from(0);
   }

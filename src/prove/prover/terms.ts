@@ -29,7 +29,7 @@ export interface Term {
    */
   readonly facts?: () => readonly Term[];
   /** What a symbol made by `define` stands for. It serves to evaluate the term without z3. */
-  readonly meaning?: { readonly bound: readonly Term[]; readonly body: Term };
+  readonly meaning?: { readonly use: Use; readonly bound: readonly Term[]; readonly body: Term };
 }
 
 /** The translation does not support a construct. `withLocation` adds the location. */
@@ -207,26 +207,32 @@ export function digest(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 24);
 }
 
+const SORT_OF_USE = { truth: "Bool", servers: "Servers", greatest: "Int", least: "Int" } as const;
+
+/** What a defined symbol stands for: the value of its body, or something of the values that meet it. */
+export type Use = keyof typeof SORT_OF_USE;
+
 /**
  * A symbol that depends on the variables of `body` other than `bound`. Equal bodies get the same
- * symbol, so each sort has one use: a truth value, a set of servers, the greatest of some numbers.
- * A second use of a sort would give one symbol two meanings, whose facts could contradict each other.
+ * symbol for the same use. So each new meaning needs its own use. Otherwise one symbol would have two
+ * meanings, whose facts could contradict each other.
  *
  * @param fact says what the symbol means, for all `vars`: its arguments, and then `bound`. z3 takes
  * this for granted, so some value of the symbol must make it true.
  */
 export function define(
-  sort: Sort,
+  use: Use,
   bound: readonly Term[],
   body: Term,
   fact: (symbol: Term, vars: readonly Term[]) => Term,
 ): Term {
   const free = body.free.filter((each) => !bound.includes(each));
   const vars = [...free, ...bound];
-  const name = `def-${digest(`${sort} ${free.length} ${canonical(forall(vars, body))}`)}`;
+  const sort = SORT_OF_USE[use];
+  const name = `def-${digest(`${use} ${free.length} ${canonical(forall(vars, body))}`)}`;
   const symbol: Term = {
     ...call(name, sort, free, () => conjuncts(fact(symbol, vars))),
-    meaning: { bound, body },
+    meaning: { use, bound, body },
   };
   return symbol;
 }

@@ -31,7 +31,6 @@ import {
   forall,
   implies,
   int,
-  le,
   not,
   or,
   string,
@@ -315,12 +314,13 @@ type Body = (element: Value) => Value;
 /**
  * `CHOOSE x \in domain : property(x)`. TLA+ does not say which element is chosen if several have
  * the property, or none. So the result is the greatest element, or the least if the property says so
- * word for word, with the need that it is the only one with the property. Without that need, `CHOOSE n \in 1 .. 2 : TRUE` would be proved to be 2.
+ * word for word, with the need that it is the only one with the property. Without that need,
+ * `CHOOSE n \in 1 .. 2 : TRUE` would be proved to be 2.
  */
 function chooseExtreme(domain: V.SetValue, property: Body): Term {
   const anyNumber = variable("Int");
-  const written = findWrittenOrder(domain, property, anyNumber);
-  const chosen = V.extreme(domain, written ?? le);
+  const written = findWrittenEnd(domain, property, anyNumber);
+  const chosen = V.extreme(domain, written ?? "greatest");
   // Here the need holds by its form, so z3 need not show it in each obligation again. The first test
   // is essential: an empty set has no such element, whatever the property says.
   if (V.isNeverEmpty(domain) && written !== undefined) return chosen;
@@ -332,23 +332,25 @@ function chooseExtreme(domain: V.SetValue, property: Body): Term {
   return chosen;
 }
 
-const ORDERS: readonly V.Order[] = [le, (a, b) => le(b, a)];
+const ENDS: readonly V.End[] = ["greatest", "least"];
 
 /**
- * The order in which the property says that `element` is the last one, as in `\A y \in domain :
+ * The end of the set at which the property says that `element` is, as in `\A y \in domain :
  * y <= element`. It also collects the needs of the property, for all values of the variable `element`.
  */
-function findWrittenOrder(domain: V.SetValue, property: Body, element: Term): V.Order | undefined {
+function findWrittenEnd(domain: V.SetValue, property: Body, element: Term): V.End | undefined {
   const written = under(domain.has(element), () => V.ofSort("Bool", property(element)), [element]);
-  const sayIsLast = (isWithin: V.Order) =>
-    V.every(domain, (each) => isWithin(V.ofSort("Int", each), element));
-  return ORDERS.find((order) => canonical(written) === canonical(sayIsLast(order)));
+  const sayIsLast = (end: V.End) =>
+    V.every(domain, (each) => V.IS_WITHIN[end](V.ofSort("Int", each), element));
+  return ENDS.find((end) => canonical(written) === canonical(sayIsLast(end)));
 }
 
 /** A condition is copied into each part of a value. One with a quantifier gets a name first. */
 function withoutQuantifier(condition: Term): Term {
   if (!condition.text.includes("(forall")) return condition;
-  return define("Bool", [], condition, (name, vars) => forall(vars, eq(name, condition), [[name]]));
+  return define("truth", [], condition, (name, vars) =>
+    forall(vars, eq(name, condition), [[name]]),
+  );
 }
 
 /**

@@ -255,7 +255,7 @@ export function termOf(s: SetValue): Term {
   if (s.term !== undefined) return s.term();
   const element = variable("Node");
   const body = and(SERVER.has(element), s.has(element));
-  return define("Servers", [element], body, (symbol, vars) =>
+  return define("servers", [element], body, (symbol, vars) =>
     forall(vars, eq(member(element, symbol), body), [[member(element, symbol)]]),
   );
 }
@@ -285,15 +285,19 @@ export function cardinality(s: SetValue): Term {
   return call("size", "Int", [termOf(s)]);
 }
 
-/** Whether `a` is not beyond `b`, in the direction of the extreme that is sought. */
-export type Order = (a: Term, b: Term) => Term;
+/** For each end of a set of numbers: whether `a` is not beyond `b`. */
+export const IS_WITHIN = { greatest: le, least: (a: Term, b: Term) => le(b, a) };
 
-/** The last element of a part of an interval, in an order. Of an empty set, it is an unknown number. */
-export function extreme(elements: SetValue, isWithin: Order): Term {
+/** An end of a set of numbers. */
+export type End = keyof typeof IS_WITHIN;
+
+/** That end of a part of an interval. Of an empty set, it is an unknown number. */
+export function extreme(elements: SetValue, end: End): Term {
+  const isWithin = IS_WITHIN[end];
   // Nat has no greatest element. The fact below would be false for it, and would prove every claim.
   if (elements.isBounded !== true) uncovered("CHOOSE from anything but a part of an interval");
   const element = variable("Int");
-  return define("Int", [element], elements.has(element), (symbol, vars) => {
+  return define(end, [element], elements.has(element), (symbol, vars) => {
     if (!isNeverEmpty(elements)) {
       return forall(
         vars,

@@ -157,7 +157,7 @@ export class Interpretation {
         const outer = cell.value;
         const found = all();
         cell.value = outer;
-        return sort === "Int" ? (found.at(-1) ?? 0) : new Set(found);
+        return sort === "Int" ? (found.at(meaning.use === "least" ? 0 : -1) ?? 0) : new Set(found);
       };
     }
     const args = term.args.map(this.#compiled);

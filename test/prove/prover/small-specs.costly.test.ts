@@ -89,6 +89,7 @@ test("proves true claims, and none that is false or has no value", async () => {
   ];
   const fails = [
     "Limit >= 4",
+    "(CHOOSE n \\in 1 .. Limit : \\A k \\in 1 .. Limit : n <= k) = (CHOOSE n \\in 1 .. Limit : \\A k \\in 1 .. Limit : k <= n)",
     "(CHOOSE n \\in {1, 2} : \\A k \\in {1, 2} : n <= k) = 2",
     "(CASE Limit = 3 -> 1 [] OTHER -> 2) = 2",
     "~IsFast",

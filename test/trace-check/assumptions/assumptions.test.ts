@@ -53,7 +53,7 @@ test.for(NAMES.filter((name) => name !== "unreadTrace"))(
 
 test.for(FORMATS)("the format %s names an assumption and its bug", async (format) => {
   const { stdout, stderr } = await check("--format", format, locate("fallenTerm"));
-  expect(stdout + stderr).toContain(ASSUMPTIONS.fallenTerm.bug);
+  expect((stdout + stderr).replaceAll(/\s+/g, " ")).toContain(ASSUMPTIONS.fallenTerm.bug);
 });
 
 test.for([

@@ -50,8 +50,8 @@ test.each<[name: string, verdict: string, parses: number, write: () => Line[]]>(
   ["late calls with a lost line", "UNCERTIFIED", 7, () => beginLate(loseLine(write("handlers")))],
   ["late calls with a fault", "FAILED", 7, () => beginLate(write("handlers", { fails: true }))],
   ["messages", "PASSED", 1, () => write("wire")],
-  ["messages with a fault", "FAILED", 4, () => write("wire", { fails: true })],
-  ["messages with an invalid line", "NO VERDICT", 4, () => [...write("wire"), INVALID]],
+  ["messages with a fault", "FAILED", 1, () => write("wire", { fails: true })],
+  ["messages with an invalid line", "NO VERDICT", 1, () => [...write("wire"), INVALID]],
   ["messages with a skipped index", "UNCERTIFIED", 1, () => [...write("wire"), ...SKIPS_AN_INDEX]],
 ])("%s are %s, and a line is parsed %i times", async (_, verdict, parses, writeLines) => {
   expect(await countParses(writeLines())).toEqual({ verdict, parses });
