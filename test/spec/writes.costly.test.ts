@@ -9,7 +9,7 @@ import { sampled } from "../sample.ts";
 const MODELS = readManifest().filter(({ module }) => module === "MCWrites");
 const FAILING = MODELS.filter(({ expected }) => expected !== "pass");
 
-const OVERRIDE = /^ +\w+ <- (AnyOrder|ReplyBefore\w+|KeptUpToPrevious)\n/gm;
+const OVERRIDE = /^ +\w+ <- (AnyOrder|ReplyBefore\w+|KeptUpToPrevious|NeverRepairs)\n/gm;
 const textOf = ({ config }: Model) => readDocument(`spec/models/${config}`);
 
 const compiler = new ModelCompiler((why) => Promise.reject(why));
@@ -33,5 +33,8 @@ test("each rule of the order has a model that fails without it", () => {
   const [, order = ""] = /^Precedes\(a, b\) ==(.*?)\n\n/ms.exec(spec) ?? [];
   const rules = order.match(/\w+(?=\(a, b\))/g) ?? [];
   expect(rules).toContain("TermBeforeEntries");
-  for (const rule of rules) expect(FAILING.map(textOf).join()).toContain(`  ${rule} <- `);
+  // That rule matters only if the members change. The book's LostMembers fails without it.
+  const ofFixedMembers = rules.filter((rule) => rule !== "SnapshotBeforeDelete");
+  for (const rule of [...ofFixedMembers, "RepairsLog"])
+    expect(FAILING.map(textOf).join()).toContain(`  ${rule} <- `);
 });

@@ -36,19 +36,17 @@ describe.each(PAGES_WITH_MODELS)("%s", (file) => {
     }
   });
 
-  test.runIf(CHAPTER_FILES.includes(file))(
-    "has a figure, a lesson, and exercises with answers",
-    () => {
-      expect(blocks.map(({ kind }) => kind)).toContain("figure");
-      expect(textOf(file)).toContain("](lessons.md#");
-      const exercises = [...textOf(file).matchAll(/\*\*Exercise (\w+)\.\*\*[\s\S]*?```sh\n(.+)/g)];
-      expect(exercises).not.toEqual([]);
-      for (const [, exercise, command = ""] of exercises) {
-        const withAnswer = new RegExp(`^${command.replace(/\b(N|NAME|RULE)\b/, "\\w+")}$`);
-        expect(ANSWERS.find((answer) => answer.exercise === exercise)?.command).toMatch(withAnswer);
-      }
-    },
-  );
+  if (!CHAPTER_FILES.includes(file)) return;
+  test("has a figure, a lesson, and exercises with answers", () => {
+    expect(blocks.map(({ kind }) => kind)).toContain("figure");
+    expect(textOf(file)).toContain("](lessons.md#");
+    const exercises = [...textOf(file).matchAll(/\*\*Exercise (\w+)\.\*\*[\s\S]*?```sh\n(.+)/g)];
+    expect(exercises).not.toEqual([]);
+    for (const [, exercise, command = ""] of exercises) {
+      const withAnswer = new RegExp(`^${command.replace(/\b(N|NAME|RULE)\b/, "\\w+")}$`);
+      expect(ANSWERS.find((answer) => answer.exercise === exercise)?.command).toMatch(withAnswer);
+    }
+  });
 });
 
 test("each sign of TLA+ is explained in the first chapter that shows it, or earlier", () => {

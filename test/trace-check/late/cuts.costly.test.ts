@@ -74,6 +74,12 @@ test.each(Object.entries(SOURCES))("harm after a cut fails: %s", async (_, sourc
     );
 });
 
+/**
+ * No line limits this leader's term before the start. So it may have applied what a later leader has
+ * committed without it, and then it owes no copy.
+ */
+const SAFE_IF_LATE = "a leader's pre-vote has the entries that it has applied by counting itself";
+
 test("no unsafe twin gains a pass by the option", async () => {
   for (const [, name, run] of sample(
     ALL_TWINS,
@@ -81,5 +87,5 @@ test("no unsafe twin gains a pass by the option", async () => {
   ))
     expect
       .soft((await checkTraces({ lines: run(false).lines }, { lateStart: true })).certified, name)
-      .toBe(false);
+      .toBe(name === SAFE_IF_LATE);
 });

@@ -62,11 +62,16 @@ test("even a short trace says what its check is doing", async () => {
     (it) => `${JSON.stringify(it)}\n`,
   );
   const texts: string[] = [];
+  let describe = () => "";
   const options = {
     engine: createFileEngine(1),
-    onStage: (text: () => string) => texts.push(text()),
+    onStage: (text: () => string) => {
+      describe = text;
+      texts.push(text());
+    },
   };
   await checkPaths([{ file: "run", content: Buffer.from(lines.join("")) }], options);
-  expect(texts).toContain("run: checking the lines, pass 1: read 21 of 21 lines");
-  expect(texts.join()).toMatch(/looking for harm.*, pass 2/);
+  expect(texts).toEqual(["run: surveying the lines, pass 1: read 21 of 21 lines"]);
+  // The trace is read once. A timer that asks again gets the later activity.
+  expect(describe()).toMatch(/^run: looking for harm/);
 });

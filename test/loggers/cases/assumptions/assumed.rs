@@ -1,4 +1,7 @@
 #[allow(dead_code)]
+#[path = "raft_chaos.rs"]
+mod chaos;
+#[allow(dead_code)]
 #[path = "rust/check.rs"]
 mod check;
 
