@@ -73,5 +73,5 @@ test("even a short trace says what its check is doing", async () => {
   await checkPaths([{ file: "run", content: Buffer.from(lines.join("")) }], options);
   expect(texts).toEqual(["run: surveying the lines, pass 1: read 21 of 21 lines"]);
   // The trace is read once. A timer that asks again gets the later activity.
-  expect(describe()).toMatch(/^run: looking for harm/);
+  expect(describe()).toMatch(/^run: finding the lines for the report/);
 });

@@ -1,4 +1,6 @@
 #[allow(dead_code)]
+mod raft_trace;
+#[allow(dead_code)]
 #[path = "raft_chaos.rs"]
 mod chaos;
 #[allow(dead_code)]
