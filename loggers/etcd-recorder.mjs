@@ -1,5 +1,5 @@
 // Records the Raft messages of an unchanged etcd as a wire trace for `lockstep check`. It is a proxy
-// between the members, and needs only Node 20. loggers/record-etcd.md of Lockstep has the steps.
+// between the members, and needs only Node 26. loggers/record-etcd.md of Lockstep has the steps.
 //
 // The trace has no keys and no values. It has their digests, under a random key that is not kept.
 // @ts-check
@@ -588,7 +588,7 @@ export class Recorder {
 
   /** Confirms changes and begins new parts, until the recording ends. @param {Job} job */
   async #follow(job) {
-    for (let attempts = 0; ; ) {
+    for (let attempts = 0; ;) {
       await sleep(POLL_MILLISECONDS, undefined, { signal: job.signal, ref: false });
       const { membership, bytes, waiting, stranger } = /** @type {Part} */ (this.#part);
       const isFull = bytes >= job.partBytes;

@@ -2,7 +2,8 @@
 # Gradescope runs this once, as root, when it builds the image. It expects Ubuntu 22.04 or 24.04.
 set -euo pipefail
 source "${LOCKSTEP_ROOT:-/autograder}/source/settings.sh"
-node_version=v20.20.2
+node_version=v26.15.1
+go_version=go1.27.5
 mkdir -p "$tools"
 
 install_packages() {
@@ -21,9 +22,25 @@ if ! node "$lockstep" --version || ! npm --version; then
   rm "$archive"
   hash -r
 fi
-python3 -c 'import sys; sys.exit(sys.version_info < (3, 8))' || install_packages python3
-# The package slices came with Go 1.21.
-go list slices || install_packages golang-1.22-go
+
+# Ubuntu's own Python and Go are older than those of the students.
+if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))'; then
+  install_packages software-properties-common gpg-agent
+  add-apt-repository -y ppa:deadsnakes/ppa
+  install_packages python3.15
+  mkdir -p "$tools/bin"
+  ln -sf /usr/bin/python3.15 "$tools/bin/python3"
+fi
+if ! go list -f '{{context.ReleaseTags}}' runtime | grep -qwF "${go_version%.*}"; then
+  command -v curl || install_packages curl ca-certificates
+  archive="$go_version.linux-$(dpkg --print-architecture).tar.gz"
+  cd "$tools"
+  curl -fsSLO "https://dl.google.com/go/$archive"
+  echo "$(curl -fsSL "https://dl.google.com/go/$archive.sha256")  $archive" | sha256sum -c -
+  tar -xzf "$archive" --no-same-owner
+  rm "$archive"
+fi
+hash -r
 
 id "$user" || useradd --create-home --shell /usr/sbin/nologin "$user"
 

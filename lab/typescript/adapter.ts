@@ -21,7 +21,7 @@ function whenReady(transfer: () => number): number {
 }
 
 function writeAll(file: number, bytes: Buffer): void {
-  for (let done = 0; done < bytes.length; ) done += whenReady(() => writeSync(file, bytes, done));
+  for (let done = 0; done < bytes.length;) done += whenReady(() => writeSync(file, bytes, done));
 }
 
 // Standard output carries the answers, so console.log goes to standard error.

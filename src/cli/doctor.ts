@@ -19,7 +19,7 @@ const HELP = `Checks what lockstep needs on this machine, and says how to get wh
 
 Usage: lockstep doctor [--json]
 
-Needed: Node (20.19, 22.12 or newer), Java (11 or newer), TLC (downloaded when it is first needed).
+Needed: Node (26 or newer), Java (25 or newer), TLC (downloaded when it is first needed).
 Optional: javac (part of a JDK), with which TLC reads traces faster; Go, for the comparison with
 etcd's raft in lockstep bench core; z3, for lockstep prove (downloaded when it is first needed);
 git, to work on lockstep itself.
@@ -95,7 +95,7 @@ async function examineJava(env: Environment): Promise<readonly Finding[]> {
     return [
       here("Java", `${text}, ${java}`),
       javac === undefined
-        ? absent("javac", "TLC reads traces as text, which is slower", "Install a JDK of Java 17.")
+        ? absent("javac", "TLC reads traces as text, which is slower", "Install a JDK of Java 25.")
         : here("javac", javac),
     ];
   } catch (error) {

@@ -13,9 +13,6 @@ export function tuneV8(): void {
   // If a few objects happen to live long, V8 puts all later ones of their kind into the old
   // generation. There they keep their whole step alive, which costs a third more time.
   setFlagsFromString("--no-allocation-site-pretenuring");
-  // Node 20 has only the slow optimiser, which takes longer than such a run does.
-  if (process.versions.node.startsWith("20."))
-    setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
 
 const LARGE_HEAP_BYTES = 300 * 1024 * 1024;
@@ -37,13 +34,6 @@ export function tuneForSearch(): void {
   setFlagsFromString("--no-wasm-dynamic-tiering");
   setFlagsFromString("--no-wasm-tier-up");
   setFlagsFromString("--no-parallel-scavenge");
-  // The parser and the compiler are done before they would gain from the optimiser.
-  optimiseLater();
-}
-
-/** For several short jobs in one process. Most of their functions never repay the optimiser. */
-export function optimiseLater(): void {
-  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
 }
 
 let collect: ((options: { type: "minor" }) => void) | undefined;
@@ -74,30 +64,8 @@ export async function loadCompiled<Module>(load: () => Promise<Module>): Promise
  * another program sets no flag.
  */
 export function tuneForServer(): void {
-  boundHeap();
-  if (process.versions.node.startsWith("20.")) optimiseSooner();
-}
-
-/**
- * Makes V8 collect garbage when the heap is twice its live size after the last full collection.
- * By default V8 allows up to four times, depending on the current speed of allocation and
- * collection. On a busy machine, the same load then takes twice as much memory in one hour as in
- * another.
- */
-function boundHeap(): void {
+  // By default the heap may grow to four times its live size, depending on the speed of allocation
+  // and collection. On a busy machine, the same load then takes twice as much memory in one hour as
+  // in another.
   setFlagsFromString("--heap-growing-percent=100");
-}
-
-/**
- * Node 20 has only the slow optimiser, which waits until a function has run for long. A server with
- * few clients would stay slow for its first tens of thousands of commands.
- */
-function optimiseSooner(): void {
-  // In bytes of executed bytecode. V8's own value is 66 KiB.
-  setFlagsFromString("--interrupt-budget=5000");
-  // A command passes through many small functions. With more of them inlined, one client gets its
-  // answers sooner.
-  setFlagsFromString("--max-inlined-bytecode-size=1000");
-  setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
-  setFlagsFromString("--min-inlining-frequency=0.02");
 }

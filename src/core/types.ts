@@ -106,9 +106,7 @@ export interface TimeoutNow extends MessageHeader {
 
 /** A request that only the leader of a term sends, and whose receiver becomes its follower. */
 export type LeaderRequest =
-  | AppendEntriesRequest
-  | InstallSnapshotRequest
-  | ConfirmLeadershipRequest;
+  AppendEntriesRequest | InstallSnapshotRequest | ConfirmLeadershipRequest;
 
 /** A message between two servers. */
 export type Message =

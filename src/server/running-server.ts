@@ -68,8 +68,7 @@ export type ServerEvent =
 
 /** The result of a transfer of leadership: the new leader, or why the transfer failed. */
 export type HandoverAnswer =
-  | { readonly refusal: null; readonly leader: ServerId }
-  | { readonly refusal: string };
+  { readonly refusal: null; readonly leader: ServerId } | { readonly refusal: string };
 
 /**
  * A running server, as the endpoints for clients and the embedding program use it. No method throws

@@ -44,7 +44,7 @@ function readResult(path: string): string {
   }
 }
 
-// By itself V8 takes 4.4 times here (Node 20).
+// By itself V8 may take more than four times as much here.
 test("the heap of lockstep serve stays within about twice what is alive", async () => {
   const flags = ["--id", "s1", "--cluster", "memory", "--folder", join(folder, "s1")];
   const serve = [

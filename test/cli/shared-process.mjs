@@ -1,9 +1,5 @@
 // Runs the built program as often as its parent asks, each time as if it were started anew.
 import { pathToFileURL } from "node:url";
-import { setFlagsFromString } from "node:v8";
-
-// For the reason that test/run/optimize-later.ts gives.
-setFlagsFromString("--interrupt-budget=1000000");
 
 // Each run listens for signals, and to the streams.
 for (const emitter of [process, process.stdout, process.stderr]) emitter.setMaxListeners(0);

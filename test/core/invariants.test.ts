@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   canCompactLog,
@@ -78,7 +78,7 @@ function move(cluster: Cluster, kind: number, pick: number): void {
   }
 }
 
-test("under faults, the invariants beside the fields hold, and no committed entry is written again", () => {
+test("under faults, the invariants beside the fields hold, and no committed entry is written again", async () => {
   const actions = new Set<string>();
   const moves = fc.array(fc.tuple(fc.nat(49), fc.nat(999)), { minLength: 400, maxLength: 400 });
   const holds = fc.property(fc.noBias(moves), (drawn) => {
@@ -103,6 +103,6 @@ test("under faults, the invariants beside the fields hold, and no committed entr
       collect(cluster);
     }
   });
-  fc.assert(holds, { seed: 1, numRuns: 60, endOnFailure: true });
+  await fc.assert(holds, { seed: 1, numRuns: 60, endOnFailure: true });
   expect([...actions].sort()).toEqual([...ACTIONS].sort());
 });

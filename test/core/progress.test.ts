@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { electionTimeout, heartbeat, propose, receive, type Server } from "../../src/core/index.ts";
 import { progressOf } from "../../src/core/progress.ts";
@@ -9,7 +9,7 @@ const MAX_IN_FLIGHT = 2;
 
 const MOVES = fc.array(fc.tuple(fc.nat(19), fc.nat(1000)), { minLength: 300, maxLength: 300 });
 
-test("the invariants of Progress hold while messages are lost, repeated and late", () => {
+test("the invariants of Progress hold while messages are lost, repeated and late", async () => {
   const seen = new Set<string>();
   const run = (moves: readonly (readonly [kind: number, pick: number])[]): void => {
     const matched = new Map<string, number>();
@@ -45,7 +45,7 @@ test("the invariants of Progress hold while messages are lost, repeated and late
       collect(cluster);
     }
   };
-  fc.assert(fc.property(MOVES, run), { seed: 1, numRuns: 50 });
+  await fc.assert(fc.property(MOVES, run), { seed: 1, numRuns: 50 });
   expect([...seen].sort()).toEqual(["0 in flight", "1 in flight", "2 in flight", "probed again"]);
 });
 

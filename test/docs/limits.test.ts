@@ -16,7 +16,7 @@ import { readDocument } from "./documents.ts";
 
 describe("a figure within a sentence is that of the code", () => {
   test.each([
-    ["README.md", "Java (11 or newer)", "src/tla/setup/java.ts", "OLDEST_JAVA = 11;"],
+    ["README.md", "Java (25 or newer)", "src/tla/setup/java.ts", "OLDEST_JAVA = 25;"],
     [
       "docs/server.md",
       "1 to 1,024 characters",

@@ -216,9 +216,9 @@ describe("the documents", () => {
 
   test("name the versions of Node and of the package that package.json has", () => {
     const { version, engines } = JSON.parse(readDocument("package.json"));
-    const [oldest, next] = [...engines.node.matchAll(/(\d+\.\d+)\.0/g)].map(([, minor]) => minor);
-    expect(readDocument("README.md")).toContain(`Node (${oldest}, ${next} or newer)`);
-    expect(readDocument("docs/install.md")).toContain(`Node (${oldest}, ${next} or newer)`);
+    const oldest = engines.node.replace(">=", "");
+    expect(readDocument("README.md")).toContain(`Node (${oldest} or newer)`);
+    expect(readDocument("docs/install.md")).toContain(`Node (${oldest} or newer)`);
     expect(readDocument("docs/install.md")).toContain(`lockstep-raft-${version}.tgz`);
     const citation = readDocument("CITATION.cff");
     expect(citation).toContain(`version: ${version}\n`);

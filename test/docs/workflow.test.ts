@@ -76,7 +76,7 @@ test("page.yml publishes the folder that lockstep explore writes", () => {
 describe(".github/workflows/ci.yml", () => {
   test("begins with the oldest Node that the package takes", () => {
     const { engines } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-    expect(engines.node.split(" ")[0]).toBe(`^${job.strategy.matrix.node[0]}.0`);
+    expect(engines.node).toBe(`>=${job.strategy.matrix.node[0]}`);
     expect(stepOf("setup-node")?.with?.["node-version"]).toContain("matrix.node");
   });
 

@@ -10,7 +10,7 @@ const STARTS_PROGRAM = "test/cli/program.ts";
 
 /** Each test depends on these, without an import. */
 const SET_UP =
-  /^(package(-lock)?\.json|vitest\.config\.ts|test\/run\/(built|optimize-later|time-file)\.ts)$/;
+  /^(package(-lock)?\.json|vitest\.config\.ts|test\/run\/(built|tune-v8|time-file)\.ts)$/;
 
 /** A line names at most so many files. */
 const MAX_NAMES = 5;

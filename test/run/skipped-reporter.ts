@@ -5,7 +5,7 @@ export const SKIPPED = "Skipped, since this machine lacks a tool:";
 
 const ADVICE = `TLC needs Java, and the page needs Chromium. Loggers and other Rafts need Go, Rust, Python and a
 JDK. Certificates need OpenSSL 3, and some tests need Linux. Get Go from go.dev, Rust from rustup.rs,
-and on Debian: apt-get install chromium python3 default-jdk openssl procps zip
+and on Debian: apt-get install chromium openssl procps zip
 Long tests also need the packages that .ci/run installs for them.`;
 
 /** Vitest only counts skipped tests. This names their files, and the tools that they need. */

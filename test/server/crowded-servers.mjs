@@ -27,7 +27,7 @@ console.log("ready", JSON.stringify(servers.map(({ healthAddress }) => healthAdd
 
 const command = JSON.stringify({ operation: { type: "put", key: "k", value: "x".repeat(3000) } });
 for await (const _ of createInterface({ input: process.stdin })) {
-  for (let written = 0; written < 20; ) {
+  for (let written = 0; written < 20;) {
     const outcomes = await Promise.all(servers.map((server) => server.execute(command)));
     if (outcomes.some(({ status }) => status === "executed")) written++;
     else await new Promise((resolve) => setTimeout(resolve, 10));

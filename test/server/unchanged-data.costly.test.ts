@@ -4,8 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, onTestFinished, test } from "vitest";
+import { drawValues } from "../../src/fuzz/moves/draw.ts";
 import {
   type AnyStateMachine,
   BytesMachine,
@@ -70,13 +71,13 @@ const TEXTS = [
   ...OUR_MARKS,
   ...AWKWARD,
   LONG,
-  ...fc.sample(anyText, { seed: SEED, numRuns: COUNT }),
+  ...drawValues(anyText, { seed: SEED, count: COUNT }),
 ];
 const BYTES = [
   ...OUR_MARKS.map((mark) => Buffer.from(mark)),
   Buffer.alloc(0),
   Buffer.from(LONG),
-  ...fc.sample(fc.uint8Array(), { seed: SEED, numRuns: COUNT }).map((bytes) => Buffer.from(bytes)),
+  ...drawValues(fc.uint8Array(), { seed: SEED, count: COUNT }).map((bytes) => Buffer.from(bytes)),
 ];
 
 /** Answers each command and query with itself. Its state is all commands in a row. */
@@ -198,7 +199,7 @@ test.each([
 });
 
 test("a backup's text is the same wherever its bytes are cut", async () => {
-  const property = fc.asyncProperty(anyText, fc.integer({ min: 1, max: 7 }), async (text, size) => {
+  const property = fc.property(anyText, fc.integer({ min: 1, max: 7 }), async (text, size) => {
     const whole = bytesOfText(text);
     async function* pieces() {
       for (let at = 0; at < whole.length; at += size) yield whole.subarray(at, at + size);

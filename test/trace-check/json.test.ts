@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalJson } from "../../trace-check/read/files/json.ts";
 
-test("a string or a number is written as JSON.stringify writes it", () => {
+test("a string or a number is written as JSON.stringify writes it", async () => {
   const strings = [fc.string({ unit: "binary-ascii" }), fc.string({ unit: "binary" })];
   const value = fc.oneof(...strings, fc.double(), fc.integer());
-  fc.assert(
+  await fc.assert(
     fc.property(value, (each) => canonicalJson(each) === JSON.stringify(each)),
     { seed: 1, numRuns: 2000 },
   );

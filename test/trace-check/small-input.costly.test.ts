@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { equal, record, recordShape, tuple } from "../../src/tla/engine/runtime.ts";
 import type { State } from "../../src/tla/engine/spec.ts";
@@ -56,7 +56,7 @@ test.each([
   });
 });
 
-test("IsStart and Init give the same result for a compressed start as for the original", () => {
+test("IsStart and Init give the same result for a compressed start as for the original", async () => {
   const { spec, start } = new Cluster(readHandlerHeader(HEADER), false);
   const entryShape = recordShape(["term", "command", "configuration"]);
   const startShape = recordShape(
@@ -108,7 +108,7 @@ test("IsStart and Init give the same result for a compressed start as for the or
       });
     },
   );
-  fc.assert(agrees, { seed: 1, numRuns: 1000 });
+  await fc.assert(agrees, { seed: 1, numRuns: 1000 });
   expect(compared).toBeGreaterThan(100);
   expect(compared).toBeLessThan(900);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseTrace, TraceFormatError, traceText } from "../../src/trace/index.ts";
 import { isLong } from "../sample.ts";
@@ -56,8 +56,8 @@ function withPart(value: unknown, path: readonly number[], part: unknown): unkno
 const CASES = isLong ? 3000 : 500;
 
 describe("damage never crashes the reader", () => {
-  test("random bytes", () => {
-    fc.assert(
+  test("random bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         expect(isTrace(bytes)).toBe(false);
       }),
@@ -65,8 +65,8 @@ describe("damage never crashes the reader", () => {
     );
   });
 
-  test("random JSON lines after a header", () => {
-    fc.assert(
+  test("random JSON lines after a header", async () => {
+    await fc.assert(
       fc.property(fc.array(nearby, { minLength: 1, maxLength: 5 }), (values) => {
         const content = [header, ...values].map((value) => JSON.stringify(value)).join("\n");
         expect(isTrace(content)).toBe(false);
@@ -75,11 +75,11 @@ describe("damage never crashes the reader", () => {
     );
   });
 
-  test("one part of one line replaced by another value", () => {
+  test("one part of one line replaced by another value", async () => {
     let invalid = 0;
     const position = fc.nat({ max: lines.length - 1 });
     const path = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(position, path, nearby, (at, steps, part) => {
         const line: unknown = JSON.parse(lines[at] ?? "");
         const damaged = lines.with(at, JSON.stringify(withPart(line, steps, part)));
@@ -90,9 +90,9 @@ describe("damage never crashes the reader", () => {
     expect(invalid).toBeGreaterThan(CASES / 3);
   });
 
-  test("one byte changed, dropped or inserted", () => {
+  test("one byte changed, dropped or inserted", async () => {
     const bytes = Buffer.from(text);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat({ max: bytes.length - 1 }),
         fc.integer({ min: 0, max: 255 }),
@@ -107,10 +107,10 @@ describe("damage never crashes the reader", () => {
     );
   });
 
-  test("a file cut off anywhere but at the end of a line", () => {
+  test("a file cut off anywhere but at the end of a line", async () => {
     const bytes = Buffer.from(text);
     const ends = new Set([...bytes.keys()].filter((at) => bytes[at] === 0x0a));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: bytes.length - 2 }), (length) => {
         const isAtEnd = ends.has(length) || ends.has(length - 1);
         fc.pre(!isAtEnd);

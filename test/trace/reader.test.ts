@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   eventLine,
@@ -38,7 +38,7 @@ async function* chunksOf(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 
 describe("a trace that was written is read as it was", () => {
   test("whatever the execution and however the bytes are cut into chunks", async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.integer(),
       fc.integer({ min: 1, max: 3000 }),
       async (seed, size) => {
@@ -52,8 +52,8 @@ describe("a trace that was written is read as it was", () => {
     await fc.assert(property, { numRuns: 40 });
   });
 
-  test("with commands of any text", () => {
-    fc.assert(
+  test("with commands of any text", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme", maxLength: 200 }), (command) => {
         const event = { server: "a", seq: 1, action: "ClientRequest", command } as const;
         const bytes = `${JSON.stringify(header)}\n${eventLine(event)}`;

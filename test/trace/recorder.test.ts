@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createServer, electionTimeout, propose, receive } from "../../src/core/index.ts";
 import {
@@ -68,8 +68,8 @@ function comparedPart(state: StateAfter): object {
 }
 
 describe("the recorder", () => {
-  test("logs every change: the changes add up to the states of the servers", () => {
-    fc.assert(
+  test("logs every change: the changes add up to the states of the servers", async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.constantFrom(1, 2, 3, 5),

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   ACTIONS,
@@ -67,7 +67,7 @@ describe("the schema of a trace's lines", () => {
     expect(isLineBySchema(line)).toBe(!example.bySchema);
   });
 
-  test("agrees with the reader on any line with one part replaced", () => {
+  test("agrees with the reader on any line with one part replaced", async () => {
     const { header: fields, events } = recordRandomExecution(11, 120, ["s1", "s2", "s3"], true);
     const lines = traceText(fields, events).trimEnd().split("\n");
     const parts = fc.constantFrom<unknown>(
@@ -118,7 +118,7 @@ describe("the schema of a trace's lines", () => {
         if (bySchema && byReader) invalidForBoth++;
       },
     );
-    fc.assert(property, { numRuns: CASES });
+    await fc.assert(property, { numRuns: CASES });
     expect(invalidForBoth).toBeGreaterThan(CASES / 6);
   });
 

@@ -28,7 +28,7 @@ export class ClosedLoop {
       isRunning = false;
     };
     isOver.then(end, end);
-    for (let at = performance.now(); isRunning; ) {
+    for (let at = performance.now(); isRunning;) {
       const before = this.#done;
       await wait(1000);
       const now = performance.now();

@@ -69,7 +69,7 @@ function ready(host: Host): ReturnType<typeof takeOutput>["messages"] {
 
 /** Delivers messages until no server has anything left to do. */
 function settle(hosts: ReadonlyMap<string, Host>): void {
-  for (let busy = true; busy; ) {
+  for (let busy = true; busy;) {
     busy = false;
     for (const host of hosts.values()) {
       while (hasOutput(host.server)) {

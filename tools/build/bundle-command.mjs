@@ -41,7 +41,7 @@ const { outputFiles, metafile } = await build({
   write: false,
   metafile: true,
   platform: "node",
-  target: "node20.19",
+  target: "node26",
   format: "cjs",
   packages: "external",
   logLevel: "warning",

@@ -16,7 +16,7 @@ const SETTINGS = {
   write: false,
   metafile: true,
   platform: "node",
-  target: "node20.19",
+  target: "node26",
   format: "esm",
   packages: "external",
   logLevel: "warning",

@@ -186,14 +186,14 @@ async function program(name) {
     write: false,
     metafile: true,
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     format: "cjs",
     define: { "import.meta.url": "BUNDLE_URL" },
     logLevel: "warning",
     plugins: [leaveOut, separateSpecs, loadPackagesFromParts, staticImports],
   });
   const declared = restoreConstants(outputFiles[0]?.text ?? "");
-  const { code } = await transform(declared, { format: "cjs", target: "node20.19", minify: true });
+  const { code } = await transform(declared, { format: "cjs", target: "node26", minify: true });
   // Any other import copies the fields of its module. A module that loads on demand has none to
   // copy.
   if (/=\w+\(require\(/.test(code)) throw new Error("Import from Node's modules only by name.");
@@ -237,9 +237,9 @@ const BUNDLED = ${JSON.stringify(bundled, null, 2)};
 const PARTS = ${JSON.stringify(parts, Object.keys(parts).sort(), 2)};
 
 const require = createRequire(import.meta.url);
-const { crc32, gunzipSync } = require("node:zlib");
-if (crc32 === undefined) {
-  console.error("lockstep: Node " + process.versions.node + " is too old: use ${engines.node}.");
+const { gunzipSync } = require("node:zlib");
+if (Number.parseInt(process.versions.node, 10) < ${engines.node.replace(">=", "")}) {
+  console.error("lockstep: Node " + process.versions.node + " is too old: use Node ${engines.node.replace(">=", "")} or newer.");
   process.exit(3);
 }
 

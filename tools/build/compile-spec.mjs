@@ -38,7 +38,6 @@ const { compileSpecs, isFaultOfSpec, listSpecSources, readModule } = compiler;
 setFlagsFromString("--no-wasm-dynamic-tiering");
 setFlagsFromString("--no-wasm-tier-up");
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=0");
-if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");
 setFlagsFromString("--semi-space-growth-factor=16");
 
 /** @param {unknown} error @returns {never} */

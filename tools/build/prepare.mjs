@@ -27,11 +27,8 @@ export { ROOT, say };
 /** @typedef {import("./derived.mjs").Stamp} Stamp */
 /** @typedef {import("./derived.mjs").Product} Product */
 
-/** The oldest minor versions of Node that the project runs on, by major: package.json's `engines`. */
-const OLDEST_NODE = new Map([
-  [20, 19],
-  [22, 12],
-]);
+/** The oldest Node that the project runs on: package.json's `engines`. */
+const OLDEST_NODE = 26;
 
 /** @type {ReturnType<typeof takeReadFiles>} */
 const NO_FILES = { read: [], written: [] };
@@ -175,12 +172,11 @@ function runScript(name, ...words) {
 }
 
 function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major > 22 || minor >= (OLDEST_NODE.get(major) ?? Number.POSITIVE_INFINITY)) return;
+  if (Number.parseInt(process.versions.node, 10) >= OLDEST_NODE) return;
   fail(
     ENVIRONMENT,
-    `Node ${process.versions.node} does not run lockstep: it needs 20.19, 22.12 or newer. ` +
-      "Get it from https://nodejs.org or by your version manager (nvm install 22).",
+    `Node ${process.versions.node} does not run lockstep: it needs ${OLDEST_NODE} or newer. ` +
+      `Get it from https://nodejs.org or by your version manager (nvm install ${OLDEST_NODE}).`,
   );
 }
 

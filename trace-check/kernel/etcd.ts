@@ -160,7 +160,7 @@ export class EtcdLines {
       return;
     }
     const commitIndex = spec.of("commitIndex", server);
-    for (let index = commitIndex; index > 0; ) {
+    for (let index = commitIndex; index > 0;) {
       const configuration = configurationOf(spec.entry(server, index));
       const { voters, newVoters } = votersOf(configuration);
       if (isSame(logged, newVoters.length > 0 ? newVoters : voters)) return;

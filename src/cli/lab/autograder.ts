@@ -80,7 +80,7 @@ user=\${LOCKSTEP_USER:-lockstep-student}
 lockstep=$root/source/lockstep.mjs
 seconds=${seconds}
 options=(${options.join(" ")})
-export PATH=$tools/node/bin:/usr/lib/go-1.22/bin:$PATH:/usr/sbin
+export PATH=$tools/bin:$tools/node/bin:$tools/go/bin:$PATH:/usr/sbin
 umask 022
 `;
 }

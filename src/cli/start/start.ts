@@ -24,7 +24,7 @@ import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
-import { optimiseLater, tuneForSearch, tuneV8 } from "../tune-v8.ts";
+import { tuneForSearch, tuneV8 } from "../tune-v8.ts";
 import { chooseZ3 } from "../z3.ts";
 import {
   type Checker,
@@ -91,7 +91,6 @@ export const startCommand: Command = {
     announceIgnored({ ...findModel(SMOKE_MODEL), isBesidePlain: true }, io);
     tuneV8();
     tuneForSearch();
-    optimiseLater();
     const { leftOut, ...tools } = await findTools(io, report);
     const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: report });
     const seconds = (performance.now() - begin) / 1000;

@@ -9,8 +9,7 @@ export type WorkerMessage<Job, Plan> = { readonly job: Job } | { readonly plan: 
 
 /** An error loses its class on its way, so a flag says whether the user's program has caused it. */
 export type Reply<Result> =
-  | { readonly result: Result }
-  | { readonly error: string; readonly isOfUser: boolean };
+  { readonly result: Result } | { readonly error: string; readonly isOfUser: boolean };
 
 export interface WorkerOptions {
   /** The arguments of Node that start the worker's program. */

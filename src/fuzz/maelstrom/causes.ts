@@ -58,7 +58,7 @@ export async function listRunFailures(
     };
   };
 
-  for (let { messages } = run; messages.rule !== null && !broken.includes(messages.rule); ) {
+  for (let { messages } = run; messages.rule !== null && !broken.includes(messages.rule);) {
     const { rule, explanation, did = explanation } = messages;
     const own = broken.length === 0 ? run : { ...run, messages, ruleBrokenAt: null };
     failures.push({ ...describe(isHarm(rule) ? "harm" : "rule", rule, did), run: own });

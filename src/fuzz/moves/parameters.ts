@@ -1,4 +1,5 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { drawValues } from "./draw.ts";
 
 /**
  * The parameters of one simulated run. Times are in ticks of virtual time, and rates in
@@ -265,7 +266,7 @@ export function parametersOfRun(
   arbitrary: fc.Arbitrary<SimulationParameters>,
   seed: number,
 ): SimulationParameters {
-  const [parameters] = fc.sample(arbitrary, { seed, numRuns: 1 });
+  const [parameters] = drawValues(arbitrary, { seed, count: 1 });
   if (parameters === undefined) throw new RangeError("fast-check gave no parameters");
   return parameters;
 }

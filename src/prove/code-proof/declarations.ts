@@ -3,9 +3,7 @@ import { ts } from "ts-morph";
 import { INDEX } from "./source.ts";
 
 export type TypeDeclaration =
-  | ts.InterfaceDeclaration
-  | ts.TypeAliasDeclaration
-  | ts.ClassDeclaration;
+  ts.InterfaceDeclaration | ts.TypeAliasDeclaration | ts.ClassDeclaration;
 
 /** Whether a statement declares a type. */
 export function declaresType(node: ts.Node): node is TypeDeclaration {

@@ -83,7 +83,7 @@ export class Attempts {
   }
 
   async #tryServers(): Promise<void> {
-    for (let pauses = 0; this.#resolve !== null; ) {
+    for (let pauses = 0; this.#resolve !== null;) {
       this.#assertMayGoOn();
       const server = this.#routes.servers.preferred;
       const answer = await this.#attempt(server);

@@ -53,7 +53,7 @@ export class BackupCopies {
   /** The confirmation is a read, so it waits for the cursor of a snapshot that is not stable. */
   async #confirmLatest(progress: Progress): Promise<Index> {
     const request = { kind: "backup", text: LATEST, mayRepeat: true } as const;
-    for (let before = this.#countPieces(); ; ) {
+    for (let before = this.#countPieces(); ;) {
       try {
         return (await new Attempts(this.#routes, request, progress).run()).index;
       } catch (error) {
@@ -107,7 +107,7 @@ export class BackupCopies {
     const reason = `no answer within ${timeoutMilliseconds} ms, and no piece of a snapshot. If the state machine needs longer for one, raise timeoutMilliseconds (--timeout)`;
     const head = connection.request("backup", BEGIN_BACKUP, MAX_TIMER_MILLISECONDS);
     let timer = setTimeout(() => connection.end(reason), deadline - performance.now());
-    for (let before = Number.NaN; ; ) {
+    for (let before = Number.NaN; ;) {
       const status = await connection.request("status", WITH_PIECES, MAX_TIMER_MILLISECONDS);
       const pieces = readPieces(status);
       if (pieces > before) {

@@ -104,7 +104,7 @@ export class ServerConnection {
       socket.on(options.tls === null ? "connect" : "secureConnect", () =>
         connection.#sayHello(options),
       );
-      socket.on("data", (piece) => connection.#receive(piece, resolve));
+      socket.on("data", (piece: Buffer) => connection.#receive(piece, resolve));
       socket.on("error", (error) => connection.end(connectionFault(error)));
       // Every failure ends here, because `end` destroys the socket. After a welcome, `reject` does
       // nothing.

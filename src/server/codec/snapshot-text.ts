@@ -73,7 +73,7 @@ export async function* evenParts(
 }
 
 function* slicesOf(text: string, characters = SLICE_CHARACTERS): Generator<string> {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const end = sliceEnd(text, at, characters);
     yield text.slice(at, end);
     at = end;

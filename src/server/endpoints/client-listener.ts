@@ -182,7 +182,7 @@ class ClientConnection implements Holder {
 
   /** Starts reading, first the bytes that arrived together with the handshake. */
   start(): void {
-    this.#socket.on("data", (piece) => {
+    this.#socket.on("data", (piece: Buffer) => {
       // The socket is still read: closing it with unread bytes would reset it, and lose the goodbye.
       if (this.#hasSaidGoodbye) return;
       this.#options.accepted.reader.push(piece);

@@ -44,7 +44,7 @@ export async function verifyLog(
     index++;
     if (command === null || isOfMembers(command)) continue;
     commands.push(command);
-    for (let unknown = check.verify(command, index); unknown !== null; ) {
+    for (let unknown = check.verify(command, index); unknown !== null;) {
       await own.search(unknown);
       unknown = check.verify(command, index);
     }

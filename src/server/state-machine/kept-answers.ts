@@ -24,8 +24,7 @@ export class LongValue {
 
 /** An answer as the store remembers it. */
 export type KeptAnswer =
-  | StoreAnswer
-  | { readonly status: "done" | "different"; readonly value: LongValue };
+  StoreAnswer | { readonly status: "done" | "different"; readonly value: LongValue };
 
 /** The value itself if it is short. */
 export function keepValue(value: string): string | LongValue {

@@ -178,7 +178,7 @@ class Attempt {
    * @throws FolderInUse if that owner, or one of its successors, still runs
    */
   async #takeOverFrom(first: Owner): Promise<boolean> {
-    for (let [owner, ownerFile] = [first, this.#path]; ; ) {
+    for (let [owner, ownerFile] = [first, this.#path]; ;) {
       const living = await livingOwner(owner, ownerFile);
       if (living !== null) throw new FolderInUse(this.#folder, living);
       const successorFile = join(this.#folder, `${SUCCESSOR}${owner.token}`);

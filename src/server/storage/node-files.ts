@@ -159,7 +159,7 @@ class NodeFile implements OpenFile {
    * would cost more than it saves, for every batch of the log. A long write uses a thread.
    */
   async write(bytes: Uint8Array, position: number): Promise<void> {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const rest = [done, bytes.length - done, position + done] as const;
       done +=
         bytes.length - done <= SHORT_BYTES

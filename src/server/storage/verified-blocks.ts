@@ -24,7 +24,7 @@ export interface BlockChecksums {
 /** Reads a file to its end. The caller compares the last checksum with the stored one. */
 export async function readChecksums(file: OpenFile, header: Buffer): Promise<BlockChecksums> {
   const running: number[] = [];
-  for (let size = header.length; ; ) {
+  for (let size = header.length; ;) {
     const block = await file.read(size, BLOCK_BYTES);
     running.push(crc32(block, running.at(-1) ?? 0));
     size += block.length;

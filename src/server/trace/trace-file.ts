@@ -177,7 +177,7 @@ function writeAllSync(descriptor: number, bytes: Uint8Array): void {
 }
 
 async function writeWhole(descriptor: number, bytes: Buffer): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     done += (await system.write(descriptor, bytes, done)).bytesWritten;
   }
 }
@@ -196,7 +196,7 @@ const MAX_READ_BYTES = 16 * MAX_LINE_BYTES;
 
 /** The offset after the last newline; 0 if there is none. */
 function endOfLastLine(descriptor: number, size: number): number {
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const begin = Math.max(0, end - CHUNK_BYTES);
     const at = readAt(descriptor, begin, end - begin).lastIndexOf(NEWLINE);
     if (at >= 0) return begin + at + 1;
@@ -211,7 +211,7 @@ function lastSeqBefore(
   descriptor: number,
   end: number,
 ): { readonly seq: number; readonly end: number } {
-  for (let lineEnd = end; lineEnd > 0; ) {
+  for (let lineEnd = end; lineEnd > 0;) {
     // `lineEnd` is after the line's newline, so the search for its beginning leaves that byte out.
     const begin = endOfLastLine(descriptor, lineEnd - 1);
     if (lineEnd - begin > MAX_READ_BYTES) break;

@@ -73,7 +73,7 @@ export class IncomingPeer {
 
   /** Starts reading, first the bytes that arrived together with the handshake. */
   start(): void {
-    this.#socket.on("data", (piece) => {
+    this.#socket.on("data", (piece: Buffer) => {
       this.#options.accepted.reader.push(piece);
       this.#readFrames();
     });

@@ -252,7 +252,7 @@ export class PeerLink implements PeerState {
       socket.on("secureConnect", () => watchCertificate(socket as TLSSocket, tls, end));
     }
     socket.on(tls === null ? "connect" : "secureConnect", () => this.#sayHello(connection));
-    socket.on("data", (piece) => this.#receive(connection, piece));
+    socket.on("data", (piece: Buffer) => this.#receive(connection, piece));
     socket.on("error", (error) => this.#end(connection, connectionFault(error)));
     socket.on("close", () => {
       // Only the side that rejects a certificate knows the reason, so add advice here.

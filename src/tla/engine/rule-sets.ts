@@ -230,7 +230,7 @@ function choices(sets: readonly (readonly Value[])[]): Value[][] {
   const all: Value[][] = [];
   const positions = sets.map(() => 0);
   const chosen = sets.map((set) => set[0] as Value);
-  for (let at = 0; at >= 0; ) {
+  for (let at = 0; at >= 0;) {
     all.push(chosen.slice());
     // The positions count up like digits, the last one fastest.
     for (at = sets.length - 1; at >= 0; at--) {

@@ -211,13 +211,7 @@ export abstract class SetValue implements Hashed {
 }
 
 export type Value =
-  | boolean
-  | number
-  | string
-  | ModelValue
-  | FunctionValue
-  | LazyFunction
-  | SetValue;
+  boolean | number | string | ModelValue | FunctionValue | LazyFunction | SetValue;
 
 /**
  * The value of a variable that is not assigned yet. It is typed as a value, so that all states have

@@ -20,7 +20,7 @@ export function tokensOf(text: string): readonly Token[] {
   const tokens: Token[] = [];
   let line = 1;
   let lineStart = 0;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const location = `line ${line}, column ${at - lineStart + 1}`;
     // Undefined: neither a comment nor white space begins here, so a token must.
     const skipped = text.startsWith("(*", at)

@@ -6,17 +6,17 @@ import { EnvironmentError } from "../../support/environment-error.ts";
 import { keepWhole } from "../../support/keep-whole.ts";
 import { runChild } from "../../support/processes/children.ts";
 
-/** The oldest Java that TLC 2.18 runs on. */
-export const OLDEST_JAVA = 11;
+/** The oldest Java that Lockstep runs TLC and its own Java modules on. */
+export const OLDEST_JAVA = 25;
 
 export interface Java {
   /** The path of `java`. */
   readonly java: string;
   /** The path of `javac`. A JRE has none. */
   readonly javac: string | undefined;
-  /** As `java -version` prints it: "17.0.15". */
+  /** As `java -version` prints it: "25.0.3". */
   readonly version: string;
-  /** 17 of "17.0.15", 8 of "1.8.0_392". */
+  /** 25 of "25.0.3", 8 of "1.8.0_392". */
   readonly major: number;
 }
 
@@ -34,7 +34,7 @@ export async function locateJava(env: Environment = process.env): Promise<Java> 
   const major = majorOf(version);
   if (major < OLDEST_JAVA) {
     throw new EnvironmentError(
-      `${java} is Java ${version}, and TLC needs ${OLDEST_JAVA} or newer. ${adviseOnJava(env)}`,
+      `${java} is Java ${version}, and Lockstep needs ${OLDEST_JAVA} or newer. ${adviseOnJava(env)}`,
     );
   }
   return { java, javac: findTool("javac", env), version, major };
@@ -42,12 +42,12 @@ export async function locateJava(env: Environment = process.env): Promise<Java> 
 
 /** The command that installs Java, by the package manager. Homebrew's formula would not be on the PATH. */
 const INSTALLERS: Readonly<Record<string, string>> = {
-  "apt-get": keepWhole("sudo apt-get install default-jdk-headless"),
-  dnf: keepWhole("sudo dnf install java-devel"),
+  "apt-get": keepWhole("sudo apt-get install openjdk-25-jdk-headless"),
+  dnf: keepWhole("sudo dnf install java-25-openjdk-devel"),
   pacman: keepWhole("sudo pacman -S jdk-openjdk"),
-  apk: keepWhole("sudo apk add openjdk17"),
+  apk: keepWhole("sudo apk add openjdk25"),
   darwin: "brew install --cask temurin",
-  win32: "winget install EclipseAdoptium.Temurin.17.JDK",
+  win32: "winget install EclipseAdoptium.Temurin.25.JDK",
 };
 
 /** How to get Java on this system. */
@@ -56,7 +56,7 @@ export function adviseOnJava(env: Environment, platform: string = process.platfo
   const command = INSTALLERS[platform] ?? INSTALLERS[manager ?? ""];
   const install =
     command === undefined ? "Install a JDK from https://adoptium.net" : `Run \`${command}\``;
-  return `TLC needs Java ${OLDEST_JAVA} or newer. ${install}, or set JAVA_HOME to a JDK.`;
+  return `Lockstep runs TLC on Java ${OLDEST_JAVA} or newer. ${install}, or set JAVA_HOME to a JDK.`;
 }
 
 /**
@@ -87,7 +87,7 @@ async function askVersion(java: string, env: Environment): Promise<string | unde
   }
 }
 
-/** 17 of "17.0.15", 8 of "1.8.0_392", 25 of "25-ea". */
+/** 17 of "25.0.3", 8 of "1.8.0_392", 25 of "25-ea". */
 export function majorOf(version: string): number {
   const [first = "0", second = "0"] = version.split(/[._\-+]/);
   return Number.parseInt(first === "1" ? second : first, 10);

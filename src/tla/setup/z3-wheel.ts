@@ -15,7 +15,7 @@ import {
 } from "./registries.ts";
 
 /** The version that is fetched, as `z3 --version` prints it. */
-export const Z3_VERSION = "5.3.0";
+export const Z3_VERSION = "5.5.0";
 
 /** The wheel for one kind of machine. */
 export interface Z3Build {
@@ -32,39 +32,39 @@ export interface Z3Build {
 export const Z3_BUILDS: Readonly<Record<string, Z3Build>> = {
   "linux-x64": {
     tag: "manylinux_2_27_x86_64",
-    megabytes: 37,
-    wheel: "b69e5ae0d82ecfc93cfdf19c4096daff479a1c59476590418d115b7f80d73a45",
-    program: "4da6a0f78424098b600a9112ebb9d8ce45de248a4913c26dd7d472e6dabef6d3",
+    megabytes: 40,
+    wheel: "fd14a8733748c4e5a6f8aa458ab592753436c97ee0900a17bcfd6f618bc7d060",
+    program: "da6ff4e0768c4deb4fff02b9feb77d7f0a300fcef85dccb96dff896330e874fa",
   },
   "linux-arm64": {
     tag: "manylinux_2_38_aarch64",
-    megabytes: 31,
-    wheel: "11d1d29ba33727f062bf91b717a2a5bc52d543a6c84891f121358cc3586f69e7",
-    program: "9b60ef8d25a9679fd62b1996e4b6b2c605ff1423a1209430c08fe517fd24b430",
+    megabytes: 34,
+    wheel: "c5b8e9128dc835a341ab603541e8439af2c8643ee90900f77dc37e8edd6442f4",
+    program: "61a9fdcb995c7d0a8f63d9afed24bf60415362458c24a6ba19b9d4678aadb59a",
   },
   "darwin-arm64": {
     tag: "macosx_13_0_arm64",
-    megabytes: 44,
-    wheel: "23e6dd86290902cb8604c75c89df8205aed0287fb6c2782deff80078ecc3e640",
-    program: "001ead70f37fe61180213352b1887bab7ff3ac642a36082063d08827d1d80e0c",
+    megabytes: 47,
+    wheel: "e891d3a0e31f5899d3beed8345b4565787cb59d9e2bb205ec86a776674096e89",
+    program: "f14c495a26147f522d49e0ee82f875163b36599d39ebbaa8e6559f669f0e56b0",
   },
   "darwin-x64": {
     tag: "macosx_13_0_x86_64",
-    megabytes: 47,
-    wheel: "5831a2bc60c0f89a4e8f77d5a5fbaa7e30dafb36a3464edc4b226f7de049be7b",
-    program: "ea476914a327d6efd95df296a71ac5c4cb227e35d18523d6686c92c8f2587b8f",
+    megabytes: 51,
+    wheel: "a48f023c77cbd15a9b1a91289e72a4cf186670478a06434e1bc77c98c76b2374",
+    program: "925b53d178c6bcc9f6c91ab4a47d6295a991cba710b92328a9ce5aaab35e04cc",
   },
   "win32-x64": {
     tag: "win_amd64",
-    megabytes: 24,
-    wheel: "a151235a50a97121190e6b4e6005e00681d6a1bced7e9066e3ca68dc2423819d",
-    program: "bae49878203139553a4a580d99ff505d030091640425c54b7297c96898cb20b3",
+    megabytes: 18,
+    wheel: "da263914d924fae7893d4c85a6fcecfe5fd114a6db44919d38ed7b7ff7efef5c",
+    program: "565ceabcee90547659368f9a929c6e66a1d42eb194f400eecf6c75daf3ced261",
   },
   "win32-arm64": {
     tag: "win_arm64",
-    megabytes: 17,
-    wheel: "5737647ff7a17613a128d256f2fd343f8f6d21515ca3d4065c83cad4a7b34a8b",
-    program: "30349a07f7eaa1aa77703906491d46fbe1b124344a589d65b73b8c77391b67cf",
+    megabytes: 18,
+    wheel: "bbd26dcdadf3e40f234fa51680298602831746741edb5346a55b6ee898d2834a",
+    program: "bc4b403389254b421bf834227acca4ed36166cc2d194b4efa0f677f71659f208",
   },
 };
 

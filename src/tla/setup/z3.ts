@@ -96,7 +96,7 @@ export async function locateNativeZ3(options: Z3Options): Promise<NativeZ3> {
   }
 }
 
-/** The version of a z3, such as "5.3.0". Undefined if the program does not run, or is not z3. */
+/** The version of a z3, such as "5.5.0". Undefined if the program does not run, or is not z3. */
 export async function askZ3Version(program: string): Promise<string | undefined> {
   try {
     const { stdout } = await runChild(program, ["--version"], { timeout: 20_000 });

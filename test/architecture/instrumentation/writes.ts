@@ -130,7 +130,7 @@ export function mutatorsOf(source: Source): ReadonlySet<string> {
     .flatMap((each) => each.getMethods());
   const mutators = new Set<string>(CONTAINER_MUTATORS);
   // A method that calls a mutator of what it holds is one too, until there are no more.
-  for (let before = 0; before !== mutators.size; ) {
+  for (let before = 0; before !== mutators.size;) {
     before = mutators.size;
     for (const method of methods)
       if (changesItself(method, mutators)) mutators.add(method.getName());

@@ -3,11 +3,7 @@ import type { AdapterAnswer, AdapterRequest } from "../../../src/check.ts";
 import type { DesignName } from "../../../trace-check/search/calls/cases.ts";
 
 export type Switch =
-  | DesignName
-  | "neverCommits"
-  | "neverTellsCommit"
-  | "idleLeader"
-  | "keepsConflictingTail";
+  DesignName | "neverCommits" | "neverTellsCommit" | "idleLeader" | "keepsConflictingTail";
 
 type Entry = { term: number; command: string | null };
 type Disk = Pick<Server, "term" | "vote" | "campaigned" | "log" | "snapshot" | "role"> & {

@@ -34,7 +34,7 @@ function lineFor(/** @type {string} */ line) {
   if (mode === "loud" && loudCalls++ === 0) {
     // Unlike console.error, this waits until the simulator has read it all.
     const part = Buffer.alloc(2 ** 16, "x");
-    for (let left = 2 ** 27; left > 0; ) left -= writeSync(2, part);
+    for (let left = 2 ** 27; left > 0;) left -= writeSync(2, part);
   }
   if (mode === "loud") return text;
   console.error("my <last> words");

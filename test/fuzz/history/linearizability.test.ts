@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -81,13 +81,13 @@ describe("the linearizability of a history", () => {
     expect(checkLinearizability(history, 0)).toEqual({ fault: null, undecided: ["x"] });
   });
 
-  it("accepts every history that one store gave, whatever answers got lost", () => {
+  it("accepts every history that one store gave, whatever answers got lost", async () => {
     const step = fc.record({
       write: fc.boolean(),
       width: fc.integer({ min: 0, max: 3 }),
       lost: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         let value: string | null = null;
         const history = steps.map(({ write, width, lost }, n) => {
@@ -103,7 +103,7 @@ describe("the linearizability of a history", () => {
     );
   });
 
-  it("agrees with trying all orders", () => {
+  it("agrees with trying all orders", async () => {
     const value = fc.constantFrom("1", "2");
     const found = fc.constantFrom(null, "1", "2");
     const what = fc.oneof(
@@ -126,7 +126,7 @@ describe("the linearizability of a history", () => {
     });
     let yes = 0;
     let no = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(one, { minLength: 1, maxLength: 5 }), (ones) => {
         const history = ones
           .map(({ what, found, from, length, isLost }, n) => {

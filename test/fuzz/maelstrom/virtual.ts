@@ -32,7 +32,7 @@ export class VirtualClock implements Clock {
     const result = promise.finally(() => {
       isSettled = true;
     });
-    for (await nextTurn(); !isSettled; ) {
+    for (await nextTurn(); !isSettled;) {
       const timer = this.#queue.take();
       if (timer === null) throw new Error("the run waits for nothing");
       if (timer.call === null) continue;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   faultFreeParameters,
@@ -66,12 +66,12 @@ describe("the same seed", () => {
     expect(one(1)).not.toEqual(one(2));
   });
 
-  it("gives the numbers of xoshiro128**, within the requested range", () => {
+  it("gives the numbers of xoshiro128**, within the requested range", async () => {
     const random = new Random(42);
     expect([random.next(), random.next(), random.next()]).toEqual([
       2837322924, 544945897, 479756282,
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 1000 }), (seed, count) => {
         const value = new Random(seed).below(count);
         expect(Number.isInteger(value) && value >= 0 && value < count).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatMove, type Move, parseMove } from "../../../src/fuzz/moves/move.ts";
 import { faultFreeParameters } from "../../../src/fuzz/moves/parameters.ts";
@@ -61,8 +61,8 @@ function schedule(lines: readonly string[], forgotten: string | null = null): Sc
 }
 
 describe("moves", () => {
-  it("are parsed as they are formatted", () => {
-    fc.assert(
+  it("are parsed as they are formatted", async () => {
+    await fc.assert(
       fc.property(moves, (move) => {
         expect(parseMove(formatMove(move))).toEqual(move);
       }),
@@ -76,7 +76,7 @@ describe("moves", () => {
 });
 
 describe("any schedule", () => {
-  it("keeps every invariant and oracle, and moves that do not apply are skipped", () => {
+  it("keeps every invariant and oracle, and moves that do not apply are skipped", async () => {
     const lists = fc.array(moves, { minLength: 50, maxLength: 300, size: "max" });
     const property = fc.property(lists, fc.integer({ min: 1, max: 5 }), (list, servers) => {
       // In some clusters, executing is a separate move.
@@ -92,10 +92,10 @@ describe("any schedule", () => {
         replaySchedule({ parameters, forgotten: null, moves: list }, { isTraced: false }).violation,
       ).toBe(null);
     });
-    fc.assert(property, { numRuns: isLong ? 300 : 100 });
+    await fc.assert(property, { numRuns: isLong ? 300 : 100 });
   });
 
-  it("is found and shrunk by fast-check where a rule is forgotten", () => {
+  it("is found and shrunk by fast-check where a rule is forgotten", async () => {
     const lists = fc.array(moves, { minLength: 50, maxLength: 300, size: "max" });
     const property = fc.property(lists, (list) => {
       const parameters = { ...faultFreeParameters, servers: 3 };
@@ -105,8 +105,18 @@ describe("any schedule", () => {
           .violation === null
       );
     });
-    const { failed, counterexample } = fc.check(property, { numRuns: 300, seed: 1 });
-    expect(failed).toBe(true);
+    let counterexample: [unknown[]] | null = null as [unknown[]] | null;
+    const keepShrunk: fc.Plugin<[unknown[]]> = () => ({
+      onAllRunsComplete: (details) => {
+        counterexample = details.counterexample;
+      },
+    });
+    const search = fc.assert<[unknown[]]>(property as fc.Property<[unknown[]]>, {
+      numRuns: 300,
+      seed: 1,
+      plugins: [keepShrunk, fc.defaultReporter()],
+    });
+    await expect(search).rejects.toThrow("Property failed");
     expect(counterexample?.[0].length).toBeLessThan(60);
   });
 

@@ -1,6 +1,7 @@
 /** Damaged and invented frames, and the checks of what the codec makes of them. */
-import fc from "fast-check";
+
 import type { Message } from "../../../src/core/index.ts";
+import { drawValues } from "../../../src/fuzz/moves/draw.ts";
 import * as ourCodec from "../../../src/server/codec/index.ts";
 import { anyMessage } from "./messages.ts";
 
@@ -34,7 +35,7 @@ type Random = ReturnType<typeof randomBelow>;
 
 /** Bodies of good messages, to be damaged. */
 export function sampleBodies(count: number, seed: number): readonly Buffer[] {
-  return fc.sample(anyMessage, { numRuns: count, seed }).map((message) => bodyOf(message));
+  return drawValues(anyMessage, { count, seed }).map((message) => bodyOf(message));
 }
 
 function bodyOf(message: Message, codec: Codec = ourCodec): Buffer {
@@ -118,7 +119,7 @@ function faultOfStream(
   const reader = new codec.FrameReader(MAX_FRAME_BYTES);
   const most = random(3) === 0 ? 1 : 1 + random(2 * stream.length + 1);
   try {
-    for (let at = 0; at < stream.length; ) {
+    for (let at = 0; at < stream.length;) {
       const length = 1 + random(most);
       reader.push(stream.subarray(at, at + length));
       at += length;
@@ -136,7 +137,7 @@ function faultOfStream(
 }
 
 function declaresTooMuch(stream: Buffer): boolean {
-  for (let at = 0; at + 8 <= stream.length; ) {
+  for (let at = 0; at + 8 <= stream.length;) {
     const length = stream.readUInt32LE(at);
     if (length > MAX_FRAME_BYTES) return true;
     at += 8 + length;

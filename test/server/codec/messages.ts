@@ -1,5 +1,5 @@
 /** Arbitrary messages, for the tests of the codec and the transport. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Entry, Message } from "../../../src/core/index.ts";
 import { type Domain, formsOf, MESSAGES } from "../../../src/trace/protocol/index.ts";
 

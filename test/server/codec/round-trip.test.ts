@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   commandOf,
@@ -32,8 +32,8 @@ function throughBytes(write: (writer: ByteWriter) => void): ByteReader {
 }
 
 describe("a value survives encoding and decoding", () => {
-  test("an integer up to 2^53 - 1, in as few bytes as it takes", () => {
-    fc.assert(
+  test("an integer up to 2^53 - 1, in as few bytes as it takes", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const reader = throughBytes((writer) => writer.integer(value));
         expect(reader.remaining).toBe(Math.max(1, Math.ceil(value.toString(2).length / 7)));
@@ -72,8 +72,8 @@ describe("a value survives encoding and decoding", () => {
     }
   });
 
-  test("every message", () => {
-    fc.assert(
+  test("every message", async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         const reader = throughBytes((writer) => writeMessage(writer, message));
         expect(readMessage(reader, "s1", "s2")).toEqual(message);
@@ -218,8 +218,8 @@ describe("frames", () => {
     return writer.written();
   }
 
-  test("come out as they went in, in whatever pieces they arrive", () => {
-    fc.assert(
+  test("come out as they went in, in whatever pieces they arrive", async () => {
+    await fc.assert(
       fc.property(bodies, fc.array(fc.integer({ min: 1, max: 50 })), (all, sizes) => {
         const bytes = framed(all);
         const reader = new FrameReader(300);
@@ -235,8 +235,8 @@ describe("frames", () => {
     );
   });
 
-  test("that are too long are skipped, and the following ones are read", () => {
-    fc.assert(
+  test("that are too long are skipped, and the following ones are read", async () => {
+    await fc.assert(
       fc.property(bodies, fc.array(fc.integer({ min: 1, max: 50 })), (all, sizes) => {
         const bytes = framed(all);
         const reader = new FrameReader(100);
@@ -268,8 +268,8 @@ describe("frames", () => {
     expect(error).not.toBeInstanceOf(FrameTooLong);
   });
 
-  test("with a flipped bit are rejected, or never complete", () => {
-    fc.assert(
+  test("with a flipped bit are rejected, or never complete", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (body, bit) => {
         const bytes = framed([body]);
         const at = bit % (8 * bytes.length);

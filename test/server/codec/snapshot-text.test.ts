@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { evenParts, wholeCharacters } from "../../../src/server/codec/index.ts";
 
@@ -7,7 +7,7 @@ const PART = 8;
 test("a text in pieces of any length is unchanged by splitting it into even parts", async () => {
   const piece = fc.string({ unit: "grapheme", maxLength: 3 * PART });
   await fc.assert(
-    fc.asyncProperty(fc.array(piece, { maxLength: 12 }), async (pieces) => {
+    fc.property(fc.array(piece, { maxLength: 12 }), async (pieces) => {
       const parts: string[] = [];
       for await (const part of evenParts(pieces, PART)) parts.push(part);
       expect(parts.join("")).toBe(pieces.join(""));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Entries, EntryArray } from "../../../src/core/index.ts";
 import { PackedEntries } from "../../../src/server/host/packed-entries.ts";
@@ -62,8 +62,8 @@ function placeOf(entries: Entries, part: number): number {
   return Math.round(part * entries.length);
 }
 
-test("packed entries behave like an array under any operations", () => {
-  fc.assert(
+test("packed entries behave like an array under any operations", async () => {
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 8, maxLength: 16 }), (changes) => {
       const [packed, plain] = [new PackedEntries(), new EntryArray()];
       for (const change of changes) {

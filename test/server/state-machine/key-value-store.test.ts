@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   encodeCommand,
@@ -116,9 +116,9 @@ describe("the key-value store", () => {
     expect(store.describe()).toBe(before);
   });
 
-  it("never throws, whatever text is applied, and two replicas never differ", () => {
+  it("never throws, whatever text is applied, and two replicas never differ", async () => {
     const commands = fc.array(fc.oneof(fc.string(), fc.json()), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, (texts) => {
         const [one, other] = [new KeyValueStore(), new KeyValueStore()];
         texts.forEach((text, at) => {

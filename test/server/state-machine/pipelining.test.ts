@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   encodeCommand,
@@ -46,8 +46,8 @@ describe("concurrent commands of a session", () => {
     expect(counts.size).toBe(2);
   });
 
-  it("of any well-behaved client each run once, and get their own answer", () => {
-    fc.assert(
+  it("of any well-behaved client each run once, and get their own answer", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(), { maxLength: 300 }), (choices) => {
         const { counts, send } = runs();
         const answered = new Set<number>();

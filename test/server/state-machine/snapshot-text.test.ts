@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   encodeCommand,
@@ -16,8 +16,8 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ type: fc.constant("delete" as const), key }),
 );
 
-test("a snapshot is the state at the call, even if that changes while it is written", () => {
-  fc.assert(
+test("a snapshot is the state at the call, even if that changes while it is written", async () => {
+  await fc.assert(
     fc.property(
       fc.array(operation, { maxLength: 40 }),
       fc.array(fc.tuple(operation, fc.nat(3)), { maxLength: 60 }),

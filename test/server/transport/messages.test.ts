@@ -1,6 +1,6 @@
-import fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import type { AppendEntriesRequest, Message } from "../../../src/core/index.ts";
+import { drawValues } from "../../../src/fuzz/moves/draw.ts";
 import { anyMessage } from "../codec/messages.ts";
 import { closeNodes, startNode, startPair, until, vote } from "./pair.ts";
 
@@ -9,7 +9,7 @@ afterEach(closeNodes);
 describe("messages over TCP", () => {
   test("arrive whole and unchanged, and in order while none is lost", async () => {
     const { from, to } = await startPair();
-    const messages = fc.sample(anyMessage, 500);
+    const messages = drawValues(anyMessage, { seed: 1, count: 500 });
     for (const message of messages) from.transport.send(message);
     await until(() => to.received.length === messages.length);
     expect(to.received).toEqual(messages);

@@ -32,7 +32,7 @@ export function dialRaw(address: string, ...send: (Buffer | string)[]): Raw {
     ended: new Promise((resolve) => socket.on("close", () => resolve())),
   };
   socket.on("error", () => {});
-  socket.on("data", (piece) => {
+  socket.on("data", (piece: Buffer) => {
     raw.received = Buffer.concat([raw.received, piece]);
   });
   for (const bytes of send) socket.write(bytes);

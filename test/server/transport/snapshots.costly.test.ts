@@ -54,7 +54,7 @@ describe("a long snapshot", () => {
     const kinds: number[] = [];
     const reader = new FrameReader(1 << 20);
     const receiver = await startWelcoming((socket) =>
-      socket.on("data", (piece) => {
+      socket.on("data", (piece: Buffer) => {
         reader.push(piece);
         for (let body = reader.next(); body !== null; body = reader.next())
           kinds.push(body[0] ?? 0);

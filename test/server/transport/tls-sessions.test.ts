@@ -68,7 +68,7 @@ function visit(
     socket.on("session", (last: Buffer) => {
       given = last;
     });
-    socket.on("data", (piece) => {
+    socket.on("data", (piece: Buffer) => {
       received = Buffer.concat([received, piece]);
       socket.destroy();
     });

@@ -21,6 +21,7 @@ export async function readPaper(page: Page) {
       pictures: listShown("figure img").map((image) => getComputedStyle(image).filter),
       colours: [main.color, getComputedStyle(document.body).backgroundColor],
       points: Number.parseFloat(main.fontSize) * 0.75,
+      // biome-ignore lint/performance/useDomNodeTextContent: only the printed text counts
       text: document.body.innerText,
     };
     window.dispatchEvent(new Event("afterprint"));

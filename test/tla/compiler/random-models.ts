@@ -2,14 +2,15 @@
  * Small random models in the TLA+ that the compiler accepts. Their formulas are well typed, and read
  * a primed variable only once it has a value, so that most models have states to count.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { drawValues } from "../../../src/fuzz/moves/draw.ts";
 
 /** The files of a model by name: Root.tla, Root.cfg, and the modules that Root depends on. */
 export type RandomModel = Readonly<Record<string, string>>;
 
 /** The same model for the same seed. */
 export function randomModel(seed: number): RandomModel {
-  const choices = fc.sample(fc.noBias(fc.nat(5039)), { seed, numRuns: 1500 });
+  const choices = drawValues(fc.noBias(fc.nat(5039)), { seed, count: 1500 });
   return new Writer(choices).model();
 }
 

@@ -1,9 +1,10 @@
 /** Random modules for the comparison with SANY. The same seed gives the same modules. */
-import { nat, sample } from "fast-check";
+import { nat } from "fast-check";
+import { drawValues } from "../../../src/fuzz/moves/draw.ts";
 
 /** Picks from lists. */
 export function picker(seed: number): <Item>(items: readonly Item[]) => Item {
-  const numbers = sample(nat(), { seed, numRuns: 100_003, unbiased: true });
+  const numbers = drawValues(nat(), { seed, count: 100_003, isBiased: false });
   let next = 0;
   return <Item>(items: readonly Item[]) =>
     items[(numbers[next++ % numbers.length] as number) % items.length] as Item;

@@ -63,7 +63,9 @@ describe("Java", () => {
 
   test("that is too old is reported with its version", async () => {
     plant("java", `echo 'openjdk version "1.8.0_392"' >&2`);
-    await expect(locateJava(bareMachine())).rejects.toThrow(/Java 1\.8\.0_392, and TLC needs 11/);
+    await expect(locateJava(bareMachine())).rejects.toThrow(
+      /Java 1\.8\.0_392, and Lockstep needs 25/,
+    );
   });
 
   test("that does not run, as the stub of macOS, counts as missing", async () => {

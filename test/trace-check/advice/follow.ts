@@ -9,13 +9,7 @@ import { toText } from "./folders.ts";
 const MAX_COMMANDS = 6;
 
 export type Ending =
-  | "PASSED"
-  | "UNCERTIFIED"
-  | "FAILED"
-  | "line to fill in"
-  | "question"
-  | "circle"
-  | "empty check";
+  "PASSED" | "UNCERTIFIED" | "FAILED" | "line to fill in" | "question" | "circle" | "empty check";
 
 /** The words of the last command in a report. */
 export function findNextCommand(report: string): readonly string[] | undefined {

@@ -6,7 +6,7 @@ const isClientLine = ({ asked, answered }: Line) => Boolean(asked?.length || ans
 /** Adds lines that only repeat the state of their server or a part of it, in a few bursts. */
 export function withIdleLines(lines: readonly Line[], count: number, random: Random): Line[] {
   const bursts = new Map<number, number>();
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const size = 1 + random(left);
     bursts.set(1 + random(lines.length - 1), size);
     left -= size;

@@ -75,9 +75,7 @@ export const FORMATS = { wire: 3, handler: 3, "no-log": 1, "no-state": 1 };
 export type Format = keyof typeof FORMATS;
 export type Slip = (typeof SLIPS)[number];
 export type Switch =
-  | keyof (typeof WORKLOADS & typeof DESIGNS & typeof STYLES)
-  | (typeof NAMES)[number]
-  | Slip;
+  keyof (typeof WORKLOADS & typeof DESIGNS & typeof STYLES) | (typeof NAMES)[number] | Slip;
 export type Switches = Partial<Record<Switch, boolean>>;
 
 /** Each bug, with the switches that it needs. */

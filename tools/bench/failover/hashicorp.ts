@@ -43,7 +43,7 @@ class Connection {
     let read = 0;
     const [host, port] = this.#address.split(":");
     const socket = connect(Number(port), host).setNoDelay(true);
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       read += bytes.length;
       if (read < ANSWER_BYTES) return;
       read = 0;

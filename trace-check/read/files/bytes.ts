@@ -84,7 +84,7 @@ async function* gunzip(source: Source, notices?: Notices): Bytes {
   try {
     for await (const bytes of storedBytesOf(source)) {
       // zlib ends without an error at a zero byte after a member, whatever follows it.
-      for (let at = 0; at < bytes.length && stream.bytesWritten === size + at; ) {
+      for (let at = 0; at < bytes.length && stream.bytesWritten === size + at;) {
         const piece = bytes.subarray(at, at + PACKED_PIECE_BYTES);
         await new Promise<void>((resolve) => {
           resume = resolve;

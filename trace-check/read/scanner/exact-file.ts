@@ -93,7 +93,7 @@ export class ExactFile {
   #decode(block: Buffer, scanner: LineScanner, parse: (line: Buffer) => DecodedEvent | null) {
     const events: DecodedEvent[] = [];
     scanner.bytes = block;
-    for (let start = 0; start < block.length; ) {
+    for (let start = 0; start < block.length;) {
       const scanned = scanner.event(start);
       const end = scanned === null ? block.indexOf(BYTE.newline, start) + 1 : scanner.at;
       if (scanned !== null) this.values.values += scanner.count;
@@ -144,7 +144,7 @@ async function* blocksOf(source: Source): AsyncGenerator<Buffer> {
   for await (const chunk of bytesOf(source, notices)) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     const last = bytes.lastIndexOf(BYTE.newline) + 1;
-    for (let start = 0; start < last; ) {
+    for (let start = 0; start < last;) {
       // Only a line that began in an earlier chunk is copied.
       const least = partialBytes > 0 ? start : Math.min(start + BLOCK_BYTES, last - 1);
       const end = bytes.indexOf(BYTE.newline, least) + 1;

@@ -79,10 +79,7 @@ export interface Gap extends EventPlace {
 
 /** One thing that a server logs. */
 export type ServerEvent =
-  | MessageEvent
-  | OtherEvent
-  | AppliedEvent
-  | (EventPlace & { readonly kind: "restarted" });
+  MessageEvent | OtherEvent | AppliedEvent | (EventPlace & { readonly kind: "restarted" });
 
 /** One thing that a line logs. */
 export type WireEvent = ServerEvent | ObservedEvent;

@@ -39,8 +39,7 @@ export class Effort {
  * `obstacle` is the earlier line that fails now, if there is one.
  */
 export type Attempt<Line> =
-  | { readonly left: readonly Line[] }
-  | { readonly left: null; readonly obstacle: Line | undefined };
+  { readonly left: readonly Line[] } | { readonly left: null; readonly obstacle: Line | undefined };
 
 /** How to search the lines of one format. */
 export interface Search<Line> {

@@ -253,7 +253,7 @@ export class Demands {
   #traceBack(server: number, log: Log, requests: readonly Message[]): Log {
     const tree = this.#tree;
     let rest = log;
-    for (let before = -1; before !== rest.index; ) {
+    for (let before = -1; before !== rest.index;) {
       before = rest.index;
       if (rest.term >= this.firstTerm && tree.get(rest.term).leader === server)
         rest = tree.findBase(rest);

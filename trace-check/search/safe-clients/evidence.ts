@@ -214,7 +214,7 @@ function hasNewQuorum(server: Server, before: ServerView): boolean {
 function endOfEarlierTerms(server: Server): number {
   let index = server.commitIndex;
   // The entries of a leader's own term are the last ones, so a binary search finds the first.
-  for (let last = server.lastIndex; index < last; ) {
+  for (let last = server.lastIndex; index < last;) {
     const middle = Math.ceil((index + last) / 2);
     if (server.termAt(middle) === server.term) last = middle - 1;
     else index = middle;

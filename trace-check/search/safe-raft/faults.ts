@@ -53,11 +53,7 @@ export interface InvariantFault {
 }
 
 export type Fault =
-  | NotEnabled
-  | Mismatch
-  | StrictNote
-  | InvariantFault
-  | { readonly kind: "notSent" };
+  NotEnabled | Mismatch | StrictNote | InvariantFault | { readonly kind: "notSent" };
 
 /** Ends the check of a line. */
 export class LineFails extends Error {

@@ -81,7 +81,7 @@ export class WireCertifier {
 
       // A search that has forgotten lines may miss a certificate. So the last one keeps them all.
       let window = this.#options.period ?? WINDOW;
-      for (let before: Attempt | undefined; ; ) {
+      for (let before: Attempt | undefined; ;) {
         if (window >= this.#feed.count) window = Number.POSITIVE_INFINITY;
         const best = yield* chooseBest(this.#searchEach(numberings, window, rules));
         const { verdict, certificate, cause, isLasting } = best;

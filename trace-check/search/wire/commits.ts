@@ -39,7 +39,7 @@ export function commitMost(server: Server): void {
   for (const ack of state.acks) if (ack) ends.push(Math.min(ack.promise, state.log.index));
   ends.sort((a, b) => b - a);
   // A commit can make the latest configuration count, and that may commit more.
-  for (let before = -1; before < state.commitIndex; ) {
+  for (let before = -1; before < state.commitIndex;) {
     before = state.commitIndex;
     ends.some((index) => tryToCommit(server, index, mayPromise));
   }

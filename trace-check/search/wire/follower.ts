@@ -109,7 +109,7 @@ function takeRequests(server: Server, mustTruncate: boolean): void {
 
 function takeWaiting(server: Server, mustTruncate: boolean): void {
   const { state } = server;
-  for (let before: Entry | undefined; state.waiting.length > 0 && before !== state.log; ) {
+  for (let before: Entry | undefined; state.waiting.length > 0 && before !== state.log;) {
     before = state.log;
     state.waiting = state.waiting.filter((it) => !takeRequest(server, it, mustTruncate));
   }

@@ -77,7 +77,7 @@ export function* searchWire(
       guess.explain(lines, getWindow());
       return guess;
     });
-    for (let needed = new Set<number>(); ; ) {
+    for (let needed = new Set<number>(); ;) {
       const moves = writer.write(
         getWindow(),
         cluster.servers,

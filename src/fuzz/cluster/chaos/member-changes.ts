@@ -85,7 +85,7 @@ export class MemberChanges {
   /** Completes the last change, after all faults have ended. Returns the problem, or null. */
   async finish(milliseconds: number): Promise<string | null> {
     const end = performance.now() + milliseconds;
-    for (let problem: string | null = null; ; ) {
+    for (let problem: string | null = null; ;) {
       if (this.#pending !== null) problem = await this.#tryOnce(this.#pending);
       // Not an `else`: `#tryOnce` may just have cleared it. The answer brings `voters` up to date.
       if (this.#pending === null) {

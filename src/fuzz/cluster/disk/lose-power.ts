@@ -75,7 +75,7 @@ function undoBytes(path: string, file: TrackedFile, extent: Extent, random: Rand
   try {
     for (const { position, before } of [...file.writes].reverse()) {
       const bytes = Buffer.from(before, "base64");
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const sector = Math.floor((position + at) / SECTOR_BYTES);
         const length = Math.min((sector + 1) * SECTOR_BYTES - position - at, bytes.length - at);
         const isLost = extent === "all" || random.happens(500);

@@ -104,7 +104,7 @@ export class Pipe {
     this.#from = from;
     this.#to = to;
     this.#passage = passage;
-    from.on("data", (bytes) => this.#take(bytes));
+    from.on("data", (bytes: Buffer) => this.#take(bytes));
     to.on("drain", () => this.#setReading());
   }
 

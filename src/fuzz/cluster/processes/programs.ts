@@ -4,7 +4,7 @@ import { packageFolder } from "../../../support/environment.ts";
 
 /**
  * The compiled file of a program beside a module. If the module runs from its source (under
- * vitest), the file is in `dist`, because Node 20 cannot run TypeScript.
+ * vitest), the file is in `dist`, because built code starts faster.
  *
  * @param module the import.meta.url of the module
  */

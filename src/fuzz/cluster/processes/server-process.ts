@@ -6,8 +6,7 @@ import type { DiskFailure } from "../disk/failing-disk.ts";
 
 /** The messages from a server of a local cluster to its parent process. */
 export type FromServer =
-  | { readonly ready: true }
-  | { readonly role: string; readonly term: number };
+  { readonly ready: true } | { readonly role: string; readonly term: number };
 
 /** The message from the parent to a server. */
 export interface ToServer {

@@ -112,7 +112,7 @@ async function dropInputs(
   for (const type of new Set(inputs.map(({ move }) => move.type)))
     await tryFewer(kept.filter(({ move }) => move.type !== type));
   for (let size = Math.floor(kept.length / 2); size >= 1; size = Math.floor(size / 2))
-    for (let start = 0; start < kept.length; )
+    for (let start = 0; start < kept.length;)
       if (!(await tryFewer(kept.toSpliced(start, size)))) start += size;
   return best;
 }
@@ -143,7 +143,7 @@ class Shrinker {
 
     do {
       this.#take(certain);
-      for (let before = Infinity; this.#moves.length < before; ) {
+      for (let before = Infinity; this.#moves.length < before;) {
         before = this.#moves.length;
         await this.#makePasses();
       }
@@ -246,9 +246,9 @@ class Shrinker {
       await this.#tryFewer(this.#moves.filter(isKept), "skip");
     }
     // The first size is half of the moves. The last one is 1, even if there is only one move.
-    for (let size = 2 * this.#moves.length; size > 1; ) {
+    for (let size = 2 * this.#moves.length; size > 1;) {
       size = Math.max(1, Math.floor(Math.min(size, this.#moves.length) / 2));
-      for (let start = 0; start < this.#moves.length && !this.#trials.isSpent; ) {
+      for (let start = 0; start < this.#moves.length && !this.#trials.isSpent;) {
         const fewer = this.#moves.toSpliced(start, size);
         // After a success, the next piece has moved to `start`.
         if (!(await this.#tryFewer(fewer, size > 2 ? "takeLatest" : "skip"))) start += size;

@@ -262,7 +262,7 @@ function survivor(file: MemoryFile, random: Random): Buffer {
       if (random.happens(rate)) bytes = changed(bytes, change);
       continue;
     }
-    for (let at = 0; at < change.bytes.length; ) {
+    for (let at = 0; at < change.bytes.length;) {
       const position = change.position + at;
       // The part ends at the next boundary of a sector in the file, or with the write.
       const end = Math.min(change.bytes.length, at + SECTOR_BYTES - (position % SECTOR_BYTES));

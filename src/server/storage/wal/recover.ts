@@ -82,7 +82,7 @@ export async function recoverLog(
 ): Promise<Recovered> {
   const names = (await files.list(folder)).filter((name) => segmentOfName(name) !== null).sort();
   let gap: Gap | null = null;
-  for (let first = 0; ; ) {
+  for (let first = 0; ;) {
     try {
       const found = await readSegments(files, folder, names.slice(first), onTrace, flushed);
       return { ...found, leftovers: names.slice(0, first).map((name) => `${folder}/${name}`) };
@@ -198,7 +198,7 @@ function scan(
   let hasExpected = false;
   let highestIndex = 0;
   let at = SEGMENT_HEADER_BYTES;
-  for (let found = readRecord(bytes, at, salt); found !== null; ) {
+  for (let found = readRecord(bytes, at, salt); found !== null;) {
     if (lastNumber !== null && found.number !== lastNumber + 1) {
       const what = `record ${lastNumber + 1} is missing before ${found.number}`;
       // A gap between segments has its own class: the segments before it may be only leftovers.

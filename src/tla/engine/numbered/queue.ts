@@ -51,7 +51,7 @@ export class Queue {
   /** The choices that lead to a state, from that of an initial state on. */
   choicesTo(state: number): number[] {
     const choices: number[] = [];
-    for (let at = state; at !== NO_STATE; ) {
+    for (let at = state; at !== NO_STATE;) {
       const links = this.#links[Math.floor(at / BATCH)] as Int32Array;
       choices.push(links[2 * (at % BATCH) + 1] as number);
       at = links[2 * (at % BATCH)] as number;

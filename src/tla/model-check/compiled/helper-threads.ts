@@ -154,7 +154,7 @@ export class HelperThreads implements Helpers {
   }
 }
 
-/** It is in `dist` even if this module runs from its source, because Node 20 cannot run TypeScript. */
+/** It is in `dist` even if this module runs from its source, because built code starts faster. */
 function helperProgram(): string {
   return join(packageFolder(), "dist", "src", "tla", "model-check", "compiled", "helper.js");
 }

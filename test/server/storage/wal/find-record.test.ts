@@ -1,13 +1,13 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteWriter } from "../../../../src/server/codec/index.ts";
 import { RangeChecksums } from "../../../../src/server/storage/wal/range-checksums.ts";
 import { beginRecord, endRecord, findRecord } from "../../../../src/server/storage/wal/record.ts";
 
-test("the checksum of any range is the one that zlib computes", () => {
+test("the checksum of any range is the one that zlib computes", async () => {
   const bytes = fc.uint8Array({ minLength: 1, maxLength: 3000 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.nat(), fc.nat(), fc.nat(), fc.nat(2 ** 32 - 1), (all, a, b, c, salt) => {
       const [from = 0, begin = 0, end = 0] = [a, b, c]
         .map((at) => at % (all.length + 1))

@@ -24,7 +24,7 @@ export function recordsOf(contents: ReadonlyMap<string, Buffer>): readonly Writt
     const header = decodeSegmentHeader(bytes);
     if (typeof header === "string") continue;
     let at = SEGMENT_HEADER_BYTES;
-    for (let found = readRecord(bytes, at, header.salt); found !== null; ) {
+    for (let found = readRecord(bytes, at, header.salt); found !== null;) {
       const { number, end } = found;
       written.push({ path, at, bytes: Buffer.from(bytes.subarray(at, end)), number });
       at = end;

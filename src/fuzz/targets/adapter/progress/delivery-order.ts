@@ -20,7 +20,7 @@ export function orderArrivals(
   if (order === "backwards") return links.reverse().flat();
 
   const arrivals: Packet[] = [];
-  for (let position = 0; links.length > 0; ) {
+  for (let position = 0; links.length > 0;) {
     position = order === "shuffled" ? random.below(links.length) : position % links.length;
     const link = links[position] as Packet[];
     arrivals.push(link.shift() as Packet);

@@ -48,7 +48,7 @@ async function closePorts(operator: Operator): Promise<void> {
 
   const noticedAt = clock.now + network.delay;
   await clock.sleep(2 * LAP_MILLISECONDS);
-  for (const deadline = clock.now + LAPS_TO_ELECT * LAP_MILLISECONDS; !members.some(leads); ) {
+  for (const deadline = clock.now + LAPS_TO_ELECT * LAP_MILLISECONDS; !members.some(leads);) {
     if (clock.now > deadline) world.fail("ServesAgain", "a connected majority has no leader");
     await clock.sleep(100);
   }

@@ -22,7 +22,7 @@ function pathsOf({ disk }: Computer): string[] {
 
 /** Waits until a condition holds, but no longer than `milliseconds`. */
 async function waitFor({ clock }: World, milliseconds: number, holds: () => boolean) {
-  for (const end = clock.now + milliseconds; !holds() && clock.now < end; ) await clock.sleep(20);
+  for (const end = clock.now + milliseconds; !holds() && clock.now < end;) await clock.sleep(20);
 }
 
 /** The stop must write the snapshot again, so the server must start as if nothing had happened. */

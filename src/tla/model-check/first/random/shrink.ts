@@ -10,7 +10,7 @@ export function shrink(spec: CompiledSpec, past: Past, property: StepPredicate):
   const retake = (kept: readonly Step[], rest: readonly Step[]) =>
     replay(spec, past.origin, kept, rest, property);
   let best = retake([], past.steps) ?? past.steps;
-  for (let before = Infinity; best.length < before; ) {
+  for (let before = Infinity; best.length < before;) {
     before = best.length;
     // An election or a commit is several moves, which can only go together.
     for (const width of [32, 16, 8, 5, 3, 2, 1]) {

@@ -4,8 +4,7 @@ import type { ModelTexts, TextResult } from "../../../../../tla/model-check/text
 import type { checkExercise } from "../../../../exercises/check.ts";
 
 export type Job =
-  | { readonly model: ModelTexts }
-  | { readonly exercise: Parameters<typeof checkExercise>[1] };
+  { readonly model: ModelTexts } | { readonly exercise: Parameters<typeof checkExercise>[1] };
 
 export type JobOutcome =
   | TextResult
