@@ -10,7 +10,7 @@
 //   });
 //
 // Lockstep's docs/chaos.md has the rest. The plan is a child process, which chooses the faults and gives the
-// verdict. This file only carries the lines of loggers/chaos-protocol.md. It needs C++17, POSIX and -pthread.
+// verdict. This file only carries the lines of loggers/chaos-protocol.md. It needs C++23, POSIX and -pthread.
 #ifndef LOCKSTEP_RAFT_CHAOS_HPP
 #define LOCKSTEP_RAFT_CHAOS_HPP
 
@@ -26,6 +26,7 @@
 #include <any>
 #include <cerrno>
 #include <chrono>
+#include <concepts>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
@@ -57,7 +58,7 @@ class Json {
   using Fields = std::vector<std::pair<std::string, Json>>;
 
   Json(std::nullptr_t = nullptr) : text_("null") {}
-  template <class Number, std::enable_if_t<std::is_integral_v<Number>, int> = 0>
+  template <std::integral Number>
   Json(Number value) : text_(std::is_same_v<Number, bool> ? (value ? "true" : "false") : std::to_string(value)) {}
   Json(const char* value) : Json(std::string(value)) {}
   /// A string must be UTF-8. Use `bytes` for any other.
@@ -90,7 +91,7 @@ class Json {
   /// Takes the text that your own library has written.
   static Json raw(std::string text) {
     // JSON has line breaks and tabs only between its values.
-    std::replace_if(text.begin(), text.end(), [](char it) { return it == '\n' || it == '\r' || it == '\t'; }, ' ');
+    std::ranges::replace_if(text, [](char it) { return it == '\n' || it == '\r' || it == '\t'; }, ' ');
     Json json;
     json.text_ = std::move(text);
     return json;
@@ -277,7 +278,7 @@ struct State {
   }
 
   size_t find(const std::string& name) const {
-    auto found = std::find(names.begin(), names.end(), name);
+    auto found = std::ranges::find(names, name);
     if (found == names.end()) throw std::invalid_argument(name + " is not among the servers of this run");
     return static_cast<size_t>(found - names.begin());
   }
@@ -580,10 +581,9 @@ inline void test(const Options& options, const std::function<void(Run)>& play) {
   auto is_green = std::async(std::launch::async, detail::wait_for_exit, plan, has_returned.get_future());
   auto play_one = [&](const Run& run) { run.watch([&] { play(run); }); };
   for (std::vector<Run> runs; !(runs = detail::begin_round(pipe, options)).empty();) {
-    std::vector<std::thread> others;
+    std::vector<std::jthread> others;
     for (size_t at = 1; at < runs.size(); at++) others.emplace_back(play_one, runs[at]);
     play_one(runs[0]);
-    for (auto& other : others) other.join();
   }
   // Unlike `close`, this also works if a forked server still has the socket.
   shutdown(pipe->socket, SHUT_WR);

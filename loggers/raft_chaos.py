@@ -14,7 +14,7 @@ Log to run.trace, and pass each message through run.arrivals or run.call. Lockst
 has the rest. Any thread may call a run. The plan and the verdict are in lockstep.mjs, which this file
 starts: see loggers/chaos-protocol.md.
 
-Copy this file beside raft_trace.py; it needs nothing else but Python 3.8 and Node.js.
+Copy this file beside raft_trace.py; it needs nothing else but Python 3.15 and Node.js.
 """
 
 import asyncio
@@ -496,7 +496,7 @@ def _report(plan, seed, error):
     if cause := _find_failed_write(error):
         cause._run._ask("crash", cause._run._find(cause.server))
     else:
-        text = "".join(traceback.format_exception(type(error), error, error.__traceback__))
+        text = "".join(traceback.format_exception(error))
         plan.tell("error", seed, json.dumps(text))
 
 

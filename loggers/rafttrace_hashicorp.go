@@ -10,9 +10,8 @@ package rafttrace
 import (
 	"bytes"
 	"io"
-	"io/ioutil"
 	"reflect"
-	"sort"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -85,15 +84,15 @@ func findVoters(test testing.TB, members []raft.Server) (network *Network, voter
 
 // Unwrap gives the transport or the state machine inside a wrapper, for a type assertion. Any other value
 // stays as it is.
-func Unwrap(value interface{}) interface{} {
-	if wrapper, isWrapper := value.(interface{ unwrap() interface{} }); isWrapper {
+func Unwrap(value any) any {
+	if wrapper, isWrapper := value.(interface{ unwrap() any }); isWrapper {
 		return wrapper.unwrap()
 	}
 	return value
 }
 
-func (t *transport) unwrap() interface{}   { return t.Transport }
-func (m stateMachine) unwrap() interface{} { return m.FSM }
+func (t *transport) unwrap() any   { return t.Transport }
+func (m stateMachine) unwrap() any { return m.FSM }
 
 // Underlying lets the library's own helpers find the state machine: see raft.WrappingFSM.
 func (m stateMachine) Underlying() raft.FSM { return m.FSM }
@@ -142,7 +141,7 @@ func (node *Node) wrapFSM(inner raft.FSM, own *incarnation, applied *appliedLog)
 	return wrapped
 }
 
-func hashicorpFields(message interface{}) encoded {
+func hashicorpFields(message any) encoded {
 	switch m := message.(type) {
 	case *raft.RequestVoteRequest:
 		return encoded{"type": "RequestVoteRequest", "term": m.Term, "lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm}
@@ -212,7 +211,7 @@ func membersOf(entry *raft.Log) (members []raft.Server) {
 }
 
 // decodeMembers gives nil for a snapshot of the first protocol, which has no configuration.
-func decodeMembers(data []byte) interface{} {
+func decodeMembers(data []byte) any {
 	if len(data) == 0 {
 		return nil
 	}
@@ -252,7 +251,7 @@ func (t *transport) findPeer(id raft.ServerID, to raft.ServerAddress) string {
 }
 
 // call gives `send` the request or a copy of it, and a fresh response.
-func (t *transport) call(id raft.ServerID, to raft.ServerAddress, request, response interface{}, send func(request, response interface{}) error) error {
+func (t *transport) call(id raft.ServerID, to raft.ServerAddress, request, response any, send func(request, response any) error) error {
 	peer := t.findPeer(id, to)
 	if entries, areEntries := request.(*raft.AppendEntriesRequest); areEntries {
 		t.applied.noteCommit(entries.LeaderCommitIndex)
@@ -264,37 +263,37 @@ func (t *transport) call(id raft.ServerID, to raft.ServerAddress, request, respo
 		}
 		return err
 	}
-	return t.node.exchange(peer, hashicorpFields(request), request, response, func(request, fresh interface{}) (encoded, error) {
+	return t.node.exchange(peer, hashicorpFields(request), request, response, func(request, fresh any) (encoded, error) {
 		err := send(request, fresh)
 		return hashicorpFields(fresh), err
 	})
 }
 
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	return t.call(id, to, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp any) error {
 		return t.Transport.AppendEntries(id, to, args.(*raft.AppendEntriesRequest), resp.(*raft.AppendEntriesResponse))
 	})
 }
 
 func (t *transport) RequestVote(id raft.ServerID, to raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	return t.call(id, to, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp any) error {
 		return t.Transport.RequestVote(id, to, args.(*raft.RequestVoteRequest), resp.(*raft.RequestVoteResponse))
 	})
 }
 
 func (t *transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	return t.call(id, to, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp any) error {
 		return t.Transport.TimeoutNow(id, to, args.(*raft.TimeoutNowRequest), resp.(*raft.TimeoutNowResponse))
 	})
 }
 
 // InstallSnapshot keeps the snapshot in memory, so that it can arrive late or twice.
 func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	content, err := ioutil.ReadAll(data)
+	content, err := io.ReadAll(data)
 	if err != nil {
 		return err
 	}
-	return t.call(id, to, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp any) error {
 		return t.Transport.InstallSnapshot(id, to, args.(*raft.InstallSnapshotRequest), resp.(*raft.InstallSnapshotResponse), bytes.NewReader(content))
 	})
 }
@@ -312,7 +311,7 @@ type preVotingTransport struct {
 }
 
 func (t preVotingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	return t.call(id, to, args, resp, func(args, resp interface{}) error {
+	return t.call(id, to, args, resp, func(args, resp any) error {
 		return t.inner.RequestPreVote(id, to, args.(*raft.RequestPreVoteRequest), resp.(*raft.RequestPreVoteResponse))
 	})
 }
@@ -519,7 +518,7 @@ func (m stateMachine) Restore(snapshot io.ReadCloser) error {
 	return m.FSM.Restore(snapshot)
 }
 
-func (m stateMachine) Apply(entry *raft.Log) interface{} {
+func (m stateMachine) Apply(entry *raft.Log) any {
 	m.log(entry)
 	return m.FSM.Apply(entry)
 }
@@ -534,7 +533,7 @@ type batchingStateMachine struct {
 	inner raft.BatchingFSM
 }
 
-func (m batchingStateMachine) ApplyBatch(entries []*raft.Log) []interface{} {
+func (m batchingStateMachine) ApplyBatch(entries []*raft.Log) []any {
 	m.log(entries...)
 	return m.inner.ApplyBatch(entries)
 }
@@ -571,8 +570,8 @@ func (a *appliedLog) logCommand(command *raft.Log) {
 		}
 		between = append(between, entry)
 	}
-	for position := len(between) - 1; position >= 0; position-- {
-		a.logEmpty(between[position])
+	for _, each := range slices.Backward(between) {
+		a.logEmpty(each)
 	}
 	a.node.logText("applied", a.node.life.server, appendCommand(make([]byte, 0, 64), command, "index", command.Index))
 	a.passed, a.compacted = command.Index, nil
@@ -668,7 +667,7 @@ type incarnation struct {
 	isStarting bool
 	isReplaced bool // it still ran when its server started again
 	firstStep  sync.Once
-	shutdowns  int32 // atomic, because the library reports them while it holds its own locks
+	shutdowns  atomic.Int32 // atomic, because the library reports them while it holds its own locks
 }
 
 // roster has the servers of one network. Servers that call each other are a cluster.
@@ -749,14 +748,14 @@ func (s *server) isRunning() bool {
 }
 
 func (i *incarnation) isAlive() bool {
-	return i.isStarting || i.raft != nil && i.raft.State() != raft.Shutdown && atomic.LoadInt32(&i.shutdowns) == 0
+	return i.isStarting || i.raft != nil && i.raft.State() != raft.Shutdown && i.shutdowns.Load() == 0
 }
 
 // noteShutdown is an observer's filter. State() alone is not enough: a request or a timeout that the library
 // handles during Shutdown can set it to Follower or Candidate for ever.
 func (i *incarnation) noteShutdown(seen *raft.Observation) bool {
 	if state, isState := seen.Data.(raft.RaftState); isState && state == raft.Shutdown {
-		atomic.AddInt32(&i.shutdowns, 1)
+		i.shutdowns.Add(1)
 	}
 	return false
 }
@@ -821,7 +820,7 @@ func originOf(members []raft.Server) string {
 	for _, member := range members {
 		texts = append(texts, string(member.ID)+keyMark+string(member.Address))
 	}
-	sort.Strings(texts)
+	slices.Sort(texts)
 	return strings.Join(texts, keyMark)
 }
 
@@ -833,8 +832,8 @@ func isNew(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotS
 	return last <= 1 && term <= 1 && len(saved) == 0
 }
 
-func isSameObject(one, other interface{}) bool {
-	return reflect.ValueOf(one).Kind() == reflect.Ptr && one == other
+func isSameObject(one, other any) bool {
+	return reflect.ValueOf(one).Kind() == reflect.Pointer && one == other
 }
 
 // start finds out which server starts, and logs the restart if it has run before.

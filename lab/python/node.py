@@ -2,7 +2,6 @@
 
 import json
 from dataclasses import dataclass
-from typing import List, Optional
 
 encode = json.JSONEncoder(default=vars, separators=(",", ":"), check_circular=False).encode
 # On the disk an entry has a mark, so that it comes back as an entry, and a dict as a dict.
@@ -13,7 +12,7 @@ decode_disk = json.JSONDecoder(object_hook=lambda it: Entry(*it["$entry"]) if "$
 @dataclass
 class Entry:
     term: int
-    command: Optional[str]  # None in an empty entry, the no-op of chapter 6
+    command: str | None  # None in an empty entry, the no-op of chapter 6
 
 
 @dataclass
@@ -34,7 +33,7 @@ class AppendEntriesRequest:
     term: int
     prev_log_index: int
     prev_log_term: int
-    entries: List[Entry]
+    entries: list[Entry]
     leader_commit: int
 
 

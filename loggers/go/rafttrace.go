@@ -19,7 +19,7 @@
 //
 // If you cannot log under the server's lock, log only its messages: see WireTrace.
 //
-// Copy this file; it needs nothing but Go 1.15.
+// Copy this file; it needs nothing but Go. It keeps to Go 1.15, the version in the go.mod of MIT's labs.
 package rafttrace
 
 import (

@@ -24,7 +24,7 @@ async function expectVerdicts(program: string, script: string, atLeast: number):
   const args = program === "go" ? ["run", "-trimpath", script] : [script];
   if (program === "go") {
     cpSync(join(home, "rafttrace.go"), join(home, "rafttrace/rafttrace.go"));
-    writeFileSync(join(home, "go.mod"), "module example.test/run\n\ngo 1.21\n");
+    writeFileSync(join(home, "go.mod"), "module example.test/run\n\ngo 1.27\n");
   }
   const { status, stderr } = spawnSync(program, args, { cwd: home, encoding: "utf8" });
   expect(status, stderr).toBe(0);

@@ -61,7 +61,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         mkdirSync(join(module, "rafttrace"), { recursive: true });
         copyFileSync(join(LOGGERS, "rafttrace.go"), join(module, "rafttrace", "rafttrace.go"));
         copyFileSync(join(HERE, "raft.go"), join(module, "raft.go"));
-        writeFileSync(join(module, "go.mod"), "module example.com/raft\n\ngo 1.21\n");
+        writeFileSync(join(module, "go.mod"), "module example.com/raft\n\ngo 1.27\n");
         run("go", ["build", "-trimpath", "-o", "program.exe", "."], undefined, module);
       }
       run(join(module, "program.exe"), [file, "1"], execution);

@@ -168,7 +168,7 @@ describe.skipIf(!hasGo())("spec/examples/logger.go (left out where Go is absent)
     try {
       const logger = readFileSync(join(spec, "examples", "logger.go"), "utf8");
       execFileSync("mkdir", [join(folder, "trace")]);
-      writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.21\n");
+      writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.27\n");
       writeFileSync(join(folder, "trace", "trace.go"), logger);
       writeFileSync(join(folder, "main.go"), GO_MAIN);
       const env = { ...process.env, GOFLAGS: "-mod=mod", GOPROXY: "off", GOTOOLCHAIN: "local" };

@@ -32,8 +32,7 @@ export async function buildSolution(
   io: CommandIo,
 ): Promise<BuiltSolution> {
   const { folder, tester, plain, withRaceDetector, simulated } = await build(given, scratch, io);
-  const unsupported =
-    "simulated time needs Go 1.25 or later, and only the usual parts of the package sync";
+  const unsupported = "simulated time supports only the usual parts of the package sync";
   let runs = 0;
   const solution: BuiltSolution = {
     findsRaces: withRaceDetector !== null,

@@ -15,7 +15,7 @@ export interface Host {
   readonly plain: string;
   /** Null if Go has no race detector here. It needs a C compiler on most systems. */
   readonly withRaceDetector: string | null;
-  /** Null before Go 1.25, or if the Raft uses a part of `sync` that locks.go lacks. */
+  /** Null if the Raft uses a part of `sync` that locks.go lacks. */
   readonly simulated: string | null;
 }
 
@@ -107,6 +107,7 @@ function readLayout(folder: string): { env: Env; files: Files } {
   if (root.endsWith(inGoPath))
     return { env: { GO111MODULE: "off", GOPATH: root.slice(0, -inGoPath.length) }, files: {} };
   // The folder was copied out of a GOPATH, or its go.mod was not committed.
+  // Go 1.22 changed the meaning of loop variables, and these solutions are older.
   const goMod = `module ${prefix.slice(0, -1) || "lab"}\n\ngo 1.21\n`;
   return { env: { GO111MODULE: "on" }, files: { [join(root, "go.mod")]: goMod } };
 }
@@ -155,8 +156,6 @@ function silenceAnnotations(sockrpc: string | undefined): Files {
 }
 
 function buildError(folder: string, output: string): Error {
-  if (output.includes("not defined: -overlay"))
-    return new EnvironmentError("--labrpc needs Go 1.16 or later. Install a newer Go.");
   const text = `Go cannot build the Raft in ${folder}. Make "go build" work there:\n${output.trimEnd().replace(/^/gm, "  ")}`;
   return NO_NETWORK.test(output) ? new EnvironmentError(text) : new SolutionError(text);
 }

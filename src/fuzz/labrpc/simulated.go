@@ -1,5 +1,5 @@
 // Built with host.go, it runs the server in simulated time. Only the order "sleep" lets time pass.
-// It needs Go 1.25. See simulated-time.ts.
+// See simulated-time.ts.
 package main
 
 import (

@@ -5,7 +5,7 @@ import { has } from "../wire/folder.ts";
 import { compileCases } from "./cases-program.ts";
 
 describe.skipIf(!has("g++"))("C++", () => {
-  const compile = "g++ -std=c++17 -Wall -Wextra -Werror -pthread cases.cpp -o cases";
+  const compile = "g++ -std=c++23 -Wall -Wextra -Werror -pthread cases.cpp -o cases";
   const runCase = compileCases("cpp", ["raft_chaos.hpp"], compile);
 
   test.for(["unordered", "ordered", "together", "processes"])(

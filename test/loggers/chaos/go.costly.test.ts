@@ -13,7 +13,7 @@ let program: string | undefined;
 /** Linking takes seconds, so all tests share one program. */
 function build(): string {
   const path = join(home, "cases.test");
-  const source = withLoggers("../chaos/go", "module cases\n\ngo 1.25\n");
+  const source = withLoggers("../chaos/go", "module cases\n\ngo 1.27\n");
   const { status, output } = run(`go test -c -trimpath -o ${path} .`, source);
   expect(status, output).toBe(0);
   return path;

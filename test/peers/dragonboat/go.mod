@@ -1,7 +1,7 @@
 // Go lets a module use the internal packages of a module whose path it extends.
 module github.com/lni/dragonboat/v4/lockstep-adapter
 
-go 1.23.0
+go 1.27
 
 require (
 	github.com/lni/dragonboat/v4 v4.0.0-20250723143628-076c7f6497dc

@@ -1,3 +1,3 @@
 module lockstep-raft.test/peers/go-host
 
-go 1.23
+go 1.27

@@ -1,6 +1,6 @@
 module lockstep-raft.test/peers/hashicorp-raft
 
-go 1.25
+go 1.27
 
 require (
 	github.com/hashicorp/go-hclog v1.6.2

@@ -20,7 +20,7 @@ const USAGE = `Usage: node test/peers/real-bugs.mjs (--baseline FOLDER | --secon
   --jobs N           how many bugs are searched for at once (default 1)
   SELECTION          commits of fixes, libraries, or the groups studied, new and set-aside (default all)
 
-It needs Linux, Go 1.26 and Rust. Adapters and schedules are kept in .lockstep/real-bugs.`;
+It needs Linux, Go 1.27 and Rust. Adapters and schedules are kept in .lockstep/real-bugs.`;
 
 const ROOT = resolve(import.meta.dirname, "../../..");
 const HOME = join(ROOT, ".lockstep", "real-bugs");

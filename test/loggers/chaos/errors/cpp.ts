@@ -35,7 +35,7 @@ ${opening} {
     while (run.next()) continue;
   });
 }`;
-  const commands = [`g++ -std=c++17 -pthread it.cpp -o it${libraries}`, "./it"];
+  const commands = [`g++ -std=c++23 -pthread it.cpp -o it${libraries}`, "./it"];
   return { name: `C++, ${runner}: ${place}`, needs, files: { "it.cpp": source }, commands };
 }
 

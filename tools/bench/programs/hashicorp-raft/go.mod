@@ -1,6 +1,6 @@
 module lockstep-raft.test/bench/hashicorp-raft
 
-go 1.24
+go 1.27
 
 require (
 	github.com/hashicorp/go-hclog v1.6.2

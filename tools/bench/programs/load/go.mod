@@ -1,6 +1,6 @@
 module lockstep-raft.test/bench/load
 
-go 1.24
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/v3 v3.5.21
