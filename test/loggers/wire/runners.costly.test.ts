@@ -15,7 +15,7 @@ test("node:test gives each cluster of each run a file of its own", () =>
 
 test.runIf(has("python3"))("Python writes to a descriptor, and records in its first folder", () => {
   const folder = withLoggers("runners");
-  expect(run("python3 plain.py", folder, { LOCKSTEP_TRACES: "out" })).toEqual({
+  expect(run("python3 -W error plain.py", folder, { LOCKSTEP_TRACES: "out" })).toEqual({
     status: 0,
     output: "",
   });
