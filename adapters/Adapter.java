@@ -23,7 +23,9 @@ public final class Adapter {
       Map.of("seed", true, "longSeries", true, "storageFails", false, "preVotes", false, "stickyLeader", false, "witnesses", List.of());
 
   /** The server stops, because its storage has failed. */
-  static final class Stopped extends RuntimeException {}
+  static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
 
   /** A stand-in that works only in a cluster of one. Use no clock, no thread and no random number but from the seed. */
   static final class Server {
@@ -60,7 +62,7 @@ public final class Adapter {
       currentTerm++;
       votedFor = name;
       role = peers.isEmpty() ? "Leader" : "Candidate";
-      Object lastTerm = log.isEmpty() ? 0 : log.get(log.size() - 1).get("term");
+      Object lastTerm = log.isEmpty() ? 0 : log.getLast().get("term");
       // A message may also have a field "wire" with your own encoding. It comes back unchanged.
       for (Object peer : peers) {
         sent.add(Map.of("type", "RequestVoteRequest", "from", name, "to", peer, "term", currentTerm,

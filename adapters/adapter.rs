@@ -5,9 +5,9 @@
 //!     npx lockstep fuzz --exec target/release/adapter --servers 1
 //! Then replace the inside of `Server` with calls of your Raft, and leave out --servers.
 //! Standard output carries the answers, so print with `eprintln!`.
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::HashMap;
-use std::panic::{catch_unwind, set_hook, take_hook, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind, set_hook, take_hook};
 use std::sync::Mutex;
 
 /// Add the offers of docs/reference/adapters.md one by one: snapshots, members, handover, reads, ticks and more.

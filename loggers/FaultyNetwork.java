@@ -54,7 +54,7 @@ import java.util.stream.Stream;
  *
  * A request may be delivered twice, or long after its call has failed. So do not change it afterwards.
  * The seed chooses the faults. Threads choose the order of messages, so a run does not repeat.
- * Copy this file and RaftTrace.java. They need Java 11, and Node.js for the plan in lockstep.mjs.
+ * Copy this file and RaftTrace.java. They need Java 25, and Node.js for the plan in lockstep.mjs.
  */
 public final class FaultyNetwork implements AutoCloseable {
   /** How many waits a call may take. A wait is a tenth of an election timeout. */
@@ -150,7 +150,7 @@ public final class FaultyNetwork implements AutoCloseable {
   /** A plan has fixed servers. So a new server needs a new plan, whose clock begins again. */
   private void addToPlan(String name) {
     Faults old = faults;
-    faults = startPlan(Stream.concat(old.names.stream(), Stream.of(name)).collect(Collectors.toList()));
+    faults = startPlan(Stream.concat(old.names.stream(), Stream.of(name)).toList());
     old.plan.finish();
     release(late);
   }
@@ -268,7 +268,7 @@ public final class FaultyNetwork implements AutoCloseable {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException(server + " no longer waits for " + to + ".");
       } catch (ExecutionException failed) {
-        throw failed.getCause() instanceof IOException ? (IOException) failed.getCause() : new IOException(failed.getCause());
+        throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed.getCause());
       } catch (TimeoutException tooLate) {
         throw new IOException("No reply from " + to + ".");
       } finally {

@@ -70,7 +70,7 @@ import java.util.regex.Pattern;
  * and {@link #beforeCompaction}. Call {@link #close} when the servers have stopped.
  * In a test, {@link #record} and {@link Wire#record} open a file with the test's name.
  * {@link #check} gives the verdict inside the test.
- * Copy this file; it needs nothing but Java 11.
+ * Copy this file; it needs nothing but Java 25.
  */
 public final class RaftTrace implements AutoCloseable {
   private static final List<String> STATE =
@@ -289,15 +289,19 @@ public final class RaftTrace implements AutoCloseable {
 
     /** A proxy, because this file does not import JUnit. */
     static Object extension() {
-      InvocationHandler handler = (proxy, method, arguments) -> {
-        switch (method.getName()) {
-          case "beforeEach": CURRENT.set(ofContext(method.getParameterTypes()[0], arguments[0])); return null;
-          case "afterEach": if (CURRENT.get() != null) CURRENT.get().end(); return null;
-          case "equals": return proxy == arguments[0];
-          case "hashCode": return System.identityHashCode(proxy);
-          case "toString": return "RaftTrace.eachTest()";
-          default: throw new UnsupportedOperationException(method.toString());
+      InvocationHandler handler = (proxy, method, arguments) -> switch (method.getName()) {
+        case "beforeEach" -> {
+          CURRENT.set(ofContext(method.getParameterTypes()[0], arguments[0]));
+          yield null;
         }
+        case "afterEach" -> {
+          if (CURRENT.get() != null) CURRENT.get().end();
+          yield null;
+        }
+        case "equals" -> proxy == arguments[0];
+        case "hashCode" -> System.identityHashCode(proxy);
+        case "toString" -> "RaftTrace.eachTest()";
+        default -> throw new UnsupportedOperationException(method.toString());
       };
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
       try {
@@ -305,7 +309,7 @@ public final class RaftTrace implements AutoCloseable {
         Class<?>[] callbacks = {loader.loadClass(api + "BeforeEachCallback"), loader.loadClass(api + "AfterEachCallback")};
         return Proxy.newProxyInstance(loader, callbacks, handler);
       } catch (ClassNotFoundException error) {
-        throw new IllegalStateException("eachTest needs JUnit 5. Without that, call only record.", error);
+        throw new IllegalStateException("eachTest needs JUnit 5 or newer. Without that, call only record.", error);
       }
     }
 
@@ -840,7 +844,7 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   private static int numberOf(Object value) {
-    return value instanceof Number ? ((Number) value).intValue() : 0;
+    return value instanceof Number number ? number.intValue() : 0;
   }
 
   private static Map<String, Object> byPlainName(Map<String, Object> fields) {
@@ -872,7 +876,7 @@ public final class RaftTrace implements AutoCloseable {
 
     /** The index of the first changed entry, and the entries from there on. */
     Json change(Iterable<?> given, Map<String, Object> received) {
-      log = given instanceof List && given instanceof RandomAccess ? (List<?>) given : listOf(given);
+      log = given instanceof List<?> list && given instanceof RandomAccess ? list : listOf(given);
       isCompared = false;
       int same = Math.min(log.size(), entries.size());
       while (same > 0 && differs(same - 1)) same--;
@@ -1007,7 +1011,7 @@ public final class RaftTrace implements AutoCloseable {
 
   /** Names the items of a list that has one item for each server. */
   private Object byServer(Object value) {
-    if (!(value instanceof List) || ((List<?>) value).size() != servers.size()) return value;
+    if (!(value instanceof List<?> list) || list.size() != servers.size()) return value;
     Map<Object, Object> named = new HashMap<>();
     for (int i = 0; i < servers.size(); i++) named.put(servers.get(i), ((List<?>) value).get(i));
     return named;
@@ -1034,30 +1038,24 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   /** Text that is JSON already. */
-  private static final class Json {
-    final String text;
-
-    Json(String text) {
-      this.text = text;
-    }
-  }
+  private record Json(String text) {}
 
   /** The content of a container of Java's library. An array or a buffer becomes a list. */
   private static Object unwrapped(Object value) {
-    if (value instanceof Optional) return unwrapped(((Optional<?>) value).orElse(null));
-    if (value instanceof OptionalInt) return unwrapped(((OptionalInt) value).stream().boxed().findAny());
-    if (value instanceof OptionalLong) return unwrapped(((OptionalLong) value).stream().boxed().findAny());
-    if (value instanceof AtomicReference) return unwrapped(((AtomicReference<?>) value).get());
-    if (value instanceof AtomicBoolean) return ((AtomicBoolean) value).get();
-    if (value instanceof Date) {
+    if (value instanceof Optional<?> optional) return unwrapped(optional.orElse(null));
+    if (value instanceof OptionalInt optional) return unwrapped(optional.stream().boxed().findAny());
+    if (value instanceof OptionalLong optional) return unwrapped(optional.stream().boxed().findAny());
+    if (value instanceof AtomicReference<?> reference) return unwrapped(reference.get());
+    if (value instanceof AtomicBoolean flag) return flag.get();
+    if (value instanceof Date date) {
       // A Timestamp of JDBC has nanoseconds too.
-      boolean isFiner = value.getClass().getName().equals("java.sql.Timestamp") && ((Date) value).toInstant().getNano() % 1_000_000 != 0;
-      return isFiner ? ((Date) value).toInstant() : (Object) ((Date) value).getTime();
+      boolean isFiner = value.getClass().getName().equals("java.sql.Timestamp") && date.toInstant().getNano() % 1_000_000 != 0;
+      return isFiner ? date.toInstant() : (Object) date.getTime();
     }
     List<Object> items = new ArrayList<>();
-    if (value instanceof ByteBuffer) {
+    if (value instanceof ByteBuffer buffer) {
       // From 0, because a state machine that reads the command moves the position.
-      for (int i = 0; i < ((ByteBuffer) value).limit(); i++) items.add(((ByteBuffer) value).get(i));
+      for (int i = 0; i < buffer.limit(); i++) items.add(buffer.get(i));
     } else if (value != null && value.getClass().isArray()) {
       for (int i = 0; i < Array.getLength(value); i++) items.add(Array.get(value, i));
     } else return value;
@@ -1105,7 +1103,7 @@ public final class RaftTrace implements AutoCloseable {
   private String plain(Object wrapped, int depth) {
     Object value = unwrapped(wrapped);
     if (isJsonTree(value)) return value.toString();
-    if (value instanceof Iterable && !isText(value)) return list(items((Iterable<?>) value, depth, this::plain));
+    if (value instanceof Iterable<?> values && !isText(value)) return list(items(values, depth, this::plain));
     if (!hasFields(value)) return scalar(value);
     Map<String, String> fields = new TreeMap<>();
     fieldsOf(value, true).forEach((name, each) -> fields.put(name, inField(name, () -> plainField(name, each, deeper(value, depth)))));
@@ -1183,7 +1181,7 @@ public final class RaftTrace implements AutoCloseable {
   private String command(Object wrapped, int depth) {
     Object value = unwrapped(wrapped);
     if (value == null || isJsonTree(value)) return String.valueOf(value);
-    Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : value.getClass();
+    Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     boolean isObject = hasFields(value) && !(value instanceof Map);
     boolean isOwn = !IGNORES_TYPES && !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
     int inner = deeper(value, depth);
@@ -1205,9 +1203,9 @@ public final class RaftTrace implements AutoCloseable {
       if (isOwn) items.add(object(Map.of("$list", object(fields))));
       return list(items);
     }
-    String content = value instanceof Map ? commandMap((Map<?, ?>) value, inner) : scalar(value);
+    String content = value instanceof Map<?, ?> map ? commandMap(map, inner) : scalar(value);
     if (!isOwn && !(value instanceof Enum)) return content;
-    fields.put("$value", value instanceof Number ? text(String.valueOf(((Number) value).doubleValue())) : content);
+    fields.put("$value", value instanceof Number number ? text(String.valueOf(number.doubleValue())) : content);
     return object(fields);
   }
 
@@ -1225,7 +1223,7 @@ public final class RaftTrace implements AutoCloseable {
 
   /** A key of a command's map as text. Names that the logger makes are "class", or begin with one "$". */
   private String key(Object key, int depth) {
-    if (key instanceof String) return key.equals("class") || ((String) key).startsWith("$") ? "$$" + key : (String) key;
+    if (key instanceof String name) return name.equals("class") || name.startsWith("$") ? "$$" + name : name;
     String json = command(key, depth);
     if (json.startsWith("\"")) return key(String.valueOf(unwrapped(key)), depth);
     return json.matches("-?\\d+|true|false") ? json : "$" + json;
@@ -1242,15 +1240,15 @@ public final class RaftTrace implements AutoCloseable {
 
   private static String scalar(Object value) {
     if (value == null || value instanceof Boolean) return String.valueOf(value);
-    if (value instanceof Number) {
-      double near = ((Number) value).doubleValue();
+    if (value instanceof Number number) {
+      double near = number.doubleValue();
       // The check would round it.
-      boolean isTooFine = value instanceof BigDecimal && ((BigDecimal) value).scale() != 0 && Double.isFinite(near)
-          && BigDecimal.valueOf(near).compareTo((BigDecimal) value) != 0;
+      boolean isTooFine = value instanceof BigDecimal exact && exact.scale() != 0 && Double.isFinite(near)
+          && BigDecimal.valueOf(near).compareTo(exact) != 0;
       return Double.isFinite(near) && !isTooFine ? value.toString() : object(Map.of("$number", text(value.toString())));
     }
-    if (value instanceof Json) return ((Json) value).text;
-    if (value instanceof Enum) return text(((Enum<?>) value).name());
+    if (value instanceof Json(String json)) return json;
+    if (value instanceof Enum<?> constant) return text(constant.name());
     return text(isText(value) ? value.toString() : (String) ask(value, "getName"));
   }
 
@@ -1295,7 +1293,7 @@ public final class RaftTrace implements AutoCloseable {
     try {
       return write.get();
     } catch (NotWhole error) {
-      error.path.add(0, name);
+      error.path.addFirst(name);
       throw error;
     }
   }
@@ -1307,9 +1305,9 @@ public final class RaftTrace implements AutoCloseable {
    */
   private static Map<String, Object> fieldsOf(Object value, boolean isWhole) {
     Map<String, Object> fields = new TreeMap<>();
-    if (value instanceof Map) {
-      ((Map<?, ?>) value).forEach((name, each) -> fields.put(String.valueOf(name), each));
-      if (fields.size() < ((Map<?, ?>) value).size()) throw notWhole(value, null);
+    if (value instanceof Map<?, ?> map) {
+      map.forEach((name, each) -> fields.put(String.valueOf(name), each));
+      if (fields.size() < map.size()) throw notWhole(value, null);
       return fields;
     }
     if (isOfProtobuf(value, "MessageOrBuilder")) return protobufFields(value);

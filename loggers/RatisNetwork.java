@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.ClientFactory;
 import org.apache.ratis.client.RaftClientRpc;
@@ -49,7 +48,7 @@ import org.apache.ratis.util.function.CheckedFunction;
  * </pre>
  *
  * To restart a server, close it and build it again with the same storage. Clients get no faults.
- * Copy this file, FaultyNetwork.java and RaftTrace.java. They need Java 11 and ratis-server.
+ * Copy this file, FaultyNetwork.java and RaftTrace.java. They need Java 25 and ratis-server.
  */
 public final class RatisNetwork implements AutoCloseable {
   /** Ratis creates an RPC type from its class name, so the properties must say which network they mean. */
@@ -290,7 +289,7 @@ public final class RatisNetwork implements AutoCloseable {
           "term", request.getLeaderTerm(),
           "prevLogIndex", previous.getIndex(),
           "prevLogTerm", previous.getTerm(),
-          "entries", request.getEntriesList().stream().map(RatisNetwork::entry).collect(Collectors.toList()),
+          "entries", request.getEntriesList().stream().map(RatisNetwork::entry).toList(),
           "leaderCommit", request.getLeaderCommit());
       return endpoint().call(to, logged, () -> handle(to, server -> server.appendEntries(request)),
           reply -> Map.of("type", "AppendEntriesResponse", "term", reply.getTerm(), "success", reply.getServerReply().getSuccess()));
@@ -380,7 +379,7 @@ public final class RatisNetwork implements AutoCloseable {
   }
 
   private static List<String> ids(List<RaftPeerProto> peers) {
-    return peers.stream().map(peer -> peer.getId().toStringUtf8()).sorted().collect(Collectors.toList());
+    return peers.stream().map(peer -> peer.getId().toStringUtf8()).sorted().toList();
   }
 
   private final class ClientRpc implements RaftClientRpc {
@@ -389,14 +388,16 @@ public final class RatisNetwork implements AutoCloseable {
       // The default client retries without a pause, and would take a whole core while there is no leader.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       RaftServer server = server(request.getServerId().toString());
-      if (request instanceof SetConfigurationRequest) return server.setConfiguration((SetConfigurationRequest) request);
-      if (request instanceof TransferLeadershipRequest) return server.transferLeadership((TransferLeadershipRequest) request);
-      if (request instanceof SnapshotManagementRequest) return server.snapshotManagement((SnapshotManagementRequest) request);
-      if (request instanceof GroupManagementRequest) return server.groupManagement((GroupManagementRequest) request);
-      if (request instanceof GroupListRequest) return server.getGroupList((GroupListRequest) request);
-      if (request instanceof GroupInfoRequest) return server.getGroupInfo((GroupInfoRequest) request);
-      if (request instanceof LeaderElectionManagementRequest) return server.leaderElectionManagement((LeaderElectionManagementRequest) request);
-      return server.submitClientRequest(request);
+      return switch (request) {
+        case SetConfigurationRequest each -> server.setConfiguration(each);
+        case TransferLeadershipRequest each -> server.transferLeadership(each);
+        case SnapshotManagementRequest each -> server.snapshotManagement(each);
+        case GroupManagementRequest each -> server.groupManagement(each);
+        case GroupListRequest each -> server.getGroupList(each);
+        case GroupInfoRequest each -> server.getGroupInfo(each);
+        case LeaderElectionManagementRequest each -> server.leaderElectionManagement(each);
+        default -> server.submitClientRequest(request);
+      };
     }
 
     @Override

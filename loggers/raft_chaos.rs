@@ -467,7 +467,7 @@ impl Run {
         }
         let fields = format!("{server}\t{}\t{}", u8::from(may_fail), u8::from(may_wait));
         let waits: i64 = self.ask(&mut state, "write", &fields, 1).map_or(0, |reply| parse(&reply[0]));
-        waits.try_into().map_err(|_| io::Error::new(io::ErrorKind::Other, self.describe_failed_write(server)))
+        waits.try_into().map_err(|_| io::Error::other(self.describe_failed_write(server)))
     }
 
     fn describe_failed_write(&self, server: usize) -> String {
@@ -625,10 +625,10 @@ impl Plan {
         (pipe.round, pipe.runs) = (pipe.round + 1, vec![]);
         let reply = pipe.ask("runs").unwrap_or_default();
         drop(pipe);
-        let open = |run: &[String]| {
-            ChaosRun::open(&self.pipe, parse(&run[0]), &names[..parse(&run[1])], links, changes_voters)
+        let open = |[seed, size]: &[String; 2]| {
+            ChaosRun::open(&self.pipe, parse(seed), &names[..parse(size)], links, changes_voters)
         };
-        reply.chunks_exact(2).map(open).collect()
+        reply.as_chunks().0.iter().map(open).collect()
     }
 
     /// Waits for the exit, and gives the report.

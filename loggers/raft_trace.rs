@@ -17,7 +17,7 @@
 //! A command is text, so give each one a text of its own: all its fields, and the name of its variant.
 //! If you cannot log under the server's lock, log only its messages: see `WireTrace`.
 //! In a test, `RaftTrace::record` and `WireTrace::record` open a file with the test's name.
-//! Copy this file; it needs nothing but Rust's library.
+//! Copy this file; it needs nothing but Rust 1.100 and edition 2024.
 
 use std::collections::{HashMap, HashSet};
 use std::fs::{File, OpenOptions};
@@ -329,7 +329,7 @@ impl RaftTrace {
 
     /// Compares the whole log with the trace. `state` is that of the server's last call.
     pub fn finish(&mut self, server: &str, state: &State) -> io::Result<()> {
-        if self.logs.get(server).map_or(true, |logged| logged.entries == state.log) {
+        if self.logs.get(server).is_none_or(|logged| logged.entries == state.log) {
             return Ok(());
         }
         self.logs.remove(server);

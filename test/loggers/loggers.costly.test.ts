@@ -67,7 +67,7 @@ const CASES: readonly (readonly [string, number, ...string[]])[] = [
   ["javascript", 13, "node cases.mjs"],
   ["go", 18, "go run -trimpath cases.go"],
   ["java", 13, "javac Cases.java RaftTrace.java", "java Cases"],
-  ["rust", 7, "rustc --edition 2021 cases.rs", "./cases"],
+  ["rust", 7, "rustc --edition 2024 cases.rs", "./cases"],
 ];
 
 const TRIED_CASES = sample(CASES, ([, , ...commands]) => commands.length === 1);
@@ -150,7 +150,7 @@ describe("a check rejects an assumption, and prints one that is allowed", () => 
     python: [[], "python3 assumed.py"],
     java: [["javac -J-XX:TieredStopAtLevel=1 RaftTrace.java Assumed.java"], "java Assumed"],
     go: [["go build -trimpath -o assumed.exe assumed.go"], "./assumed.exe"],
-    rust: [["rustc --edition 2021 -o assumed.exe assumed.rs"], "./assumed.exe"],
+    rust: [["rustc --edition 2024 -o assumed.exe assumed.rs"], "./assumed.exe"],
   } as const;
 
   const TRIED_CHECKS = sample(

@@ -73,7 +73,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       if (!existsSync(join(folder, "raft"))) {
         copyFileSync(join(LOGGERS, "raft_trace.rs"), join(folder, "raft_trace.rs"));
         copyFileSync(join(HERE, "raft.rs"), join(folder, "raft.rs"));
-        run("rustc", ["--edition", "2021", "-o", join(folder, "raft"), "raft.rs"]);
+        run("rustc", ["--edition", "2024", "-o", join(folder, "raft"), "raft.rs"]);
       }
       run(join(folder, "raft"), [file, "1"], execution);
     },

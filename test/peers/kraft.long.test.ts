@@ -1,4 +1,4 @@
-/** The manual's recipe for Rafts that pull, on kafka-raft from Maven Central. It needs Java 17. */
+/** The manual's recipe for Rafts that pull, on kafka-raft from Maven Central. It needs Java 25. */
 
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Builds and runs the program in ratis/. It needs Java 11 and Maven. */
+/** Builds and runs the program in ratis/. It needs Java 25 and Maven. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readdir, readFile, writeFile } from "node:fs/promises";

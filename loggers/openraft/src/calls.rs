@@ -3,7 +3,7 @@
 use crate::messages::{Body, Supported};
 use crate::network::Node;
 use openraft::errors::NetworkError;
-use raft_trace::{chaos::Transit, Content, Faults, Message, Trip};
+use raft_trace::{Content, Faults, Message, Trip, chaos::Transit};
 use std::{future::Future, io, sync::Arc, time::Duration};
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
@@ -134,11 +134,7 @@ impl<C: Supported> Node<C> {
             if let Some(sets) = &body.snapshot_voters {
                 message = message.with_snapshot_voters(&borrow_names(sets));
             }
-            if letter.from == self.server {
-                trace.sent(name, message)
-            } else {
-                trace.received(name, message)
-            }
+            if letter.from == self.server { trace.sent(name, message) } else { trace.received(name, message) }
         });
         if !may_pass {
             sleep(TIME_TO_FAIL).await;

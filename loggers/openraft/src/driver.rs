@@ -9,7 +9,7 @@ use openraft::storage::RaftStateMachine;
 use openraft::{ChangeMembers, ReadPolicy};
 use raft_trace::chaos::{ChaosRun, Step};
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::{ready, Future};
+use std::future::{Future, ready};
 use std::time::Duration;
 use tokio::time::sleep;
 

@@ -2,7 +2,7 @@
 
 use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest, VoteResponse};
 use openraft::type_config::alias::*;
-use openraft::vote::{leader_id_adv, leader_id_std, RaftLeaderId, RaftVote};
+use openraft::vote::{RaftLeaderId, RaftVote, leader_id_adv, leader_id_std};
 use openraft::{EntryPayload, Membership, NodeId, RaftTypeConfig};
 use raft_trace::{Content, Entry};
 use std::collections::BTreeSet;

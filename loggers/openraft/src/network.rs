@@ -1,7 +1,7 @@
 //! The network of one test: its trace, its servers and its verdict.
 
 use crate::messages::{Cluster, Supported};
-use raft_trace::{chaos::ChaosRun, Faults, WireTrace};
+use raft_trace::{Faults, WireTrace, chaos::ChaosRun};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};

@@ -3,13 +3,13 @@
 use crate::calls::report_loss;
 use crate::messages::{Body, Supported};
 use crate::network::Node;
-use futures_util::{stream, StreamExt};
+use futures_util::{StreamExt, stream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::{Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote};
 use openraft::network::{RPCOption, RaftNetworkFactory};
 use openraft::raft::*;
 use openraft::type_config::alias::SnapshotOf;
-use std::future::{pending, Future};
+use std::future::{Future, pending};
 use std::sync::Arc;
 use tokio::sync::Mutex;
 

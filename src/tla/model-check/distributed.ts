@@ -171,6 +171,9 @@ function startWorker(
       "-XX:+UseParallelGC",
       ...prepareJvmFolder(folder),
       ...flags,
+      // A worker reads its own port from these packages. It prints an error if they are closed.
+      "--add-opens=java.rmi/sun.rmi.server=ALL-UNNAMED",
+      "--add-opens=java.rmi/sun.rmi.transport=ALL-UNNAMED",
       `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
       `-Dtlc2.tool.distributed.TLCWorker.threadCount=${threads}`,
       "-cp",

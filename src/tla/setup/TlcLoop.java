@@ -42,21 +42,15 @@ final class TlcLoop {
   };
 
   /** The saved value of a field. The owner is null for a static field. */
-  private static final class SavedField {
-    private final Field field;
-    private final Object owner;
-    private final Object value;
-
-    SavedField(Field field, Object owner) throws ReflectiveOperationException {
+  private record SavedField(Field field, Object owner, Object value) {
+    static SavedField of(Field field, Object owner) throws ReflectiveOperationException {
       field.setAccessible(true);
-      this.field = field;
-      this.owner = owner;
-      this.value = field.get(owner);
+      return new SavedField(field, owner, field.get(owner));
     }
 
     void restore() throws ReflectiveOperationException {
       // The table of strings is changed in place.
-      field.set(owner, value instanceof UniqueString[] ? ((UniqueString[]) value).clone() : value);
+      field.set(owner, value instanceof UniqueString[] table ? table.clone() : value);
     }
   }
 
@@ -78,11 +72,11 @@ final class TlcLoop {
     for (String name : STATEFUL) {
       for (Field field : Class.forName(name).getDeclaredFields()) {
         int modifiers = field.getModifiers();
-        if (Modifier.isStatic(modifiers) && !Modifier.isFinal(modifiers)) saved.add(new SavedField(field, null));
+        if (Modifier.isStatic(modifiers) && !Modifier.isFinal(modifiers)) saved.add(SavedField.of(field, null));
       }
     }
     for (Field field : InternTable.class.getDeclaredFields()) {
-      if (!Modifier.isStatic(field.getModifiers())) saved.add(new SavedField(field, UniqueString.internTbl));
+      if (!Modifier.isStatic(field.getModifiers())) saved.add(SavedField.of(field, UniqueString.internTbl));
     }
     return saved;
   }
@@ -90,8 +84,8 @@ final class TlcLoop {
   private static void restore(List<SavedField> saved) throws ReflectiveOperationException {
     for (SavedField each : saved) each.restore();
     for (SavedField each : saved) {
-      if (!(each.value instanceof UniqueString[])) continue;
-      for (UniqueString name : (UniqueString[]) each.value) if (name != null) name.setLoc(-1);
+      if (!(each.value instanceof UniqueString[] table)) continue;
+      for (UniqueString name : table) if (name != null) name.setLoc(-1);
     }
   }
 

@@ -16,7 +16,8 @@ const QUICK_JAVA = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 const CARGO_TOML = `[package]
 name = "adapter"
 version = "0.1.0"
-edition = "2021"
+edition = "2024"
+rust-version = "1.100"
 [[bin]]
 name = "adapter"
 path = "adapter.rs"

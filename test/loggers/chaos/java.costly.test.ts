@@ -29,7 +29,7 @@ describe.skipIf(!has("javac", "-version"))("the chaos test in Java", { timeout: 
       ...CLIENT.map((file) => join(ROOT, "loggers", file)),
       ...readdirSync(SOURCES).map((file) => join(SOURCES, file)),
     ];
-    const flags = ["-J-XX:TieredStopAtLevel=1", "--release", "11", "-d", classes];
+    const flags = ["-J-XX:TieredStopAtLevel=1", "--release", "25", "-d", classes];
     const { status, stderr } = spawnSync("javac", [...flags, ...files], { encoding: "utf8" });
     expect(status, stderr).toBe(0);
   }, 600_000);

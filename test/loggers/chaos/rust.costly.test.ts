@@ -8,7 +8,7 @@ import { compileCases } from "./cases-program.ts";
 
 describe.skipIf(!has("rustc"))("Rust", () => {
   const loggers = ["raft_chaos.rs", "raft_trace.rs"];
-  const runCase = compileCases("rust", loggers, "rustc --edition 2021 --test cases.rs -o cases");
+  const runCase = compileCases("rust", loggers, "rustc --edition 2024 --test cases.rs -o cases");
 
   test.for(["unordered", "ordered", "together", "asks_first"])(
     "a correct Raft is green: %s",

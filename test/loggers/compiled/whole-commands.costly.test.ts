@@ -45,7 +45,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   rust: {
     probe: "rustc --version",
-    commands: ["rustc --edition 2021 whole.rs", "./whole"],
+    commands: ["rustc --edition 2024 whole.rs", "./whole"],
     traces: 6,
     error: "snapshot_index has changed",
   },

@@ -65,7 +65,7 @@ test("Java installs the logger and its wrappers in a package", SLOW, () => {
         <groupId>app</groupId><artifactId>app</artifactId><version>1</version>
         <dependencies>${readBlock("loggers/java.md", "xml").join("")}</dependencies>
       </project>`,
-    "Main.java": `package app;
+    "app/Main.java": `package app;
       import rafttrace.FaultyNetwork;
       import rafttrace.RaftTrace;
       import rafttrace.RatisNetwork;
@@ -79,6 +79,6 @@ test("Java installs the logger and its wrappers in a package", SLOW, () => {
   execute("mvn dependency:build-classpath -Dmdep.outputFile=classpath");
   const classpath = readFileSync(join(folder, "classpath"), "utf8");
   expect(classpath.split(delimiter)).toHaveLength(1);
-  execute("java Main.java", { CLASSPATH: classpath });
+  execute("java app/Main.java", { CLASSPATH: classpath });
   expectTrace(folder);
 });

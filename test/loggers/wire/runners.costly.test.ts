@@ -29,7 +29,7 @@ test.runIf(has("python3"))("Python writes to a descriptor, and records in its fi
 
 test.runIf(has("rustc"))("Rust does the same, and takes messages as JSON", async () => {
   const folder = expectOwnFiles({
-    build: ["rustc --edition 2021 --test cases.rs"],
+    build: ["rustc --edition 2024 --test cases.rs"],
     command: "./cases",
     files: ["cases/two_clusters", "cases/fails"],
     closesByItself: true,

@@ -14,10 +14,10 @@ test.runIf(has("python3"))("pytest gives each cluster of each run a file of its 
   }),
 );
 
-test.runIf(has("mvn"))("JUnit 5 does the same", () =>
+test.runIf(has("mvn"))("JUnit does the same", () =>
   expectOwnFiles({
     build: [
-      `mvn -q dependency:copy -Dartifact=org.junit.platform:${JUNIT}:1.11.4 -DoutputDirectory=. -Dmdep.stripVersion`,
+      `mvn -q dependency:copy -Dartifact=org.junit.platform:${JUNIT}:6.1.3 -DoutputDirectory=. -Dmdep.stripVersion`,
       `javac -J${JAVA} -cp ${JUNIT}.jar RaftTrace.java Cases.java`,
     ],
     command: `java ${JAVA} -jar ${JUNIT}.jar execute -cp . -c Cases -c WithoutExtension`,

@@ -150,7 +150,7 @@ const JAVA = "-XX:TieredStopAtLevel=1";
 const LANGUAGES: readonly (readonly [string, boolean, ...string[]])[] = [
   ["python", has("python3"), "python3 play.py"],
   ["go", has("go", "version"), "go run -trimpath play.go"],
-  ["rust", has("rustc"), "rustc --edition 2021 play.rs", "./play"],
+  ["rust", has("rustc"), "rustc --edition 2024 play.rs", "./play"],
   ["java", has("javac"), `javac -J${JAVA} RaftTrace.java Play.java`, `java ${JAVA} -cp . Play`],
 ];
 

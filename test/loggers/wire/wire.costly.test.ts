@@ -18,7 +18,7 @@ const LANGUAGES: readonly (readonly [string, boolean, ...string[]])[] = [
   ["python", has("python3"), "python3 threads.py"],
   ["javascript", true, "node threads.mjs"],
   ["go", hasGo, `go run ${RACE}-trimpath threads.go`],
-  ["rust", has("rustc"), "rustc --edition 2021 threads.rs", "./threads"],
+  ["rust", has("rustc"), "rustc --edition 2024 threads.rs", "./threads"],
 ];
 
 function linesOf(file: string) {

@@ -1,8 +1,8 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Map;
 import raft.Pb;
+import tools.jackson.databind.ObjectMapper;
 
 /** An election and one entry, with messages that went through protobuf or Jackson. */
 public class Run {

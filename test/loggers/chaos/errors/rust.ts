@@ -15,7 +15,8 @@ const RUNNERS = {
 
 const MANIFEST = `[package]
 name = "it"
-edition = "2021"
+edition = "2024"
+rust-version = "1.100"
 version = "0.0.0"
 
 [[bin]]

@@ -9,12 +9,12 @@ mod show;
 mod store;
 
 use choices::Choices;
-use serde_json::{json, Value};
-use server::{Server, ELECTION_TICKS};
+use serde_json::{Value, json};
+use server::{ELECTION_TICKS, Server};
 use show::{decode, id, ids};
 use std::collections::HashMap;
 use std::io::{BufRead, BufReader, Write};
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use store::Disk;
 
 fn offers(server: &Server) -> Value {

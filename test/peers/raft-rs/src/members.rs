@@ -2,7 +2,7 @@
 use crate::{choices, flags, server::Server, show::name};
 use protobuf::Message as _;
 use raft::prelude::*;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::{cell::RefCell, collections::HashMap};
 
 // The members after each entry that leaves a joint configuration, by index and term.

@@ -2,7 +2,7 @@
 use crate::choices::{self, hash};
 use crate::store::{Machine, Update};
 use crate::{flags, server::Server};
-use raft::{prelude::*, GetEntriesContext, SnapshotStatus};
+use raft::{GetEntriesContext, SnapshotStatus, prelude::*};
 use serde_json::json;
 
 pub enum Write {

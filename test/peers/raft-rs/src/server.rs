@@ -3,8 +3,8 @@ use crate::choices::{self, Choices};
 use crate::ready::{Apply, Write};
 use crate::store::{Disk, Store};
 use crate::{coverage, flags, show::Shown};
-use raft::{prelude::*, ReadOnlyOption, StateRole};
-use serde_json::{json, Value};
+use raft::{ReadOnlyOption, StateRole, prelude::*};
+use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet, VecDeque};
 
 /// The shortest election timeout. It is small, because each tick is a call.

@@ -1,14 +1,10 @@
 //! States and messages as the trace has them.
 use crate::{coverage, server::Server};
-use raft::{prelude::*, StateRole};
-use serde_json::{json, Value};
+use raft::{StateRole, prelude::*};
+use serde_json::{Value, json};
 
 pub fn name(id: u64) -> Value {
-    if id == 0 {
-        Value::Null
-    } else {
-        json!(format!("s{id}"))
-    }
+    if id == 0 { Value::Null } else { json!(format!("s{id}")) }
 }
 pub fn id(name: &Value) -> u64 {
     name.as_str().unwrap()[1..].parse().unwrap()
@@ -66,7 +62,7 @@ impl Server {
         let role = if is_early { StateRole::Candidate } else { raft.state };
         let entries = &log.entries[..log.entries.partition_point(|entry| !is_early || entry.term < raft.term)];
         let known = if log.base == self.shown.base { &self.shown.terms[..] } else { &[] };
-        let same = known.iter().zip(entries).take_while(|(&term, entry)| term == entry.term).count();
+        let same = known.iter().zip(entries).take_while(|&(&term, entry)| term == entry.term).count();
         let mut answer = json!({"state": {
             "currentTerm": raft.term, "votedFor": name(raft.vote), "role": format!("{role:?}"),
             "log": [log.base + same as u64 + 1, Value::from_iter(entries[same..].iter().map(|entry| self.show_entry(entry)))],
@@ -77,7 +73,7 @@ impl Server {
             answer["stopped"] = json!(true);
         }
         if role == StateRole::Leader {
-            let peers = raft.prs().iter().filter(|(&peer, _)| peer != raft.id);
+            let peers = raft.prs().iter().filter(|&(&peer, _)| peer != raft.id);
             answer["state"]["matchIndex"] =
                 peers.map(|(peer, progress)| (format!("s{peer}"), progress.matched)).collect();
         }

@@ -1,6 +1,6 @@
 //! The storage that every program on `raft` must bring. The crate's own cannot keep a snapshot.
 use crate::choices::{self, Choices};
-use raft::{prelude::*, Error, GetEntriesContext, Result, StorageError};
+use raft::{Error, GetEntriesContext, Result, StorageError, prelude::*};
 use std::cell::{Cell, RefCell};
 
 /// The state machine: a hash of all commands up to an entry.

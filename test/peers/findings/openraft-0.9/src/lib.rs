@@ -10,7 +10,7 @@ use openraft::*;
 use std::collections::BTreeSet;
 use std::io::Cursor;
 use std::sync::{Arc, Mutex};
-use tokio::time::{sleep, Duration};
+use tokio::time::{Duration, sleep};
 
 declare_raft_types!(pub Types: R = (), Node = EmptyNode);
 type Reply<T, E = error::Infallible> = Result<T, RPCError<u64, EmptyNode, RaftError<u64, E>>>;

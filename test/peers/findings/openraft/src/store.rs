@@ -1,9 +1,9 @@
 //! A log and a state machine in memory. The log can lose what it has not flushed.
 use crate::Types;
 use futures_util::{Stream, StreamExt};
+use openraft::EntryPayload;
 use openraft::storage::*;
 use openraft::type_config::alias::*;
-use openraft::EntryPayload;
 use std::io::Result;
 use std::ops::RangeBounds;
 use std::sync::{Arc, Mutex, MutexGuard};

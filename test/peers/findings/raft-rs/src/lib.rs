@@ -1,12 +1,12 @@
 //! These tests use only the public API of the crate `raft`. A test fails if it sees harm.
 //! A control differs in one condition, and passes. This file has the cluster that they share.
 #![cfg(test)]
+use MessageType::*;
 use protobuf::Message as _;
 use raft::{
-    prelude::*, storage::MemStorage, GetEntriesContext, ReadOnlyOption, SnapshotStatus, StateRole, StorageError,
+    GetEntriesContext, ReadOnlyOption, SnapshotStatus, StateRole, StorageError, prelude::*, storage::MemStorage,
 };
 use std::collections::{BTreeMap, VecDeque};
-use MessageType::*;
 
 mod campaign_during_snapshot;
 mod early_read_dropped;
@@ -43,11 +43,7 @@ impl Storage for Store {
     }
     fn snapshot(&self, least: u64, to: u64) -> raft::Result<Snapshot> {
         let s = self.0.snapshot(0, to)?;
-        if s.get_metadata().index < least {
-            Err(StorageError::SnapshotTemporarilyUnavailable.into())
-        } else {
-            Ok(s)
-        }
+        if s.get_metadata().index < least { Err(StorageError::SnapshotTemporarilyUnavailable.into()) } else { Ok(s) }
     }
 }
 
