@@ -4,7 +4,6 @@
  * it takes what is wanted as a list in JSON, and prints what came of each as a line of JSON.
  */
 import { join } from "node:path";
-import { setFlagsFromString } from "node:v8";
 import { runUnlessEndless } from "../../src/cli/fuzz/time-limit.ts";
 import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
 import { executionHeader } from "../../src/fuzz/targets/core/execution-header.ts";
@@ -71,9 +70,6 @@ const MOST_EVENTS = 200_000;
 const MOST_CPU_MICROSECONDS = 2_000_000;
 
 type Simulation = (options: RunOptions) => RunResult;
-
-// Each copy runs for a moment: it is not worth optimizing, which takes longer.
-setFlagsFromString("--interrupt-budget=1000000");
 
 const requests: readonly TrialRequest[] = JSON.parse(process.argv[2] ?? "[]");
 for (const request of requests) {

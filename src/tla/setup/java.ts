@@ -34,7 +34,7 @@ export async function locateJava(env: Environment = process.env): Promise<Java> 
   const major = majorOf(version);
   if (major < OLDEST_JAVA) {
     throw new EnvironmentError(
-      `${java} is Java ${version}, and Lockstep needs ${OLDEST_JAVA} or newer. ${adviseOnJava(env)}`,
+      `${java} is Java ${version}, which is too old. ${adviseOnJava(env)}`,
     );
   }
   return { java, javac: findTool("javac", env), version, major };

@@ -64,7 +64,7 @@ describe("Java", () => {
   test("that is too old is reported with its version", async () => {
     plant("java", `echo 'openjdk version "1.8.0_392"' >&2`);
     await expect(locateJava(bareMachine())).rejects.toThrow(
-      /Java 1\.8\.0_392, and Lockstep needs 25/,
+      /Java 1\.8\.0_392, which is too old.*Java 25/,
     );
   });
 
@@ -74,10 +74,10 @@ describe("Java", () => {
   });
 
   test("of JAVA_HOME takes precedence over the PATH; a JRE has no javac", async () => {
-    plant("java", `echo 'openjdk version "21.0.2"' >&2`);
+    plant("java", `echo 'openjdk version "26.0.2"' >&2`);
     const env = bareMachine({ JAVA_HOME: folder, PATH: "" });
     const java = await locateJava(env);
-    expect(java).toMatchObject({ java: join(folder, "bin", "java"), javac: undefined, major: 21 });
+    expect(java).toMatchObject({ java: join(folder, "bin", "java"), javac: undefined, major: 26 });
   });
 
   test.each([
