@@ -1152,7 +1152,10 @@ public final class RaftTrace implements AutoCloseable {
     if (entry instanceof Map || isOfProtobuf(entry, "MessageOrBuilder") || content.isEmpty() || content.contains("command")) return fields;
     if (IGNORES_TYPES) return fields;
     boolean holdsCommand = content.contains("cmd") || content.contains("data") || content.contains("payload");
-    if (isInLog && !holdsCommand || hasOwnSupertype(entry.getClass())) fields.put("class", text(entry.getClass().getName()));
+    String type = text(entry.getClass().getName());
+    if (hasOwnSupertype(entry.getClass())) fields.put("class", type);
+    // The check compares $types only if both entries have them.
+    else if (isInLog && !holdsCommand) fields.put("$types", object(Map.of("entry", type)));
     return fields;
   }
 

@@ -831,7 +831,8 @@ function protobufFields(/** @type {any} */ value) {
 /** A message; one of protobuf without a type has its name as that. */
 function typed(/** @type {object} */ message) {
   const fields = protobufFields(message);
-  if (fields !== null) return { type: message.constructor.name, ...fields };
+  if (fields !== null)
+    return { type: Reflect.get(message, "$type")?.name ?? message.constructor.name, ...fields };
   // Of Protobuf-ES.
   if (!("$typeName" in message)) return message;
   const { $typeName, ...others } = message;

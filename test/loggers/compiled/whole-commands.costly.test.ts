@@ -51,13 +51,8 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** A command of these has two forms, or a batch lacks a request. That accuses nobody, and proves nothing. */
-const UNCERTIFIED = [
-  "batch",
-  "applies-entry",
-  "other-class-in-message",
-  "same-class-in-message",
-].map((name) => `${name}.ndjson`);
+/** A batch lacks a request. That accuses nobody, and proves nothing. */
+const UNCERTIFIED = ["batch.ndjson"];
 
 function run(command: string, cwd?: string) {
   const [program = "", ...args] = command.split(" ");

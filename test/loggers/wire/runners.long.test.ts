@@ -8,7 +8,7 @@ const JAVA = "-XX:TieredStopAtLevel=1";
 
 test.runIf(has("python3"))("pytest gives each cluster of each run a file of its own", () =>
   expectOwnFiles({
-    build: ["python3 -m venv venv", "venv/bin/pip install -q pytest==8.3.5"],
+    build: ["python3 -m venv venv", "venv/bin/pip install -q pytest==9.2.0"],
     command: "venv/bin/python -m pytest -s -W error test_cases.py",
     files: ["test_cases/test_two_clusters", "test_cases/Old_test_fails"],
   }),
