@@ -179,7 +179,11 @@ function every(min: number, max: number): fc.Arbitrary<number> {
   );
 }
 
-/** Random parameters, for a cluster of one of these sizes and a safety phase in this range. */
+/**
+ * Random parameters, for a cluster of one of these sizes and a safety phase in this range.
+ *
+ * @internal The types of fast-check need those of Node or of a browser.
+ */
 export function parametersArbitrary(
   sizes: readonly number[],
   steps: { readonly min: number; readonly max: number },
@@ -261,7 +265,11 @@ function permanentFaults(
   return { downForGood: Math.min(parameters.downForGood, left), brokenLink, slowDisk };
 }
 
-/** The parameters of one run. They depend only on the seed. */
+/**
+ * The parameters of one run. They depend only on the seed.
+ *
+ * @internal
+ */
 export function parametersOfRun(
   arbitrary: fc.Arbitrary<SimulationParameters>,
   seed: number,
