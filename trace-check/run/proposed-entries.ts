@@ -4,6 +4,7 @@
  */
 import type { RowCause } from "../report/explain/explain.ts";
 import { HARMS } from "../violations/wire/rules.ts";
+import { STALL_RULES } from "../violations/wire/service-rules.ts";
 
 /** A setting or a better log answers these. An expectation would leave the trace unchecked. */
 const ANSWERABLE = [
@@ -40,9 +41,9 @@ export function mayPropose({ name, cause, fits, setting, needsMapping }: RowCaus
   }
 }
 
-/** With the pattern `*`, a line for this cause would accept that harm from any bug. */
+/** With the pattern `*`, a line for this cause would accept that harm from any bug. A stall loses nothing. */
 export function isUnknownHarm({ name, fits }: RowCause): boolean {
-  return fits === undefined && HARMS.includes(name);
+  return fits === undefined && HARMS.includes(name) && !(name in STALL_RULES);
 }
 
 /** The reason of a proposal for the trace with this name, which the user completes. */
