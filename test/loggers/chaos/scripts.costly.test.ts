@@ -15,6 +15,11 @@ function expectGreenOrStarved({ status, output }: ReturnType<typeof run>): void 
   if (status !== 0) expect(output).toContain("Too few runs could be checked for progress");
 }
 
+/** Runs that play together may fail by several causes. Only --verbose then explains each in full. */
+async function explainInFull(folder: string): Promise<string> {
+  return (await lockstepAgain(["check", "--verbose", join(folder, "traces")])).stdout;
+}
+
 test("the test of chaos.md has at most 25 lines, and passes by the page's commands", () => {
   const lines = readBlock("docs/chaos.md", "python");
   expect(`${lines.join("\n")}\n`).toBe(readDocument("docs/examples/chaos/test_chaos.py"));
@@ -25,13 +30,14 @@ test("the test of chaos.md has at most 25 lines, and passes by the page's comman
   expectGreenOrStarved(run("sh -e guide.sh", folder, { LOCKSTEP: "", LOCKSTEP_SEEDS: "1-2" }));
 });
 
-test("the bug of chaos.md gives the page's report", () => {
+test("the bug of chaos.md gives the page's report", async () => {
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.python];
   edit(folder, raft, [" and is_free", ""]);
   const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
   expect(status).toBe(1);
   expect(output).toContain("(VoteIsFree)");
-  expect(output).toContain(readBlock("docs/chaos.md", "text").find((it) => it.includes("why not")));
+  const rule = readBlock("docs/chaos.md", "text").find((it) => it.includes("why not"));
+  expect(await explainInFull(folder)).toContain(rule);
 });
 
 test("servers may be processes, which the test kills", () => {
@@ -50,13 +56,14 @@ test("the test in JavaScript has at most 28 lines beside its logging", () => {
   expect(lines.filter((line) => line !== "" && !isLogging(line)).length).toBeLessThanOrEqual(28);
 });
 
-test("the test in JavaScript passes, and a bug gives the steps and the seed", () => {
+test("the test in JavaScript passes, and a bug gives the steps and the seed", async () => {
   const [folder, { command, raft }] = [createFolder(), EXAMPLES.javascript];
   expectGreenOrStarved(run(command, folder, { LOCKSTEP_SEEDS: "1" }));
   edit(folder, raft, BUGS["the term survives a restart"].javascript);
   const { status, output } = run(command, folder, { LOCKSTEP_SEEDS: "1-12" });
   expect(status).toBe(1);
-  expect(output).toMatch(/FAILED .*\[chaos\] start n.*put LOCKSTEP_SEEDS=\d+ before/s);
+  expect(output).toMatch(/FAILED .*put LOCKSTEP_SEEDS=\d+ before/s);
+  expect(await explainInFull(folder)).toContain("[chaos] start n");
 });
 
 describe.for([
