@@ -2,7 +2,7 @@
  * V8 aborts the process when its heap is full. This detects it earlier, while an error can still be
  * reported.
  */
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 const MIB = 1024 * 1024;
@@ -31,9 +31,9 @@ let limit: number | undefined;
  */
 export function requireHeap(more = 0): void {
   limit ??= oldGenerationLimit();
-  if (oldGenerationBytes() + more < COLLECT_ABOVE * limit) return;
+  if (countUsedBytes() + more < COLLECT_ABOVE * limit) return;
   collectGarbage();
-  if (oldGenerationBytes() + more > FULL_ABOVE * limit) throw new HeapFullError(limit);
+  if (countUsedBytes() + more > FULL_ABOVE * limit) throw new HeapFullError(limit);
 }
 
 /** Frees at once what is no longer needed. V8 would first let the heap grow. */
@@ -42,9 +42,9 @@ export function collectGarbage(): void {
   runInNewContext("gc")();
 }
 
-function oldGenerationBytes(): number {
-  const old = getHeapSpaceStatistics().filter(({ space_name }) => space_name !== "new_space");
-  return old.reduce((sum, space) => sum + space.space_used_size, 0);
+/** The young generation counts too: one collection may move all of it into the old one. */
+function countUsedBytes(): number {
+  return getHeapStatistics().used_heap_size;
 }
 
 /**

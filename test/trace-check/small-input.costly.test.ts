@@ -46,7 +46,7 @@ test("large batches end in the message about memory, and not in an abort of V8",
 });
 
 test.each([
-  ["its steps", 64, 400],
+  ["its steps", 96, 400],
   ["its certificate", 56, 200],
 ])("a trace is UNCERTIFIED if only %s would fill the heap", async (_, mebibytes, entries) => {
   expect(await checkWithHeap(mebibytes, appending(entries), "--engine=compiled")).toMatchObject({
