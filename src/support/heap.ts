@@ -26,14 +26,20 @@ export class HeapFullError extends Error {
 let limit: number | undefined;
 
 /**
+ * Whether so many more bytes would fill the heap. Near the limit, it first collects the garbage.
+ *
  * @param more the bytes that are about to be allocated
- * @throws HeapFullError
  */
-export function requireHeap(more = 0): void {
+export function isHeapFull(more = 0): boolean {
   limit ??= oldGenerationLimit();
-  if (countUsedBytes() + more < COLLECT_ABOVE * limit) return;
+  if (countUsedBytes() + more < COLLECT_ABOVE * limit) return false;
   collectGarbage();
-  if (countUsedBytes() + more > FULL_ABOVE * limit) throw new HeapFullError(limit);
+  return countUsedBytes() + more > FULL_ABOVE * limit;
+}
+
+/** @throws HeapFullError if {@link isHeapFull} */
+export function requireHeap(more = 0): void {
+  if (isHeapFull(more)) throw new HeapFullError(oldGenerationLimit());
 }
 
 /** Frees at once what is no longer needed. V8 would first let the heap grow. */

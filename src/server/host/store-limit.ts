@@ -18,7 +18,7 @@ interface StoreLimitOptions {
 }
 
 /** For V8's young generation, which counts in the heap's limit, and for the server's own code. */
-const RESERVED_BYTES = 64 * 1024 * 1024;
+const RESERVED_BYTES = 112 * 1024 * 1024;
 const LEAST_BYTES = 4 * 1024 * 1024;
 
 /** A snapshot or a restore may hold a second copy of the store. Commands need room too. */

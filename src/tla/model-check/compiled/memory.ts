@@ -1,19 +1,16 @@
 /** Ends a search before the system or Node ends the process, which would leave no word of it. */
 import { totalmem } from "node:os";
-import { getHeapStatistics } from "node:v8";
 import { EnvironmentError } from "../../../support/environment-error.ts";
+import { isHeapFull } from "../../../support/heap.ts";
 import type { Progress } from "../../engine/search.ts";
 
 const MEGABYTE = 2 ** 20;
 
-/** The share of the machine's memory, and of Node's heap, that a search may take. */
+/** The share of the machine's memory that a search may take. */
 const SHARE = 0.85;
 
 /** For a moment, the table of fingerprints needs so many more bytes for each state, when it grows. */
 const BYTES_TO_GROW = 24;
-
-/** The part of the heap's limit that only new objects may use. */
-const YOUNG_BYTES = 48 * MEGABYTE;
 
 /** To ask the system takes as long as a hundred states do. */
 const MILLISECONDS_A_CHECK = 50;
@@ -40,8 +37,7 @@ export class MemoryWatch {
     this.#nextCheck = now + MILLISECONDS_A_CHECK;
     if (process.memoryUsage.rss() + BYTES_TO_GROW * progress.distinctStates > this.#limit)
       throw this.#error(`It may take ${Math.round(this.#limit / MEGABYTE)} MB: see --memory.`);
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    if (used > YOUNG_BYTES + SHARE * (limit - 2 * YOUNG_BYTES))
+    if (isHeapFull())
       throw this.#error("Node's heap is full: set NODE_OPTIONS=--max-old-space-size=MEGABYTES.");
   }
 
