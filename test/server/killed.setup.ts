@@ -64,7 +64,11 @@ export async function checkAfterKills(wanted: number, forgetsTrace: boolean) {
   const client = new StoreClient({ servers, clusterId: "killed", timeoutMilliseconds: 60_000 });
   let puts = 0;
   // After so many commands each has compacted its log.
-  for (; kills < wanted || puts < 40; puts++) await client.put(`key ${puts % 7}`, String(puts));
+  for (; kills < wanted || puts < 40; puts++) {
+    await client.put(`key ${puts % 7}`, String(puts));
+    // A kill may take the latest read out of the trace, because the log has no record of it.
+    if (puts % 5 === 0) expect(await client.get(`key ${puts % 7}`)).toBe(String(puts));
+  }
   isEnding = true;
   expect(await client.get(`key ${(puts - 1) % 7}`)).toBe(String(puts - 1));
   client.close();
