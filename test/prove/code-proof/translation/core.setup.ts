@@ -27,12 +27,14 @@ export const NEVER_TAKEN: readonly string[] = [
   // The proof is not about other rules, or another container of entries.
   "createServer: options.rules is there",
   "countWithin: this.#entries.countWithin?.(begin, begin + most, characters) is missing",
+  // It is called only if there is a conflict before the end.
+  "logBeforeConflict: kept < end is false",
 ];
 
 /** Few states reach these arms, so these functions get more states until they are compared. */
 const RARE: Readonly<Record<string, RegExp>> = {
   handleAppendEntriesRequest:
-    /^(writeLog|truncateAfter|appendFromLeader|entriesAgree|previousTermMatches):/,
+    /^(writeLog|truncateAfter|appendFromLeader|entriesAgree|logBeforeConflict|previousTermMatches):/,
   handleInstallSnapshotRequest: /^snapshotMatchesLog:/,
   clientRequest: /^clientRequest:/,
   compactLog: /^compactTo:/,
