@@ -86,7 +86,11 @@ test("that advice works", SLOW, async () => {
   limitBatches("MaxBatch == 1000");
 
   expect(await lockstep(PROVE_RAFT)).toMatchObject({ exitCode: 0 });
-  expect(await lockstep(FUZZ)).toMatchObject({ exitCode: 0 });
+  // The edit is not accepted yet, so the runs cannot be green.
+  expect(await lockstep(FUZZ)).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^UNCERTIFIED {2}nothing went wrong/m),
+  });
 });
 
 test("a set of servers is proved as a constant", SLOW, async () => {
