@@ -245,9 +245,7 @@ export const DEFECTS: Readonly<Record<string, readonly Replacement[]>> = {
     at("transport/handshakes", "descriptors.isScarce(socket)", "false"),
     at("transport/handshakes", "descriptors.limit / 4", "Infinity"),
   ],
-  "a client keeps a silent connection": [
-    at("client/server-connection", 'this.end("the connection has gone silent");', "{}"),
-  ],
+  "a client keeps a silent connection": [at("client/server-connection", " || this.#isSilent", "")],
   "a server keeps a silent connection": [
     at("transport/peer-link", "now - connection.heardAt >", "0 >"),
     at("transport/incoming-peer", "now - this.#heardAt >", "0 >"),

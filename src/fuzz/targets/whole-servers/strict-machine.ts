@@ -13,7 +13,7 @@ export interface Caller {
 }
 
 /** One of so many first commands changes the state. The openings of sessions may come before it. */
-const FIRST_COMMANDS = 16;
+export const FIRST_COMMANDS = 16;
 
 /** Passes each call on. The monitor of the contract checks which commands and states they carry. */
 export class StrictMachine {

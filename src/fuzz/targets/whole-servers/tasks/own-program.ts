@@ -5,6 +5,7 @@ import type { NodeServer } from "../../../../server/node-server.ts";
 import { encodeCommand } from "../../../../server/state-machine/index.ts";
 import { Computer, holds } from "../computer.ts";
 import { Cluster } from "../contract/cluster.ts";
+import { FIRST_COMMANDS } from "../strict-machine.ts";
 import type { World } from "../world.ts";
 import type { Task } from "./task.ts";
 
@@ -39,7 +40,8 @@ export const OWN_PROGRAM: Task = {
 
     computer.mayNeedSnapshot = false;
     await computer.start();
-    await put("first", "first");
+    // After its first commands, a server may take a snapshot to look for a stub.
+    for (let done = 0; done < FIRST_COMMANDS; done++) await put("first", "first");
     for (let done = 0; done < COMMANDS; done++) await put("long", VALUE);
     computer.mayNeedSnapshot = true;
     await call((server) => server.takeSnapshot());
