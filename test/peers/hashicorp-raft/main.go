@@ -74,7 +74,7 @@ func main() {
 func runAll() map[string]int {
 	places := make(chan struct{}, 1)
 	if *suite {
-		places = make(chan struct{}, 20)
+		places = make(chan struct{}, 8)
 	}
 	results := make(chan map[string]int)
 	go func() {

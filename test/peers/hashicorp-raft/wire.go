@@ -108,6 +108,9 @@ func (c *wireCluster) run(random *rand.Rand, voters []string, steps int, members
 		all = append(all, s)
 		go s.live(config)
 	}
+	if *suite {
+		c.awaitLeader()
+	}
 	for step := range steps {
 		time.Sleep(timeout / 10)
 		go c.disturb(all[random.Intn(size)], c.names[random.Intn(size)], random.Intn(1000), step, membersChange)
@@ -117,6 +120,19 @@ func (c *wireCluster) run(random *rand.Rand, voters []string, steps int, members
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	return maps.Clone(c.counts)
+}
+
+// awaitLeader begins a test as a user's does. The first message starts the plan of the faults, which
+// takes seconds on a busy machine.
+func (c *wireCluster) awaitLeader() {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(timeout) {
+		c.mutex.Lock()
+		hasLeader := c.counts["leader"] > 0
+		c.mutex.Unlock()
+		if hasLeader {
+			return
+		}
+	}
 }
 
 func (c *wireCluster) count(what string, err error) {
