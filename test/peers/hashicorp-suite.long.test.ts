@@ -55,7 +55,8 @@ async function runJob(program: string, job: number, { known = "", planted = "" }
   const { rows } = await checkTraces(out, { expect: `${known}\n${OF_CHANGES}` });
   rmSync(out, { recursive: true });
 
-  for (const what of ["leader", "restart", "snapshot installed", "command"])
+  // A green job must have shown much. A planted bug may end its runs early.
+  for (const what of planted === "" ? ["leader", "restart", "snapshot installed", "command"] : [])
     expect(counts[what], what).toBeGreaterThan(TESTS_PER_JOB);
   return { red: rows.filter(({ accepted }) => !accepted), panics: counts.panic ?? 0 };
 }

@@ -22,7 +22,10 @@ test.each(Object.entries(SAFE_IDEAS))("%s", SLOW, async (_, idea) => {
     edit(...each);
   }
 
-  expect(await expectExit(fuzz, 0)).toMatch(/model --accept spec\n$/);
+  // The edit is not accepted yet, so the runs cannot be green.
+  expect(await expectExit(fuzz, 1)).toMatch(
+    /^UNCERTIFIED {2}nothing went wrong.*model --accept spec\n$/ms,
+  );
   expect(reviewEdits(locate("spec")).uncovered.length > 0).toBe(idea.needsTrust);
   // The guide accepts the edit before it proves the code. Here that leaves out the spec's proofs.
   edit("spec/data/accepted.json", /[\s\S]+/, acceptEdits(locate("spec")).text);

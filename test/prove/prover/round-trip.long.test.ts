@@ -35,7 +35,11 @@ test.each([
 test.each([
   ["== index <= commitIndex[s]", "== index < commitIndex[s]", "CanApply"],
   ["[lastApplied EXCEPT ![s] = index]", "[lastApplied EXCEPT ![s] = index - 1]", "CanApply"],
-  ["\\/ \\E index \\in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)", "", "CanCommit"],
+  [
+    "\\/ \\E s \\in Server : \\E index \\in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)",
+    "",
+    "CanCommit",
+  ],
   ["prevLogIndex + count <= LastIndex(s)", "prevLogIndex + count < LastIndex(s)", "CanSend"],
   ["/\\ MayBeOverwritten(s, m)", "/\\ MayBeOverwritten(s, m) /\\ Len(m.entries) = 0", "CanArrive"],
 ])(
