@@ -25,21 +25,21 @@ const inEachAction = (conjunct: string) => (text: string) =>
 /** A configuration that survives the truncation of its entry needs a variable. */
 const KEPT_CONFIGURATION: SpecEdit = {
   RaftMembership: [
-    before("ConfigurationOf", "VARIABLE kept"),
+    before("ConfigurationOf", "VARIABLE keptMembers"),
     define(
       "ConfigurationOf",
-      tla`ConfigurationOf(s) == IF ConfigurationIndexes(log[s]) = {} THEN kept[s] ELSE LatestConfiguration(LogOfMembers(s))`,
+      tla`ConfigurationOf(s) == IF ConfigurationIndexes(log[s]) = {} THEN keptMembers[s] ELSE LatestConfiguration(LogOfMembers(s))`,
     ),
   ],
   RaftComplete: [
-    swap("<<vars, snapshotIndex, readVars>>", "<<vars, snapshotIndex, readVars, kept>>"),
+    swap("<<vars, snapshotIndex, readVars>>", "<<vars, snapshotIndex, readVars, keptMembers>>"),
     before(
       "KeepsRole",
       tla`KeepsConfigurations ==
-  kept' = [s \in Server |-> IF ConfigurationIndexes(log'[s]) = {} THEN kept[s] ELSE LatestConfiguration(log'[s])]`,
+  keptMembers' = [s \in Server |-> IF ConfigurationIndexes(log'[s]) = {} THEN keptMembers[s] ELSE LatestConfiguration(log'[s])]`,
     ),
     inEachAction("KeepsConfigurations"),
-    extend("CompleteInit", tla`  /\ kept = [s \in Server |-> InitialConfiguration]`),
+    extend("CompleteInit", tla`  /\ keptMembers = [s \in Server |-> InitialConfiguration]`),
   ],
 };
 
