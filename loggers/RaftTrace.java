@@ -1129,16 +1129,16 @@ public final class RaftTrace implements AutoCloseable {
   }
 
   /** An entry of a log or of a message. */
-  private String entry(Object wrapped, int depth, boolean isInLog) {
+  private String entry(Object wrapped, int depth, boolean hasTypes) {
     Object value = unwrapped(wrapped);
-    return hasTerm(value) || value instanceof Map ? object(entryFields(value, depth, isInLog)) : command(value, depth);
+    return hasTerm(value) || value instanceof Map ? object(entryFields(value, depth, hasTypes)) : command(value, depth);
   }
 
   private static boolean hasTerm(Object value) {
     return hasFields(value) && byPlainName(fieldsOf(value, true)).containsKey("term");
   }
 
-  private Map<String, String> entryFields(Object entry, int depth, boolean isInLog) {
+  private Map<String, String> entryFields(Object entry, int depth, boolean hasTypes) {
     Map<String, String> fields = new TreeMap<>();
     Set<String> content = new HashSet<>();
     fieldsOf(entry, true).forEach((name, each) -> {
@@ -1155,7 +1155,7 @@ public final class RaftTrace implements AutoCloseable {
     String type = text(entry.getClass().getName());
     if (hasOwnSupertype(entry.getClass())) fields.put("class", type);
     // The check compares $types only if both entries have them.
-    else if (isInLog && !holdsCommand) fields.put("$types", object(Map.of("entry", type)));
+    else if (hasTypes && !holdsCommand) fields.put("$types", object(Map.of("entry", type)));
     return fields;
   }
 
@@ -1177,7 +1177,7 @@ public final class RaftTrace implements AutoCloseable {
     boolean isMap = value instanceof Map;
     boolean isCommand = commandsWithTerm.contains(isMap ? Map.class : value.getClass())
         && !(isMap && byPlainName(fieldsOf(value, true)).containsKey("command"));
-    return isCommand ? command(value, depth) : entry(value, depth, false);
+    return isCommand ? command(value, depth) : entry(value, depth, true);
   }
 
   /** A command, or a part of one. Its classes belong to it: Put("k") and Delete("k") are different commands. */

@@ -196,6 +196,7 @@ public class Whole {
     PutEntry put = new PutEntry(1, "k");
     leader("applies-command", lease, lease.command, lease);
     leader("applies-entry", put, put, put);
+    leader("other-class-applied", put, new DeleteEntry(1, "k"), put);
     leader("corrupt-applied", lease, new Revoke(2, "k"), lease);
     leader("corrupt-class-of-entry", put, put, new DeleteEntry(1, "k"));
     replicate("other-class-in-message", put, Map.of("term", 1, "key", "k"), put);

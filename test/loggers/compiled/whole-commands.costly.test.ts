@@ -40,7 +40,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
       `java ${QUICK_START} Whole`,
       `env LOCKSTEP_TYPES=ignore java ${QUICK_START} Whole`,
     ],
-    traces: 33,
+    traces: 34,
     error: "log.2.command.key: A java.util.Random",
   },
   rust: {
@@ -53,6 +53,14 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
 
 /** A batch lacks a request. That accuses nobody, and proves nothing. */
 const UNCERTIFIED = ["batch.ndjson"];
+
+/** These get a question that has this word. */
+const QUESTIONS: Readonly<Record<string, string>> = {
+  // Without `log`, a shorter log is only at stake.
+  "corrupt-end-shrinks.ndjson": "LeaderAppendOnly",
+  // A state machine may rightly get a decoded form of its entry.
+  "other-class-applied.ndjson": "decodedCommand",
+};
 
 function run(command: string, cwd?: string) {
   const [program = "", ...args] = command.split(" ");
@@ -120,9 +128,9 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([name, language]) 
         continue;
       }
 
-      // Without `log`, a shorter log is only at stake.
-      if (trace === "corrupt-end-shrinks.ndjson") {
-        expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining("LeaderAppendOnly")]);
+      const question = QUESTIONS[trace];
+      if (question !== undefined) {
+        expect.soft([exitCode, stdout]).toEqual([2, expect.stringContaining(question)]);
         continue;
       }
 
