@@ -3,6 +3,7 @@
 import { EncodingError } from "../support/encodings.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { remedyOf } from "../support/system-error.ts";
+import type { Help } from "./help.ts";
 import type { OptionTable } from "./option-table.ts";
 
 /** Exit codes of every command. */
@@ -58,9 +59,12 @@ export interface Choices {
 
 export interface Command {
   readonly name: string;
-  /** The text of `--help`: usage, options, at least two examples, exit codes. */
-  readonly help: string;
+  readonly help: Help;
   readonly options: OptionTable;
+  /** The options that name a file, and take `-` for standard output. */
+  readonly streamOptions?: readonly string[];
+  /** Whether an argument may be any text, also one that looks like an option. */
+  readonly takesAnyText?: true;
   /** Only `lockstep completions` calls it, so it may read files. */
   choices?(): Choices;
   /** Throws a CommandError for bad usage or input, or if the machine lacks something. */

@@ -8,8 +8,9 @@ import { deriveModules } from "../tla/declared/derive.ts";
 import { describeUnprovedSpec } from "../tla/engine/unproved.ts";
 import { isFaultOfSpec, readModule } from "../tla/parser/read-module.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import type { Help } from "./help.ts";
 import { jsonText } from "./io.ts";
-import { JSON_OPTION, optionsHelp, parseFlags } from "./option-table.ts";
+import { JSON_OPTION, parseFlags } from "./option-table.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted } from "./progress.ts";
 import { tuneForSearch } from "./tune-v8.ts";
@@ -19,28 +20,24 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
-const HELP = `Writes the files that are generated from the spec:
-
-  spec/generated/                  the actions of a trace
-  spec/trace.schema.json           the schema of a trace's lines
-  spec/Raft*.tla                   the marked lines that follow from an edit of Raft.tla
-  src/trace/protocol/generated.ts  the names of actions, messages, variables and rules
-  src/tla/engine/generated/        the spec in TypeScript, for \`lockstep check\`
-
-It needs a clone. After a change of the spec, the commands that check traces do this by themselves.
-
-Usage: lockstep compile [OPTIONS]
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep compile
-  lockstep compile --check
-
-Exit codes: 0 every file is up to date; 1 with --check, a file is out of date; 2 a spec is not valid
-TLA+, or uses something that the compiler does not cover; 3 there is no clone.
-`;
+const HELP: Help = {
+  summary: [
+    "Writes the files that are generated from the spec:",
+    "",
+    "  spec/generated/                  the actions of a trace",
+    "  spec/trace.schema.json           the schema of a trace's lines",
+    "  spec/Raft*.tla                   the marked lines that follow from an edit of Raft.tla",
+    "  src/trace/protocol/generated.ts  the names of actions, messages, variables and rules",
+    "  src/tla/engine/generated/        the spec in TypeScript, for `lockstep check`",
+    "",
+    "It needs a clone. After a change of the spec, the commands that check traces do this by themselves.",
+  ],
+  usages: ["lockstep compile [OPTIONS]"],
+  sections: [{ table: OPTIONS }],
+  examples: ["lockstep compile", "lockstep compile --check"],
+  exitCodes: `0 every file is up to date; 1 with --check, a file is out of date; 2 a spec is not valid
+TLA+, or uses something that the compiler does not cover; 3 there is no clone.`,
+};
 
 interface Compiled {
   readonly module: string;

@@ -2,7 +2,7 @@
 
 import { readPackageFile } from "../support/environment.ts";
 import { keepWhole } from "../support/keep-whole.ts";
-import { layOutPage, PIPE_COLUMNS } from "../support/layout.ts";
+import { layOutPage, type Paragraph, PIPE_COLUMNS } from "../support/layout.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
 import { closestName } from "../support/suggest.ts";
 import { codeOf } from "../support/system-error.ts";
@@ -17,7 +17,7 @@ import {
   type ListedCommand,
   messageOf,
 } from "./command.ts";
-import { keepCommon, putCommonFirst } from "./common-options.ts";
+import { fullHelp, shortHelp } from "./help.ts";
 import { withLayout, withoutLayout } from "./io.ts";
 import { NEXT } from "./next-command.ts";
 import { optionsIn } from "./option-table.ts";
@@ -56,7 +56,7 @@ export async function dispatch(
   const command = await listed.load();
   if (asksForHelp(rest)) {
     const isShort = listed.hasShortHelp && !rest.includes("--verbose");
-    const help = (isShort ? keepCommon : putCommonFirst)(command, listed.common);
+    const help = (isShort ? shortHelp : fullHelp)(command, listed.common);
     stdout(layOutPage(help, columns));
     return EXIT.holds;
   }
@@ -72,35 +72,36 @@ function isIncluded({ name }: ListedCommand): boolean {
   return SINGLE_FILE?.commands.includes(name) ?? true;
 }
 
-function overview(commands: readonly ListedCommand[]): string {
+function overview(commands: readonly ListedCommand[]): readonly Paragraph[] {
   const width = Math.max(...commands.map(({ name }) => name.length));
   const included = commands.filter(isIncluded);
-  const groups = [...new Set(included.map(({ use }) => use))].map((use) => {
+  const groups = [...new Set(included.map(({ use }) => use))].flatMap((use) => {
     const rows = included
       .filter((each) => each.use === use)
       .map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`);
-    return [`${use ?? "Commands"}:`, ...rows].join("\n");
+    return [`${use ?? "Commands"}:`, ...rows, ""];
   });
   const others = commands.filter((each) => !isIncluded(each)).map(({ name }) => name);
   const elsewhere =
-    others.length === 0 ? "" : `\nOnly the npm package has these:\n  ${others.join(", ")}\n`;
-  return `lockstep: checks that a Raft implementation follows the protocol. It also has a TLA+ spec of Raft,
-and an implementation to run and to embed.
-
-Usage: lockstep COMMAND [OPTIONS]
-
-${groups.join("\n\n")}
-${elsewhere}
-  lockstep COMMAND --help   what a command does, its options, and examples
-  lockstep --version
-
-With --json, standard output is one JSON document; progress goes to standard error. NO_COLOR turns
+    others.length === 0 ? [] : ["Only the npm package has these:", `  ${others.join(", ")}`, ""];
+  return [
+    `lockstep: checks that a Raft implementation follows the protocol. It also has a TLA+ spec of Raft,
+and an implementation to run and to embed.`,
+    "",
+    "Usage: lockstep COMMAND [OPTIONS]",
+    "",
+    ...groups,
+    ...elsewhere,
+    "  lockstep COMMAND --help   what a command does, its options, and examples",
+    "  lockstep --version",
+    "",
+    `With --json, standard output is one JSON document; progress goes to standard error. NO_COLOR turns
 colors off. LOCKSTEP_COLUMNS sets the width of the text; with 0, no line is broken. Commands create
-the missing folders of the files that they write. A duration may have units: 500ms, 90s or 1h30m.
-
-Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
-not hold; 2 bad usage or input; 3 the machine lacks something.
-`;
+the missing folders of the files that they write. A duration may have units: 500ms, 90s or 1h30m.`,
+    "",
+    `Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
+not hold; 2 bad usage or input; 3 the machine lacks something.`,
+  ];
 }
 
 function asksForHelp(args: readonly string[]): boolean {
@@ -146,17 +147,16 @@ async function runCommand(
   }
 }
 
-/** The user may have meant a standard stream. An option takes `-` for one only if its help says so. */
-function warnOfDashAsPath({ options }: Command, args: readonly string[], io: CommandIo): void {
+/** The user may have meant a standard stream. */
+function warnOfDashAsPath(command: Command, args: readonly string[], io: CommandIo): void {
   const words = args.slice(0, [...args, "--"].indexOf("--"));
-  for (const [key, help] of Object.entries(options)) {
+  for (const key of Object.keys(command.options)) {
     const [, name] = /^(\S+) (FORMAT=FILE|FILE|DIR|FOLDER)\b/.exec(key) ?? [];
     const dash = new RegExp(`^--${name}=([a-z]+=)?-$`);
     const isDash = (word: string, at: number) =>
       dash.test(word) || dash.test(`${word}=${words[at + 1]}`);
     // `respell` has already replaced a `--report` for which standard output is free.
-    const isStream = name !== "report" && help.includes("- is standard output");
-    if (name && words.some(isDash) && !isStream)
+    if (name && words.some(isDash) && !command.streamOptions?.includes(name))
       io.stderr(`warning: --${name} cannot use a standard stream here, so - means the path ./-\n`);
   }
 }
@@ -206,9 +206,8 @@ function valueHint(
   const isJoined = message.includes("does not take an argument");
   const value = isJoined ? found.slice(name.length + 1) : found;
   const isValue = isJoined || message.includes("To specify a positional");
-  // `--name` is probably a misspelled option, unless the command takes any text as a value. The
-  // help of such a command has the words "after --".
-  const isName = value.startsWith("--") && !command.help.includes("after --");
+  // `--name` is probably a misspelled option, unless the command takes any text as a value.
+  const isName = value.startsWith("--") && !command.takesAnyText;
   if (!isValue || isName || !value.startsWith("-")) return "";
   return ` A value that begins with a dash goes to the end, after --, as in: -- ${value}.`;
 }

@@ -14,33 +14,30 @@ import { changesBetween, showSteps } from "../tla/model-check/counterexample.ts"
 import type { ShownStep, TextError } from "../tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../tla/parser/in-node.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import type { Help } from "./help.ts";
 import { jsonText, styled } from "./io.ts";
-import { optionsHelp, parseWords } from "./option-table.ts";
+import { parseWords } from "./option-table.ts";
 
 const OPTIONS = { json: "one JSON document: exercise, result, kind, message, details[], trace[]" };
 
 const SPECS = "docs/book/specs";
 
-const HELP = `Checks your answer to an exercise of the book. It needs no Java.
-Every answer passes that is safe in some small models, and does what the exercise asks.
-
-Usage: lockstep exercise ID [ANSWER | FILE] [--json]
-
-ID is one of ${EXERCISES.map(({ id }) => id).join(", ")}.
-ANSWER is a number or a name, if the exercise asks for one. Write any other answer into the
+const HELP: Help = {
+  summary: [
+    "Checks your answer to an exercise of the book. It needs no Java.",
+    "Every answer passes that is safe in some small models, and does what the exercise asks.",
+  ],
+  usages: ["lockstep exercise ID [ANSWER | FILE] [--json]"],
+  operands: [
+    `ID is one of ${EXERCISES.map(({ id }) => id).join(", ")}.`,
+    `ANSWER is a number or a name, if the exercise asks for one. Write any other answer into the
 exercise's .tla file, and run the command in the folder of that file: ${SPECS} in a clone.
-FILE is your own spec, for exercise 13. It may be in any folder.
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep exercise 1a 12
-  lockstep exercise 5
-  lockstep exercise 13 Move.tla
-
-Exit codes: 0 the answer is right; 1 it is wrong; 2 it is missing, or is not correct TLA+.
-`;
+FILE is your own spec, for exercise 13. It may be in any folder.`,
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: ["lockstep exercise 1a 12", "lockstep exercise 5", "lockstep exercise 13 Move.tla"],
+  exitCodes: "0 the answer is right; 1 it is wrong; 2 it is missing, or is not correct TLA+.",
+};
 
 export const exerciseCommand: Command = {
   name: "exercise",

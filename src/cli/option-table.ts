@@ -1,6 +1,6 @@
 /** A command declares each option once. Its parser, its help and shell completions come from that. */
 import { parseArgs } from "node:util";
-import { layOut } from "../support/layout.ts";
+import type { Paragraph } from "../support/layout.ts";
 
 /**
  * Each key is an option as the help shows it, without the dashes:
@@ -59,16 +59,25 @@ export function parseFlags<Table extends OptionTable>(args: readonly string[], t
 /** The help of a longer option begins on the next line. */
 const MAX_COLUMN = 28;
 
-/** The lines of `--help` for a table, or for some of its options. */
-export function optionsHelp(table: OptionTable, only?: readonly string[]): string {
+/** Which options of a table are listed. */
+interface Selection {
+  /** In this order. By default, all. */
+  readonly only?: readonly string[] | undefined;
+  /** These are listed elsewhere on the page. */
+  readonly without?: readonly string[] | undefined;
+}
+
+/** The rows of `--help` for a table. */
+export function optionRows(table: OptionTable, { only, without }: Selection = {}): Paragraph[] {
   const all = optionsIn(table);
   const options = only?.flatMap((name) => all.filter((it) => it.name === name)) ?? all;
   const widths = options.map(({ usage }) => `  ${usage}  `.length);
   const column = Math.max(...widths.filter((width) => width <= MAX_COLUMN));
-  const rows = options.map(({ usage, help }) => {
-    const name = `  ${usage}  `;
-    const start = name.length > column ? `${name.trimEnd()}\n${" ".repeat(column)}` : name;
-    return start.padEnd(column) + help;
-  });
-  return layOut(rows.join("\n"));
+  return options
+    .filter(({ name }) => !without?.includes(name))
+    .flatMap(({ usage, help }) => {
+      const name = `  ${usage}  `;
+      if (name.length <= column) return name.padEnd(column) + help;
+      return [name.trimEnd(), " ".repeat(column) + help];
+    });
 }

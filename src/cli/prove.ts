@@ -22,9 +22,10 @@ import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { readSpecEdits } from "../tla/model-check/first/spec-edits.ts";
 import { specFolders } from "../tla/setup/spec-folders.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
+import type { Help } from "./help.ts";
 import { jsonText } from "./io.ts";
 import { NEXT } from "./next-command.ts";
-import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
+import { JSON_OPTION, type OptionValues, parseWords } from "./option-table.ts";
 import { given, integerOption, oneOf, requireNonEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted, progressReporter } from "./progress.ts";
@@ -74,38 +75,39 @@ const CODE_OPTIONS = {
 
 const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS, ...CODE_OPTIONS };
 
-const HELP = `Proves theorems about the spec, and prints them with all that they assume. It needs Java and z3.
+const HELP: Help = {
+  summary: [
+    `Proves theorems about the spec, and prints them with all that they assume. It needs Java and z3.
 NAME is a proof of spec/proofs, such as Raft or Availability, or a .tla file. Without a name, all
 proofs of the spec run. A name means the package's modules. The modules of a file are found beside
 it, and then in the package. If one is missing, the current folder comes between these two. The
-output has the path and the SHA-256 of each.
-
-Usage: lockstep prove [NAME...] [OPTIONS]
-
-Options:
-${optionsHelp(RUN_OPTIONS)}
-
-While you write a proof:
-${optionsHelp(WRITING_OPTIONS)}
-
-Code proves the TypeScript of src/core. It needs a clone. Its --only selects functions, and its
---attempts are 3 by default:
-${optionsHelp(CODE_OPTIONS)}
-
---engine tlaps checks the proofs of spec/tlaps, or a .tla file with TLAPS proofs. It needs no Java.
+output has the path and the SHA-256 of each.`,
+  ],
+  usages: ["lockstep prove [NAME...] [OPTIONS]"],
+  sections: [
+    { table: RUN_OPTIONS },
+    { heading: "While you write a proof:", table: WRITING_OPTIONS },
+    {
+      heading: `Code proves the TypeScript of src/core. It needs a clone. Its --only selects functions, and its
+--attempts are 3 by default:`,
+      table: CODE_OPTIONS,
+    },
+  ],
+  details: [
+    `--engine tlaps checks the proofs of spec/tlaps, or a .tla file with TLAPS proofs. It needs no Java.
 It takes --forget, --workers and --json. Its --only matches MODULE:THEOREM. Its --record skips the
-modules that spec/tlaps/checked.json has unchanged, and adds the others.
-
-Examples:
-  lockstep prove Raft
-  lockstep prove Raft --engine tlaps
-  lockstep prove Code --only Vote
-  lockstep prove Raft --forget VoteIsFree
-
-Exit codes: 0 every obligation is proved; 1 one is not, or cvc5 does not confirm one; 2 bad usage,
+modules that spec/tlaps/checked.json has unchanged, and adds the others.`,
+  ],
+  examples: [
+    "lockstep prove Raft",
+    "lockstep prove Raft --engine tlaps",
+    "lockstep prove Code --only Vote",
+    "lockstep prove Raft --forget VoteIsFree",
+  ],
+  exitCodes: `0 every obligation is proved; 1 one is not, or cvc5 does not confirm one; 2 bad usage,
 or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3, cvc5 or tlapm,
-or a solver does not answer.
-`;
+or a solver does not answer.`,
+};
 
 type Flags = OptionValues<typeof OPTIONS>;
 

@@ -25,8 +25,9 @@ import { keepWhole } from "../support/keep-whole.ts";
 import { closestName } from "../support/suggest.ts";
 import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import type { Help } from "./help.ts";
 import { jsonText, styled, verdictWord } from "./io.ts";
-import { optionsHelp, parseWords } from "./option-table.ts";
+import { parseWords } from "./option-table.ts";
 import { requireNonEmptyPaths } from "./options.ts";
 import { counted, progressReporter, table, withCommas } from "./progress.ts";
 import { quoted } from "./quoted.ts";
@@ -39,33 +40,32 @@ const OPTIONS = {
     stepsPerSecond, divergences[], malformed[]`,
 };
 
-const HELP = `Runs recorded behaviors on the implementation, src/core, step by step, and compares every state.
-The behaviors come from TLC or from a trace.
-
-Usage: lockstep replay PATH... [OPTIONS]
-
-PATH is one of these, or a folder of them:
-  a file that TLC wrote with -simulate file=...
-  the output of TLC, with -tool or without: the counterexample in it
-  a step trace (spec/TRACE.md), in any form that lockstep check reads
-A behavior must name its steps, in the variables step and sent: those of
-spec/models/MCBehaviours.tla and of every model that extends MCRestricted.tla do.
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep model spec/models/MCBehaviours.cfg --simulate 100 --out behaviours \\
-    --allow TlcBug1145 --allow TlcBug1302
-  lockstep replay behaviours
-  lockstep replay spec/examples spec/counterexamples/Figure8.ndjson
-  lockstep replay --forget VoteIsFree spec/counterexamples/ForgetVoteIsFree.ndjson
-  lockstep replay --json traces/ > result.json
-spec/README.md shows how TLC writes behaviors.
-
-Exit codes: 0 the core takes every step with the same result; 1 a step differs; 2 a file is
-malformed, a path is missing or a folder has nothing to replay; 3 the machine lacks something.
-`;
+const HELP: Help = {
+  summary: [
+    `Runs recorded behaviors on the implementation, src/core, step by step, and compares every state.
+The behaviors come from TLC or from a trace.`,
+  ],
+  usages: ["lockstep replay PATH... [OPTIONS]"],
+  operands: [
+    "PATH is one of these, or a folder of them:",
+    "  a file that TLC wrote with -simulate file=...",
+    "  the output of TLC, with -tool or without: the counterexample in it",
+    "  a step trace (spec/TRACE.md), in any form that lockstep check reads",
+    `A behavior must name its steps, in the variables step and sent: those of
+spec/models/MCBehaviours.tla and of every model that extends MCRestricted.tla do.`,
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: [
+    "lockstep model spec/models/MCBehaviours.cfg --simulate 100 --out behaviours \\\n--allow TlcBug1145 --allow TlcBug1302",
+    "lockstep replay behaviours",
+    "lockstep replay spec/examples spec/counterexamples/Figure8.ndjson",
+    "lockstep replay --forget VoteIsFree spec/counterexamples/ForgetVoteIsFree.ndjson",
+    "lockstep replay --json traces/ > result.json",
+  ],
+  remarks: ["spec/README.md shows how TLC writes behaviors."],
+  exitCodes: `0 the core takes every step with the same result; 1 a step differs; 2 a file is
+malformed, a path is missing or a folder has nothing to replay; 3 the machine lacks something.`,
+};
 
 /** The most divergences that the text shows. */
 const MAX_SHOWN = 10;

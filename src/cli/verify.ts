@@ -22,8 +22,9 @@ import { TraceFormatError } from "../trace/error.ts";
 import { allowOption } from "./check/allow.ts";
 import { engineNamed } from "./check/engine.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import type { Help } from "./help.ts";
 import { jsonText, styled } from "./io.ts";
-import { optionsHelp, parseWords } from "./option-table.ts";
+import { parseWords } from "./option-table.ts";
 import { oneOf, requireNonEmptyPaths } from "./options.ts";
 import { counted, withCommas } from "./progress.ts";
 import { copyStandardInput } from "./standard-input.ts";
@@ -39,26 +40,26 @@ const OPTIONS = {
   json: "one JSON document: accepted (the exit code is 0), certified (whatever the certificates assume), engine, traces[]",
 };
 
-const HELP = `Checks that a certificate explains a trace. A certificate is a behavior of the spec SafeRaft. It
+const HELP: Help = {
+  summary: [
+    `Checks that a certificate explains a trace. A certificate is a behavior of the spec SafeRaft. It
 comes from lockstep check --certificate FILE, or from a search of your own. Only the kernel can
 accept it. The rules run too, so a trace that lockstep check fails is never certified. If an older
-certificate assumes too much of missing lines, a search looks for other steps there.
-
-Usage: lockstep verify TRACE... CERTIFICATE [OPTIONS]
-
-TRACE is a wire trace, a handler trace, a trace of etcd's raft, or a folder of them.
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep verify run.ndjson run.certificate
-  lockstep verify --engine tlc traces/ all.certificate
-
-Exit codes: 0 every trace is certified; 1 the certificate does not explain a trace, which alone
+certificate assumes too much of missing lines, a search looks for other steps there.`,
+  ],
+  usages: ["lockstep verify TRACE... CERTIFICATE [OPTIONS]"],
+  operands: [
+    "TRACE is a wire trace, a handler trace, a trace of etcd's raft, or a folder of them.",
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: [
+    "lockstep verify run.ndjson run.certificate",
+    "lockstep verify --engine tlc traces/ all.certificate",
+  ],
+  exitCodes: `0 every trace is certified; 1 the certificate does not explain a trace, which alone
 shows no bug, or it needs an assumption that is not allowed, or the trace breaks a rule; 2 a file is
-missing or damaged; 3 the machine lacks something.
-`;
+missing or damaged; 3 the machine lacks something.`,
+};
 
 const RENEWED =
   "the certificate assumed more than the lines allow, and a search has found other steps. To store those, run check --certificate again";

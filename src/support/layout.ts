@@ -2,7 +2,7 @@
  * Lays out all text for people. Code that makes such text writes each paragraph on one line. This
  * module breaks a line that is too wide, and continues it below its last column.
  */
-import { keepWhole, splitAtFreeBlanks } from "./keep-whole.ts";
+import { splitAtFreeBlanks } from "./keep-whole.ts";
 
 /** The width of text in a pipe or a file. */
 export const PIPE_COLUMNS = 100;
@@ -17,8 +17,6 @@ const LABEL_COLUMNS = 13;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a color begins with the escape character
 const COLOR = /\u001b\[[\d;]*m/g;
-/** Below this heading, each line of a page begins with a command. */
-const LIST_OF_COMMANDS = /^Examples:(?:\n .*)+/gm;
 /** A tick and a cross are escaped. Otherwise V8 needs two bytes for each letter of the bundle. */
 const LIST_MARK = /^(?:[-*\u2713\u2717]|\d+[.:]) /;
 
@@ -40,12 +38,19 @@ export function layOut(text: string, columns = PIPE_COLUMNS): string {
   return mapLines(text, (line) => breakLine(line, columns, MIN_INDENT));
 }
 
-/** The same for a page of help. It is written in lines that fit a pipe, so these are joined first. */
-export function layOutPage(text: string, columns: number): string {
-  if (columns >= PIPE_COLUMNS) return text;
-  for (const [list] of text.matchAll(LIST_OF_COMMANDS))
-    for (const command of list.split("\n").slice(1)) keepWhole(command.trim().split("  ")[0] ?? "");
-  return mapLines(joinLines(text), (line) => breakLine(line, columns, 0));
+/**
+ * A paragraph of a page, or a row of its table. It may be written in lines that fit a pipe. In a
+ * narrower terminal, each of these line breaks is a blank.
+ */
+export type Paragraph = string;
+
+/** The same for a page of help. An empty paragraph is an empty line. */
+export function layOutPage(page: readonly Paragraph[], columns: number): string {
+  const flow = (paragraph: Paragraph) =>
+    columns >= PIPE_COLUMNS && paragraph.includes("\n")
+      ? paragraph
+      : breakLine(paragraph.replace(/\n */g, " "), Math.min(columns, PIPE_COLUMNS), 0);
+  return page.map((paragraph) => `${flow(paragraph)}\n`).join("");
 }
 
 /** Paragraphs after a label of at most nine letters. Each paragraph is one line. */
@@ -97,26 +102,4 @@ function fillLines(units: readonly string[], columns: number, indent: number): r
     length = (staysOnLine ? length + 1 : indent) + width;
   }
   return [...lines, line];
-}
-
-/** A line of a page is full if a word of usual length would not fit after it. */
-const FULL_LINE = PIPE_COLUMNS - 15;
-
-function joinLines(text: string): string {
-  const lines = text.split("\n");
-  const parts = lines.map((line, at) =>
-    continues(lines[at - 1] ?? "", line) ? ` ${line.trimStart()}` : `\n${line}`,
-  );
-  return parts.join("").slice(1);
-}
-
-function continues(before: string, line: string): boolean {
-  const indent = line.search(/\S/);
-  if (indent < 0 || before === "" || before.endsWith("\\")) return false;
-
-  const isProse = indent === 0 && /^(?!Usage:)\S/.test(before);
-  if (isProse) return before.length > FULL_LINE || !/[.:]$/.test(before);
-
-  const isSameColumn = /^ {2}\S/.test(before.slice(indent - 2));
-  return indent >= LABEL_COLUMNS && isSameColumn;
 }

@@ -226,9 +226,9 @@ describe("data flows one way", () => {
 
   test("the program loads a command when it is asked for, and nothing of the others", () => {
     const light =
-      /^src\/(support\/|tla\/setup\/|tla\/engine\/unproved|cli\/(command|commands|common-options|dispatch|io|next-command|option-table|program|spec-users|spellings)\.ts)/;
-    const faults = ["main", "program", "commands", "common-options", "dispatch", "io"].flatMap(
-      (name) => importedAtOnce(`src/cli/${name}.ts`).filter((target) => !light.test(target)),
+      /^src\/(support\/|tla\/setup\/|tla\/engine\/unproved|cli\/(command|commands|help|dispatch|io|next-command|option-table|program|spec-users|spellings)\.ts)/;
+    const faults = ["main", "program", "commands", "help", "dispatch", "io"].flatMap((name) =>
+      importedAtOnce(`src/cli/${name}.ts`).filter((target) => !light.test(target)),
     );
     expect(faults).toEqual([]);
   });

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { COMMANDS } from "../../src/cli/commands.ts";
 import { entryOf } from "../../src/cli/completions/entry.ts";
-import { optionsHelp, optionsIn, parseWords } from "../../src/cli/option-table.ts";
+import { commandOf, optionsUsedBy } from "../../src/cli/help.ts";
+import { optionRows, optionsIn, parseWords } from "../../src/cli/option-table.ts";
+import { layOutPage } from "../../src/support/layout.ts";
 import { expectCompletions } from "./completions.setup.ts";
 
 const TABLE = { strict: "a flag", "runs N": "a value", "allow RULE...": "word ".repeat(30) };
@@ -14,7 +16,7 @@ test("an option's key says whether it takes no value, one, or several", () => {
 });
 
 test("the help of an option is wrapped, and loses no word", () => {
-  const help = optionsHelp(TABLE);
+  const help = layOutPage(optionRows(TABLE), 100);
   expect(help.match(/word/g)).toHaveLength(30);
   expect(help.split("\n").filter(({ length }) => length > 100)).toEqual([]);
 });
@@ -22,8 +24,8 @@ test("the help of an option is wrapped, and loses no word", () => {
 test("the examples of each command use only its options", async () => {
   for (const { name, load } of COMMANDS) {
     const { help, options } = await load();
-    const examples = help.match(new RegExp(`^ {2}lockstep ${name} .*`, "gm"))?.join(" ") ?? "";
-    const used = [...examples.matchAll(/ --([a-z][\w-]*)/g)].map(([, option]) => option);
+    const examples = help.examples.filter((it) => commandOf(it).startsWith(`lockstep ${name} `));
+    const used = examples.flatMap(optionsUsedBy);
     expect(optionsIn(options).map((option) => option.name)).toEqual(expect.arrayContaining(used));
   }
 });

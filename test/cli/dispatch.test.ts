@@ -13,7 +13,8 @@ import { EnvironmentError } from "../../src/support/environment-error.ts";
 import { EngineError } from "../../trace-check/index.ts";
 
 function command(name: string, run: Command["run"]): ListedCommand {
-  const help = `Usage: lockstep ${name} [--size N]`;
+  const usages = [`lockstep ${name} [--size N]`];
+  const help = { summary: [`Does ${name}.`], usages, examples: [], exitCodes: "0 done." };
   return {
     name,
     summary: `Does ${name}.`,

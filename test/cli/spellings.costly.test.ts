@@ -48,7 +48,10 @@ test.each(COMMANDS)(
     const { stdout } = await lockstepAgain([name, "--help", "--verbose"]);
     const shown = [...stdout.matchAll(OPTION)].map(([, option]) => option);
 
-    const own = [...(await load()).help.matchAll(OPTION)].map(([, option]) => option);
+    const { sections = [] } = (await load()).help;
+    const own = sections.flatMap(
+      ({ table, only }) => only ?? optionsIn(table).map((it) => it.name),
+    );
     expect(shown.toSorted()).toEqual([...new Set([...common, ...own])].toSorted());
     expect(shown.slice(0, common.length).toSorted()).toEqual(common.toSorted());
     expect(stdout, "a heading without options").not.toMatch(/:\n\n\S/);

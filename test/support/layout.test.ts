@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { fullHelp } from "../../src/cli/help.ts";
 import { keepWhole } from "../../src/support/keep-whole.ts";
 import { chooseColumns, layOut, layOutPage, withLabel } from "../../src/support/layout.ts";
 
@@ -85,13 +86,21 @@ describe("at each width, and at each place in a sentence", () => {
 });
 
 test("an example in a page of help stays whole", () => {
-  const page = "Examples:\n  lockstep check --format github --report junit=junit.xml traces/\n";
-  expect(layOutPage(page, 40)).toBe(page);
+  const example = "lockstep check --format github --report junit=junit.xml traces/";
+  const help = { summary: [], usages: [], examples: [example], exitCodes: "0" };
+  expect(layOutPage(fullHelp({ name: "check", help, options: {} }), 40)).toContain(example);
 });
 
 test("a page of help flows anew in a narrow terminal", () => {
-  const page = `${PROSE} And a line is\nfull.\n\nUsage: lockstep a\n       lockstep b\n\n  --option FILE  ${PROSE}\n                 More.\n`;
-  expect(layOutPage(page, 100)).toBe(page);
+  const page = [
+    `${PROSE} And a line is\nfull.`,
+    "",
+    "Usage: lockstep a",
+    "       lockstep b",
+    "",
+    `  --option FILE  ${PROSE}\n                 More.`,
+  ];
+  expect(layOutPage(page, 100)).toBe(`${page.join("\n")}\n`);
   expect(layOutPage(page, 70).split("\n")).toEqual([
     "A server must not grant a vote if it has voted for another candidate",
     "in that term. And a line is full.",

@@ -1,8 +1,9 @@
 /** `lockstep bench`: measures speed, beside other programs. */
 
 import { badInput, type Command, EXIT } from "../../src/cli/command.ts";
+import type { Help } from "../../src/cli/help.ts";
 import { jsonText } from "../../src/cli/io.ts";
-import { JSON_OPTION, optionsHelp, parseWords } from "../../src/cli/option-table.ts";
+import { JSON_OPTION, parseWords } from "../../src/cli/option-table.ts";
 import { integerOption } from "../../src/cli/options.ts";
 import { table } from "../../src/cli/progress.ts";
 import { isClone, requireClone } from "../../src/support/clone.ts";
@@ -89,10 +90,10 @@ const BENCHMARKS: readonly Benchmark[] = [
 const DEFAULT_RUNS = 5;
 
 /** The help lines of the benchmarks that run by default, or only on request. */
-function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): string {
-  return BENCHMARKS.filter((benchmark) => (benchmark.isOnRequest === true) === isOnRequest)
-    .map(({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`)
-    .join("\n");
+function listOf({ isOnRequest }: { readonly isOnRequest: boolean }): readonly string[] {
+  return BENCHMARKS.filter((benchmark) => (benchmark.isOnRequest === true) === isOnRequest).map(
+    ({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`,
+  );
 }
 
 const OPTIONS = {
@@ -113,28 +114,28 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
-const HELP = `Measures speed beside other programs. They take turns several times, and the result is the median.
-On a busy machine the ratios are reliable, the times are not.
-
-Usage: lockstep bench [NAME...] [OPTIONS]
-
-${listOf({ isOnRequest: false })}
-
-Only if you name them:
-${listOf({ isOnRequest: true })}
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep bench
-  lockstep bench core --runs 3 --json
-  lockstep bench hour --samples hour.csv
-  lockstep bench elections --curves elections.svg
-
-Exit codes: 0 everything was measured, whatever the figures; 2 bad usage; 3 a benchmark lacks
-something that it needs.
-`;
+const HELP: Help = {
+  summary: [
+    `Measures speed beside other programs. They take turns several times, and the result is the median.
+On a busy machine the ratios are reliable, the times are not.`,
+  ],
+  usages: ["lockstep bench [NAME...] [OPTIONS]"],
+  operands: [
+    ...listOf({ isOnRequest: false }),
+    "",
+    "Only if you name them:",
+    ...listOf({ isOnRequest: true }),
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: [
+    "lockstep bench",
+    "lockstep bench core --runs 3 --json",
+    "lockstep bench hour --samples hour.csv",
+    "lockstep bench elections --curves elections.svg",
+  ],
+  exitCodes: `0 everything was measured, whatever the figures; 2 bad usage; 3 a benchmark lacks
+something that it needs.`,
+};
 
 export const benchCommand: Command = {
   name: "bench",

@@ -9,6 +9,7 @@ import { keepWhole } from "../../support/keep-whole.ts";
 import { parseCheckArguments } from "../check/arguments.ts";
 import { checkAndReport, checkCommand } from "../check/check.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import type { Help } from "../help.ts";
 import { parseWords } from "../option-table.ts";
 import { parseDuration } from "../options.ts";
 import { respell } from "../spellings.ts";
@@ -16,22 +17,25 @@ import { tuneV8 } from "../tune-v8.ts";
 import { describeEnding } from "./ending.ts";
 import { Waves } from "./waves.ts";
 
-const HELP = `Chooses the faults of a chaos test, writes its traces, and gives its verdict. The test starts
+const HELP: Help = {
+  summary: [
+    `Chooses the faults of a chaos test, writes its traces, and gives its verdict. The test starts
 this command itself, and talks to it through its input and its output. docs/chaos.md explains the
-test, and loggers/chaos-protocol.md has the lines.
-
-Usage: lockstep chaos-plan
-
-Examples:
-  lockstep trace-logger python-chaos --out raft_chaos.py
-  lockstep trace-logger javascript-chaos --out raft-chaos.mjs
-
-The report goes to standard error. In place of --json, give the test's option "check" the arguments
---report json=FILE.
-
-Exit codes: 0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is
-malformed.
-`;
+test, and loggers/chaos-protocol.md has the lines.`,
+  ],
+  usages: ["lockstep chaos-plan"],
+  examples: [
+    "lockstep trace-logger python-chaos --out raft_chaos.py",
+    "lockstep trace-logger javascript-chaos --out raft-chaos.mjs",
+  ],
+  remarks: [
+    "",
+    `The report goes to standard error. In place of --json, give the test's option "check" the arguments
+--report json=FILE.`,
+  ],
+  exitCodes: `0 the test is green; 1 it is red; 2 an option or a line is wrong, or a trace is
+malformed.`,
+};
 
 /** A library may take many seconds to shut down on a busy machine. */
 const STEP_SECONDS = 60;

@@ -24,9 +24,9 @@ import type { LintReport } from "../../trace/lint.ts";
 import { lintLines } from "../../trace/lint-text.ts";
 import { type Command, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { version } from "../dispatch.ts";
+import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
 import { NEXT } from "../next-command.ts";
-import { optionsHelp } from "../option-table.ts";
 import { counted, progressReporter, withCommas } from "../progress.ts";
 import { makeRunnable } from "../quoted.ts";
 import { type FileReport, printerOf, ReportFiles, reportChoices } from "../report-files.ts";
@@ -59,44 +59,45 @@ const SMALL_BYTES = 32 * 1024;
 
 const OPTIONS = { ...CHECK_OPTIONS, ...HISTORY_OPTION };
 
-const HELP = `Checks traces against the specification of Raft, and explains the first line that breaks a rule.
-A trace passes if steps of the specification explain all its lines.
-
-Usage: lockstep check PATH... [OPTIONS]
-       lockstep check --history FILE [--json]
-
-PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
+const HELP: Help = {
+  summary: [
+    `Checks traces against the specification of Raft, and explains the first line that breaks a rule.
+A trace passes if steps of the specification explain all its lines.`,
+  ],
+  usages: ["lockstep check PATH... [OPTIONS]", "lockstep check --history FILE [--json]"],
+  operands: [
+    `PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
 of one execution, one from each server, are joined. The PATH - is standard input. docs/traces.md and
-spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names.
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep check traces/
-  lockstep check node1.ndjson node2.ndjson node3.ndjson
-  lockstep check --allow uncheckedHeartbeat traces/
-  lockstep check --expect expected.txt traces/
-  lockstep check --write-mapping raft.mapping traces/
-  lockstep check --mapping raft.mapping traces/
-  lockstep check --read leaderCommit=decided --read success=status=ok traces/
-  lockstep check --engine both traces/
-  lockstep check --minimise --open traces/
-  lockstep check --format github --report junit=junit.xml --report html=report.html traces/
-  lockstep check --resume check.journal --report html=report.html traces/
-  lockstep check --lint traces/
-  lockstep check --json traces/ > result.json
-  lockstep check --history cluster-42/history.jsonl
-
-The verdict is PASSED if each trace has a certificate, and FAILED if the logged values show harm or
+spec/TRACE.md have the formats. docs/mapping.md is for traces in your own names.`,
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: [
+    "lockstep check traces/",
+    "lockstep check node1.ndjson node2.ndjson node3.ndjson",
+    "lockstep check --allow uncheckedHeartbeat traces/",
+    "lockstep check --expect expected.txt traces/",
+    "lockstep check --write-mapping raft.mapping traces/",
+    "lockstep check --mapping raft.mapping traces/",
+    "lockstep check --read leaderCommit=decided --read success=status=ok traces/",
+    "lockstep check --engine both traces/",
+    "lockstep check --minimise --open traces/",
+    "lockstep check --format github --report junit=junit.xml --report html=report.html traces/",
+    "lockstep check --resume check.journal --report html=report.html traces/",
+    "lockstep check --lint traces/",
+    "lockstep check --json traces/ > result.json",
+    "lockstep check --history cluster-42/history.jsonl",
+  ],
+  remarks: [
+    "",
+    `The verdict is PASSED if each trace has a certificate, and FAILED if the logged values show harm or
 a broken rule. It is UNCERTIFIED if nothing fails, and a certificate is missing or needs an
 assumption. A trace that does not say enough gets NO VERDICT, with a question. One without votes and
-entries has NOTHING TO CHECK.
-
-Exit codes: 0 PASSED, or each cause is accepted by its name; 1 FAILED or UNCERTIFIED, or the
+entries has NOTHING TO CHECK.`,
+  ],
+  exitCodes: `0 PASSED, or each cause is accepted by its name; 1 FAILED or UNCERTIFIED, or the
 required coverage is missing; 2 a trace is malformed, a path is missing, or there is nothing to
-check; 3 --engine tlc or both finds no Java or no TLC, or Lockstep itself failed on a trace.
-`;
+check; 3 --engine tlc or both finds no Java or no TLC, or Lockstep itself failed on a trace.`,
+};
 
 export const checkCommand: Command = {
   name: "check",

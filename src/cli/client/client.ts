@@ -16,7 +16,7 @@ import {
   EXIT,
   type ExitCode,
 } from "../command.ts";
-import { optionsHelp } from "../option-table.ts";
+import type { Help } from "../help.ts";
 import { outFolder } from "../out-folder.ts";
 import { table } from "../progress.ts";
 import { readTls, SERVERS_VARIABLE } from "../serve/arguments.ts";
@@ -29,44 +29,44 @@ import {
 import { writeBackup } from "./backup.ts";
 import { membersText } from "./members.ts";
 
-const HELP = `Reads and changes the key-value store of a cluster. It finds the leader, and tries again if a server
-does not answer; even then a command runs only once. Reads are linearizable.
-
-Usage: lockstep client ACTION [OPTIONS]
-
-Actions:
-  get KEY                  print the value of the key
-  put KEY VALUE            set it
-  delete KEY               remove it
-  cas KEY EXPECTED VALUE   set it if its value is EXPECTED; KEY --absent VALUE: if it has none
-  status                   the role, term and log of each server that you name
-  backup FILE              write the whole store into a new file, for lockstep restore. It has every
+const HELP: Help = {
+  summary: [
+    `Reads and changes the key-value store of a cluster. It finds the leader, and tries again if a server
+does not answer; even then a command runs only once. Reads are linearizable.`,
+  ],
+  usages: ["lockstep client ACTION [OPTIONS]"],
+  operands: [
+    "Actions:",
+    "  get KEY                  print the value of the key",
+    "  put KEY VALUE            set it",
+    "  delete KEY               remove it",
+    "  cas KEY EXPECTED VALUE   set it if its value is EXPECTED; KEY --absent VALUE: if it has none",
+    "  status                   the role, term and log of each server that you name",
+    `  backup FILE              write the whole store into a new file, for lockstep restore. It has every
                            write that was acknowledged before. Without a majority add --copy-of ID:
-                           a copy of what that server has applied, which may lack such writes
-  members                  the members, and how far each is
-  add ID=HOST:PORT         add a new server, which runs with lockstep serve --join; it catches up
-                           as a learner and becomes a voter, unless you add --learner
-  remove ID                remove a server
-  demote ID                make a voter a learner, for good
-  replace OLD NEW=HOST:PORT  replace a server, also a dead one, by a new one
-  move ID=HOST:PORT        change the address of a server
-  transfer [ID]            transfer leadership to this server, or to any
-
-A VALUE or a KEY that begins with a dash goes to the end, after --: put temperature -- -5
-
-Options:
-${optionsHelp(CLIENT_OPTIONS)}
-
-Examples:
-  lockstep client put colour green --server s1=127.0.0.1:7001 --server s2=127.0.0.1:7002
-  ${SERVERS_VARIABLE}=s1=127.0.0.1:7001,s2=127.0.0.1:7002 lockstep client get colour
-  lockstep client cas colour green blue --config s1.json --json
-  lockstep client replace s3 s4=127.0.0.1:7004
-
-Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the store is
+                           a copy of what that server has applied, which may lack such writes`,
+    "  members                  the members, and how far each is",
+    `  add ID=HOST:PORT         add a new server, which runs with lockstep serve --join; it catches up
+                           as a learner and becomes a voter, unless you add --learner`,
+    "  remove ID                remove a server",
+    "  demote ID                make a voter a learner, for good",
+    "  replace OLD NEW=HOST:PORT  replace a server, also a dead one, by a new one",
+    "  move ID=HOST:PORT        change the address of a server",
+    "  transfer [ID]            transfer leadership to this server, or to any",
+    "",
+    "A VALUE or a KEY that begins with a dash goes to the end, after --: put temperature -- -5",
+  ],
+  sections: [{ table: CLIENT_OPTIONS }],
+  examples: [
+    "lockstep client put colour green --server s1=127.0.0.1:7001 --server s2=127.0.0.1:7002",
+    `${SERVERS_VARIABLE}=s1=127.0.0.1:7001,s2=127.0.0.1:7002 lockstep client get colour`,
+    "lockstep client cas colour green blue --config s1.json --json",
+    "lockstep client replace s3 s4=127.0.0.1:7004",
+  ],
+  exitCodes: `0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the store is
 full, the cluster does not answer (the message says whether the command may have been executed), or
-a change of the members makes no progress.
-`;
+a change of the members makes no progress.`,
+};
 
 /**
  * The deadline comes this much after the time limit of a single request. That request's error is
@@ -77,6 +77,7 @@ const GRACE_MILLISECONDS = 200;
 export const clientCommand: Command = {
   name: "client",
   help: HELP,
+  takesAnyText: true,
   options: CLIENT_OPTIONS,
   choices: () => ({ words: [{ choices: ACTIONS }] }),
   run: async (args, io) => {

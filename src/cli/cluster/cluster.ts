@@ -7,36 +7,35 @@ import { type ClusterProgress, runCluster } from "../../fuzz/cluster/run-cluster
 import { keepWhole } from "../../support/keep-whole.ts";
 import { engineNamed } from "../check/engine.ts";
 import type { Command } from "../command.ts";
-import { optionsHelp } from "../option-table.ts";
+import type { Help } from "../help.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";
 import { interruption } from "../signals.ts";
 import { parseClusterArguments, RUN_OPTIONS } from "./arguments.ts";
 import { type CheckedRun, documentOf, exitCodeOf, summaryText } from "./summary.ts";
 
-const HELP = `Runs a cluster on this machine, each server a process with its own folder, and clients that use it.
+const HELP: Help = {
+  summary: [
+    `Runs a cluster on this machine, each server a process with its own folder, and clients that use it.
 With --chaos it adds faults: kill -9, power loss (data that was not fsynced is gone), SIGSTOP,
 partitions (also one-way), delays, cut connections, full and failing disks. Meanwhile it adds,
 removes, replaces and moves servers. At the end it checks every step of every server against the
 spec, the clients' view for linearizability, and the disks for all that was acknowledged. Ctrl-C or
 SIGTERM ends the run early, and what was recorded is checked. A later one ends it unchecked, unless
-that check is running.
-
-Usage: lockstep cluster [OPTIONS]
-
-Options:
-${optionsHelp(RUN_OPTIONS)}
-
-Examples:
-  lockstep cluster --seconds 5
-  lockstep cluster --servers 5 --seconds 60 --chaos
-  lockstep cluster --chaos --seed 42 --out run && lockstep check run
-
-Exit codes: 0 everything holds; 1 a step diverges from the spec, the history is not linearizable,
+that check is running.`,
+  ],
+  usages: ["lockstep cluster [OPTIONS]"],
+  sections: [{ table: RUN_OPTIONS }],
+  examples: [
+    "lockstep cluster --seconds 5",
+    "lockstep cluster --servers 5 --seconds 60 --chaos",
+    "lockstep cluster --chaos --seed 42 --out run && lockstep check run",
+  ],
+  exitCodes: `0 everything holds; 1 a step diverges from the spec, the history is not linearizable,
 acknowledged data was lost, or the cluster did not serve; 2 bad usage; 3 the machine lacks
 something, or a history is too large to check for linearizability (--json: "verdict": "undecided";
-fewer --clients help).
-`;
+fewer --clients help).`,
+};
 
 const INTERRUPTED =
   "interrupted: what was recorded is checked; a second signal ends the run at once";

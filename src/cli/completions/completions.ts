@@ -1,5 +1,6 @@
 /** `lockstep completions`: a script that completes commands, options and their values in a shell. */
 import { badInput, type Command, EXIT, type ListedCommand } from "../command.ts";
+import type { Help } from "../help.ts";
 import { jsonText, withoutLayout } from "../io.ts";
 import { JSON_OPTION, parseWords } from "../option-table.ts";
 import { oneOf } from "../options.ts";
@@ -8,18 +9,19 @@ import { entryOf } from "./entry.ts";
 import { fishScript } from "./fish.ts";
 import { zshScript } from "./zsh.ts";
 
-const HELP = `Prints a script with which the Tab key completes commands, options and their values. The program
-must be on your PATH. Load the script in your shell's start-up file.
-
-Usage: lockstep completions bash|zsh|fish [--json]
-
-Examples:
-  lockstep completions bash > ~/.local/share/bash-completion/completions/lockstep
-  lockstep completions zsh >> ~/.zshrc
-  lockstep completions fish > ~/.config/fish/completions/lockstep.fish
-
-Exit codes: 0 printed; 2 there is no script for that shell.
-`;
+const HELP: Help = {
+  summary: [
+    `Prints a script with which the Tab key completes commands, options and their values. The program
+must be on your PATH. Load the script in your shell's start-up file.`,
+  ],
+  usages: ["lockstep completions bash|zsh|fish [--json]"],
+  examples: [
+    "lockstep completions bash > ~/.local/share/bash-completion/completions/lockstep",
+    "lockstep completions zsh >> ~/.zshrc",
+    "lockstep completions fish > ~/.config/fish/completions/lockstep.fish",
+  ],
+  exitCodes: "0 printed; 2 there is no script for that shell.",
+};
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 

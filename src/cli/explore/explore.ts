@@ -12,7 +12,8 @@ import { identityOf, statsOf } from "../../support/folders.ts";
 import { parseReadOption, readMappingFile } from "../check/mapping.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
-import { optionsHelp, parseWords } from "../option-table.ts";
+import type { Help } from "../help.ts";
+import { parseWords } from "../option-table.ts";
 import { integerOption, oneOf, requireNonEmpty, requireNonEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
@@ -36,36 +37,35 @@ const OPTIONS = {
   json: "where the page is, as one JSON document",
 };
 
-const HELP = `Opens the explorer: a page on which you take the steps of Raft, with the specification, the code and
+const HELP: Help = {
+  summary: [
+    `Opens the explorer: a page on which you take the steps of Raft, with the specification, the code and
 the properties side by side. It also has the lessons, and a book that teaches Raft and TLA+. Only
 this machine can reach the page, until Ctrl-C or SIGTERM. --out writes it as one file, which needs
-no server and no network, or as a folder for any web server.
-
-Usage: lockstep explore [TRACE...] [OPTIONS]
-       lockstep explore MODEL.cfg [OPTIONS]
-
-  TRACE         files or folders, as lockstep check reads them. The page shows the first trace that
-                fails, or else the first one
-  MODEL.cfg     a model on Raft.tla, as lockstep model takes it: TLC looks for a counterexample, and
-                the page plays it
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  lockstep explore
-  lockstep explore spec/counterexamples/Figure8.ndjson
-  lockstep explore MyModel.cfg
-  lockstep explore MyModel.cfg --out counterexample.svg
-  lockstep explore --out explorer.html
-  lockstep explore my-trace.ndjson --mapping raft.mapping
-  lockstep explore my-trace.ndjson --out site/
-  lockstep explore my-trace.ndjson --out divergence.svg
-
-Exit codes: 0 done, or stopped by a signal; 2 bad usage, a trace that cannot be read or not to
+no server and no network, or as a folder for any web server.`,
+  ],
+  usages: ["lockstep explore [TRACE...] [OPTIONS]", "lockstep explore MODEL.cfg [OPTIONS]"],
+  operands: [
+    `  TRACE         files or folders, as lockstep check reads them. The page shows the first trace that
+                fails, or else the first one`,
+    `  MODEL.cfg     a model on Raft.tla, as lockstep model takes it: TLC looks for a counterexample, and
+                the page plays it`,
+  ],
+  sections: [{ table: OPTIONS }],
+  examples: [
+    "lockstep explore",
+    "lockstep explore spec/counterexamples/Figure8.ndjson",
+    "lockstep explore MyModel.cfg",
+    "lockstep explore MyModel.cfg --out counterexample.svg",
+    "lockstep explore --out explorer.html",
+    "lockstep explore my-trace.ndjson --mapping raft.mapping",
+    "lockstep explore my-trace.ndjson --out site/",
+    "lockstep explore my-trace.ndjson --out divergence.svg",
+  ],
+  exitCodes: `0 done, or stopped by a signal; 2 bad usage, a trace that cannot be read or not to
 its end, a model without a counterexample, no divergence to draw, or a place that cannot be written;
-3 the port is taken, there is no room for the file, or for a model no Java.
-`;
+3 the port is taken, there is no room for the file, or for a model no Java.`,
+};
 
 export const exploreCommand: Command = {
   name: "explore",

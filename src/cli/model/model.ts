@@ -20,8 +20,8 @@ import { shareCores, type Task } from "../../tla/model-check/share-cores.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { TlcPool } from "../../tla/setup/tlc-pool.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
-import { optionsHelp } from "../option-table.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted, duration } from "../progress.ts";
 import { renewSpec } from "../renew-spec.ts";
@@ -44,44 +44,49 @@ import { locateChecker } from "./locate.ts";
 import { createModel } from "./new.ts";
 import { announceIgnored, listing, modelProgressReporter, verdictText } from "./text.ts";
 
-const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
+const HELP: Help = {
+  summary: [
+    `Runs TLC, the TLA+ model checker, on models of the spec: every behavior within a model's
 bounds. It compares the result, the violated property and the number of states with
 spec/models/manifest.json. A model also fails if one of its actions never happened, or if it
 would ignore an edit of the spec. To test an edit, run First. It chooses its models by what you have
-edited, and their numbers of states may change.
-
-Usage: lockstep model [NAME...] [OPTIONS]
-       lockstep model FILE.cfg [OPTIONS]
-       lockstep model --new NAME
-
-NAME is a model of the manifest; without any, all models of --size. FILE.cfg is a model of your
-own, with FILE.tla beside it; or name both files. It may extend the modules of the spec.
-
-Options of a model of your own:
-${optionsHelp(CUSTOM_MODEL_OPTIONS)}
-
-Options:
-${optionsHelp(COMMON_OPTIONS)}
-
-Examples:
-  lockstep model First                 after any edit of the spec
-  lockstep model                       all models that take seconds
-  lockstep model Smoke                 one model, and the actions that it took
-  lockstep model ForgetVoteIsFree      a forgotten rule, and its counterexample step by step
-  lockstep model Smoke --engine compiled
-  lockstep model --size full --workers 2
-  lockstep model Reduced4x2 --checkpoints states/
-  lockstep model Reduced4x2 --resume states/
-  lockstep model Reads --distributed --workers 2
-  lockstep model --list
-  lockstep model Smoke --export smoke/
-  lockstep model MyModel.cfg
-  lockstep model MyModel.cfg --expect violated:ElectionSafety
-
-Exit codes: 0 every model has the expected result; 1 one has another result, or its pass is in
+edited, and their numbers of states may change.`,
+  ],
+  usages: [
+    "lockstep model [NAME...] [OPTIONS]",
+    "lockstep model FILE.cfg [OPTIONS]",
+    "lockstep model --new NAME",
+  ],
+  operands: [
+    `NAME is a model of the manifest; without any, all models of --size. FILE.cfg is a model of your
+own, with FILE.tla beside it; or name both files. It may extend the modules of the spec.`,
+  ],
+  sections: [
+    { heading: "Options of a model of your own:", table: CUSTOM_MODEL_OPTIONS },
+    { table: COMMON_OPTIONS },
+  ],
+  examples: [
+    { command: "lockstep model First", purpose: "after any edit of the spec" },
+    { command: "lockstep model", purpose: "all models that take seconds" },
+    { command: "lockstep model Smoke", purpose: "one model, and the actions that it took" },
+    {
+      command: "lockstep model ForgetVoteIsFree",
+      purpose: "a forgotten rule, and its counterexample step by step",
+    },
+    "lockstep model Smoke --engine compiled",
+    "lockstep model --size full --workers 2",
+    "lockstep model Reduced4x2 --checkpoints states/",
+    "lockstep model Reduced4x2 --resume states/",
+    "lockstep model Reads --distributed --workers 2",
+    "lockstep model --list",
+    "lockstep model Smoke --export smoke/",
+    "lockstep model MyModel.cfg",
+    "lockstep model MyModel.cfg --expect violated:ElectionSafety",
+  ],
+  exitCodes: `0 every model has the expected result; 1 one has another result, or its pass is in
 doubt; 2 bad usage, an invalid spec, or a model that the chosen engine does not support; 3 there is
-no Java or no TLC, or memory ran out.
-`;
+no Java or no TLC, or memory ran out.`,
+};
 
 export const modelCommand: Command = {
   name: "model",

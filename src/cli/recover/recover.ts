@@ -8,7 +8,7 @@ import { LogDamage } from "../../server/storage/storage.ts";
 import { Unfinished } from "../../server/storage/unfinished.ts";
 import { badInput, type Command, CommandError, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
-import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
+import { JSON_OPTION, parseFlags } from "../option-table.ts";
 
 const OPTIONS = {
   "folder DIR": "the folder of a server that is left, and stopped",
@@ -17,32 +17,33 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
+import type { Help } from "../help.ts";
 import { explainFolderError } from "../serve/folder-errors.ts";
 
-const HELP = `Brings a cluster back when more than half of its voters are lost for good. Stop the servers that
+const HELP: Help = {
+  summary: [
+    `Brings a cluster back when more than half of its voters are lost for good. Stop the servers that
 are left, and run this command on the folder of each, with the same members. They continue with the
 best of their logs. If a majority can come back, start it instead: then nothing is lost. For a
-single lost server use lockstep client replace.
-
-Usage: lockstep recover --folder DIR --members ID,... --yes
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Then start all members as before. They reject the servers that are gone. Terms grow by 1,000,000.
-Add new servers with lockstep client add.
-
-A folder that has lost the end of its log can be recovered too; the command reports it. With other
-damage, leave that server out. If no folder is left, use lockstep restore.
-
-Examples:
-  lockstep recover --folder s1 --members s1
-  lockstep recover --folder s1 --members s1,s4 --yes
-
-Exit codes: 0 done; 2 bad usage, --yes is missing, or the folder is not a server's or is in
+single lost server use lockstep client replace.`,
+  ],
+  usages: ["lockstep recover --folder DIR --members ID,... --yes"],
+  sections: [{ table: OPTIONS }],
+  details: [
+    `Then start all members as before. They reject the servers that are gone. Terms grow by 1,000,000.
+Add new servers with lockstep client add.`,
+    "",
+    `A folder that has lost the end of its log can be recovered too; the command reports it. With other
+damage, leave that server out. If no folder is left, use lockstep restore.`,
+  ],
+  examples: [
+    "lockstep recover --folder s1 --members s1",
+    "lockstep recover --folder s1 --members s1,s4 --yes",
+  ],
+  exitCodes: `0 done; 2 bad usage, --yes is missing, or the folder is not a server's or is in
 use; 3 the disk failed or is full. Then nothing was changed, unless the message says to run the
-command again.
-`;
+command again.`,
+};
 
 export const recoverCommand: Command = {
   name: "recover",

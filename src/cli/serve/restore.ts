@@ -5,29 +5,38 @@ import { SettingError } from "../../server/settings/settings.ts";
 import { FolderInUse } from "../../server/storage/folder-lock.ts";
 import { Unfinished } from "../../server/storage/unfinished.ts";
 import { badInput, type Command, CommandError, EXIT } from "../command.ts";
+import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
-import { optionsHelp } from "../option-table.ts";
 import { parseServeArguments, SERVE_OPTIONS } from "./arguments.ts";
 import { explainFolderError } from "./folder-errors.ts";
 
-const HELP = `Prepares a new cluster from a file of lockstep client backup. Run it for each server, with the same
+const HELP: Help = {
+  summary: [
+    `Prepares a new cluster from a file of lockstep client backup. Run it for each server, with the same
 file, before you start any of them. Servers of the new cluster reject any server that was not
-restored from this backup.
-
-Usage: lockstep restore FILE --config FILE
-       lockstep restore FILE --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR
-
-Give the options that the server of the new cluster will be started with. Its folder must be new
+restored from this backup.`,
+  ],
+  usages: [
+    "lockstep restore FILE --config FILE",
+    "lockstep restore FILE --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR",
+  ],
+  operands: [
+    `Give the options that the server of the new cluster will be started with. Its folder must be new
 or empty. A restored server can neither join a cluster nor write a trace. With --json, standard
-output is one JSON document.
-${optionsHelp(SERVE_OPTIONS, ["config", "id", "cluster", "server", "folder"])}
-
-Examples:
-  lockstep restore monday.backup --config s1.json
-  lockstep restore monday.backup --id s1 --cluster demo2 --folder s1 --server s1=127.0.0.1:7001
-
-Exit codes: 0 done; 2 bad usage, no backup, or a folder that is not empty; 3 the disk failed.
-`;
+output is one JSON document.`,
+  ],
+  sections: [
+    {
+      table: SERVE_OPTIONS,
+      only: ["config", "id", "cluster", "server", "folder"],
+    },
+  ],
+  examples: [
+    "lockstep restore monday.backup --config s1.json",
+    "lockstep restore monday.backup --id s1 --cluster demo2 --folder s1 --server s1=127.0.0.1:7001",
+  ],
+  exitCodes: "0 done; 2 bad usage, no backup, or a folder that is not empty; 3 the disk failed.",
+};
 
 /** A restored server founds a cluster and cannot trace, so these options of `serve` are invalid. */
 const {

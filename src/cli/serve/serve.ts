@@ -10,8 +10,8 @@ import { blockingFiles } from "../../server/storage/node-files.ts";
 import { LogDamage } from "../../server/storage/storage.ts";
 import { TraceNotResumable } from "../../server/trace/trace-file.ts";
 import { type Command, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
-import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
 import { tuneForServer } from "../tune-v8.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
@@ -20,29 +20,36 @@ import { explainFolderError } from "./folder-errors.ts";
 import { Hangups } from "./hangups.ts";
 import { giveUpUnreadOutput, logTo } from "./log-lines.ts";
 
-const HELP = `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
+const HELP: Help = {
+  summary: [
+    `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
 SIGTERM or SIGINT, then takes no more commands, answers those it has taken, and ends. Without TLS,
-SIGHUP does the same. Give --founding only to the first start of a new cluster.
-
-Usage: lockstep serve --config FILE [OPTIONS]
-       lockstep serve --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR [OPTIONS]
-
-Options. Each is also a setting in the file, with the name in brackets. Flags override the file:
-${optionsHelp(SERVE_OPTIONS)}
-
-The log goes to standard error, one JSON object a line. Lines for which its disk or pipe has no room
-are left out and counted.
-
-Examples:
-  lockstep serve --founding --id s1 --cluster demo --folder s1 --server s1=127.0.0.1:7001 \\
-    --server s2=127.0.0.1:7002 --server s3=127.0.0.1:7003
-  lockstep serve --config s1.json --trace traces/s1.ndjson
-  lockstep serve --id s4 --cluster demo --folder s4 --join --listen 127.0.0.1:7004
-
-Exit codes: 0 stopped by a signal; 2 bad usage, a path of the wrong kind, or a folder that is not
+SIGHUP does the same. Give --founding only to the first start of a new cluster.`,
+  ],
+  usages: [
+    "lockstep serve --config FILE [OPTIONS]",
+    "lockstep serve --id NAME --cluster NAME --server NAME=HOST:PORT... --folder DIR [OPTIONS]",
+  ],
+  sections: [
+    {
+      heading:
+        "Options. Each is also a setting in the file, with the name in brackets. Flags override the file:",
+      table: SERVE_OPTIONS,
+    },
+  ],
+  details: [
+    `The log goes to standard error, one JSON object a line. Lines for which its disk or pipe has no room
+are left out and counted.`,
+  ],
+  examples: [
+    "lockstep serve --founding --id s1 --cluster demo --folder s1 --server s1=127.0.0.1:7001 \\\n--server s2=127.0.0.1:7002 --server s3=127.0.0.1:7003",
+    "lockstep serve --config s1.json --trace traces/s1.ndjson",
+    "lockstep serve --id s4 --cluster demo --folder s4 --join --listen 127.0.0.1:7004",
+  ],
+  exitCodes: `0 stopped by a signal; 2 bad usage, a path of the wrong kind, or a folder that is not
 this server's or is damaged; 3 another start may succeed: the disk failed or is full, the folder or
-an address is in use, or a name or an address is not there yet.
-`;
+an address is in use, or a name or an address is not there yet.`,
+};
 
 export const serveCommand: Command = {
   name: "serve",

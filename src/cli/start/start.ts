@@ -18,9 +18,10 @@ import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
+import type { Help } from "../help.ts";
 import { jsonText } from "../io.ts";
 import { announceIgnored } from "../model/text.ts";
-import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
+import { JSON_OPTION, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import { canProveCode, codeDocument } from "../prove-code.ts";
@@ -53,29 +54,26 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
-const HELP = `Checks everything once, and ends with a table. In a clone, npm start does this.
-
-The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, and the
+const HELP: Help = {
+  summary: [
+    "Checks everything once, and ends with a table. In a clone, npm start does this.",
+    "",
+    `The compiled engine explores the model Smoke, and TLC the model Plain. z3 proves Raft.tla, and the
 code of its actions. The implementation runs in simulated clusters of 3 and 5 servers under every
 kind of fault, and each of its steps is compared with the spec. TLC gives a second opinion on every
-50th run.
-
-Usage: lockstep start [OPTIONS]
-
-Options:
-${optionsHelp(OPTIONS)}
-
-Examples:
-  npm start
-  npm start -- --seed 42
-  lockstep start --runs 1000 --json
-
-TLC needs Java. The proofs need Java and z3, and that of the code needs a clone. The table says
-what was left out.
-
-Exit codes: 0 everything that was checked holds; 1 something does not; 2 bad usage; 3 nothing wrong
-was found, but a history is too large to check for linearizability.
-`;
+50th run.`,
+  ],
+  usages: ["lockstep start [OPTIONS]"],
+  sections: [{ table: OPTIONS }],
+  examples: ["npm start", "npm start -- --seed 42", "lockstep start --runs 1000 --json"],
+  remarks: [
+    "",
+    `TLC needs Java. The proofs need Java and z3, and that of the code needs a clone. The table says
+what was left out.`,
+  ],
+  exitCodes: `0 everything that was checked holds; 1 something does not; 2 bad usage; 3 nothing wrong
+was found, but a history is too large to check for linearizability.`,
+};
 
 export const startCommand: Command = {
   name: "start",

@@ -1,7 +1,9 @@
 /** Writes docs/reference/commands.md from the help of each command, and from its table of options. */
 import { posix } from "node:path";
 import type { Command, ListedCommand } from "../../../src/cli/command.ts";
+import { fullHelp } from "../../../src/cli/help.ts";
 import { optionsIn } from "../../../src/cli/option-table.ts";
+import { layOutPage, PIPE_COLUMNS } from "../../../src/support/layout.ts";
 
 type Option = ReturnType<typeof optionsIn>[number];
 
@@ -46,7 +48,9 @@ export async function commandReference(
 /** Lines that belong together: the usage, indented lines, or a paragraph. */
 const BLOCK = /^Usage: .*(\n .*)*|^ .*(\n .*)*|^\S.*(\n(?![A-Z][a-z]+( codes)?: )\S.*)*/gm;
 
-function section({ name, help, options: table }: Command): string {
+function section(command: Command): string {
+  const { name, options: table } = command;
+  const help = layOutPage(fullHelp(command), PIPE_COLUMNS);
   const options = optionsIn(table);
   const blocks = [...help.matchAll(BLOCK)].map(([text]) => text);
   const parts = blocks.map((block) => {
