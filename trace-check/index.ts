@@ -105,6 +105,7 @@ export {
   isAllowable,
 } from "./search/calls/allowable.ts";
 export { nameCase } from "./search/calls/cases.ts";
+export { WRITE_CERTIFICATE } from "./search/certificate-file.ts";
 export type { AllowedRule } from "./search/safe-raft/allowed.ts";
 export { coverageGaps, emptyRuleCounts } from "./search/steps/coverage.ts";
 export { crossCheck } from "./search/steps/cross-check.ts";

@@ -2,6 +2,7 @@
 
 import { EncodingError } from "../support/encodings.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
+import { attachMarks, markedMessageOf, withoutMarks } from "../support/keep-whole.ts";
 import { remedyOf } from "../support/system-error.ts";
 import type { Help } from "./help.ts";
 import type { OptionTable } from "./option-table.ts";
@@ -90,7 +91,8 @@ export class CommandError extends Error {
   readonly exitCode: ExitCode;
 
   constructor(exitCode: ExitCode, message: string) {
-    super(message);
+    super(withoutMarks(message));
+    attachMarks(this, message);
     this.name = "CommandError";
     this.exitCode = exitCode;
   }
@@ -107,6 +109,12 @@ export function messageOf(error: unknown): string {
     return remedy === "" ? `${error.message}.` : `${error.message}: ${remedy}.`;
   }
   return `${error.name}: ${error.message}\nThis is a bug in lockstep: please report it with the command.`;
+}
+
+/** The same with its marks, to be laid out. */
+export function textOfError(error: unknown): string {
+  const isForUser = error instanceof CommandError || error instanceof EnvironmentError;
+  return isForUser ? markedMessageOf(error) : messageOf(error);
 }
 
 /** The exit code of a command that an error has stopped. */

@@ -16,6 +16,7 @@ import {
   exitCodeOf,
   type ListedCommand,
   messageOf,
+  textOfError,
 } from "./command.ts";
 import { fullHelp, shortHelp } from "./help.ts";
 import { withLayout, withoutLayout } from "./io.ts";
@@ -169,7 +170,7 @@ function reportError(
 ): ExitCode {
   const [message, exitCode] = [messageOf(error), exitCodeOf(error)];
   if (args.includes("--json")) io.stdout(`${JSON.stringify({ error: message, exitCode })}\n`);
-  io.stderr(`lockstep ${name}: ${message}\n`);
+  io.stderr(`lockstep ${name}: ${textOfError(error)}\n`);
   return exitCode;
 }
 

@@ -2,7 +2,7 @@
 
 import { cacheFolder, type Environment, findProgram } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
-import { keepWhole } from "../support/keep-whole.ts";
+import { keepWhole, markedMessageOf } from "../support/keep-whole.ts";
 import { runChild } from "../support/processes/children.ts";
 import { listFaults } from "../tla/model-check/custom/tlc-faults.ts";
 import { locateJava } from "../tla/setup/java.ts";
@@ -98,7 +98,9 @@ async function examineJava(env: Environment): Promise<readonly Finding[]> {
     ];
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    return [{ name: "Java", state: "missing", text: "TLC cannot run", remedy: error.message }];
+    return [
+      { name: "Java", state: "missing", text: "TLC cannot run", remedy: markedMessageOf(error) },
+    ];
   }
 }
 
@@ -120,7 +122,7 @@ async function examineTlc(env: Environment): Promise<Finding> {
     return { name: "TLC", state: "missing", text: "not fetched yet", remedy };
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    return { name: "TLC", state: "missing", text: "not found", remedy: error.message };
+    return { name: "TLC", state: "missing", text: "not found", remedy: markedMessageOf(error) };
   }
 }
 

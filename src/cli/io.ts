@@ -2,7 +2,7 @@
 
 import { styleText } from "node:util";
 import type { Environment } from "../support/environment.ts";
-import { keepWhole } from "../support/keep-whole.ts";
+import { createMarker, replaceMarks, withoutMarks } from "../support/keep-whole.ts";
 import { chooseColumns, layOut } from "../support/layout.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../tla/engine/unproved.ts";
@@ -27,15 +27,15 @@ export function processIo(): CommandIo {
 
 /** The streams that a command gets. They lay out all text but JSON, and break none of its arguments. */
 export function withLayout(streams: CommandIo, args: readonly string[]): CommandIo {
-  for (const name of listUsersNames(args, streams.env)) keepWhole(name);
+  const markNames = createMarker(listUsersNames(args, streams.env));
   // Output may quote a trace or an adapter, and a CI runner must not obey such text. A new line
   // could begin with it, so this comes after the layout.
   const unbroken = {
-    stdout: (text: string) => streams.stdout(withoutRunnerCommands(text)),
-    stderr: (text: string) => streams.stderr(withoutRunnerCommands(text)),
+    stdout: (text: string) => streams.stdout(withoutRunnerCommands(withoutMarks(text))),
+    stderr: (text: string) => streams.stderr(withoutRunnerCommands(withoutMarks(text))),
   };
   const toLines = (text: string, columns = Number.POSITIVE_INFINITY) =>
-    isJson(text) ? text : layOut(text, columns);
+    isJson(text) ? text : layOut(markNames(text), columns);
   return {
     ...streams,
     stdout: (text) => unbroken.stdout(toLines(text, streams.columns)),
@@ -144,5 +144,5 @@ export function verdictSentence(io: CommandIo, verdict: RunVerdict): string {
 
 /** The one document of `--json`. */
 export function jsonText(document: unknown): string {
-  return `${JSON.stringify(document, null, 2)}\n`;
+  return `${JSON.stringify(document, replaceMarks, 2)}\n`;
 }

@@ -14,7 +14,7 @@ import { digest } from "../prove/prover/terms.ts";
 import { requireClone } from "../support/clone.ts";
 import { packageFolder } from "../support/environment.ts";
 import { statsOf } from "../support/folders.ts";
-import { keepWhole } from "../support/keep-whole.ts";
+import { keepWhole, markedMessageOf } from "../support/keep-whole.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
 import { findUnchecked } from "../tla/edits/unchecked.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
@@ -137,7 +137,7 @@ function forgettableRules(): readonly string[] {
 /** A module that cannot be parsed or translated is bad input. Other errors stay as they are. */
 export function throwAsBadInput(error: unknown): never {
   const isOfModule = error instanceof RefusedError || error instanceof ParseError;
-  throw isOfModule ? badInput(error.message) : error;
+  throw isOfModule ? badInput(markedMessageOf(error)) : error;
 }
 
 // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: split it before it grows

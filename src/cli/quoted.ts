@@ -22,10 +22,10 @@ function ownPath(): string {
 /** A text as one word for the system's shell. */
 export function quoted(text: string, platform = process.platform): string {
   if (platform !== "win32")
-    return /^[\w./:@+-]+$/.test(text) ? text : keepWhole(`'${text.replaceAll("'", "'\\''")}'`);
+    return /^[\w./:@+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
   if (/^[\w./:+\\-]+$/.test(text)) return text;
   // cmd.exe knows only double quotes. A backslash is special only before one.
-  return keepWhole(`"${text.replace(/\\+(?="|$)/g, "$&$&").replaceAll('"', '""')}"`);
+  return `"${text.replace(/\\+(?="|$)/g, "$&$&").replaceAll('"', '""')}"`;
 }
 
 /** Several words, with blanks between. */

@@ -34,7 +34,7 @@ import { quoted } from "./quoted.ts";
 import { copyStandardInput } from "./standard-input.ts";
 
 const OPTIONS = {
-  "forget RULE": `run the core without this rule (${keepWhole("lockstep fuzz --list-rules")})`,
+  "forget RULE": "run the core without this rule (lockstep fuzz --list-rules)",
   verbose: "also count the steps of each action",
   json: `one JSON document: behaviours, traces, steps, valid, invalid, forgotten, coverage,
     stepsPerSecond, divergences[], malformed[]`,

@@ -2,6 +2,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { makeFolder } from "../support/folders.ts";
+import { withoutMarks } from "../support/keep-whole.ts";
 import { chooseColumns, layOut } from "../support/layout.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { badInput, type CommandError, type CommandIo } from "./command.ts";
@@ -79,7 +80,7 @@ export class ReportFiles {
     const columns = chooseColumns(this.#io.env.LOCKSTEP_COLUMNS, undefined);
     return (piece) => {
       if (hasFailed) return;
-      const text = format === "text" ? layOut(piece, columns) : piece;
+      const text = format === "text" ? layOut(piece, columns) : withoutMarks(piece);
       try {
         // A later step of a job may print the file.
         writeFileSync(descriptor, format === "github" ? text : withoutRunnerCommands(text));

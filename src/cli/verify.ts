@@ -15,8 +15,9 @@ import {
   toUncertified,
   type Verified,
   verifyFiles,
+  WRITE_CERTIFICATE,
 } from "../../trace-check/index.ts";
-import { keepWhole } from "../support/keep-whole.ts";
+import { createMarker, keepWhole } from "../support/keep-whole.ts";
 import { suggestion } from "../support/suggest.ts";
 import { TraceFormatError } from "../trace/error.ts";
 import { allowOption } from "./check/allow.ts";
@@ -103,7 +104,8 @@ export const verifyCommand: Command = {
         lateStart: values["late-start"],
       },
     ).catch((error) => {
-      throw error instanceof TraceFormatError ? badInput(printable(error.message)) : error;
+      if (!(error instanceof TraceFormatError)) throw error;
+      throw badInput(createMarker([WRITE_CERTIFICATE])(printable(error.message)));
     });
     const traces = [
       ...verified.map((each) => applyContract(each, allow)),

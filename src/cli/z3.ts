@@ -3,6 +3,7 @@
 import { locateZ3, type Z3Command } from "../prove/prover/solver.ts";
 import type { Environment } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
+import { markedMessageOf } from "../support/keep-whole.ts";
 import { locateNativeZ3 } from "../tla/setup/z3.ts";
 
 /**
@@ -18,7 +19,7 @@ export async function chooseZ3(
   const insists = fallback instanceof EnvironmentError;
   const native = await locateNativeZ3({ env, onProgress: report, insists });
   if (native.program !== undefined) return locateZ3(native.program);
-  if (insists) throw new EnvironmentError(`${fallback.message}\n${native.why}`);
+  if (insists) throw new EnvironmentError(`${markedMessageOf(fallback)}\n${native.why}`);
   if (native.canBeFetched) report(`${native.why}\nz3 runs as WebAssembly, which is slower.`);
   return fallback;
 }

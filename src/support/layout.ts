@@ -2,7 +2,7 @@
  * Lays out all text for people. Code that makes such text writes each paragraph on one line. This
  * module breaks a line that is too wide, and continues it below its last column.
  */
-import { splitAtFreeBlanks } from "./keep-whole.ts";
+import { withoutMarks } from "./keep-whole.ts";
 
 /** The width of text in a pipe or a file. */
 export const PIPE_COLUMNS = 100;
@@ -32,10 +32,13 @@ export function chooseColumns(setting: string | undefined, ofTerminal: number | 
   return Math.max(MIN_COLUMNS, Math.min(MAX_COLUMNS, ofTerminal || PIPE_COLUMNS));
 }
 
-/** The text in lines of at most `columns` characters. Only a word or a text of `keepWhole` is wider. */
+/**
+ * The text in lines of at most `columns` characters, and without its marks. Only a word or a text of
+ * `keepWhole` is wider.
+ */
 export function layOut(text: string, columns = PIPE_COLUMNS): string {
-  if (text.length <= columns) return text;
-  return mapLines(text, (line) => breakLine(line, columns, MIN_INDENT));
+  if (text.length <= columns) return withoutMarks(text);
+  return withoutMarks(mapLines(text, (line) => breakLine(line, columns, MIN_INDENT)));
 }
 
 /**
@@ -50,7 +53,7 @@ export function layOutPage(page: readonly Paragraph[], columns: number): string 
     columns >= PIPE_COLUMNS && paragraph.includes("\n")
       ? paragraph
       : breakLine(paragraph.replace(/\n */g, " "), Math.min(columns, PIPE_COLUMNS), 0);
-  return page.map((paragraph) => `${flow(paragraph)}\n`).join("");
+  return withoutMarks(page.map((paragraph) => `${flow(paragraph)}\n`).join(""));
 }
 
 /** Paragraphs after a label of at most nine letters. Each paragraph is one line. */
@@ -77,8 +80,8 @@ function breakLine(line: string, columns: number, minIndent: number): string {
   const shown = withoutColors(line);
   if (shown.length <= columns) return line;
 
-  const indent = findIndent(shown, columns) || minIndent;
-  return fillLines(splitAtFreeBlanks(line), columns, indent).join("\n");
+  const indent = findIndent(withoutMarks(shown), columns) || minIndent;
+  return fillLines(line.split(" "), columns, indent).join("\n");
 }
 
 /** Where the last column of the left half begins. Two blanks part columns. */

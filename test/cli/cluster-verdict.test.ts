@@ -12,6 +12,7 @@ import {
 import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/fuzz/cluster/chaos/injector.ts";
 import { History, type HistoryVerdict } from "../../src/fuzz/cluster/workload/history.ts";
+import { withoutMarks } from "../../src/support/keep-whole.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
 import { emptyBasis, Tally } from "../../trace-check/index.ts";
 
@@ -66,7 +67,7 @@ function historyOfRead(value: string | null): HistoryVerdict {
 
 describe("what lockstep cluster reports about a run", () => {
   test("uses singular and plural correctly", () => {
-    const text = summaryText(runWith(historyOfRead(null)), io);
+    const text = withoutMarks(summaryText(runWith(historyOfRead(null)), io));
     expect(text).toContain("1 operation on 1 key, as one store could have answered it");
     expect(text).toContain("1 acknowledged command, on the disks of a majority");
     expect(text).not.toMatch(/\b1 [a-z]+s\b/);
@@ -76,7 +77,7 @@ describe("what lockstep cluster reports about a run", () => {
     const run = runWith(historyOfRead(null));
     expect(verdictOf(run)).toBe("holds");
     expect(exitCodeOf(run)).toBe(0);
-    expect(summaryText(run, io)).toContain("PASSED: everything holds.");
+    expect(withoutMarks(summaryText(run, io))).toContain("PASSED: everything holds.");
     expect(JSON.parse(documentOf(run))).toMatchObject({ holds: true, verdict: "holds" });
   });
 
@@ -91,7 +92,7 @@ describe("what lockstep cluster reports about a run", () => {
     const run = runWith({ ...historyOfRead(null), undecided: ["k"] });
     expect(verdictOf(run)).toBe("undecided");
     expect(exitCodeOf(run)).toBe(3);
-    const text = summaryText(run, io);
+    const text = withoutMarks(summaryText(run, io));
     expect(text).not.toContain("PASSED");
     expect(text).toContain("some histories are too large to check");
     expect(text).toMatch(/^\? linearizable .*; too large to check: k,/m);

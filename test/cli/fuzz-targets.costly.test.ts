@@ -6,6 +6,7 @@ import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { Simulator } from "../../src/fuzz/targets/whole-servers/simulator.ts";
 import type { Violation } from "../../src/fuzz/targets/whole-servers/world.ts";
+import { runWithStreams } from "../support/run-with-streams.ts";
 import { lockstepAgain } from "./program.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "lockstep-fuzz-targets-"));
@@ -61,7 +62,11 @@ test("whole servers get a row for each cause, the worst first", async () => {
   let stdout = "";
   const io = { stdout: (text: string) => (stdout += text), stderr() {}, env: {}, color: false };
   expect(
-    await fuzzCommand.run(["--whole-servers", "--runs=5", "--keep-going", "--out", cwd], io),
+    await runWithStreams(
+      fuzzCommand,
+      ["--whole-servers", "--runs=5", "--keep-going", "--out", cwd],
+      io,
+    ),
   ).toBe(1);
   expect(stdout).toMatch(
     /harm +1 .*--seed 4 .*crash +2 .*--seed 1 .*crash +1 .*3 causes in 5 runs/s,

@@ -5,6 +5,7 @@ import { exitCodeOfCode } from "../../src/cli/prove-code.ts";
 import { findModel, runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
 import { FALSE } from "../../src/prove/code-proof/logic.ts";
+import { withoutMarks } from "../../src/support/keep-whole.ts";
 import { checkModel, locateModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
@@ -38,7 +39,7 @@ test("a violation in TLC's model fails the loop, and the last screen has the res
 
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
   const showEnd = (shown: typeof result) =>
-    summaryText({ result: shown, sizes, leftOut: [], seconds: 1 }, io)
+    withoutMarks(summaryText({ result: shown, sizes, leftOut: [], seconds: 1 }, io))
       .split("\n")
       .slice(-12)
       .join("\n");
@@ -90,7 +91,7 @@ test.each([
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, prover });
   expect(result.verdict).toBe(verdict);
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
-  expect(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io)).toMatch(text);
+  expect(withoutMarks(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io))).toMatch(text);
 });
 
 test.each([
@@ -118,5 +119,5 @@ test.each([
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, codeProver });
   expect(result.verdict).toBe(verdict);
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
-  expect(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io)).toMatch(text);
+  expect(withoutMarks(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io))).toMatch(text);
 });

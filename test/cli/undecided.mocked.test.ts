@@ -10,6 +10,7 @@ import { summaryText } from "../../src/cli/start/summary.ts";
 import { formatSchedule } from "../../src/fuzz/moves/schedule-file.ts";
 import { defaultParameters } from "../../src/fuzz/targets/core/campaign.ts";
 import { recordSchedule } from "../../src/fuzz/targets/core/schedule.ts";
+import { runWithStreams } from "../support/run-with-streams.ts";
 
 /** With a budget of zero, every history is too large. */
 vi.mock("../../src/fuzz/history/linearizability.ts", async (original) => {
@@ -32,7 +33,7 @@ async function fuzz(...args: readonly string[]) {
   const write = (text: string) => {
     stdout += text;
   };
-  const exitCode = await fuzzCommand.run(args, { ...io, stdout: write });
+  const exitCode = await runWithStreams(fuzzCommand, args, { ...io, stdout: write });
   return { exitCode, stdout };
 }
 

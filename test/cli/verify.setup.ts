@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect } from "vitest";
 import { CommandError } from "../../src/cli/command.ts";
 import { verifyCommand } from "../../src/cli/verify.ts";
+import { runWithStreams } from "../support/run-with-streams.ts";
 import { committed, HEADER } from "../trace-check/handlers/lines.ts";
 import { check } from "../trace-check/reports/run-check.ts";
 
@@ -27,7 +28,7 @@ export async function verify(...args: readonly string[]) {
     color: false,
   };
   try {
-    return { exitCode: await verifyCommand.run(args, io), text };
+    return { exitCode: await runWithStreams(verifyCommand, args, io), text };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return { exitCode: error.exitCode, text: error.message };

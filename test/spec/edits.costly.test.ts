@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { reviewEdits } from "../../src/cli/model/review-edits.ts";
 import { describeProof } from "../../src/prove/prover/describe-proof.ts";
 import { proofNames } from "../../src/prove/prover/prove.ts";
+import { withoutMarks } from "../../src/support/keep-whole.ts";
 import { parseConfiguration } from "../../src/tla/compiler/configuration.ts";
 import { describeTraceSpecs } from "../../src/tla/compiler/describe-trace-specs.ts";
 import { definitionsByName, subexpressions } from "../../src/tla/compiler/tree.ts";
@@ -52,7 +53,8 @@ function describeCheck(name: string): Check {
   );
 }
 
-const report = (name: string) => findUnchecked(describeCheck(name)).problems.join("\n");
+const report = (name: string) =>
+  withoutMarks(findUnchecked(describeCheck(name)).problems.join("\n"));
 const NOTHING = { problems: [], warnings: [] };
 
 describe("the spec as it is", () => {

@@ -54,9 +54,9 @@ describe("at each width, and at each place in a sentence", () => {
     "C:\\Users\\A User\\trace.ndjson",
     '{"type":"put","value":"two words, and then some more words"}',
   ])("%s stays whole if it is marked", (unit) => {
-    keepWhole(unit);
+    const marked = keepWhole(unit);
     for (const columns of widths)
-      for (const text of [`  replay     ${unit}`, `${PROSE} Now use (${unit}). ${PROSE}`])
+      for (const text of [`  replay     ${marked}`, `${PROSE} Now use (${marked}). ${PROSE}`])
         expect(layOut(text, columns)).toContain(unit);
   });
 
@@ -73,9 +73,9 @@ describe("at each width, and at each place in a sentence", () => {
         expect(part.length).toBeLessThanOrEqual(columns);
   });
 
-  test("a text that only begins like a marked one is broken", () => {
-    keepWhole("npx lockstep model Smoke --workers 2 --checkpoints saved");
-    const text = "npx lockstep model Smoke --workers 2 --checkpoints other";
+  test("a mark holds only where it was written", () => {
+    const text = "npx lockstep model Smoke --workers 2 --checkpoints saved";
+    expect(layOut(keepWhole(text), 40)).toBe(text);
     expect(layOut(text, 40)).toContain("\n");
   });
 

@@ -6,6 +6,7 @@ import { checkCommand } from "../../src/cli/check/check.ts";
 import { CommandError, type CommandIo } from "../../src/cli/command.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
+import { runWithStreams } from "../support/run-with-streams.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS } from "./tlc.ts";
 
@@ -27,7 +28,7 @@ async function check(
 ): Promise<Outcome> {
   let stdout = "";
   let stderr = "";
-  const exitCode = await checkCommand.run(args, {
+  const exitCode = await runWithStreams(checkCommand, args, {
     stdout: (text) => {
       stdout += text;
     },

@@ -5,6 +5,7 @@
 import { describe, expect, test } from "vitest";
 import { ActionNotEnabled } from "../../src/core/index.ts";
 import { forgetRule } from "../../src/fuzz/moves/forgotten-rules.ts";
+import { withoutMarks } from "../../src/support/keep-whole.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { explain } from "../../trace-check/browser.ts";
 import {
@@ -72,7 +73,7 @@ describe.each(shown)("a server that forgets %s", (rule) => {
         if (!(error instanceof ActionNotEnabled)) throw error;
       }
       if (explanation === null) continue;
-      const text = explanationText(explanation);
+      const text = withoutMarks(explanationText(explanation));
       expect(text).not.toMatch(/undefined|NaN|\[object|null's/);
       // Plurals, verbs and articles must agree with their nouns.
       expect(text).not.toMatch(/\ba [AEIO]|\b1 (servers|entries)|Only \w+ hold\b|None hold\b/);
@@ -237,8 +238,10 @@ describe("an explanation", () => {
     expect(reported.because).toMatchObject([
       { name: "ElectionSafety", holds: false, meaning: { section: "5.2" } },
     ]);
-    expect(explanationText(reported)).toContain("A term must have at most one leader.");
-    expect(explanationText(reported)).not.toMatch(/undefined|NaN/);
+    expect(withoutMarks(explanationText(reported))).toContain(
+      "A term must have at most one leader.",
+    );
+    expect(withoutMarks(explanationText(reported))).not.toMatch(/undefined|NaN/);
   });
 
   test("says which one field of the answer differs", async () => {

@@ -3,6 +3,7 @@
  * what differs.
  */
 import { expect, test, vi } from "vitest";
+import { withoutMarks } from "../../src/support/keep-whole.ts";
 import { lineOfEvent, parseTrace, traceText, VARIABLES } from "../../src/trace/index.ts";
 import { explain, Names } from "../../trace-check/browser.ts";
 import { readWords, type TraceToCheck } from "../../trace-check/index.ts";
@@ -47,7 +48,7 @@ test("two logs with a common prefix are shown from their first difference", () =
   const { divergence } = checkLoadedTrace(trace);
   if (divergence === null) throw new Error("the trace does not diverge");
   const locationOf = (event: number) => ({ file: "long.ndjson", line: lineOfEvent(event) });
-  const text = explanationText(explain({ trace, locationOf }, divergence, words));
+  const text = withoutMarks(explanationText(explain({ trace, locationOf }, divergence, words)));
   expect(text).toContain(`
   differs    log
              expected by the spec   the first 300 are the same, then [{"term":1,"command":"put key 299"}]

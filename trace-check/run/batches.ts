@@ -2,7 +2,6 @@
 
 import { EnvironmentError } from "../../src/support/environment-error.ts";
 import { HeapFullError } from "../../src/support/heap.ts";
-import { keepWhole } from "../../src/support/keep-whole.ts";
 import { type CertifiedPart, NOT_SOUGHT, requireProvedSpec } from "../checks/certifying.ts";
 import { rereadable } from "../read/files/bytes.ts";
 import type { Section } from "../read/files/sections.ts";
@@ -66,7 +65,8 @@ const EVENTS_PER_BATCH = 100_000;
 const ALLOW_NEEDS_CALLS = "--allow does not apply to step traces";
 const MAPPING_IS_UNUSED = "--read and --mapping apply only to wire traces and handler traces";
 const LATE_START_IS_UNUSED = "--late-start applies only to wire traces and handler traces";
-const TLC_NEEDS_VERIFY = `TLC has not checked the wire traces. For that, add --certificate FILE, and run ${keepWhole("lockstep verify --engine tlc")}`;
+const TLC_NEEDS_VERIFY =
+  "TLC has not checked the wire traces. For that, add --certificate FILE, and run lockstep verify --engine tlc";
 
 /** An engine that fails on more traces than these is itself broken. */
 const MAX_ENGINE_FAULTS = 3;

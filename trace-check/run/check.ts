@@ -3,7 +3,6 @@
  * and is added to the result.
  */
 
-import { keepWhole } from "../../src/support/keep-whole.ts";
 import type { Section } from "../read/files/sections.ts";
 import type { Source } from "../read/files/source.ts";
 import { listTraces } from "../read/folders/list.ts";
@@ -29,8 +28,6 @@ export async function checkPaths(
 ): Promise<CheckResult> {
   const started = process.uptime();
   const { sources, unreadTraces, ...unread } = listed ?? (await listTraces(paths, options));
-  // A question or a note may name any of these files.
-  for (const { file } of sources) keepWhole(file);
   const folder = paths.map((path) => (typeof path === "string" ? path : path.file));
   const isFolder = sources.length > 1;
   const check = new Check(isFolder ? { folder, shared: new SharedGuesses(), ...options } : options);

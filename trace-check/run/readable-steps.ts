@@ -1,6 +1,5 @@
 /** Loads a step trace for a viewer. Unlike the check, it keeps the lines before an error. */
 
-import { keepWhole } from "../../src/support/keep-whole.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { isOfExecution, senderOf } from "../read/files/merge.ts";
@@ -92,12 +91,7 @@ async function stepSectionsOf(source: Source): Promise<readonly Section[]> {
   const byHandler = sections.find((section) => hasCalls([section], {}));
   if (byHandler === undefined) return sections;
   const location = { file: source.file, line: byHandler.header.line };
-  invalid(
-    location,
-    "format",
-    "this is a handler trace",
-    `Open it with ${keepWhole("lockstep explore FILE")}`,
-  );
+  invalid(location, "format", "this is a handler trace", "Open it with lockstep explore FILE");
 }
 
 /** The sections of each trace. Executions of several files come last, as in the check. */

@@ -1,8 +1,3 @@
-/**
- * A certificate as NDJSON: for each execution a header, and then one line for each move. The kernel
- * trusts nothing in it, so this file checks only enough to give a clear error.
- */
-import { keepWhole } from "../../src/support/keep-whole.ts";
 import { errorText } from "../../src/support/unknown.ts";
 import type { Certificate, Move } from "../kernel/certificate.ts";
 import { type Fields, list } from "../kernel/json.ts";
@@ -15,7 +10,9 @@ import { convertTables } from "./certificate-tables.ts";
 
 const FORMAT = "lockstep-certificate";
 const VERSION = 2;
-const WRITE_IT_AGAIN = `Write it again with ${keepWhole("lockstep check --certificate FILE")}`;
+/** The command that an error about a damaged certificate names. */
+export const WRITE_CERTIFICATE = "lockstep check --certificate FILE";
+const WRITE_IT_AGAIN = `Write it again with ${WRITE_CERTIFICATE}`;
 
 /** The lines of one execution, without their line ends. */
 export function* certificateLines(

@@ -1,5 +1,3 @@
-/** The command that a question tells the user to run next. It is printed only if it gets further. */
-import { keepWhole } from "../../src/support/keep-whole.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { isIgnoring, requireRule } from "../kernel/mapping.ts";
 import type { Section } from "../read/files/sections.ts";
@@ -129,5 +127,5 @@ export function writeCommand(paths: readonly string[], options: CommandOptions):
     ...read.flatMap((entry) => ["--read", entry]),
     ...paths,
   ];
-  return keepWhole(`lockstep check ${words.map(quoteWord).join(" ")}`);
+  return `lockstep check ${words.map(quoteWord).join(" ")}`;
 }

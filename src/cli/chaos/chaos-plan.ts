@@ -5,7 +5,7 @@ import { chooseBudget, Seeds } from "../../chaos/seeds.ts";
 import { ClientLines, serveClient } from "../../chaos/serve.ts";
 import { ClientMistake, readSettings, type Settings } from "../../chaos/settings.ts";
 import { ChaosTest } from "../../chaos/test.ts";
-import { keepWhole } from "../../support/keep-whole.ts";
+import { createMarker } from "../../support/keep-whole.ts";
 import { parseCheckArguments } from "../check/arguments.ts";
 import { checkAndReport, checkCommand } from "../check/check.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
@@ -95,7 +95,7 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
 
   tuneV8();
   mkdirSync(traces, { recursive: true });
-  const folder = keepWhole(mkdtempSync(resolve(traces, "chaos-")));
+  const folder = mkdtempSync(resolve(traces, "chaos-"));
   const options = { ...given, paths: [folder] };
   const mapping = [...(options.mapping ?? []), ...options.read];
   const test = new ChaosTest({ settings, seeds, mapping, folder });
@@ -122,7 +122,7 @@ async function serveTest(settings: Settings, lines: ClientLines, io: CommandIo):
   const { isGreen, before, after } = describeEnding(test, settings, checked === EXIT.holds, folder);
   // A stack trace keeps its lines.
   (io.unbroken ?? io).stderr(before);
-  io.stderr(report + after);
+  io.stderr(createMarker([folder])(report + after));
   if (isGreen && !LOCKSTEP_TRACES) rmSync(folder, { recursive: true });
   return isGreen ? EXIT.holds : checked || EXIT.violated;
 }

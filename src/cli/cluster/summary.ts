@@ -45,9 +45,9 @@ export function exitCodeOf(run: CheckedRun): ExitCode {
 /** The command that repeats the run, as far as real processes and clocks allow. */
 export function repeatCommand(options: ClusterArguments): string {
   const { servers, seconds, chaos, seed, clients, burst, pauseMilliseconds } = options;
-  return keepWhole(
+  return (
     `lockstep cluster --servers ${servers} --seconds ${seconds}${chaos ? " --chaos" : ""} ` +
-      `--clients ${clients} --pause ${pauseMilliseconds}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`,
+    `--clients ${clients} --pause ${pauseMilliseconds}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`
   );
 }
 
@@ -67,7 +67,9 @@ export function summaryText(run: CheckedRun, io: CommandIo): string {
     `${options.folder} has the traces (${keepWhole(`lockstep check ${options.folder}`)}), the clients' view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.`,
     ...(verdict === "holds"
       ? []
-      : [`Again: ${repeatCommand(options)} (the same faults; processes and clocks differ)`]),
+      : [
+          `Again: ${keepWhole(repeatCommand(options))} (the same faults; processes and clocks differ)`,
+        ]),
     "",
     `${verdictSentence(io, verdict)} ${duration(seconds)} in all, ${counted(check.eventsPerSecond, "event")} a second checked.`,
     "",

@@ -11,6 +11,7 @@ import {
   type ViewerOptions,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
+import { keepWhole } from "../../support/keep-whole.ts";
 import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { parseTrace } from "../../trace/reader.ts";
@@ -59,7 +60,7 @@ export async function readPage(
 /** The first error. If options answer it, `explore` takes those of `check`. */
 function describeFirst([first]: readonly MalformedTrace[]): string | undefined {
   if (first?.command === undefined || first.repeats) return first?.message;
-  return `${first.message}\nThen run: ${first.command}\nlockstep explore takes --mapping, --read and --late-start too.`;
+  return `${first.message}\nThen run: ${keepWhole(first.command)}\nlockstep explore takes --mapping, --read and --late-start too.`;
 }
 
 /** If no trace can be read to its end, the page shows the steps before the first error. */

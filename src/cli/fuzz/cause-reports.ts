@@ -60,7 +60,7 @@ function listFailures({ rows, details }: CauseTable): readonly ReportedFailure[]
       line,
       kind,
       title,
-      text: [layOut(listRowLines(row).join("\n")), "", text].join("\n"),
+      text: [...listRowLines(row), "", text].join("\n"),
     };
   });
 }

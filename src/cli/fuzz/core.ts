@@ -21,7 +21,6 @@ import {
   settingsOf,
 } from "../../fuzz/targets/core/campaign.ts";
 import type { FailedRun } from "../../fuzz/targets/core/core-failure.ts";
-import { keepWhole } from "../../support/keep-whole.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
 import { badInput, type CommandError, type CommandIo, type RunVerdict } from "../command.ts";
@@ -48,7 +47,7 @@ import type { FuzzResult } from "./result.ts";
 import { verdictOnRun } from "./stale-copies.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
-const replayCommand = (file: string) => keepWhole(`${LOCKSTEP} fuzz --replay ${quoted(file)}`);
+const replayCommand = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
 
 /** Runs a schedule from its file. */
 export async function replayCore(

@@ -9,7 +9,6 @@ import { limitTime } from "../../fuzz/targets/adapter/explain/limited.ts";
 import { adapterParameters, emptySchedule } from "../../fuzz/targets/adapter/faults/run.ts";
 import { ADAPTER_SIZES } from "../../fuzz/targets/adapter/search/campaign.ts";
 import type { Subject } from "../../fuzz/targets/adapter/world/subject.ts";
-import { keepWhole } from "../../support/keep-whole.ts";
 import type { CommandIo } from "../command.ts";
 import type { FuzzOptions } from "./options.ts";
 
@@ -38,7 +37,7 @@ export function formatContinuation(
   if (cutShort === undefined) return undefined;
   const seconds = MORE_TIME * (Number.isFinite(explainSeconds) ? explainSeconds : 60);
   const moves = harmMoves === HARM_MOVES ? "" : ` --harm-moves ${harmMoves}`;
-  return keepWhole(`${replay}${moves} --explain-for ${Math.ceil(seconds / 60)}m`);
+  return `${replay}${moves} --explain-for ${Math.ceil(seconds / 60)}m`;
 }
 
 /** Shrinks the failure of a replay and searches for its harm, as a search does. */

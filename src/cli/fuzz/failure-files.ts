@@ -76,12 +76,12 @@ export function saveUnshrunk(
 ): void {
   const fails = `Seed ${seed} fails by ${property}.`;
   if (schedule === null) {
-    output.warn(`${fails} Repeat it: ${output.replayOf(null)}\n`);
+    output.warn(`${fails} Repeat it: ${keepWhole(output.replayOf(null))}\n`);
     return;
   }
   const { scheduleFile, replay } = saveFailure(output, `unshrunk-seed-${seed}`, { schedule });
   output.warn(`${fails} ${next}\n`);
-  if (scheduleFile !== null) output.warn(`It is saved: ${replay}\n`);
+  if (scheduleFile !== null) output.warn(`It is saved: ${keepWhole(replay)}\n`);
 }
 
 /** The last lines of a failure's report. */

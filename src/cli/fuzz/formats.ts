@@ -10,7 +10,7 @@ import {
 import { framePage } from "../../fuzz/targets/adapter/counterexample/counterexample-page.ts";
 import { layOut } from "../../support/layout.ts";
 import { escapeXml } from "../../support/xml.ts";
-import { badInput, type CommandIo, exitCodeOf, messageOf } from "../command.ts";
+import { badInput, type CommandIo, exitCodeOf, textOfError } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
 import type { FuzzOptions, ReportFormat } from "./options.ts";
@@ -88,7 +88,7 @@ export async function runAndReport(
 /** An error has stopped the runs. No report may look like a pass then. */
 function describeError(error: unknown): FuzzResult {
   const title = "the runs did not reach their end";
-  const text = messageOf(error);
+  const text = textOfError(error);
   return {
     verdict: "undecided",
     findings: {

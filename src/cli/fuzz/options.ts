@@ -276,7 +276,5 @@ export function replayBySeed(
   first = seed,
 ): string {
   const forget = forgotten === null ? "" : ` --forget ${forgotten}`;
-  return keepWhole(
-    `${LOCKSTEP} fuzz --seed ${first} --runs ${seed - first + 1} --servers ${sizes.join(",")}${forget}`,
-  );
+  return `${LOCKSTEP} fuzz --seed ${first} --runs ${seed - first + 1} --servers ${sizes.join(",")}${forget}`;
 }

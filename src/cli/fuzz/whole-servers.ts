@@ -105,7 +105,7 @@ function describeFailure(
   const { property } = violation;
   const { log, traces } = nameFiles(seed, options);
   const servers = options.hasOwnSizes ? ` --servers ${options.sizes.join(",")}` : "";
-  const replay = keepWhole(`npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`);
+  const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
   // The scratch folder will be removed, so the message must name the saved traces.
   const what = violation.what.replaceAll(example.traces, traces);
 
@@ -163,7 +163,7 @@ function failureText({ property, what, seed, story, log, replay }: Failure): str
     `${nameAfterWords({ property, explanation: `With seed ${seed}, ${what}` })}\n`,
     ...story.slice(0, MAX_TIMELINE_LINES),
     ...(story.length > MAX_TIMELINE_LINES ? ["…"] : []),
-    `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
+    `\nThe whole run, with the logs of the servers: ${log}\nTo repeat it: ${keepWhole(replay)}`,
   ].join("\n");
 }
 

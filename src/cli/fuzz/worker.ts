@@ -13,6 +13,7 @@ import { adapterRunner, type RunnerOptions } from "../../fuzz/targets/adapter/se
 import type { Subject } from "../../fuzz/targets/adapter/world/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/targets/core/core-runner.ts";
 import type { ServerSettings } from "../../fuzz/targets/whole-servers/target.ts";
+import { markedMessageOf } from "../../support/keep-whole.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import type { LabJob } from "../lab/lanes.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
@@ -68,7 +69,7 @@ async function replyTo(plan: never): Promise<Reply<unknown>> {
     runner ??= await openRunner(job);
     return { result: await runner(plan) };
   } catch (error) {
-    if (error instanceof AdapterError) return { error: error.message, isOfUser: true };
+    if (error instanceof AdapterError) return { error: markedMessageOf(error), isOfUser: true };
     const stack = error instanceof Error ? error.stack : undefined;
     return { error: stack || `${error}`, isOfUser: false };
   }

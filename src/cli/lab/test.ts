@@ -119,9 +119,7 @@ function failureText(
       ...(options["no-hints"] ? ["--no-hints"] : []),
       ...(isScenario ? [] : moves),
     ];
-    return keepWhole(
-      `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`,
-    );
+    return `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`;
   };
   const output = { folder: join(folder, FAILURE_FOLDER), replayOf: commandOf, warn: io.stderr };
   const { text } = savedCounterexample(

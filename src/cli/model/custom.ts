@@ -3,6 +3,7 @@
  */
 
 import { availableParallelism } from "node:os";
+import { markedMessageOf } from "../../support/keep-whole.ts";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { adviceOn } from "../../tla/model-check/custom/advice.ts";
 import type { Doubt } from "../../tla/model-check/custom/doubts.ts";
@@ -151,7 +152,7 @@ export function modelFromFiles(
   try {
     return findCustomModel(files, libraries);
   } catch (error) {
-    if (error instanceof NoModelError) throw badInput(error.message);
+    if (error instanceof NoModelError) throw badInput(markedMessageOf(error));
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** Finds Java and TLC for `lockstep model`. */
 
 import { EnvironmentError } from "../../support/environment-error.ts";
-import { keepWhole } from "../../support/keep-whole.ts";
+import { keepWhole, markedMessageOf } from "../../support/keep-whole.ts";
 import { locateModelChecker, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import type { CommandIo } from "../command.ts";
 
@@ -13,9 +13,9 @@ export async function locateChecker(io: CommandIo, why?: string): Promise<ModelC
     return await locateModelChecker(io.env, (line) => io.stderr(`${line}\n`));
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    if (why !== undefined) throw new EnvironmentError(`${why} ${error.message}`);
+    if (why !== undefined) throw new EnvironmentError(`${why} ${markedMessageOf(error)}`);
     throw new EnvironmentError(
-      `${error.message} Without Java, use ${keepWhole("lockstep model --engine compiled")}.`,
+      `${markedMessageOf(error)} Without Java, use ${keepWhole("lockstep model --engine compiled")}.`,
     );
   }
 }

@@ -5,7 +5,6 @@ import { dirname, join } from "node:path";
 import { behaviourTrace } from "../../fuzz/replay/behaviour-trace.ts";
 import { ReplayInputError } from "../../fuzz/replay/inputs.ts";
 import { makeFolder } from "../../support/folders.ts";
-import { keepWhole } from "../../support/keep-whole.ts";
 import { parseState } from "../../tla/engine/printed-value.ts";
 import { hasRaftVariables } from "../../tla/model-check/custom/name-steps.ts";
 import type { CustomModel } from "../../tla/model-check/custom/types.ts";
@@ -33,7 +32,7 @@ export function traceOfCounterexample(
   try {
     return behaviourTrace(files, states, {
       implementation: { name: custom.model.module, version: "1" },
-      replay: keepWhole(`npx lockstep model ${files}`),
+      replay: `npx lockstep model ${files}`,
       note: `${violated ?? "A property"} is violated in state ${states.length} of ${files}.`,
     });
   } catch (error) {

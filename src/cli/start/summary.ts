@@ -195,7 +195,9 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
         : `seed ${failure.seed}: ${failure.divergence.action} of ${failure.divergence.server} ` +
             `(event ${failure.divergence.event + 1}) is not a step of the spec`,
     );
-    lines.push(`  To see why: ${replayBySeed(failure.seed, { sizes, forgotten: null })}`);
+    lines.push(
+      `  To see why: ${keepWhole(replayBySeed(failure.seed, { sizes, forgotten: null }))}`,
+    );
   }
   // A failure ends the campaign early. So gaps in coverage are problems only if there was none.
   if (failure === null && result.faultsNotSeen.length > 0) {

@@ -7,7 +7,7 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, relative } from "node:path";
-import { keepWhole } from "../../support/keep-whole.ts";
+import { attachMarks, keepWhole, withoutMarks } from "../../support/keep-whole.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { writtenFolders } from "../setup/spec-folders.ts";
 import {
@@ -71,8 +71,11 @@ export function findUnchecked(check: Check): Unchecked {
 /** @throws RefusedError if one of the checks would ignore a part of the spec */
 export function requireChecked(...checks: readonly Check[]): void {
   const problems = new Set(checks.flatMap((check) => findUnchecked(check).problems));
-  if (problems.size > 0)
-    throw new RefusedError(["A part of the spec would not be checked.", ...problems].join("\n  "));
+  if (problems.size === 0) return;
+  const message = ["A part of the spec would not be checked.", ...problems].join("\n  ");
+  const error = new RefusedError(withoutMarks(message));
+  attachMarks(error, message);
+  throw error;
 }
 
 /** The units that a check takes as they are written. */

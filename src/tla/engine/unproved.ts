@@ -1,8 +1,3 @@
-/**
- * Whether the compiled spec is the one that was proved. The build writes the answer beside it, so
- * the library, the page and the single file know it too.
- */
-import { keepWhole } from "../../support/keep-whole.ts";
 import { SPEC_EDITS } from "./generated/edits.ts";
 import type { SpecEdits } from "./spec.ts";
 
@@ -50,6 +45,6 @@ export function describeUnprovedSpec(edits = SPEC_EDITS): string[] {
     "The spec is edited and not proved, so no verdict certifies anything.",
     ...edits.edited.map((name) => `  edited: ${name}`),
     ...edits.ignored.map((sentence) => `  ignored: ${sentence}`),
-    `  To prove it, run in the clone: ${keepWhole("npx lockstep model --accept spec")}`,
+    "  To prove it, run in the clone: npx lockstep model --accept spec",
   ];
 }

@@ -10,6 +10,7 @@ import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
 import type { CheckedRun as NodeRun } from "../../../src/fuzz/maelstrom/campaign.ts";
 import type { CheckedRun as ServerRun } from "../../../src/fuzz/targets/whole-servers/target.ts";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { ALL_REPORTS, expectStoredReports } from "./reports.ts";
 
 /** The runs of the current test. Each replay of nodes gets the same runs again. */
@@ -110,8 +111,7 @@ test.for(Object.entries(CASES))("$0 has the stored reports", ([name, { args, ...
     Object.assign(given, { servers: [], nodes: [] }, runs);
     const before = process.cwd();
     process.chdir(folder);
-    const exitCode = await fuzzCommand
-      .run([...args, ...ALL_REPORTS], IO)
+    const exitCode = await runWithStreams(fuzzCommand, [...args, ...ALL_REPORTS], IO)
       .catch(exitCodeOf)
       .finally(() => process.chdir(before));
     await expectStoredReports(name, exitCode, folder);

@@ -11,6 +11,7 @@ import { adapterParameters, runSeed } from "../../../src/fuzz/targets/adapter/fa
 import { connectAdapter } from "../../../src/fuzz/targets/adapter/search/campaign.ts";
 import { DESIGN_NAMES } from "../../../trace-check/search/calls/cases.ts";
 import { chooseCount, SEED_OFFSET } from "../../sample.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { buildAdapter } from "./as-program.ts";
 import { designsRaft, type Switch } from "./designs-raft.ts";
 
@@ -41,7 +42,8 @@ async function runCommand(name: Switch, args: string, ...paths: string[]) {
     color: false,
   };
   const exec = buildAdapter(folder, [name], "designsRaft");
-  const exitCode = await fuzzCommand.run(
+  const exitCode = await runWithStreams(
+    fuzzCommand,
     ["--exec", exec, "--out", folder, ...args.split(" "), ...paths],
     io,
   );

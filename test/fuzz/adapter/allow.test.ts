@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { checkTraces, type FuzzReport, fuzzRaft } from "../../../src/check.ts";
 import { fuzzCommand } from "../../../src/cli/fuzz/fuzz.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { alone } from "./alone.mjs";
 
 type Request = Parameters<ReturnType<typeof alone>>[0];
@@ -65,7 +66,7 @@ test("the schedule keeps the option, and the report says what is not proved", as
   };
   const command = `node "${join(import.meta.dirname, "misbehaving.mjs")}"`;
   const args = ["--exec", command, "--allow", "IsMajority", "--servers", "3", "--out", folder];
-  expect(await fuzzCommand.run(args, io)).toBe(1);
+  expect(await runWithStreams(fuzzCommand, args, io)).toBe(1);
   const file = /^replay .*' --replay (.*)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
   expect(JSON.parse(readFileSync(file, "utf8")).adapter.allow).toEqual(["IsMajority"]);
   expect(stdout).toContain("the proof does not cover this verdict");

@@ -10,6 +10,7 @@ import {
   certifyRun,
   NONE_TRIED,
 } from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "lockstep-certified-runs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,7 +21,11 @@ const QUIET = { stdout() {}, stderr() {}, env: process.env, color: false };
 async function fuzz(command: string, ...args: readonly string[]) {
   let stdout = "";
   const io = { ...QUIET, stdout: (text: string) => (stdout += text) };
-  const exitCode = await fuzzCommand.run(["--exec", command, "--out", folder, ...args], io);
+  const exitCode = await runWithStreams(
+    fuzzCommand,
+    ["--exec", command, "--out", folder, ...args],
+    io,
+  );
   return { exitCode, stdout };
 }
 

@@ -10,6 +10,7 @@ import type { CommandIo } from "../../../src/cli/command.ts";
 import { replayCommand } from "../../../src/cli/replay.ts";
 import { chooseCount, SEED_OFFSET, sampled } from "../../sample.ts";
 import { findChecker, TLC_MILLISECONDS } from "../../spec/checker.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { generateBehaviours } from "./tlc-behaviours.ts";
 
 const WANTED = Number(
@@ -56,7 +57,7 @@ async function replay(...args: string[]): Promise<{ exitCode: number; reported: 
     env: {},
     color: false,
   };
-  const exitCode = await replayCommand.run(["--json", ...args], io);
+  const exitCode = await runWithStreams(replayCommand, ["--json", ...args], io);
   return { exitCode, reported: JSON.parse(stdout) };
 }
 

@@ -8,6 +8,7 @@ import { outlineOf } from "../../../src/prove/prover/outline.ts";
 import { prove } from "../../../src/prove/prover/prove.ts";
 import { Syntax } from "../../../src/prove/prover/syntax.ts";
 import { Translator } from "../../../src/prove/prover/translator.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { treeOf, writeModules, Z3 } from "./tools.ts";
 
 const SPEC = String.raw`EXTENDS Naturals, Sequences, FiniteSets
@@ -198,7 +199,7 @@ describe("lockstep prove", () => {
       env: process.env,
       color: false,
     };
-    const exitCode = await proveCommand.run([...args, "--workers", "1"], io);
+    const exitCode = await runWithStreams(proveCommand, [...args, "--workers", "1"], io);
     return { exitCode, stdout: written.join("") };
   }
 

@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { expect } from "vitest";
 import { proveCommand } from "../../../src/cli/prove.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { writeModules } from "./tools.ts";
 
 export const OUR_SPEC = join(packageFolder(), "spec");
@@ -20,7 +21,7 @@ export async function prove(...args: string[]) {
     env: process.env,
     color: false,
   };
-  const exitCode = await proveCommand.run([...args, "--workers", "1"], io);
+  const exitCode = await runWithStreams(proveCommand, [...args, "--workers", "1"], io);
   return { exitCode, stdout: written.join("") };
 }
 

@@ -5,6 +5,7 @@ import { onTestFinished } from "vitest";
 import { exitCodeOf, messageOf } from "../../../src/cli/command.ts";
 import { proveCommand } from "../../../src/cli/prove.ts";
 import { makeScratchFolder } from "../../../src/support/scratch.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 
 /** No package registry has tlapm, so the tests that need it run only where it is installed. */
 export const lacksTlapm = spawnSync("tlapm", ["--version"]).status !== 0;
@@ -23,7 +24,7 @@ export async function prove(args: readonly string[], env = process.env) {
   const written: string[] = [];
   const io = { stdout: (text: string) => written.push(text), stderr: () => {}, env, color: false };
   try {
-    const exitCode = await proveCommand.run([...args, "--engine", "tlaps"], io);
+    const exitCode = await runWithStreams(proveCommand, [...args, "--engine", "tlaps"], io);
     return { exitCode, text: written.join("") };
   } catch (error) {
     return { exitCode: exitCodeOf(error), text: messageOf(error) };

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { CommandError } from "../../../src/cli/command.ts";
 import { modelCommand } from "../../../src/cli/model/model.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 
 export const probe = (name: string): string => join(import.meta.dirname, "probes", name);
 
@@ -11,7 +12,7 @@ export async function model(...args: readonly string[]): Promise<string> {
     text += more;
   };
   try {
-    const code = await modelCommand.run(args, {
+    const code = await runWithStreams(modelCommand, args, {
       stdout: write,
       stderr: write,
       env: process.env,

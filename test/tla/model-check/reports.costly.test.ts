@@ -10,6 +10,7 @@ import { exploreModel } from "../../../src/tla/model-check/compiled/explore-mode
 import { ModelCompiler } from "../../../src/tla/model-check/compiled/spec-of-model.ts";
 import { type Model, readManifest } from "../../../src/tla/model-check/manifest.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "lockstep-reports-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -23,7 +24,7 @@ async function runFile(config: string, engine = "compiled") {
   const write = (part: string) => {
     text += part;
   };
-  const code = await modelCommand.run([config, "--engine", engine], {
+  const code = await runWithStreams(modelCommand, [config, "--engine", engine], {
     ...QUIET,
     stdout: write,
     stderr: write,

@@ -5,6 +5,7 @@ import { raftRules } from "../../../src/core/index.ts";
 import type { TraceHeader } from "../../../src/trace/format.ts";
 import { traceText } from "../../../src/trace/writer.ts";
 import { createCompiledEngine, type TraceToCheck } from "../../../trace-check/index.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { record } from "../record.ts";
 
 export interface Outcome {
@@ -17,7 +18,7 @@ export interface Outcome {
 export async function check(...args: readonly string[]): Promise<Outcome> {
   let stdout = "";
   let stderr = "";
-  const exitCode = await checkCommand.run(["--engine", "compiled", ...args], {
+  const exitCode = await runWithStreams(checkCommand, ["--engine", "compiled", ...args], {
     stdout: (text) => {
       stdout += text;
     },

@@ -5,6 +5,7 @@ import { assertCertified, checkTraces, HandlerChecker } from "../../../src/check
 import { verifyCommand } from "../../../src/cli/verify.ts";
 import { certifyRun, isAccepted } from "../../../src/fuzz/targets/adapter/search/certified-runs.ts";
 import { readDocument } from "../../docs/documents.ts";
+import { runWithStreams } from "../../support/run-with-streams.ts";
 import { check } from "../reports/run-check.ts";
 import { EMPTY, entry, Script } from "../wire/script.ts";
 import { good, saveFiles, voteTwice } from "./traces.ts";
@@ -26,7 +27,11 @@ async function verify(file: string, ...options: string[]): Promise<number> {
     json += text;
   };
   const io = { stdout, stderr() {}, env: process.env, color: false };
-  const exitCode = await verifyCommand.run([...options, "--json", file, certificate], io);
+  const exitCode = await runWithStreams(
+    verifyCommand,
+    [...options, "--json", file, certificate],
+    io,
+  );
   // A stored certificate stays valid in any case.
   expect(JSON.parse(json)).toMatchObject({ accepted: exitCode === 0, certified: true });
   return exitCode;

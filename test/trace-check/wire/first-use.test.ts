@@ -4,11 +4,12 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { withoutMarks } from "../../../src/support/keep-whole.ts";
 import { checkPaths, createCompiledEngine, textReport } from "../../../trace-check/index.ts";
 
 const fileOf = (name: string) => join(import.meta.dirname, "first-use", `${name}.ndjson`);
 const textOf = async (name: string) =>
-  textReport(await checkPaths([fileOf(name)], { engine: createCompiledEngine() }));
+  withoutMarks(textReport(await checkPaths([fileOf(name)], { engine: createCompiledEngine() })));
 /** The values that a report gives an option. */
 const optionsIn = (text: string, option: string) =>
   [...text.matchAll(new RegExp(`--${option}\\s+(\\S+)`, "g"))].map(([, value = ""]) => value);

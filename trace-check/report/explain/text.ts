@@ -1,7 +1,6 @@
 /** Helpers that compare the values of an engine, and format values and sentences. */
 
 import { contrast } from "../../../src/support/contrast.ts";
-import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { truncate } from "../../../src/support/text.ts";
 import { VARIABLE, type VariableName } from "../../../src/trace/protocol/index.ts";
 import type { Value } from "../../search/steps/engine.ts";
@@ -74,5 +73,5 @@ export function isByPeer(name: string): boolean {
 
 /** As one word for a POSIX shell. */
 export function quoteWord(word: string): string {
-  return /^[\w./:@=,+-]+$/.test(word) ? word : keepWhole(`'${word.replaceAll("'", "'\\''")}'`);
+  return /^[\w./:@=,+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,7 +1,6 @@
 /** What a result says about certificates, and the sentences about it that all reports share. */
 
 import { counted, withCommas } from "../../../src/support/counted.ts";
-import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, SPEC_IS_UNPROVED } from "../../../src/tla/engine/unproved.ts";
 import type { QuestionKind } from "../../../src/trace/error.ts";
 import type { ReadAs, Unread } from "../../kernel/verdict.ts";
@@ -105,7 +104,7 @@ export class CertificateTally {
 
 /** `file:line`, or only the file if there is no line. */
 export function locationText({ file, line }: FileLocation): string {
-  return keepWhole(file) + (line > 0 ? `:${line}` : "");
+  return file + (line > 0 ? `:${line}` : "");
 }
 
 /** Where the certificate ends, and why. */

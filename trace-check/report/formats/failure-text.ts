@@ -77,7 +77,7 @@ export function explanationText(
   const parts = length === "full" ? listAllParts(divergence) : listMainParts(divergence, length);
   return [
     `${style.bad("FAILED")}  ${style.strong(headlineOf(divergence))}`,
-    ...labelled("where", [locationText(divergence) + countOthers(others)]),
+    ...labelled("where", [keepWhole(locationText(divergence)) + countOthers(others)]),
     ...parts.flatMap(([label, paragraphs]) => labelled(label, paragraphs)),
     "",
   ].join("\n");
@@ -201,7 +201,7 @@ export function questionText(
   const advice = labelled("to do", some(remedy?.replace(/(?<![.?])$/, ".")));
   const start = [
     `${verdict}  ${style.strong(headline + (cause ? ` (${cause})` : ""))}`,
-    ...labelled("where", [locationText(fault) + countOthers(others)]),
+    ...labelled("where", [keepWhole(locationText(fault)) + countOthers(others)]),
   ];
   // The advice for a question is clear by itself. That for a guess or invalid input needs the problem.
   if (length === "brief" && atStake !== undefined && cause !== "unconfirmedGuess") {

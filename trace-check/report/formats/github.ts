@@ -5,6 +5,7 @@
  */
 
 import { counted } from "../../../src/support/counted.ts";
+import { withoutMarks } from "../../../src/support/keep-whole.ts";
 import { layOut } from "../../../src/support/layout.ts";
 import { withoutRunnerCommands } from "../../../src/support/runner-commands.ts";
 import { cutAtLine, distinctKindsFirst, type Outline, type ReportedFailure } from "./outline.ts";
@@ -50,5 +51,5 @@ const IN_TEXT = /[%\r\n]/g;
 const IN_PROPERTY = /[%\r\n:,]/g;
 
 function escaped(text: string, special = IN_PROPERTY): string {
-  return withoutRunnerCommands(text).replace(special, encodeURIComponent);
+  return withoutRunnerCommands(withoutMarks(text)).replace(special, encodeURIComponent);
 }

@@ -1,6 +1,7 @@
 /** A verdict in Markdown, for the summary of a CI job or a comment on a pull request. */
 
 import { counted } from "../../../src/support/counted.ts";
+import { withoutMarks } from "../../../src/support/keep-whole.ts";
 import { layOut } from "../../../src/support/layout.ts";
 import { locationText } from "./certification.ts";
 import { cutAtLine, distinctKindsFirst, type Outline, type ReportedFailure } from "./outline.ts";
@@ -31,7 +32,7 @@ export function markdownReport(outline: Outline): string {
       : ["### No certificate", block(uncertifiedLines(uncertified))]),
     ...(notes.length === 0 ? [] : ["### What the verdict rests on", block(notes.join("\n"))]),
   ];
-  return `${paragraphs.join("\n\n")}\n`;
+  return withoutMarks(`${paragraphs.join("\n\n")}\n`);
 }
 
 /** The first line of each text has the place and the reason. */

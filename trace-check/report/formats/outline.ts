@@ -1,5 +1,6 @@
 /** A verdict and its failures, for CI. The JUnit, GitHub and Markdown reports are built from it. */
 
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import type { FileLocation, MalformedTrace } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { proofWarning } from "./allowed.ts";
@@ -129,7 +130,7 @@ function otherReport({ kind, file, message, details }: OtherFailure): ReportedFa
 /** A trace without a certificate, for CI. */
 export function uncertifiedReport(trace: UncertifiedTrace): ReportedFailure {
   const { file, line, reason } = trace;
-  const text = printable(`UNCERTIFIED  ${locationText({ file, line })}  ${reason}`);
+  const text = printable(`UNCERTIFIED  ${keepWhole(locationText({ file, line }))}  ${reason}`);
   return {
     file,
     line,

@@ -1,6 +1,7 @@
 /** Writes the result in SARIF 2.1.0 (OASIS), which code hosts show beside the lines of files. */
 
 import type { Log, Result } from "sarif";
+import { replaceMarks } from "../../../src/support/keep-whole.ts";
 import type { FileLocation } from "../../read/files/traces.ts";
 import type { Explanation } from "../explain/explain.ts";
 import { allowedText, proofWarning } from "./allowed.ts";
@@ -91,7 +92,7 @@ export function sarifReport(result: CheckResult, version: string): string {
     ],
   };
   const $schema = "https://json.schemastore.org/sarif-2.1.0.json";
-  return `${JSON.stringify({ version: "2.1.0", $schema, runs: [run] } satisfies Log, null, 2)}\n`;
+  return `${JSON.stringify({ version: "2.1.0", $schema, runs: [run] } satisfies Log, replaceMarks, 2)}\n`;
 }
 
 /**

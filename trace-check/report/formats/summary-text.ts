@@ -1,6 +1,7 @@
 /** The end of the text report. If nothing has failed, it is the whole report. */
 
 import { obtain } from "../../../src/support/collections.ts";
+import { keepWhole } from "../../../src/support/keep-whole.ts";
 import { someOf } from "../../../src/support/text.ts";
 import type { Assumption } from "../../verdict/assumptions.ts";
 import { allowedLines, isCoveredByProof } from "./allowed.ts";
@@ -174,7 +175,7 @@ function describeUncertified(
   for (const each of uncertified)
     obtain(byCause, each.knownFault ?? each.cause, () => []).push(each);
   const describe = (first: UncertifiedTrace, others: readonly unknown[]) => [
-    `no certificate: ${locationText(first)}${countOthers(others.length)}: ${first.reason}`,
+    `no certificate: ${keepWhole(locationText(first))}${countOthers(others.length)}: ${first.reason}`,
     describeNextStep(first),
   ];
   return [...byCause.values()]

@@ -1,5 +1,6 @@
 /** The whole result, as text for people and as JSON. */
 import { obtain } from "../../../src/support/collections.ts";
+import { createMarker } from "../../../src/support/keep-whole.ts";
 import { IS_SPEC_PROVED, UNPROVED_FIELDS } from "../../../src/tla/engine/unproved.ts";
 import { coverageGaps } from "../../search/steps/coverage.ts";
 import { isCoveredByProof, proofWarning } from "./allowed.ts";
@@ -16,6 +17,7 @@ import {
   verdictWordOf,
 } from "./result.ts";
 import { type DetailedRow, groupRows } from "./row-details.ts";
+import type { TraceRow } from "./rows.ts";
 import { PLAIN, type Style } from "./summary.ts";
 import { failureSummary, passText, type TextOptions } from "./summary-text.ts";
 
@@ -24,6 +26,16 @@ export const REPORT_VERSION = 1;
 
 /** The result as text for people: each cause once, then a summary. `layOut` breaks its lines. */
 export function textReport(result: CheckResult, style: Style = PLAIN, isVerbose = false): string {
+  // A question or a note may name any of these files.
+  const markFiles = createMarker(result.rows.flatMap(listFiles));
+  return markFiles(writeReport(result, style, isVerbose));
+}
+
+function listFiles({ name, files = [], causes }: TraceRow): readonly string[] {
+  return [name, ...files, ...causes.map(({ file }) => file)];
+}
+
+function writeReport(result: CheckResult, style: Style, isVerbose: boolean): string {
   if (!hasFailures(result)) return passText(result, { style, isVerbose });
   return [
     ...(isVerbose ? explainEachTrace(result, style) : explainEachCause(result, style)),

@@ -184,7 +184,7 @@ function describeGaps({ runs, unchecked, leftOut }: Findings): string[] {
     lines.push(
       commands.length === 0
         ? `  ${definition} is edited, but nothing uses it. Add an action to its module's Next. Name a property in spec/MCFirst.cfg or spec/MCFirstComplete.cfg.`
-        : `  ${definition} is edited. Check it with: ${commands.join(", or ")}`,
+        : `  ${definition} is edited. Check it with: ${commands.map(keepWhole).join(", or ")}`,
     );
   }
   if (unchecked.some(({ commands }) => commands.length > 0))

@@ -3,7 +3,6 @@
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { describeProof } from "../../../prove/prover/describe-proof.ts";
-import { keepWhole } from "../../../support/keep-whole.ts";
 import { listEvaluated, showUnit } from "../../../tla/edits/unchecked.ts";
 import type { Plan } from "../../../tla/model-check/first/plan.ts";
 import { keyOf, listTaken, type SpecEdits } from "../../../tla/model-check/first/spec-edits.ts";
@@ -52,7 +51,7 @@ function listModels(folders: readonly string[]): OtherCheck[] {
     .sort((a, b) => costOf(a) - costOf(b))
     .map((model) => ({
       name: model.name,
-      command: keepWhole(`npx lockstep model ${model.name}`),
+      command: `npx lockstep model ${model.name}`,
       listTaken: once(() => listTaken(model, [], folders)),
     }));
 }
@@ -62,7 +61,7 @@ function listProofs(folders: readonly string[]): OtherCheck[] {
     .flatMap((file) => /^(\w+)Proof\.tla$/.exec(file)?.[1] ?? [])
     .map((name) => ({
       name,
-      command: keepWhole(`npx lockstep prove ${name}`),
+      command: `npx lockstep prove ${name}`,
       listTaken: once(() => {
         const root = `${name}Proof`;
         return new Set(listEvaluated(describeProof(root, readModules(root, folders))).map(keyOf));

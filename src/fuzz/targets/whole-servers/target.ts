@@ -8,6 +8,7 @@ import {
   summarizeCheck,
   textReport,
 } from "../../../../trace-check/index.ts";
+import { withoutMarks } from "../../../support/keep-whole.ts";
 import type { Target } from "../../engine/target.ts";
 import type { RunResult } from "./run.ts";
 import { Simulator } from "./simulator.ts";
@@ -121,6 +122,8 @@ async function checkTraces(
   const passes = result.traces === 1 && summarizeCheck(result).kind === "valid";
   return {
     checkedEvents: result.events,
-    violation: passes ? null : { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` },
+    violation: passes
+      ? null
+      : { property: "TraceIsOfTheSpec", what: `\n${withoutMarks(textReport(result))}` },
   };
 }

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { EnvironmentError } from "../../../support/environment-error.ts";
-import { keepWhole } from "../../../support/keep-whole.ts";
+import { attachMarks, keepWhole, withoutMarks } from "../../../support/keep-whole.ts";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { RefusedError } from "../../engine/errors.ts";
 import { requireUtf8 } from "../../setup/read-modules.ts";
@@ -14,7 +14,12 @@ import { requireCurrentSafeRaft } from "./safe-raft.ts";
 import type { CustomModel } from "./types.ts";
 
 /** The files are not a model. The message says what to do. */
-export class NoModelError extends Error {}
+export class NoModelError extends Error {
+  constructor(message: string) {
+    super(withoutMarks(message));
+    attachMarks(this, message);
+  }
+}
 
 /** Whether a word on the command line is a model's file, and not the name of one of ours. */
 export function isModelFile(word: string): boolean {

@@ -1,4 +1,6 @@
 /** The protocol between the simulator and an adapter. docs/reference/adapters.md describes it. */
+
+import { attachMarks, withoutMarks } from "../../../../support/keep-whole.ts";
 import { excerpt } from "../../../../support/text.ts";
 
 /** What the simulator asks of one server. If your adapter offers `stop`, give `"stop"` as `Further`. */
@@ -153,7 +155,8 @@ export class AdapterError extends Error {
   readonly property: "NeverExits" | "NeverHangs" | null;
 
   constructor(message: string, property: AdapterError["property"] = null) {
-    super(message);
+    super(withoutMarks(message));
+    attachMarks(this, message);
     this.name = "AdapterError";
     this.property = property;
   }
