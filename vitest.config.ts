@@ -1,6 +1,5 @@
 import { availableParallelism } from "node:os";
 import { defaultExclude, defineConfig, type TestProjectConfiguration } from "vitest/config";
-import { built } from "./test/run/built.ts";
 import { LongestFirst } from "./test/run/longest-first.ts";
 
 /** It needs tlapm, which no package registry has, and half an hour. */
@@ -9,7 +8,7 @@ const OF_TLAPS = "test/prove/tlaps/proofs.long.test.ts";
 /**
  * The projects for the files whose names end with `suffix`. A word before the suffix asks for a
  * process of its own: `alone` to measure memory or change what all share, and `mocked` to replace
- * modules, which Vitest can do only with sources.
+ * modules, for which Vitest loads them itself.
  */
 function defineTier(name: string, suffix: string, others: string[]): TestProjectConfiguration[] {
   const timeout = process.env.LOCKSTEP_LONG === "1" ? 1_200_000 : 300_000;
@@ -20,29 +19,24 @@ function defineTier(name: string, suffix: string, others: string[]): TestProject
     testTimeout: timeout,
     hookTimeout: timeout,
   };
-  const ofBuilt = {
-    ...common,
-    // Node loads the build itself, and also the copies of it that have a planted defect.
-    server: { deps: { external: [/\/dist\/(src|trace-check|tools)\//, /\/lockstep-planted-/] } },
-    execArgv: ["--enable-source-maps"],
-  };
+  // Node runs the sources faster than the modules that Vite makes of them.
+  const byNode = { ...common, experimental: { viteModuleRunner: false, nodeLoader: false } };
   const alone = `test/**/*.alone${suffix}`;
   const mocked = `test/**/*.mocked${suffix}`;
   return [
     {
-      plugins: [built],
       test: {
-        ...ofBuilt,
+        ...byNode,
         name,
         // Nearly all objects die young. In a large young generation, few of them are ever copied.
-        execArgv: [...ofBuilt.execArgv, "--min-semi-space-size=32", "--max-semi-space-size=64"],
+        execArgv: ["--min-semi-space-size=32", "--max-semi-space-size=64"],
         // They share the modules that a worker has loaded.
         isolate: false,
         include: [`test/**/*${suffix}`],
         exclude: [...defaultExclude, alone, mocked, ...others],
       },
     },
-    { plugins: [built], test: { ...ofBuilt, name: `${name}-alone`, include: [alone] } },
+    { test: { ...byNode, name: `${name}-alone`, include: [alone] } },
     { test: { ...common, name: `${name}-mocked`, include: [mocked] } },
   ];
 }

@@ -1,6 +1,6 @@
 /**
  * The part of the trace checker that a web page can bundle. The page uses it to decode a trace, to
- * check it step by step, and to explain a divergence. `tools/build/page.mjs` replaces the few
+ * check it step by step, and to explain a divergence. `tools/build/page.ts` replaces the few
  * modules that need Node.
  */
 

@@ -35,7 +35,7 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm run build
-      - run: node dist/src/cli/main.js explore --out site/
+      - run: node bin/lockstep.mjs explore --out site/
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: site

@@ -1,4 +1,4 @@
-/** Which commands run the compiled spec. `main.ts` asks before the build, so this imports nothing. */
+/** Which commands run the compiled spec. A clone asks before that exists, so this imports nothing. */
 
 /** These read `spec/` itself, or no spec. Any other command needs the compiled spec up to date. */
 const WITHOUT_COMPILED_SPEC = [

@@ -1,6 +1,6 @@
 /**
  * The packages that most runs do not need. An import would make each command start 15 ms later.
- * tools/build/bundle.mjs makes each a part of the single file.
+ * tools/build/single-file.ts makes each a part of the single file.
  */
 import { createRequire } from "node:module";
 

@@ -1,4 +1,4 @@
-/** The contents of `lockstep.mjs`, the program in one file. `bundle.mjs` makes that file. */
+/** The contents of `lockstep.mjs`, the program in one file. The build makes that file. */
 
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

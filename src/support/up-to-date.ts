@@ -3,34 +3,36 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { EnvironmentError } from "./environment-error.ts";
+import { findWhyStale, type Product } from "./stamps.ts";
 
-type Product = "compiled spec" | "program" | "page" | "single file";
-
-/** The exports of renew.mjs, which is not compiled. */
-export interface CloneBuild {
-  renew(product: Product): boolean;
-  findWhyStale(product: Product): string | null;
-  describeProgram(): string;
+/** The folder of the clone. Null in the package, in a copy of the single file, and in a user's bundle. */
+function findClone(): string | null {
+  // A bundler may leave the address undefined.
+  const [url] = /^file:.*(?=\/src\/support\/.*\.ts$|\/dist\/)/.exec(`${import.meta.url}`) ?? [];
+  const root = url && fileURLToPath(url);
+  const marks = ["bin/lockstep.mjs", "src/index.ts"];
+  return root && marks.every((path) => existsSync(`${root}/${path}`)) ? root : null;
 }
 
-/** The build of the clone. Null in the npm package, in the single file, and in a user's bundle. */
-export function loadCloneBuild(): CloneBuild | null {
-  // A bundler may leave it undefined.
-  const url = String(import.meta.url);
-  if (!url.endsWith("/dist/src/support/up-to-date.js")) return null;
-  const file = fileURLToPath(new URL("../../../src/support/renew.mjs", url));
-  return existsSync(file) ? createRequire(url)(file) : null;
+/** In a clone, builds a product if it is out of date. If that fails, it exits with a message. */
+export function renewInClone(product: Product): void {
+  const root = findClone();
+  // The tests set LOCKSTEP_BUILT, so that an edit does not change the build while they run.
+  if (root === null || root === process.env.LOCKSTEP_BUILT) return;
+  createRequire(import.meta.url)(`${root}/tools/build/prepare.ts`).prepare(product);
 }
 
 /**
- * For the library. Its modules are loaded already, so a new build would come too late.
- *
- * @throws EnvironmentError if a source of this clone has changed since it was built
+ * For code that is loaded already, so that a new build would come too late.
+ * @throws EnvironmentError if that code is older than the sources or the spec of its clone
  */
-export function requireCurrentBuild(): void {
-  const build = loadCloneBuild();
-  const why = build?.findWhyStale("compiled spec") ?? build?.findWhyStale("program");
-  if (!why) return;
+export function requireCurrentBuild({ usesSpec = true } = {}): void {
+  const root = findClone();
+  if (root === null || root === process.env.LOCKSTEP_BUILT) return;
+  const only = /^(src|trace-check|tools|spec)\/(?!.*\.md$)/;
+  const ofCode = import.meta.url.endsWith(".ts") ? null : findWhyStale(root, "package", { only });
+  const why = ofCode ?? (usesSpec ? findWhyStale(root, "compiled spec") : null);
+  if (why === null) return;
   throw new EnvironmentError(
     `the build of Lockstep is out of date, because ${why}. Run npm run build in its clone.`,
   );

@@ -25,14 +25,14 @@ async function listModules(cwd: string, ...entries: string[]): Promise<readonly 
     cwd,
     'console.log(JSON.stringify(import.meta.resolve("lockstep-raft/check")))',
   );
-  const folder = new URL(".", dist).href;
+  const folder = new URL("..", dist).href;
   const urls: string[] = await runModule(cwd, code);
   return urls.flatMap((url) => (url.startsWith(folder) ? url.slice(folder.length) : []));
 }
 
-/** Each module costs about a millisecond. Without its bundle, the checker has about 800. */
+/** Each module costs about a millisecond. The sources of the checker are about 800. */
 export async function expectFewModules(cwd: string): Promise<void> {
-  const bounds = { "/check": 90, "/core": 35, "/trace": 55, "/state-machine": 20, "": 295 };
+  const bounds = { "/check": 70, "/core": 10, "/trace": 20, "/state-machine": 10, "": 45 };
   for (const [entry, bound] of Object.entries(bounds)) {
     const { length } = await listModules(cwd, `lockstep-raft${entry}`);
     expect(length, entry).toBeGreaterThan(0);

@@ -47,8 +47,8 @@ function npx(...args: string[]): Promise<ProgramResult> {
   return runProgram("npx", ["--no", "--", "lockstep", ...args], { cwd: elsewhere, env });
 }
 
-/** An import in the output of tsc. */
-const RELATIVE_IMPORT = /(?:^(?:import|export|\})[^"\n]*|\bimport\()"(\.\.?\/[^"]+)"/gm;
+/** An import in the output of tsc or of esbuild. */
+const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?"(\.\.?\/[^"]+)"/g;
 
 /** The commands in the manual's table of what needs a clone. */
 function commandsForClone(): readonly string[] {
@@ -165,8 +165,8 @@ describe("the package, installed elsewhere", () => {
   test("stays small: raise a bound only for files that users run or read", () => {
     const files = packed.filter((file) => !file.startsWith("node_modules"));
     const bytes = files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0);
-    expect(files.length).toBeLessThan(3600);
-    expect(bytes).toBeLessThan(31_000_000);
+    expect(files.length).toBeLessThan(1950);
+    expect(bytes).toBeLessThan(20_000_000);
   });
 
   test("is a library too: the core and the trace's recorder, with their types", async () => {

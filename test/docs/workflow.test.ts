@@ -68,7 +68,7 @@ test("page.yml publishes the folder that lockstep explore writes", () => {
   expect(scripts).toHaveProperty("build");
   expect(all.flatMap(({ run }) => run ?? [])).toEqual([
     "npm run build",
-    `node dist/src/cli/main.js explore --out ${folder}/`,
+    `node bin/lockstep.mjs explore --out ${folder}/`,
   ]);
   expect(publish.permissions).toEqual({ contents: "read", pages: "write", "id-token": "write" });
 });

@@ -5,7 +5,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -13,7 +12,7 @@ import {
 import { dirname, join, resolve } from "node:path";
 import type { Defect } from "./defect.ts";
 import { plant } from "./plant.ts";
-import { javaScriptOf, readSource } from "./workshop.ts";
+import { readSource } from "./workshop.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
@@ -50,20 +49,26 @@ export class Clone {
     symlinkSync(join(ROOT, "node_modules"), join(this.folder, "node_modules"), "junction");
   }
 
-  /** Does something while a defect is in what is built of the clone. */
+  /** Does something while a defect is in the sources of the clone. Its tests then build it again. */
   async withDefect<Result>(
     defect: Pick<Defect, "name" | "planted">,
     act: () => Promise<Result>,
   ): Promise<Result> {
-    const modules = [...plant(defect, readSource)].map(([file, text]) => {
-      const path = join(this.folder, "dist", file.replace(/\.ts$/, ".js"));
-      return { path, before: readFileSync(path), planted: javaScriptOf(text) };
-    });
-    for (const { path, planted } of modules) writeFileSync(path, planted);
+    const planted = plant(defect, readSource);
+    const before = [...planted.keys()].map((file) => [file, readSource(file)] as const);
+    this.#replace(planted);
     try {
       return await act();
     } finally {
-      for (const { path, before } of modules) writeFileSync(path, before);
+      this.#replace(before);
+    }
+  }
+
+  #replace(sources: Iterable<readonly [file: string, text: string]>): void {
+    for (const [file, text] of sources) {
+      // A write through the link would change the original too.
+      rmSync(join(this.folder, file));
+      writeFileSync(join(this.folder, file), text);
     }
   }
 

@@ -7,11 +7,11 @@ import { pathToFileURL } from "node:url";
 const [runs, seed] = process.argv.slice(2).map(Number);
 
 /** @param {string} module */
-const load = (module) => import(pathToFileURL(join(process.cwd(), "dist", module)).href);
+const load = (module) => import(pathToFileURL(join(process.cwd(), module)).href);
 
-const { runCampaign } = await load("src/fuzz/targets/core/campaign.js");
-const { runUnlessEndless } = await load("src/cli/fuzz/time-limit.js");
-const { Watch } = await load("trace-check/index.js");
+const { runCampaign } = await load("src/fuzz/targets/core/campaign.ts");
+const { runUnlessEndless } = await load("src/cli/fuzz/time-limit.ts");
+const { Watch } = await load("trace-check/index.ts");
 
 const { failure } = await runCampaign({
   seed,

@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { ts } from "ts-morph";
+import { transformSync } from "esbuild";
+import { listFiles } from "../../src/support/stamps.ts";
 import type { Defect } from "./defect.ts";
 import { plant } from "./plant.ts";
 
@@ -38,9 +39,8 @@ export class Workshop {
     const parent = join(ROOT, ".lockstep");
     mkdirSync(parent, { recursive: true });
     this.#folder = mkdtempSync(join(parent, "mutants-"));
-    // As `npm test` has built them.
-    for (const folder of CHECKER_FOLDERS)
-      copyModules(join(ROOT, "dist", folder), join(this.unplanted, folder));
+    for (const file of CHECKER_FOLDERS.flatMap((folder) => listFiles(ROOT, folder)))
+      if (file.endsWith(".ts")) this.addModule(file);
     this.addModule("test/mutants/trial.ts");
   }
 
@@ -54,7 +54,7 @@ export class Workshop {
     return join(this.unplanted, "test/mutants/trial.js");
   }
 
-  /** Adds a module of the tests to the copy without a defect. @returns its path there */
+  /** Adds a module to the copy without a defect. @returns its path there */
   addModule(file: string): string {
     this.#write(this.unplanted, file, readSource(file));
     return join(this.unplanted, file.replace(/\.ts$/, ".js"));
@@ -63,7 +63,8 @@ export class Workshop {
   /** Makes a copy with a defect in it. @returns its folder */
   plant(defect: Pick<Defect, "name" | "planted">): string {
     const folder = join(this.#folder, defect.name);
-    for (const copied of COPIED) copyModules(join(this.unplanted, copied), join(folder, copied));
+    for (const copied of COPIED)
+      cpSync(join(this.unplanted, copied), join(folder, copied), { recursive: true });
     for (const [file, text] of plant(defect, readSource)) this.#write(folder, file, text);
     return folder;
   }
@@ -79,24 +80,13 @@ export class Workshop {
   }
 }
 
-/** Without what only compilers and debuggers read. */
-function copyModules(from: string, to: string): void {
-  cpSync(from, to, { recursive: true, filter: (path) => !/\.(d\.ts|map)$/.test(path) });
-}
-
 export function readSource(file: string): string {
   return readFileSync(join(ROOT, file), "utf8");
 }
 
-/** A module as Node runs it. */
-export function javaScriptOf(text: string): string {
-  const { outputText } = ts.transpileModule(text, {
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
-      module: ts.ModuleKind.ESNext,
-      verbatimModuleSyntax: true,
-      rewriteRelativeImportExtensions: true,
-    },
-  });
-  return outputText;
+/** Node would remove the types again in each copy. */
+function javaScriptOf(text: string): string {
+  const tsconfigRaw = { compilerOptions: { verbatimModuleSyntax: true } };
+  const { code } = transformSync(text, { loader: "ts", tsconfigRaw });
+  return code.replaceAll(/((?:from |import[ (])"\.[^"]*)\.ts"/g, '$1.js"');
 }

@@ -1,5 +1,6 @@
 // Repeats the measurement of docs/measurements.md: which old bugs of canonical/raft `fuzz --exec` finds.
 // @ts-check
-import { runTypeScript } from "../../tools/scripts/run-typescript.mjs";
+import { prepare } from "../../tools/build/prepare.ts";
 
-await runTypeScript("test/peers/canonical-raft/measure.ts", "canonical-raft");
+prepare();
+await import("./canonical-raft/measure.ts");

@@ -1,5 +1,6 @@
 // Measures `fuzz --exec` on random mutants of a public Raft. See mutants/README.md.
 // @ts-check
-import { runTypeScript } from "../../tools/scripts/run-typescript.mjs";
+import { prepare } from "../../tools/build/prepare.ts";
 
-await runTypeScript("test/peers/mutants/main.ts", "peer-mutants");
+prepare();
+await import("./mutants/main.ts");

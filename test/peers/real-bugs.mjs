@@ -1,5 +1,6 @@
 // Prints the table of real-bugs/README.md: which bugs of public Rafts `fuzz --exec` finds.
 // @ts-check
-import { runTypeScript } from "../../tools/scripts/run-typescript.mjs";
+import { prepare } from "../../tools/build/prepare.ts";
 
-await runTypeScript("test/peers/real-bugs/main.ts", "real-bugs");
+prepare();
+await import("./real-bugs/main.ts");

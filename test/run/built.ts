@@ -1,46 +1,30 @@
-/**
- * Tests load the sources as they are built: Node runs modules of its own faster than those that Vite
- * makes of them. What no test loads so, as the page, comes from the source.
- */
-import { existsSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import type { Plugin } from "vitest/config";
+/** Tests load the sources. The programs that they start are built, because those start faster. */
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import type { TestProject } from "vitest/node";
-import { renew } from "../../src/support/renew.mjs";
-import { PRODUCTS, type Product } from "../../tools/build/derived.mjs";
-import { prepare, ROOT, say } from "../../tools/build/prepare.mjs";
+import { prepare, ROOT, say } from "../../tools/build/prepare.ts";
 import { describeEditedSpec, listChangedModules } from "./edited-spec.ts";
 
-const SOURCE = /^(src|trace-check|tools)\/.*\.ts$/;
+/** Node keeps each module here without its types, for the workers and for what they start. */
+const CODE_CACHE = `${ROOT}/.lockstep/code-of-tests`;
 
-/** Takes a module from `dist` where it is there. */
-export const built: Plugin = {
-  name: "built",
-  enforce: "pre",
-  resolveId(source, importer) {
-    if (importer === undefined || !source.startsWith(".")) return null;
-    const file = relative(ROOT, resolve(dirname(importer), source)).replaceAll("\\", "/");
-    if (!SOURCE.test(file)) return null;
-    const module = join(ROOT, "dist", file.replace(/\.ts$/, ".js"));
-    return existsSync(module) ? { id: module, external: true } : null;
-  },
-};
+/** The cache also gets the modules of temporary folders, which nobody loads again. */
+const MAX_CACHED_MODULES = 20_000;
 
 /** Before the tests: builds what is out of date, and gets z3 and TLC, so that no test downloads them. */
 export default async function setUp(project: TestProject): Promise<void> {
   prepare();
-  project.onTestsRerun(prepare);
+  project.onTestsRerun(() => prepare());
   // The commands that the tests start inherit this, and do not look at the sources again.
-  for (const product of Object.keys(PRODUCTS) as Product[]) renew(product);
-  const unproved: typeof import("../../src/tla/engine/unproved.ts") = await import(
-    pathToFileURL(join(ROOT, "dist", "src", "tla", "engine", "unproved.js")).href
-  );
-  const note = describeEditedSpec(listChangedModules(), unproved.IS_SPEC_PROVED);
+  process.env.LOCKSTEP_BUILT = ROOT;
+  const cached = existsSync(CODE_CACHE) ? readdirSync(CODE_CACHE, { recursive: true }) : [];
+  if (cached.length > MAX_CACHED_MODULES) rmSync(CODE_CACHE, { recursive: true, force: true });
+  process.env.NODE_COMPILE_CACHE = CODE_CACHE;
+
+  // These modules need the compiled spec, which may be new.
+  const { IS_SPEC_PROVED } = await import("../../src/tla/engine/unproved.ts");
+  const note = describeEditedSpec(listChangedModules(), IS_SPEC_PROVED);
   if (note !== null) say(note);
-  const z3: typeof import("../../src/tla/setup/z3.ts") = await import(
-    pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "z3.js")).href
-  );
+  const z3 = await import("../../src/tla/setup/z3.ts");
   const native = await z3.locateNativeZ3({ env: process.env, onProgress: say });
   if (native.program === undefined) say(`${native.why}\nz3 runs as WebAssembly, which is slower.`);
   process.env.LOCKSTEP_Z3 = native.program ?? z3.WEBASSEMBLY;
@@ -48,9 +32,7 @@ export default async function setUp(project: TestProject): Promise<void> {
 }
 
 async function prepareTlc(): Promise<void> {
-  const tlc: typeof import("../../src/tla/setup/tlc.ts") = await import(
-    pathToFileURL(join(ROOT, "dist", "src", "tla", "setup", "tlc.js")).href
-  );
+  const tlc = await import("../../src/tla/setup/tlc.ts");
   try {
     await tlc.locateJava();
   } catch (error) {

@@ -1,6 +1,6 @@
 /** Many tests read traces that were recorded with the committed spec. After an edit, they fail. */
 import { spawnSync } from "node:child_process";
-import { ROOT } from "../../tools/build/prepare.mjs";
+import { ROOT } from "../../tools/build/prepare.ts";
 
 /** The modules whose actions and messages are in a step trace. */
 const PROTOCOL = ["", "Snapshots", "Reads", "Leadership", "Membership", "Complete"].map(

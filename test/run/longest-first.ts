@@ -18,7 +18,6 @@ export const LONGEST = [
   "test/prove/prover/proofs.costly.test.ts",
   "test/prove/prover/proofs.long.test.ts",
   "test/fuzz/labrpc/command.long.test.ts",
-  "test/cli/wine.long.test.ts",
   "test/teach/lab/mistakes.long.test.ts",
   "test/prove/prover/availability.long.test.ts",
   "test/trace-check/search/wire-runs.long.test.ts",

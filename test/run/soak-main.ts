@@ -3,17 +3,13 @@ import { once, setMaxListeners } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { killChild, startChild } from "../../src/support/processes/children.ts";
 import { SKIPPED } from "./skipped-reporter.ts";
 import { type JobResult, soak } from "./soak.ts";
 import { planSoak, type SoakJob, type SoakPlan, USAGE } from "./soak-plan.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");
 const VITEST = join(ROOT, "node_modules", "vitest", "vitest.mjs");
-
-// This program is a bundle, and the guard of the children needs its own file.
-const { killChild, startChild }: typeof import("../../src/support/processes/children.ts") =
-  await import(pathToFileURL(join(ROOT, "dist/src/support/processes/children.js")).href);
 
 async function runVitest({ path, offset }: SoakJob, timeIsOver: AbortSignal): Promise<JobResult> {
   // A test that is killed cannot remove its folders.

@@ -19,12 +19,11 @@ afterEach(() => {
 
 /** Runs code beside a `server` that has a snapshot. Returns what the code prints. */
 function besideServer(code: string): string {
-  const built = (path: string) =>
-    JSON.stringify(new URL(`../../dist/src/${path}`, import.meta.url));
+  const locate = (path: string) => JSON.stringify(new URL(`../../src/${path}`, import.meta.url));
   const program = `
     import { execFileSync } from "node:child_process";
-    import { nodeFiles, startServer } from ${built("index.js")};
-    import { planRecovery } from ${built("server/storage/recover-folder.js")};
+    import { nodeFiles, startServer } from ${locate("index.ts")};
+    import { planRecovery } from ${locate("server/storage/recover-folder.ts")};
     if (process.getuid() === 0) process.setuid(${NOBODY});
     const folder = process.argv[1];
     const server = await startServer({

@@ -1,6 +1,6 @@
 /** A state machine on a real SQLite. Its `snapshot` holds a transaction until its last line. */
 import { join } from "node:path";
-import sqlite from "node-sqlite3-wasm";
+import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import type { ReplicatedStateMachine } from "../../src/index.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
@@ -10,18 +10,19 @@ const FIXED_ROWS = 10_000;
 const ROW_CHARACTERS = 2000;
 
 class Articles implements ReplicatedStateMachine {
-  readonly database: sqlite.Database;
+  readonly database: DatabaseSync;
   restoredCharacters = 0;
 
   constructor(file: string) {
-    this.database = new sqlite.Database(file);
+    this.database = new DatabaseSync(file);
     this.database.exec("PRAGMA synchronous = OFF; CREATE TABLE articles (name TEXT)");
     this.#insert(Array.from({ length: FIXED_ROWS }, (_, n) => `${n}`.padEnd(ROW_CHARACTERS, ".")));
   }
 
   #insert(names: readonly string[]): void {
     this.database.exec("BEGIN");
-    for (const name of names) this.database.run("INSERT INTO articles VALUES (?)", name);
+    const insert = this.database.prepare("INSERT INTO articles VALUES (?)");
+    for (const name of names) insert.run(name);
     this.database.exec("COMMIT");
   }
 
@@ -31,7 +32,7 @@ class Articles implements ReplicatedStateMachine {
   }
 
   query(): string {
-    const rows = this.database.all("SELECT name FROM articles WHERE rowid > ?", FIXED_ROWS);
+    const rows = this.database.prepare("SELECT name FROM articles WHERE rowid > ?").all(FIXED_ROWS);
     return rows.map(({ name }) => name).join();
   }
 
@@ -39,7 +40,6 @@ class Articles implements ReplicatedStateMachine {
     this.database.exec("BEGIN");
     const rows = this.database.prepare("SELECT name FROM articles ORDER BY rowid");
     for (const { name } of rows.iterate()) yield `${name}\n`;
-    rows.finalize();
     this.database.exec("COMMIT");
   }
 
@@ -81,5 +81,5 @@ test("a snapshot of 20 MB passes a restart and a joining server", async () => {
     await until(() => machine.query() === "first,second,third" || null, 120);
     expect(machine.restoredCharacters).toBeGreaterThan(20_000_000);
   }
-  for (const { database } of machines) expect(database.inTransaction).toBe(false);
+  for (const { database } of machines) expect(database.isTransaction).toBe(false);
 });

@@ -99,7 +99,7 @@ describe.runIf(process.platform === "linux")("a child with descendants", () => {
     ["runChildSync", "SIGKILL"],
   ] as const)("of %s leaves none after %s of its parent", async ([name, signal]) => {
     const cwd = makeFolder();
-    const module = pathToFileURL(join(DIST, "src/support/processes/children.js"));
+    const module = pathToFileURL(join(packageFolder(), "src/support/processes/children.ts"));
     const program = `import("${module}").then((it) => it.${name}("sh", ["family.sh"]))`;
     const parent = spawn(process.execPath, ["-e", program], { cwd, detached: true });
     const pids = await waitForFamily(cwd);

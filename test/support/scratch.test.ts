@@ -11,7 +11,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const MODULE = pathToFileURL(join(ROOT, "dist", "src", "support", "scratch.js")).href;
+const MODULE = pathToFileURL(join(ROOT, "src", "support", "scratch.ts")).href;
 
 /** The temporary files that a program leaves behind when it exits. */
 async function leftBy(lines: string): Promise<readonly string[]> {
@@ -45,7 +45,7 @@ test.each([
 });
 
 test("nothing is left by a program that has started a child, and gets SIGKILL", async () => {
-  const children = new URL("processes/children.js", MODULE).href;
+  const children = new URL("processes/children.ts", MODULE).href;
   await leftBy(`
     const { startChild } = await import(${JSON.stringify(children)});
     startChild(process.execPath, ["--eval", "setTimeout(() => {}, 60_000)"], { stdio: "ignore" });

@@ -15,6 +15,7 @@ import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
 import { ROOT, runProgram } from "../cli/program.ts";
 
 const FOLDERS = [
+  "bin",
   "src",
   "trace-check",
   "tools",
@@ -40,11 +41,15 @@ export function useCopiedClone() {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const locate = (path: string) => join(folder, path);
-  const node = (...args: string[]) => runProgram(process.execPath, args, { cwd: folder });
+  const run = (env: object, ...args: string[]) =>
+    runProgram(process.execPath, args, { cwd: folder, env: { ...process.env, ...env } });
+  const node = (...args: string[]) => run({}, ...args);
   return {
     locate,
     node,
-    lockstep: (command: string) => node("dist/src/cli/main.js", ...command.split(" ")),
+    /** Runs Node with further variables. */
+    run,
+    lockstep: (command: string) => node("bin/lockstep.mjs", ...command.split(" ")),
     /** Replaces a text until the test ends. The result undoes that earlier. */
     edit(path: string, find: string | RegExp, replacement: string): () => void {
       const before = readFileSync(locate(path), "utf8");

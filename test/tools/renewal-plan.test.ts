@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { listFiles } from "../../tools/build/derived.mjs";
+import { listFiles } from "../../src/support/stamps.ts";
+import { ROOT } from "../../tools/build/prepare.ts";
 import { planRenewal, TESTS_ELSEWHERE } from "../../tools/scripts/renewal-plan.mjs";
 
 const plan = (...changed: string[]) =>
@@ -34,7 +35,7 @@ test("files that test/ does not mirror get their tests, and those exist", () => 
   expect(plan("lab/python/raft.py")).toMatch(/run test\/teach\/lab\/$/);
   expect(plan("src/check.ts")).toMatch(/--project=quick\*$/);
   expect(plan("docs/book/specs/Votes.tla")).toMatch(/exercises\/check.test -u.*book\/commands/s);
-  const files = listFiles("test").filter((file) => /(?<!long)\.test\.ts$/.test(file));
+  const files = listFiles(ROOT, "test").filter((file) => /(?<!long)\.test\.ts$/.test(file));
   const starts = Object.values(TESTS_ELSEWHERE).flatMap((tests) => tests.split(" "));
   expect(starts.filter((start) => !files.some((file) => file.startsWith(`test/${start}`)))).toEqual(
     [],

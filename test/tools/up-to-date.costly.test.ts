@@ -1,21 +1,14 @@
 /** A command of a clone brings what it uses up to date, or stops. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runProgram } from "../cli/program.ts";
+import { findWhyStale } from "../../src/support/stamps.ts";
 import { useCopiedClone } from "./copied-clone.ts";
 
-const { edit, locate, lockstep, node } = useCopiedClone();
+const { edit, locate, lockstep, node, run } = useCopiedClone();
 
 const FUZZ = "fuzz --runs 20 --json";
 const CHECK = "check spec/examples/election.ndjson";
 const breakVote = () => edit("src/core/rules.ts", "vote === message.from", "message.term > 0");
-
-async function askWhyStale(product: string): Promise<string> {
-  const call = `String(require("./tools/build/derived.mjs").findWhyStale("${product}"))`;
-  return (await node("-p", call)).stdout.trim();
-}
 
 test("a copy with new times and other line ends is not built again", async () => {
   edit("spec/Raft.tla", /\r?\n/g, "\r\n");
@@ -32,34 +25,72 @@ test.each([
   "spec/data/certifying.json",
   "src/tla/parser/tokens.ts",
   "src/tla/engine/generated/safe-steps.ts",
-])("the compiled spec is out of date after a change of %s", async (path) => {
+])("the compiled spec is out of date after a change of %s", (path) => {
   edit(path, /$/, "\n");
-  expect(await askWhyStale("compiled spec")).toBe(`${path} has changed`);
+  expect(findWhyStale(locate("."), "compiled spec")).toBe(`${path} has changed`);
 });
 
-// No command has compiled an edit yet, so the library is still a bundle.
-test("the bundle of the library does not load from a stale build", async () => {
-  breakVote();
-  expect((await node("dist/check-library.mjs")).stderr).toContain("rules.ts has changed");
-});
-
-test("a bundle is out of date only after a change of what it has", async () => {
+test("the compiled spec is out of date only after a change of what it was made from", () => {
   edit("src/cli/doctor.ts", /$/, "\n");
-  const bundles = ["check command", "page", "single file"];
-  for (const product of bundles) expect(await askWhyStale(product)).toBe("null");
-
-  edit("trace-check/kernel/replay.ts", /$/, "\n");
-  for (const product of bundles) expect(await askWhyStale(product)).toContain("replay.ts");
+  edit("spec/models/MCSmoke.cfg", /$/, "\n");
+  expect(findWhyStale(locate("."), "compiled spec")).toBeNull();
 });
 
-test("an edited file is compiled alone, to the same text as in a whole build", async () => {
-  const read = () => readFileSync(locate("dist/src/cli/commands.js"), "utf8");
-  const timeOfOther = () => statSync(locate("dist/src/core/rules.js")).mtimeMs;
-  const [text, time] = [read(), timeOfOther()];
+test.each(["src/core/rules.ts", "trace-check/kernel/replay.ts", "spec/Raft.tla"])(
+  "nothing in dist gives a verdict after a change of %s",
+  async (path) => {
+    edit(path, /$/, "\n");
+    const stderr = expect.stringContaining(`${path} has changed. Run npm run build`);
+    expect(await node("dist/src/check.js")).toMatchObject({ exitCode: 1, stderr });
+    for (const program of ["dist/src/cli/main.js", "dist/lockstep.mjs"])
+      expect(await node(program, ...CHECK.split(" "))).toEqual({ exitCode: 3, stdout: "", stderr });
+  },
+);
+
+test("the sources give no verdict from an old compiled spec, also without the command", async () => {
+  edit("spec/Raft.tla", /$/, "\n");
+  const stderr = expect.stringContaining("spec/Raft.tla has changed");
+  expect(await node("src/check.ts")).toMatchObject({ exitCode: 1, stderr });
+  expect(await node("src/cli/main.ts", ...CHECK.split(" "))).toMatchObject({ exitCode: 3, stderr });
+});
+
+test("the library loads after an edit of the manual, and after an edit that is undone", async () => {
+  edit("docs/install.md", /$/, "\n");
+  edit("src/core/README.md", /$/, "\n");
+  breakVote()();
+  expect(await node("dist/src/check.js")).toMatchObject({ exitCode: 0 });
+});
+
+test("a command runs an edit without a build", async () => {
   edit("src/cli/commands.ts", "Run a server", "Run an edit");
-  expect((await lockstep("--help")).stdout).toContain("Run an edit");
-  expect(read()).toBe(text.replace("Run a server", "Run an edit"));
-  expect(timeOfOther()).toBe(time);
+  const stdout = expect.stringContaining("Run an edit");
+  expect(await lockstep("--help")).toMatchObject({ stdout, stderr: "" });
+});
+
+test("the script prepare builds nothing for npx lockstep", async () => {
+  breakVote();
+  const ofNpx = { npm_command: "exec", INIT_CWD: locate("docs") };
+  expect(await run(ofNpx, "tools/build/build.mjs")).toMatchObject({ exitCode: 0, stderr: "" });
+});
+
+test.each(["bin/lockstep.mjs", "tools/build/build.mjs", "dist/lockstep.mjs"])(
+  "%s says that an old Node is too old",
+  async (program) => {
+    const asOld = 'Object.defineProperty(process.versions, "node", { value: "24.1.0" })';
+    const stderr = expect.stringContaining("Node 24.1.0 does not run lockstep: it needs 26");
+    const result = await node("--import", `data:text/javascript,${asOld}`, program);
+    expect(result).toMatchObject({ exitCode: 3, stderr });
+  },
+);
+
+test("outdated packages are installed again, and the command stops if that fails", async () => {
+  edit("package-lock.json", /("node_modules\/saxes": \{\s+"version": ")/, "$1new-");
+  // Without a PATH there is no npm, which would replace the packages of the original.
+  expect(await run({ PATH: locate("nothing") }, "bin/lockstep.mjs", "model", "--list")).toEqual({
+    exitCode: 3,
+    stdout: "",
+    stderr: expect.stringMatching(/installing packages.*could not be installed/s),
+  });
 });
 
 test("check follows an edit of the checker", async () => {
@@ -67,48 +98,36 @@ test("check follows an edit of the checker", async () => {
   expect((await lockstep(CHECK)).stdout).toContain("an edit");
 });
 
-test("the library does not load from a stale build", async () => {
-  await lockstep("--version");
-  const undo = breakVote();
-  expect((await node("dist/src/check.js")).stderr).toContain(
-    "src/core/rules.ts has changed. Run npm run build",
-  );
-  undo();
-  expect(await node("dist/src/check.js")).toMatchObject({ exitCode: 0 });
+test("commands run the edited core, and a journal of the old code is rejected", async () => {
+  const resumed = `${CHECK} --resume journal`;
+  expect(await lockstep(resumed)).toMatchObject({ exitCode: 0 });
+  breakVote();
+  const results = await Promise.all([lockstep(FUZZ), lockstep(`${FUZZ} --workers 2`)]);
+  expect(results.map(({ stdout }) => JSON.parse(stdout).verdict)).toEqual(["violated", "violated"]);
+  expect((await lockstep(resumed)).stderr).toContain("has results of another version");
 });
 
-test("the library follows an edit that a command has compiled", async () => {
+test("explore builds its page again, and a build renews the library and the single file", async () => {
+  breakVote();
   edit("trace-check/run/library.ts", "checkTraces needs paths", "an edit");
-  await lockstep("--version");
+  edit("src/teach/explorer/page/shell.html", "<title>", "<title>Edited ");
+  expect(await lockstep("explore --out page.html")).toMatchObject({ exitCode: 0 });
+  expect(readFileSync(locate("page.html"), "utf8")).toContain("<title>Edited ");
+
+  writeFileSync(locate("dist/chunks/left-over.js"), "");
+  expect(await node("tools/build/build.mjs")).toMatchObject({ exitCode: 0 });
+  expect(existsSync(locate("dist/chunks/left-over.js"))).toBe(false);
+  const { stdout } = await node("dist/lockstep.mjs", ...FUZZ.split(" "));
+  expect(JSON.parse(stdout).verdict).toBe("violated");
   const call = 'import("lockstep-raft/check").then((it) => it.checkTraces({}))';
   expect((await node("-e", call)).stderr).toContain("TypeError: an edit");
 });
 
-test("two commands at once run the edited core, and only one builds it", async () => {
-  const resumed = `${CHECK} --resume journal`;
-  expect(await lockstep(resumed)).toMatchObject({ exitCode: 0 });
-  breakVote();
-  const results = await Promise.all([lockstep(FUZZ), lockstep(FUZZ)]);
-  expect(results.map(({ stdout }) => JSON.parse(stdout).verdict)).toEqual(["violated", "violated"]);
-  expect(results.filter(({ stderr }) => stderr.includes("building the program"))).toHaveLength(1);
-  expect((await lockstep(resumed)).stderr).toContain("has results of another version");
-});
-
-test("the single file and the page follow an edit", async () => {
-  breakVote();
-  edit("src/teach/explorer/page/shell.html", "<title>", "<title>Edited ");
-  expect(await lockstep("explore --out page.html")).toMatchObject({ exitCode: 0 });
-  expect(readFileSync(locate("page.html"), "utf8")).toContain("<title>Edited ");
-  const { stdout } = await node("dist/lockstep.mjs", ...FUZZ.split(" "));
-  expect(JSON.parse(stdout).verdict).toBe("violated");
-});
-
-test("a failed build gives no verdict, and the lock of a killed build stops nobody", async () => {
+test("a source with a wrong syntax gives no verdict", async () => {
   const undo = edit("src/core/rules.ts", "vote === message.from", "vote === (");
-  const stderr = expect.stringContaining("src/core/rules.ts(");
+  const stderr = expect.stringMatching(/src\/core\/rules\.ts:\d+/);
   expect(await lockstep(FUZZ)).toEqual({ exitCode: 2, stdout: "", stderr });
   undo();
-  writeFileSync(locate("dist/.lock"), (await node("-p", "String(process.pid)")).stdout);
   expect(await lockstep(FUZZ)).toMatchObject({ exitCode: 0 });
 });
 
@@ -156,9 +175,7 @@ test("a spec that does not compile gives no verdict, and stops no model", async 
 
 test("an edited spec runs without Java, and nothing certifies a trace with it", async () => {
   edit("spec/Raft.tla", "vote \\in {Nil, m.from}", "vote \\in {m.from, Nil}");
-  const run = (env: object, ...args: string[]) =>
-    runProgram(process.execPath, args, { cwd: locate("."), env: { ...process.env, ...env } });
-  const first = await run({ PATH: "", JAVA_HOME: "" }, "dist/src/cli/main.js", ...CHECK.split(" "));
+  const first = await run({ PATH: "", JAVA_HOME: "" }, "bin/lockstep.mjs", ...CHECK.split(" "));
   expect(first).toMatchObject({
     exitCode: 1,
     stdout: expect.stringMatching(/^UNCERTIFIED.*the edited spec is not proved/s),
@@ -176,6 +193,10 @@ test("an edited spec runs without Java, and nothing certifies a trace with it", 
   }
   expect(readFileSync(locate("none"), "utf8")).toBe("");
 
+  expect(await run({ npm_command: "publish" }, "tools/build/build.mjs")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("model --accept"),
+  });
   const report = await node("dist/lockstep.mjs", "check", "--json", "spec/examples", calls);
   expect(JSON.parse(report.stdout)).toMatchObject({
     passed: false,
@@ -184,27 +205,17 @@ test("an edited spec runs without Java, and nothing certifies a trace with it", 
     coveredByProof: false,
     unprovedSpec: { edited: [expect.stringContaining("VoteIsFree")] },
   });
-  expect(await run({ npm_command: "publish" }, "tools/build/build.mjs")).toMatchObject({
-    exitCode: 2,
-    stderr: expect.stringContaining("model --accept"),
-  });
 });
 
-test("a command that starts during a build waits for it", async () => {
-  await lockstep("--version");
-  writeFileSync(locate("dist/.lock"), String(process.pid));
-  const finishModule = edit("dist/src/cli/commands.js", /.*/s, "export {");
-  const command = spawn(process.execPath, [locate("dist/src/cli/main.js"), "--version"]);
-  const exited = once(command, "exit");
-  const [said] = await once(command.stderr, "data");
-
-  finishModule();
-  rmSync(locate("dist/.lock"));
-  expect(String(said)).toContain("waiting for another build");
-  expect(await exited).toEqual([0, null]);
+test("two commands at once compile an edited spec, and both use it", async () => {
+  edit("spec/Raft.tla", "vote \\in {Nil, m.from}", "vote \\in {m.from, Nil, Nil}");
+  const results = await Promise.all([lockstep(CHECK), lockstep(CHECK)]);
+  for (const { stdout } of results) expect(stdout).toMatch(/^UNCERTIFIED/);
 });
 
-test("an empty output counts as not built", async () => {
+test("an empty output counts as not built", () => {
   edit("dist/check.cjs", /.*/s, "");
-  expect(await askWhyStale("check command")).toBe("it is not built");
+  expect(findWhyStale(locate("."), "package", { only: /^dist/ })).toBe(
+    "dist/check.cjs has changed",
+  );
 });

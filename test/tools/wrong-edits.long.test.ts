@@ -3,16 +3,13 @@ import { expect, test } from "vitest";
 import { isSoak } from "../sample.ts";
 import { useCopiedClone } from "./copied-clone.ts";
 
-const { edit, lockstep, node } = useCopiedClone();
+const { edit, lockstep } = useCopiedClone();
 
-const START = "npm start";
+const START = "start";
 const CHECK = "check spec/examples/election.ndjson";
 const FORGET = "model ForgetVoteIsFree";
 const SMOKE = "model Smoke --engine compiled";
 const HALF_AN_HOUR = { timeout: 1_800_000 };
-
-const run = (command: string) =>
-  command === START ? node("tools/build/start.mjs") : lockstep(command);
 
 const FAILS = /FAILED|✗/;
 
@@ -96,7 +93,7 @@ const EDITS: readonly WrongEdit[] = [
 
 async function expectNoPass(commands: WrongEdit["direct"]): Promise<void> {
   for (const [command, expected] of Object.entries(commands)) {
-    const { exitCode, stdout, stderr } = await run(command);
+    const { exitCode, stdout, stderr } = await lockstep(command);
     expect(stdout + stderr, command).toMatch(expected);
     expect(stdout, command).not.toMatch(/^(PASSED|PROVED)/m);
     expect(exitCode, command).not.toBe(0);
@@ -104,7 +101,7 @@ async function expectNoPass(commands: WrongEdit["direct"]): Promise<void> {
 }
 
 async function expectPass(command: string): Promise<void> {
-  const { exitCode, stdout, stderr } = await run(command);
+  const { exitCode, stdout, stderr } = await lockstep(command);
   expect(exitCode, `${command}\n${stdout}${stderr}`).toBe(0);
 }
 

@@ -1,21 +1,15 @@
 // `npm run build`, and what npm runs by itself before it packs a clone or installs from a git URL.
-// @ts-check
-import { existsSync } from "node:fs";
-import { join, sep } from "node:path";
-import { BAD_INPUT, fail } from "./build-tools.mjs";
-import { PRODUCTS, ROOT } from "./derived.mjs";
-import { prepare } from "./prepare.mjs";
+import "../../bin/require-node.mjs";
+import { sep } from "node:path";
 
-// `npx lockstep` in a clone runs this script too, and hides its output. A built program renews what
-// the command needs, and shows the errors.
-const isNpxInClone =
-  process.env.npm_command === "exec" && `${process.env.INIT_CWD}${sep}`.startsWith(ROOT + sep);
-if (!isNpxInClone || !existsSync(join(ROOT, PRODUCTS.program.output))) prepare();
+const { BAD_INPUT, fail, prepare, ROOT } = await import("./prepare.ts");
+
+// `npx lockstep` in a clone runs this script too, and hides its output. The command needs no build.
+const isInClone = `${process.env.INIT_CWD}${sep}`.startsWith(ROOT + sep);
+if (process.env.npm_command !== "exec" || !isInClone) prepare();
 
 // A package with an edited spec says so in each verdict. A release must not have one.
 if (process.env.npm_command === "publish") {
-  const built = await import(
-    new URL("../../dist/src/tla/engine/unproved.js", import.meta.url).href
-  );
-  if (!built.IS_SPEC_PROVED) fail(BAD_INPUT, built.describeUnprovedSpec().join("\n"));
+  const { describeUnprovedSpec, IS_SPEC_PROVED } = await import("../../src/tla/engine/unproved.ts");
+  if (!IS_SPEC_PROVED) fail(BAD_INPUT, describeUnprovedSpec().join("\n"));
 }

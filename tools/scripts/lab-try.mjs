@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { prepare, ROOT } from "../build/prepare.mjs";
+import { ROOT } from "../build/prepare.ts";
 
 const [stage, ...files] = process.argv.slice(2);
 if (stage === undefined || files.length === 0) {
@@ -15,9 +15,8 @@ if (stage === undefined || files.length === 0) {
   );
   process.exit(2);
 }
-prepare();
 const folder = mkdtempSync(join(tmpdir(), "lockstep-try-"));
-const lab = [join(ROOT, "dist/src/cli/main.js"), "lab"];
+const lab = [join(ROOT, "bin/lockstep.mjs"), "lab"];
 try {
   spawnSync(process.execPath, [...lab, "new", "python", folder]);
   for (const name of ["raft.py", "service.py"])

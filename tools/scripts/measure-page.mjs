@@ -168,12 +168,10 @@ async function scrub([events = 0, frames = 1]) {
  * @param {number} thinkTime
  */
 async function writeTrace(file, servers, thinkTime) {
-  const { SeededRun } = await import(join(ROOT, "dist/src/fuzz/targets/core/seeded-run.js"));
-  const { faultFreeParameters } = await import(join(ROOT, "dist/src/fuzz/moves/parameters.js"));
-  const { executionHeader } = await import(
-    join(ROOT, "dist/src/fuzz/targets/core/execution-header.js")
-  );
-  const { traceText } = await import(join(ROOT, "dist/src/trace/writer.js"));
+  const { SeededRun } = await import(join(ROOT, "src/fuzz/targets/core/seeded-run.ts"));
+  const { faultFreeParameters } = await import(join(ROOT, "src/fuzz/moves/parameters.ts"));
+  const { executionHeader } = await import(join(ROOT, "src/fuzz/targets/core/execution-header.ts"));
+  const { traceText } = await import(join(ROOT, "src/trace/writer.ts"));
   /** @type {import("../../src/trace/format.ts").TraceEvent[]} */
   const events = [];
   const faults = { delaySpread: 10, lossRate: 50, duplicateRate: 50, detourRate: 50 };

@@ -2,11 +2,12 @@
 // the change touches. The change is all that differs from HEAD, or from the commit that is given.
 // @ts-check
 
+import "../../bin/require-node.mjs";
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { build, install, ROOT, say } from "../build/prepare.mjs";
+import { install, ROOT, say } from "../build/prepare.ts";
 import { findStaleRuleFiles } from "./renew-rules.mjs";
 import { planRenewal } from "./renewal-plan.mjs";
 
@@ -29,8 +30,6 @@ for (const [position, step] of steps.entries()) {
   if (step.countsModels) countModels(step);
   else if (step.accepts && trusts) runStep({ ...step, command: [...step.command, "--trust"] });
   else runStep(step);
-  // Not before the formatter has run.
-  if (position === 0) build("program");
 }
 say("All is renewed, and these tests pass. Read `git diff`: changed outputs were taken as right.");
 if (changed.some((file) => /^spec\/Raft(Snapshots)?\.tla$/.test(file)))

@@ -2,9 +2,10 @@
 // @ts-check
 
 import { posix } from "node:path";
-import { listFiles } from "../build/derived.mjs";
+import { listFiles } from "../../src/support/stamps.ts";
+import { ROOT } from "../build/prepare.ts";
 
-const LOCKSTEP = "dist/src/cli/main.js";
+const LOCKSTEP = "bin/lockstep.mjs";
 const VITEST = "node_modules/vitest/vitest.mjs run";
 const TSC = "node_modules/typescript/bin/tsc --noEmit -p";
 
@@ -135,7 +136,7 @@ const STEPS = [
  */
 export function planRenewal(changed) {
   const due = STEPS.filter(({ after }) => changed.some((file) => after.test(file)));
-  const all = listFiles("test").flatMap(
+  const all = listFiles(ROOT, "test").flatMap(
     (file) => /^test\/(.*(?<!\.long)\.test\.ts)$/.exec(file)?.[1] ?? [],
   );
   const near = changed.flatMap((file) => findTests(file, all));

@@ -28,7 +28,7 @@ try {
     stdio: "inherit",
   });
   if (applied.status === 0) {
-    const main = join(root, "dist", "src", "cli", "main.js");
+    const main = join(root, "bin", "lockstep.mjs");
     const args = [main, "prove", "Code", "--core", core, "--record", ...options];
     process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 3;
   } else {

@@ -64,7 +64,7 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
   const panelHeight = panels.reduce((lowest, { bottom }) => Math.max(lowest, bottom), 0) + 24;
   const width = Math.min(panels.length, PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP) - GAP;
   const height = Math.ceil(panels.length / PANELS_IN_A_ROW) * (panelHeight + GAP) - GAP;
-  // tools/build/page.mjs removes the panels from the book. It needs each on one line that begins
+  // tools/build/page.ts removes the panels from the book. It needs each on one line that begins
   // with `<svg x=`.
   const lines = panels.map(({ svg }, index) => {
     const x = (index % PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP);

@@ -1,7 +1,7 @@
 /** Splits the page into the files of a site, so that a first visit loads only what the first screen needs. */
 import { createHash } from "node:crypto";
 
-/** As tools/build/page.mjs writes it. */
+/** As tools/build/page.ts writes it. */
 const PART = /^<script id="(part-\w+)" type="text\/plain">([^<]+)<\/script>$/gm;
 
 /** The page without its parts, and the other files of its folder by their names. */

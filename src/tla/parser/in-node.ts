@@ -9,13 +9,12 @@ import { findFile } from "../setup/spec-folders.ts";
 import { type MistakeError, mistakeText } from "./mistake.ts";
 import { type ModuleTexts, resolveSpec } from "./modules.ts";
 import { loadParser, type ModuleParser } from "./syntax.ts";
+import { locatePacked, WASM_FILES } from "./wasm-files.ts";
 
-/**
- * The bytes of a WebAssembly file. tools/build/parser-files.mjs writes it to this path, compressed.
- * The single file compresses each of its files again, so that copy is unpacked twice.
- */
-function wasm(name: string): Uint8Array {
-  const path = `dist/src/tla/parser/${name}.wasm.gz`;
+/** The single file compresses each of its files again, so that copy is unpacked twice. */
+function wasm(name: keyof typeof WASM_FILES): Uint8Array {
+  if (import.meta.url.endsWith(".ts")) return readFileSync(join(packageFolder(), WASM_FILES[name]));
+  const path = locatePacked(name);
   const packed = SINGLE_FILE?.files[path];
   return gunzipSync(
     packed === undefined

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { type Block, blocksOf } from "../../../src/teach/explorer/page/book/markdown.ts";
-import { BOOK, readBook } from "../../../tools/build/page.mjs";
+import { BOOK, readBook } from "../../../tools/build/page.ts";
 import { consoleBlocks } from "../documents.ts";
 
 /** Every file of the book, by its path in docs/book/. */

@@ -10,7 +10,7 @@ import { afterAll, describe, expect, test, vi } from "vitest";
 import type { TlcRun } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
-import { BOOK } from "../../../tools/build/page.mjs";
+import { BOOK } from "../../../tools/build/page.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import {
   consoleBlocks,

@@ -16,7 +16,7 @@ test("no process gets the port of a server that is down", async () => {
   expect(await takePort(port)).toBe(false);
 
   // The other process must also end, although it holds a reservation.
-  const script = `import { freePorts, takePort } from "./dist/src/fuzz/cluster/network/ports.js";
+  const script = `import { freePorts, takePort } from "./src/fuzz/cluster/network/ports.ts";
     await freePorts(1);
     process.stdout.write(String(await takePort(${port})));`;
   const other = await runProgram(process.execPath, ["--input-type=module", "-e", script]);

@@ -7,7 +7,7 @@ import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
 import type { RunResult } from "../../../src/fuzz/targets/whole-servers/run.ts";
 import * as library from "../../../src/index.ts";
-import { ROOT } from "../../../tools/build/prepare.mjs";
+import { ROOT } from "../../../tools/build/prepare.ts";
 
 const NOT_DRAWN = {
   "NodeServer.renewCertificate": "the simulated network has no TLS",

@@ -1,19 +1,16 @@
 /** What planted.costly.test.ts and its long cases share. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { transformSync } from "esbuild";
 import { expect } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import type { RunResult } from "../../../src/fuzz/targets/whole-servers/run.ts";
-import type { Simulator } from "../../../src/fuzz/targets/whole-servers/simulator.ts";
-import { ROOT } from "../../../tools/build/prepare.mjs";
+import { Simulator } from "../../../src/fuzz/targets/whole-servers/simulator.ts";
+import { ROOT } from "../../../tools/build/prepare.ts";
+import { bundleWith } from "../../mutants/bundle-with.ts";
 import { plant } from "../../mutants/plant.ts";
 import { BROKEN_HOSTS } from "./broken-hosts.ts";
 import { DEFECTS } from "./defects.ts";
-
-const FOLDERS = ["core", "fuzz", "server", "support", "trace", "prove/code-proof"];
 
 /** The defects that each task finds. A seed would stop finding its defect at any change of timing. */
 export const DEFECTS_BY_TASK: Readonly<Record<string, readonly string[]>> = JSON.parse(
@@ -36,29 +33,12 @@ export function sourcesWith(name: string): ReadonlyMap<string, string> {
   );
 }
 
-async function simulatorWith(
-  sources: ReadonlyMap<string, string>,
-  folder: string,
-): Promise<Simulator> {
-  for (const part of FOLDERS) {
-    const filter = (path: string) => !/\.(map|ts)$/.test(path);
-    cpSync(join(ROOT, "dist/src", part), join(folder, "src", part), { recursive: true, filter });
-  }
-  writeFileSync(join(folder, "package.json"), '{"type":"module"}');
-  for (const [file, text] of sources) {
-    const { code } = transformSync(text.replaceAll('.ts";', '.js";'), { loader: "ts" });
-    writeFileSync(join(folder, file.replace(/ts$/, "js")), code);
-  }
-  const module = await import(
-    pathToFileURL(join(folder, "src/fuzz/targets/whole-servers/simulator.js")).href
-  );
-  return new module.Simulator();
-}
-
-/** A simulator of a copy of the build, in which some sources are replaced. */
+/** A simulator in which some sources are replaced. */
 export async function openSimulator(sources: ReadonlyMap<string, string>) {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-planted-"));
-  const simulator = await simulatorWith(sources, folder);
+  const program = join(folder, "worker.mjs");
+  await bundleWith(sources, "src/fuzz/targets/whole-servers/worker.ts", program);
+  const simulator = new Simulator(program);
   return {
     run(seed: number, task?: string): Promise<RunResult> {
       const traces = join(folder, "traces");

@@ -26,7 +26,7 @@ function nameStranger(hasKernelLock: boolean): void {
 
 /** Tries to take the lock from a new PID namespace, and exits without releasing it. */
 function acquireInContainer(): string {
-  const module = new URL("../../../dist/src/server/storage/folder-lock.js", import.meta.url);
+  const module = new URL("../../../src/server/storage/folder-lock.ts", import.meta.url);
   const program = `const { FolderLock } = await import(${JSON.stringify(module)});
     console.log(await FolderLock.acquire(process.argv[1]).then(() => "taken", ({ name }) => name));`;
   const node = [process.execPath, "--input-type=module", "-e", program, folder];

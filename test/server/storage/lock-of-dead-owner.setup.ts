@@ -14,7 +14,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 export const hasFlock =
   process.platform === "linux" && spawnSync("flock", ["-h"]).error === undefined;
-const MODULE = new URL("../../../dist/src/server/storage/folder-lock.js", import.meta.url);
+const MODULE = new URL("../../../src/server/storage/folder-lock.ts", import.meta.url);
 
 /** A program that takes the lock, runs `then`, and stays alive. */
 export function owner(then: string): string {

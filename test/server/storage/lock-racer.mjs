@@ -1,5 +1,5 @@
 // Acquires the lock of a folder at a given time, reports whether it succeeded, and releases it.
-import { FolderLock } from "../../../dist/src/server/storage/folder-lock.js";
+import { FolderLock } from "../../../src/server/storage/folder-lock.ts";
 
 /** @type {Awaited<ReturnType<typeof FolderLock.acquire>> | null} */
 let lock = null;

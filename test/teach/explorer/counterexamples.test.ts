@@ -3,7 +3,7 @@ import { replayEvents } from "../../../src/teach/explorer/model/replay.ts";
 import { newSession } from "../../../src/teach/explorer/model/session.ts";
 import type { Sources } from "../../../src/teach/explorer/model/sources.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
-import { readSources } from "../../../tools/build/page.mjs";
+import { readSources } from "../../../tools/build/page.ts";
 
 const sources: Sources = readSources();
 

@@ -22,7 +22,7 @@ import type { State } from "../../../src/tla/engine/spec.ts";
 import { FunctionValue, type Value } from "../../../src/tla/engine/values.ts";
 import type { TraceMessage } from "../../../src/trace/format.ts";
 import { ACTION, ACTIONS, MODULE, RULES } from "../../../src/trace/protocol/index.ts";
-import { readSources } from "../../../tools/build/page.mjs";
+import { readSources } from "../../../tools/build/page.ts";
 import { REDUNDANT_RULES } from "../../spec/rule-names.ts";
 
 const definitions = definitionsOf(readSources().spec);

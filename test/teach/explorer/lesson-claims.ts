@@ -13,7 +13,7 @@ import { storeAfter } from "../../../src/teach/explorer/model/store-state.ts";
 import { type ClusterView, viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { spaced } from "../../../src/teach/explorer/page/words.ts";
 import { text as spec } from "../../../src/tla/engine/generated/explained-raft.ts";
-import { readSources } from "../../../tools/build/page.mjs";
+import { readSources } from "../../../tools/build/page.ts";
 
 export const definitions = definitionsOf(readSources().spec);
 

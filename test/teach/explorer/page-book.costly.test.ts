@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { describeTime, summarize } from "../../../src/fuzz/targets/core/elections/curves.ts";
 import { runTrials } from "../../../src/fuzz/targets/core/elections/trial.ts";
-import { MANUAL } from "../../../tools/build/page.mjs";
+import { MANUAL } from "../../../tools/build/page.ts";
 import { PAGE_FILES } from "../../docs/book/book.ts";
 import { isLong, sampled } from "../../sample.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../support/browser.ts";

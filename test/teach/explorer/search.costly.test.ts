@@ -8,7 +8,7 @@ import {
 } from "../../../src/teach/explorer/model/session.ts";
 import type { RuleWords, Sources } from "../../../src/teach/explorer/model/sources.ts";
 import { RULE } from "../../../src/trace/protocol/index.ts";
-import { readSources } from "../../../tools/build/page.mjs";
+import { readSources } from "../../../tools/build/page.ts";
 import { thinned } from "../../sample.ts";
 
 const sources: Sources = readSources();

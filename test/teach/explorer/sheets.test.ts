@@ -12,7 +12,7 @@ import {
   writeLogs,
   writeQuestions,
 } from "../../../src/teach/explorer/sheets/wording.ts";
-import { BOOK } from "../../../tools/build/page.mjs";
+import { BOOK } from "../../../tools/build/page.ts";
 import { FILES } from "../../docs/book/book.ts";
 import { readRules } from "../../spec/rule-names.ts";
 import { SheetCluster } from "./sheet-cluster.ts";

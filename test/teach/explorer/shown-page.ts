@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { PAGE } from "../../../tools/build/page.mjs";
+import { PAGE } from "../../../tools/build/page.ts";
 import { faultsOf, sharedChromium } from "../../support/browser.ts";
 
 export interface ShownPage {

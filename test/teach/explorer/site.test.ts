@@ -10,7 +10,7 @@ import { blocksOf, spansOf } from "../../../src/teach/explorer/page/book/markdow
 import { tasksOf } from "../../../src/teach/explorer/page/book/work/tasks.ts";
 import { workAddress, workOfLink } from "../../../src/teach/explorer/page/book/work/work-link.ts";
 import { parseState } from "../../../src/tla/engine/printed-value.ts";
-import { readManual } from "../../../tools/build/page.mjs";
+import { readManual } from "../../../tools/build/page.ts";
 import { FILES } from "../../docs/book/book.ts";
 
 const TASKS = tasksOf(FILES);

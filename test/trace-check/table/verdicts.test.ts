@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { expect, test } from "vitest";
-import { listFiles } from "../../../tools/build/derived.mjs";
+import { listFiles } from "../../../src/support/stamps.ts";
+import { ROOT } from "../../../tools/build/prepare.ts";
 import { findObjection } from "./objection.ts";
 import { findPath, nameRow, readRows } from "./rows.ts";
 import { isShort, testRows } from "./verdicts.setup.ts";
@@ -10,7 +11,7 @@ const FOLDERS = ["adapters", "docs", "lab", "loggers", "spec", "src", "test", "t
 testRows(isShort);
 
 test("each stored trace has a row, and each row has a trace", () => {
-  const files = FOLDERS.flatMap((folder) => listFiles(folder)).filter(
+  const files = FOLDERS.flatMap((folder) => listFiles(ROOT, folder)).filter(
     (file) => /\.(ndjson|jsonl|log)(\.gz)?$/.test(file) && !file.includes("/target/"),
   );
   const paths = new Set(readRows().map(findPath));

@@ -72,7 +72,7 @@ export class ServerProcess {
     const { program, configFile, logFile } = this.#options;
     const log = openSync(logFile, "a");
     this.#logBegin = fstatSync(log).size;
-    const child = startChild(process.execPath, ["--enable-source-maps", program, configFile], {
+    const child = startChild(process.execPath, [program, configFile], {
       stdio: ["ignore", log, log, "ipc"],
       // A separate process group, so that Ctrl-C does not reach it.
       detached: true,

@@ -1,7 +1,7 @@
 // A server that sends and answers before its writes are durable.
 import { setTimeout as wait } from "node:timers/promises";
-import { runServer } from "../../../../dist/src/fuzz/cluster/processes/run-server.js";
-import { openStorage } from "../../../../dist/src/index.js";
+import { runServer } from "../../../../src/fuzz/cluster/processes/run-server.ts";
+import { openStorage } from "../../../../src/index.ts";
 
 const LATE_MILLISECONDS = 50;
 

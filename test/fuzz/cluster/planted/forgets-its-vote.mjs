@@ -1,6 +1,6 @@
 // A server that does not persist whom it has voted for, so that after a restart it may vote again.
-import { runServer } from "../../../../dist/src/fuzz/cluster/processes/run-server.js";
-import { openStorage } from "../../../../dist/src/index.js";
+import { runServer } from "../../../../src/fuzz/cluster/processes/run-server.ts";
+import { openStorage } from "../../../../src/index.ts";
 
 await runServer({
   openStorage: async (options) => {

@@ -1,7 +1,7 @@
 // A server that trusts what it reads at a start, and does not write it again. After a failed fsync,
 // the disk may never have received that data.
-import { runServer } from "../../../../dist/src/fuzz/cluster/processes/run-server.js";
-import { openStorage } from "../../../../dist/src/index.js";
+import { runServer } from "../../../../src/fuzz/cluster/processes/run-server.ts";
+import { openStorage } from "../../../../src/index.ts";
 
 await runServer({
   openStorage: async (options) => {

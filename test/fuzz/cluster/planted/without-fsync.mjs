@@ -1,6 +1,6 @@
 // A server that omits fsync, so that a power loss erases acknowledged writes.
-import { runServer } from "../../../../dist/src/fuzz/cluster/processes/run-server.js";
-import { openStorage } from "../../../../dist/src/index.js";
+import { runServer } from "../../../../src/fuzz/cluster/processes/run-server.ts";
+import { openStorage } from "../../../../src/index.ts";
 
 await runServer({
   openStorage: (options) => openStorage({ ...options, files: withoutFsync(options.files) }),

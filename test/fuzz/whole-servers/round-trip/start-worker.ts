@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { build, type Plugin } from "esbuild";
 import { makeScratchFolder } from "../../../../src/support/scratch.ts";
-import { ROOT } from "../../../../tools/build/prepare.mjs";
+import { ROOT } from "../../../../tools/build/prepare.ts";
+import { bundleWith } from "../../../mutants/bundle-with.ts";
 import type { Replacement } from "../../../mutants/defect.ts";
 import { plant } from "../../../mutants/plant.ts";
 import type { Measured, Scenario } from "./scenario.ts";
@@ -19,26 +19,9 @@ export async function startProgram<Given, Result>(name: string, planted: Replace
   const changed = plant({ name: "a slow leader", planted }, (file) =>
     readFileSync(join(ROOT, file), "utf8"),
   );
-  const planting: Plugin = {
-    name: "planting",
-    setup: ({ onLoad }) =>
-      onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const contents = changed.get(relative(ROOT, path).replaceAll("\\", "/"));
-        return contents === undefined ? null : { contents, loader: "ts" };
-      }),
-  };
   const { folder, remove } = makeScratchFolder("lockstep-round-trip-");
   const outfile = join(folder, "worker.mjs");
-  await build({
-    entryPoints: [join(import.meta.dirname, name)],
-    outfile,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    // The server finds its package from there.
-    define: { "import.meta.url": JSON.stringify(import.meta.url) },
-    plugins: [planting],
-  });
+  await bundleWith(changed, join(import.meta.dirname, name), outfile);
 
   const worker = new Worker(outfile);
   return {

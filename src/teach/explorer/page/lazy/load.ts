@@ -1,6 +1,6 @@
 /**
  * Loads the parts of the page that the first screen does not need. Each is a text, compressed and in
- * base 91. It stands in the page itself, or in a script beside it: see src/cli/explore/site.ts.
+ * base64. It stands in the page itself, or in a script beside it: see src/cli/explore/site.ts.
  */
 import { useEffect, useState } from "preact/hooks";
 import { unpack } from "./unpack.ts";

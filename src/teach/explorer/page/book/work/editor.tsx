@@ -10,7 +10,7 @@ interface Props extends Omit<EditorOptions, "parent"> {
   readonly opensAtLine?: number | undefined;
 }
 
-/** tools/build/page.mjs gives the editor's script this name. */
+/** tools/build/page.ts gives the editor's script this name. */
 declare const lockstepEditor: { createEditor: typeof createEditor } | undefined;
 
 async function loadEditor(): Promise<typeof createEditor> {

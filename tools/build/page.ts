@@ -1,16 +1,14 @@
-// Builds the page of `lockstep explore` as one self-contained file. This is plain JavaScript,
-// because it is part of the build; see prepare.mjs.
-// @ts-check
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+/** The step that builds the page of `lockstep explore`, as one self-contained file. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { encodeBase91 } from "./base91.mjs";
-import { ROOT, reportReadFiles } from "./derived.mjs";
-import { GRAMMAR_PACKAGE, PARSER_FOLDER, PARSER_IN_BROWSER } from "./parser-files.mjs";
+import type { BuildOptions, OnLoadResult, OutputFile, Plugin } from "esbuild";
+import { GRAMMAR_PACKAGE, locatePacked, WASM_FILES } from "../../src/tla/parser/wasm-files.ts";
+import { bundle } from "./bundle.ts";
+import { finish, listSources, ROOT, read } from "./prepare.ts";
 
-/** The path of the built page. */
-export const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
+export const PAGE_PATH = "dist/src/teach/explorer/page.html";
+export const PAGE = join(ROOT, PAGE_PATH);
 
 const SOURCE = join(ROOT, "src", "teach", "explorer", "page");
 
@@ -19,21 +17,12 @@ const WITHOUT_NODE = join(SOURCE, "without-node.ts");
 const WITHOUT_FILES = join(SOURCE, "lazy", "without-files.ts");
 const BYTES_IN_BROWSER = join(SOURCE, "bytes.ts");
 
-/** The modules of the spec that the page shows. */
-const MODULES = [
-  "Raft",
-  "Network",
-  "RaftProperties",
-  "RaftSnapshots",
-  "RaftReads",
-  "RaftMembership",
-  "RaftComplete",
-  "TraceOperators",
-  "ForgottenRules",
-  "ForgottenSnapshotRules",
-  "ForgottenReadRules",
-  "ForgottenMembershipRules",
-];
+/** The modules of the spec that the page shows, by their folders in spec/. */
+const MODULES = {
+  "": "Raft Network RaftProperties RaftSnapshots RaftReads RaftMembership RaftComplete",
+  traces: "TraceOperators",
+  models: "ForgottenRules ForgottenSnapshotRules ForgottenReadRules ForgottenMembershipRules",
+};
 
 /** The files of the manual, by their paths in the package. */
 export const MANUAL = [
@@ -53,41 +42,27 @@ export const BOOK = join(ROOT, "docs", "book");
 /** The traces outside the book's folder that its commands check. */
 const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];
 
-/** The modules in the page's scripts. @type {string[]} */
-const bundledModules = [];
-
-/** Bundles the page. Throws if esbuild fails. */
-export async function buildPage() {
+async function buildPage(): Promise<string> {
   const main = await bundled("main.tsx", { inject: [WITHOUT_NODE], charset: "utf8" });
   const parts = Object.entries(await lazyParts()).map(
     ([name, text]) => `<script id="part-${name}" type="text/plain">${pack(text)}</script>`,
   );
   const start = await bundled("lazy/start.ts", {});
-  mkdirSync(dirname(PAGE), { recursive: true });
   // Each replacement is a function, because `$&` and the like are special in a replacing string.
-  writeFileSync(
-    PAGE,
-    readFileSync(join(SOURCE, "shell.html"), "utf8")
-      .replace("/* style */", () => textOf(main, ".css"))
-      .replace("/* start */", () => textOf(start, ".js"))
-      .replace("<!-- parts -->", () => parts.join("\n"))
-      .replace("<!-- main -->", () => pack(textOf(main, ".js"))),
-  );
-  reportReadFiles([...bundledModules, ...MANUAL]);
+  return readFileSync(join(SOURCE, "shell.html"), "utf8")
+    .replace("/* style */", () => textOf(main, ".css"))
+    .replace("/* start */", () => textOf(start, ".js"))
+    .replace("<!-- parts -->", () => parts.join("\n"))
+    .replace("<!-- main -->", () => pack(textOf(main, ".js")));
 }
 
-/**
- * A text as src/teach/explorer/page/lazy/unpack.ts reads it.
- * @param {string} text
- */
-function pack(text) {
-  return encodeBase91(gzipSync(text, { level: 9, memLevel: 7 }));
-}
+/** As src/teach/explorer/page/lazy/unpack.ts reads it. */
+const pack = (content: string | Buffer) => gzipSync(content, { level: 9 }).toString("base64");
 
 /** The texts that the first screen does not need. src/teach/explorer/page/lazy/load.ts unpacks them. */
 async function lazyParts() {
-  /** @type {(entry: string, options: import("esbuild").BuildOptions) => Promise<string>} */
-  const script = async (entry, options) => textOf(await bundled(entry, options), ".js");
+  const script = async (entry: string, options: BuildOptions) =>
+    textOf(await bundled(entry, options), ".js");
   // The page draws a counterexample from the figure's data, so it needs no panel of the figure.
   const book = Object.entries(readBook()).map(([path, text]) => [
     path,
@@ -102,85 +77,60 @@ async function lazyParts() {
       banner: licenceOf("node_modules/@codemirror/view/LICENSE"),
     }),
     checker: await script("lazy/checker.ts", {
-      ...PARSER_IN_BROWSER,
+      // Only Node reaches these imports of the parser.
+      external: ["fs/promises", "module"],
+      define: { "import.meta.url": '""' },
       banner: licenceOf("node_modules/web-tree-sitter/LICENSE", `${GRAMMAR_PACKAGE}/LICENSE`),
     }),
     traces: await script("lazy/traces.ts", {
       inject: [WITHOUT_NODE, WITHOUT_FILES],
-      plugins: [checkerWithoutFiles(), modulesOfPage()],
+      plugins: [checkerWithoutFiles, modulesOfPage],
     }),
   };
 }
 
-/** @param {...string} files */
-function licenceOf(...files) {
+function licenceOf(...files: string[]) {
   return { js: `/*\n${files.map((file) => read(file)).join("\n")}*/` };
 }
 
-/**
- * @param {string} entry
- * @param {import("esbuild").BuildOptions} options
- */
-async function bundled(entry, options) {
-  const { build } = await import("esbuild");
-  const { outputFiles = [], metafile } = await build({
-    absWorkingDir: ROOT,
+async function bundled(entry: string, options: BuildOptions) {
+  const { outputFiles } = await bundle({
     entryPoints: [join(SOURCE, entry)],
-    bundle: true,
-    write: false,
-    outdir: dirname(PAGE),
-    format: "iife",
+    outdir: "dist",
+    platform: "browser",
     target: "es2022",
     minify: true,
     jsx: "automatic",
     jsxImportSource: "preact",
     legalComments: "none",
-    logLevel: "warning",
-    plugins: [modulesOfPage()],
+    plugins: [modulesOfPage],
     ...options,
-    metafile: true,
   });
-  bundledModules.push(...Object.keys(metafile?.inputs ?? {}));
   return outputFiles;
 }
 
-/**
- * @param {readonly { path: string, text: string }[]} files
- * @param {string} ending
- */
-function textOf(files, ending) {
+function textOf(files: readonly OutputFile[], ending: string): string {
   const file = files.find(({ path }) => path.endsWith(ending));
   if (file === undefined) throw new Error(`esbuild gave no ${ending}`);
   return file.text.trimEnd();
 }
 
-/**
- * The folder of a module, below spec/.
- * @param {string} name
- */
-function folderOfModule(name) {
-  if (name.startsWith("Trace")) return "traces";
-  return name.startsWith("Forgotten") ? "models" : "";
-}
-
 /** `lockstep:sources`: the texts of spec and code, for src/teach/explorer/model/sources.ts. */
 export function readSources() {
-  /** @type {Record<string, string>} */
-  const spec = {};
-  for (const name of MODULES) {
+  const spec: Record<string, string> = {};
+  for (const [folder, names] of Object.entries(MODULES)) {
     // Headings become empty lines, so that the other lines keep their numbers.
-    spec[name] = read("spec", folderOfModule(name), `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
+    for (const name of names.split(" "))
+      spec[name] = read("spec", folder, `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
   }
-  /** @type {Record<string, string>} */
-  const core = {};
+  const core: Record<string, string> = {};
   for (const name of readdirSync(join(ROOT, "src", "core")).sort()) {
     const text = read("src", "core", name);
     // The page shows only functions. Of the comments between them, it needs only the tags.
     const functions = text.replaceAll(/^(?:\/\*\*| \*)(?!.*@action).*/gm, "");
     if (text.includes("@action")) core[`src/core/${name}`] = functions;
   }
-  /** @type {Record<string, string>} */
-  const counterexamples = {};
+  const counterexamples: Record<string, string> = {};
   for (const name of readdirSync(join(ROOT, "spec", "counterexamples")).sort()) {
     if (!name.endsWith(".ndjson")) continue;
     counterexamples[name.replace(".ndjson", "")] = read("spec", "counterexamples", name);
@@ -208,14 +158,23 @@ export function readManual() {
   return Object.fromEntries(MANUAL.map((path) => [`../../${path}`, read(path)]));
 }
 
-/**
- * `lockstep:parser`: the WebAssembly that the build has compressed. The grammar's tables repeat
- * beyond gzip's window, so a second pass makes them smaller still.
- */
+/** The parser's WebAssembly. So the package needs no grammar, which is large and has a script. */
+export function packParser(): Record<string, Buffer> {
+  // The grammar's tables repeat beyond gzip's window. With this level, a second pass gains the most.
+  const compress = (path: string) =>
+    gzipSync(readFileSync(join(ROOT, path)), { level: 4, memLevel: 9 });
+  const files = Object.entries(WASM_FILES).map(([name, path]) => [
+    locatePacked(name),
+    compress(path),
+  ]);
+  const licence = Buffer.from(read(GRAMMAR_PACKAGE, "LICENSE"));
+  return Object.fromEntries([...files, ["dist/src/tla/parser/grammar.LICENSE", licence]]);
+}
+
+/** `lockstep:parser`: those files, compressed again. */
 function readParser() {
-  /** @param {string} name */
-  const packed = (name) =>
-    encodeBase91(gzipSync(readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`)), { level: 9 }));
+  const files = packParser();
+  const packed = (name: string) => pack(files[locatePacked(name)] ?? "");
   return { runtime: packed("runtime"), grammar: packed("grammar") };
 }
 
@@ -240,47 +199,32 @@ function writeSources() {
 export default { ...${JSON.stringify(others)}, counterexamples: { ${joined} } };`;
 }
 
-/** @type {Record<string, () => import("esbuild").OnLoadResult>} */
-const MADE_MODULES = {
+const MADE_MODULES: Record<string, () => OnLoadResult> = {
   "lockstep:sources": () => ({ contents: writeSources(), loader: "js" }),
   "lockstep:parser": () => ({ contents: JSON.stringify(readParser()), loader: "json" }),
   "lockstep:words": () => ({ contents: JSON.stringify(readWords()), loader: "json" }),
 };
 
-/** @param {...string} path */
-function read(...path) {
-  return readFileSync(join(ROOT, ...path), "utf8");
-}
+const modulesOfPage: Plugin = {
+  name: "modules-of-page",
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^lockstep:/ }, ({ path }) => ({ path, namespace: "lockstep" }));
+    onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => MADE_MODULES[path]?.());
+    // The page shares the checker's decoder. Only the access to bytes differs.
+    onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
+    const bytesOfNode = join(ROOT, "trace-check", "read", "files", "bytes.ts");
+    onResolve({ filter: /\/bytes\.ts$/ }, ({ resolveDir, path }) =>
+      join(resolveDir, path) === bytesOfNode ? { path: BYTES_IN_BROWSER } : null,
+    );
+  },
+};
 
-/** @returns {import("esbuild").Plugin} */
-function modulesOfPage() {
-  return {
-    name: "modules-of-page",
-    setup(build) {
-      build.onResolve({ filter: /^lockstep:(sources|parser|words)$/ }, ({ path }) => ({
-        path,
-        namespace: "lockstep",
-      }));
-      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => MADE_MODULES[path]?.());
-      // The page shares the checker's decoder. Only the access to bytes differs.
-      build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
-      const bytesOfNode = join(ROOT, "trace-check", "read", "files", "bytes.ts");
-      build.onResolve({ filter: /\/bytes\.ts$/ }, ({ resolveDir, path }) =>
-        join(resolveDir, path) === bytesOfNode ? { path: BYTES_IN_BROWSER } : null,
-      );
-    },
-  };
-}
+const checkerWithoutFiles: Plugin = {
+  name: "checker-without-files",
+  setup({ onResolve }) {
+    const filter = /\/(folders\/list|threads|support\/environment)\.ts$/;
+    onResolve({ filter }, () => ({ path: WITHOUT_FILES }));
+  },
+};
 
-/** @returns {import("esbuild").Plugin} */
-function checkerWithoutFiles() {
-  return {
-    name: "checker-without-files",
-    setup(build) {
-      const filter = /\/(folders\/list|threads|support\/environment)\.ts$/;
-      build.onResolve({ filter }, () => ({ path: WITHOUT_FILES }));
-    },
-  };
-}
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) await buildPage();
+if (import.meta.main) finish("page", listSources(), { [PAGE_PATH]: await buildPage() });

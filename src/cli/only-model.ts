@@ -1,8 +1,0 @@
-/** Where the bundle of `model` begins. A small model is checked sooner than its modules are loaded. */
-import { modelCommand } from "./model/model.ts";
-import { runProgram } from "./program.ts";
-
-/** Runs the command line of this process, which begins with `model`. */
-export function runModel(): Promise<void> {
-  return runProgram([{ name: "model", summary: "", load: async () => modelCommand }]);
-}
